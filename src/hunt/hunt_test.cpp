@@ -9,6 +9,7 @@
 #include "scenario/language/parse.h"
 #include "scenario/language/print.h"
 #include "scenario/yaml.h"
+#include "trace/fact_list_test_support.h"
 
 namespace raft::hunt::hunt_test {
 namespace {
@@ -38,6 +39,19 @@ TEST(Run, IsTheSameEachTime) {
   EXPECT_EQ(one.events, other.events);
   EXPECT_EQ(one.end, other.end);
   EXPECT_EQ(one.coverage, other.coverage);
+}
+
+// A hunt advances by whole steps, and asks for no reasons.
+TEST(Run, CountsTheFactsThatAStoryHas) {
+  for (std::uint64_t seed = 1; seed <= scaled(20); ++seed) {
+    const Scenario scenario = generate(seed);
+    trace::FactList list;
+    trace::Narrator narrator(list);
+    scenario::Run(scenario, {.skipsImpossible = true}).finish(&narrator);
+    Coverage story;
+    for (const trace::Fact& fact : list.facts) ++story.told[fact.what.place()];
+    EXPECT_EQ(run(scenario, true).coverage.told, story.told) << "seed " << seed;
+  }
 }
 
 // Messages overtake each other here, and a learner lacks thousands of entries. Its leader once sent

@@ -10,6 +10,7 @@
 #include "scenario/language/print.h"
 #include "scenario/run/run.h"
 #include "scenario/yaml.h"
+#include "trace/fact_list_test_support.h"
 
 namespace raft::scenario::shipped_test {
 namespace {
@@ -80,6 +81,21 @@ TEST(Shipped, AllScenariosHold) {
     for (std::uint64_t seed = 1; seed <= scaled(20); ++seed) {
       expectHolds(path.string(), *read.scenario, seed);
     }
+  }
+}
+
+// Hunts advance by whole steps, and `raftlab run` replays their findings event by event.
+TEST(Shipped, ARunByWholeStepsHasTheSameFacts) {
+  for (const std::filesystem::path& path : scenariosIn(RAFTLAB_SCENARIOS_DIR)) {
+    const Scenario scenario = readYaml(contentsOf(path)).scenario.value();
+    const auto factsBy = [&](auto advance) {
+      scenario::Run run(scenario, {.until = Time{} + std::chrono::milliseconds(scaled(3000))});
+      trace::FactList list;
+      trace::Narrator narrator(list, run.names());
+      while (!run.done()) (run.*advance)(&narrator);
+      return list.facts;
+    };
+    EXPECT_TRUE(factsBy(&scenario::Run::advanceByStep) == factsBy(&scenario::Run::advance)) << path;
   }
 }
 
