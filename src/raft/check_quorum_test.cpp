@@ -75,6 +75,7 @@ TEST(CheckQuorum, ALeaderThatIsRemovedDoesNotCountItself) {
   stepChecked(s1, ms(1), ChangeConfiguration{.removed = {1}});
   ASSERT_EQ(s1.configuration, Configuration(ServerSet{2, 3}));
   const AppendEntries::Response refusal{.term = 4, .success = false, .prevLogIndex = 0};
+  wait(s1, ms(90));
   stepChecked(s1, ms(90), Envelope{2, 1, refusal});
   wait(s1, ms(120));
   EXPECT_TRUE(s1.is<Follower>());
@@ -83,6 +84,7 @@ TEST(CheckQuorum, ALeaderThatIsRemovedDoesNotCountItself) {
 TEST(CheckQuorum, AMajorityIsNeededAndVotersAlone) {
   Server s1 = leader(five);
   s1.configuration = ServerSet{1, 2, 3, 4};
+  wait(s1, ms(190));
   Server two = s1;
   for (ServerId peer : {2, 5, 9}) stepChecked(s1, ms(190), answer(peer));
   wait(s1, ms(200));
@@ -94,6 +96,7 @@ TEST(CheckQuorum, AMajorityIsNeededAndVotersAlone) {
 
 TEST(CheckQuorum, AnAnswerOfAnEarlierTermDoesNotCount) {
   Server s1 = leader();
+  wait(s1, ms(190));
   for (ServerId peer : {2, 3}) stepChecked(s1, ms(190), answer(peer, 0));
   wait(s1, ms(200));
   EXPECT_TRUE(s1.is<Follower>());

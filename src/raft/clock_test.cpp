@@ -31,7 +31,7 @@ TEST(Clock, AFollowersTimeoutIsNotPutOffWhenTheClockIsSetBack) {
   Server s1 = Server::start(1, three, plain, 7, hour);
   EXPECT_EQ(s1.deadline(), hour + ms(100));
   stepChecked(s1, hour + ms(60), Timeout{});
-  stepChecked(s1, ms(10), Timeout{});  // an hour and 50 ms back
+  stepAtAnyTime(s1, ms(10), Timeout{});  // an hour and 50 ms back
   EXPECT_EQ(s1.deadline(), ms(50));
   stepChecked(s1, ms(50), Timeout{});
   EXPECT_TRUE(s1.is<Candidate>());
@@ -41,7 +41,7 @@ TEST(Clock, ALeaseEndsWhenTheClockIsSetBack) {
   Server s1 = leaderWithLease();
   EXPECT_TRUE(answersAtOnce(stepChecked(s1, ms(120), Read{})));
   Server setBack = s1;
-  EXPECT_FALSE(answersAtOnce(stepChecked(setBack, ms(119), Read{})));
+  EXPECT_FALSE(answersAtOnce(stepAtAnyTime(setBack, ms(119), Read{})));
   // The rounds that follow give it another.
   stepChecked(setBack, setBack.deadline(), Timeout{});
   const Round round = setBack.as<Leader>()->beyond.round;

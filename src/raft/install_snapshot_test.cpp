@@ -213,7 +213,7 @@ TEST(InstallSnapshotReceiver, WritesUnderWayCountOnlyUpToTheSnapshot) {
   s2.log.takeChange();
   receive(s2, chunk(0, "abcdefgh", true));
   EXPECT_EQ(s2.writing[0].lastIndex, 3);
-  stepChecked(s2, ms(2), Written{1});
+  stepChecked(s2, ms(11), Written{1});
   EXPECT_EQ(s2.durableIndex, 3);
 }
 

@@ -25,6 +25,13 @@ Entries entriesFrom(Index first, std::initializer_list<std::uint64_t> terms) {
 }
 
 Effects stepChecked(Server& server, Time now, const Input& input) {
+  EXPECT_GE(now + server.clock.setBack, server.clock.latest)
+      << "the test sets the clock back, which moves all deadlines; if it means to, call "
+         "stepAtAnyTime()";
+  return stepAtAnyTime(server, now, input);
+}
+
+Effects stepAtAnyTime(Server& server, Time now, const Input& input) {
   Server twin = server;
   Server untouched = server;
   untouched.log.takeChange();  // what the test has appended itself

@@ -62,6 +62,8 @@ class ThrowingAssertions {
 // Takes the step and fails the test if an invariant of the core is broken, if the step's facts do
 // not account for what it did, or if the step is not a function: if a copy of the server, given the
 // same, becomes another or asks for other effects.
+Effects stepAtAnyTime(Server& server, Time now, const Input& input);
+// The same, and fails the test if `now` is before the server's last step.
 Effects stepChecked(Server& server, Time now, const Input& input);
 
 // The message, or null, that `effects` sends to `to`; fails the test if there are several of M.

@@ -249,7 +249,7 @@ TEST(Lease, ThereIsNoneBeforeTheTermsFirstCommit) {
 // Time that runs backwards must not make it longer.
 TEST(Lease, ItDoesNotHoldBeforeItBegan) {
   Server s1 = withLease();
-  EXPECT_EQ(stepChecked(s1, ms(19), Read{}).more->readable, 0);
+  EXPECT_EQ(stepAtAnyTime(s1, ms(19), Read{}).more->readable, 0);
 }
 
 TEST(Lease, WithoutTheSettingThereIsNone) {
