@@ -5,23 +5,11 @@
 
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
+#include "trace/evidence.h"
 #include "trace/sentence.h"
 
 namespace raft::cli {
 namespace {
-
-constexpr std::size_t remembered = 300;  // events of all servers
-constexpr std::size_t mostLed = 12;      // events of the servers concerned
-
-// Whether it changes a server's state or the network.
-bool isDeed(const trace::Fact& fact) {
-  using namespace trace;
-  return fact
-      .is<Started, Crashed, Paused, Resumed, BecameCandidate, VoteGranted, BecameLeader,
-          TermAdopted, BecameFollower, EntriesAppended, EntriesTruncated, CommitAdvanced, Applied,
-          Partitioned, LinkChanged, Healed, SteppedDown, WriteFailure, DiskStalled, WritesFail,
-          DiskWorks, TornTailDropped, BitFlipped, StartRefused, DiskLost, InvariantBroken>();
-}
 
 std::vector<std::string> linesOf(const std::string& text) {
   std::vector<std::string> out;
@@ -76,32 +64,9 @@ std::string violationText(const Loaded& loaded, const Outcome& outcome, const Op
 
 }  // namespace
 
-void Evidence::told(const trace::Fact& fact) {
-  if (next_) next_->told(fact);
-  const auto* violated = fact.as<trace::PropertyViolated>();
-  const auto isThis = [&](check::Property each) {
-    return check::nameOf(each) == violated->property;
-  };
-  closed_ = closed_ || (violated && std::ranges::none_of(expected_, isThis));
-  if (closed_ || !isDeed(fact)) return;
-  latest_.push_back(fact);
-  if (latest_.size() > remembered) latest_.pop_front();
-}
-
-std::vector<trace::Fact> Evidence::of(const check::Violation& violation) const {
-  std::vector<trace::Fact> facts;
-  for (auto fact = latest_.rbegin(); fact != latest_.rend() && facts.size() < mostLed; ++fact) {
-    // A failed assertion names no server.
-    const bool concerned = fact->server == ServerId{0} || violation.servers.empty() ||
-                           std::ranges::count(violation.servers, fact->server) != 0;
-    if (fact->time <= violation.time && concerned) facts.push_back(*fact);
-  }
-  std::ranges::reverse(facts);
-  return facts;
-}
-
 Outcome play(scenario::Run& run, trace::FactSink* sink, const std::function<bool()>& pulse) {
-  Evidence evidence(run.scenario().violates, sink);
+  trace::Evidence evidence(sink);
+  for (const check::Property each : run.scenario().violates) evidence.expect(check::nameOf(each));
   trace::Narrator narrator(evidence, run.names());
   const std::optional<check::Violation> broken = scenario::brokenBy(run, [&] {
     while (!run.done() && !interrupted()) {
@@ -112,7 +77,7 @@ Outcome play(scenario::Run& run, trace::FactSink* sink, const std::function<bool
   Outcome out{.result = run.result(), .complete = run.done() || broken};
   std::vector<check::Violation>& violations = out.result.violations;
   if (broken) violations.push_back(*broken);
-  if (!violations.empty()) out.ledThere = evidence.of(violations.front());
+  if (!violations.empty()) out.ledThere = evidence.of(violations[0].time, violations[0].servers);
   return out;
 }
 

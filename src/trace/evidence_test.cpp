@@ -1,21 +1,14 @@
+#include "trace/evidence.h"
+
 #include <gtest/gtest.h>
 
-#include "cli/play.h"
-
-namespace raft::cli::evidence_test {
+namespace raft::trace::evidence_test {
 namespace {
 
-using namespace trace;
-using trace::Fact;
+using std::chrono::milliseconds;
 
 Fact fact(std::int64_t ms, ServerId server, What what) {
-  return {.time = std::chrono::milliseconds(ms), .server = server, .what = std::move(what)};
-}
-
-check::Violation violation(std::int64_t ms, std::vector<ServerId> servers) {
-  return {.property = check::Property::ElectionSafety,
-          .time = std::chrono::milliseconds(ms),
-          .servers = std::move(servers)};
+  return {.time = milliseconds(ms), .server = server, .what = std::move(what)};
 }
 
 TEST(Evidence, IsTheDeedsOfTheServersInQuestionAndOfTheNetwork) {
@@ -29,7 +22,7 @@ TEST(Evidence, IsTheDeedsOfTheServersInQuestionAndOfTheNetwork) {
   evidence.told(healed);
   evidence.told(leader);
   evidence.told(fact(31, 1, Applied{}));
-  EXPECT_EQ(evidence.of(violation(30, {1})), (std::vector<Fact>{candidate, healed, leader}));
+  EXPECT_EQ(evidence.of(milliseconds(30), {1}), (std::vector<Fact>{candidate, healed, leader}));
 }
 
 TEST(Evidence, IsTheLatestAndEndsWithTheFirstViolation) {
@@ -37,14 +30,15 @@ TEST(Evidence, IsTheLatestAndEndsWithTheFirstViolation) {
   for (std::int64_t ms = 1; ms <= 1000; ++ms) evidence.told(fact(ms, 1, Applied{}));
   evidence.told(fact(1000, 0, PropertyViolated{}));
   evidence.told(fact(1000, 1, BecameLeader{}));
-  const std::vector<Fact> found = evidence.of(violation(1000, {1}));
+  const std::vector<Fact> found = evidence.of(milliseconds(1000), {1});
   ASSERT_EQ(found.size(), 12u);
   EXPECT_EQ(found.front(), fact(989, 1, Applied{}));
   EXPECT_EQ(found.back(), fact(1000, 1, Applied{}));
 }
 
 TEST(Evidence, GoesOnBeyondAViolationThatIsExpected) {
-  Evidence evidence({check::Property::Durability});
+  Evidence evidence;
+  evidence.expect("Durability");
   const Fact restarted = fact(10, 1, Started{.again = true});
   const Fact leader = fact(30, 1, BecameLeader{});
   evidence.told(restarted);
@@ -52,8 +46,8 @@ TEST(Evidence, GoesOnBeyondAViolationThatIsExpected) {
   evidence.told(leader);
   evidence.told(fact(30, 0, PropertyViolated{"ElectionSafety"}));
   evidence.told(fact(30, 1, Applied{}));
-  EXPECT_EQ(evidence.of(violation(30, {1})), (std::vector<Fact>{restarted, leader}));
+  EXPECT_EQ(evidence.of(milliseconds(30), {1}), (std::vector<Fact>{restarted, leader}));
 }
 
 }  // namespace
-}  // namespace raft::cli::evidence_test
+}  // namespace raft::trace::evidence_test
