@@ -180,7 +180,7 @@ void mend(Plan& plan) {
   plan.wait(1, 200);
   plan.heal();
   plan.add(ChangeNetwork{.patch = {.all = plan.cluster.awaitsProgress ? fastNetwork(plan) : calm}});
-  plan.add(ChangeDisks{.disks = {{.targets = {all}, .action = {.verb = DiskAction::Verb::Mend}}}});
+  plan.changeDisk(all, {.verb = DiskAction::Verb::Mend});
   plan.add(Verb::Resume, all);
   plan.add(Verb::Restart, all);
 }
@@ -203,6 +203,7 @@ ChangeMembers Plan::aChangeOfMembers() {
 
 std::vector<Step> drawFaults(Draws draws, const Cluster& cluster) {
   Plan plan{draws, cluster};
+  beginWithAScene(plan);
   happen(plan);
   mend(plan);
   endWithAScene(plan);

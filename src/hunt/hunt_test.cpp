@@ -41,7 +41,7 @@ TEST(Run, IsTheSameEachTime) {
   EXPECT_EQ(one.coverage, other.coverage);
 }
 
-// A hunt advances by whole steps, and asks for no reasons.
+// A hunt advances by whole steps of the scenario, and asks for no reasons.
 TEST(Run, CountsTheFactsThatAStoryHas) {
   for (std::uint64_t seed = 1; seed <= scaled(20); ++seed) {
     const Scenario scenario = generate(seed);

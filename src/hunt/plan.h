@@ -62,7 +62,8 @@ struct Draws {
 struct Cluster {
   std::uint32_t servers;
   bool changesMembers = false;
-  bool leases = false;  // these are safe only if no election timeout ends early
+  bool leases = false;        // these are safe only if no election timeout ends early
+  bool hasLatecomer = false;  // a server misses the first election
   // Whether the run ends so late that progress is due (check/progress.h).
   bool awaitsProgress = false;
   bool isBusy = false;     // clients always have a command in flight, until the run ends
@@ -111,6 +112,9 @@ struct Plan {
   }
   void isolate(const scenario::Target& server) {
     add(scenario::Partition{.groups = {{server}, {others}}});
+  }
+  void changeDisk(const scenario::Target& server, const scenario::DiskAction& action) {
+    add(scenario::ChangeDisks{.disks = {{.targets = {server}, .action = action}}});
   }
   // A command that no other step proposes.
   void propose(const scenario::Target& to) { add(aProposal(to)); }

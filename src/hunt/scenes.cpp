@@ -90,13 +90,15 @@ void readFromADeposedLeader(Plan& plan) {
   plan.heal();
 }
 
-// A server does not hear its leader and asks for votes. Then no server hears the leader, but its
-// lease lasts, and the voters must wait: also one that has crashed since.
-void electionUnderALease(Plan& plan) {
-  const auto [one, other, third] = plan.anyThree();
+// A lease begins when its heartbeats leave, so slow messages leave little of it.
+void speedUpMessages(Plan& plan) {
   plan.add(scenario::ChangeNetwork{
       .patch = {.all = {.latencyMin = Duration(0), .latencyMax = plan.draws.ms(0, 4)}}});
-  plan.transferTo(one, 20, 80);
+}
+
+// `other` does not hear the leader `one` and asks for votes. Then no server hears the leader, but
+// its lease lasts, and the voters must wait: also `third`, which may have crashed since.
+void cutOffUnderALease(Plan& plan, const Target& one, const Target& other, const Target& third) {
   plan.cut(one, other, true);
   plan.wait(100, 300);
   if (plan.draws.percent(50)) plan.arrange(others, one, {{.latency = plan.draws.ms(20, 150)}});
@@ -106,6 +108,29 @@ void electionUnderALease(Plan& plan) {
     plan.add(Verb::Crash, third);
     plan.add(Verb::Restart, third);
   }
+}
+
+void electionUnderALease(Plan& plan) {
+  const auto [one, other, third] = plan.anyThree();
+  speedUpMessages(plan);
+  plan.transferTo(one, 20, 80);
+  cutOffUnderALease(plan, one, other, third);
+  readFrom(plan, one, 30, 12);
+  plan.heal();
+}
+
+// A voter misses the first election, and then cannot write. After a crash it restarts in term 0,
+// and votes at once. So it may help a leader to a lease only when that leader's term is durable.
+void latecomerUnderALease(Plan& plan) {
+  const auto [one, other, late] = plan.anyThree();
+  speedUpMessages(plan);
+  plan.add(Verb::Crash, late);
+  plan.elect(one, 50, 100);  // an early timeout is safe before the first lease
+  plan.add(Verb::Restart, late);
+  plan.changeDisk(late, {.verb = scenario::DiskAction::Verb::Stall});
+  plan.wait(0, 60);
+  cutOffUnderALease(plan, one, other, late);
+  plan.changeDisk(late, {.verb = scenario::DiskAction::Verb::Mend});
   readFrom(plan, one, 30, 12);
   plan.heal();
 }
@@ -235,7 +260,31 @@ void outsider(Plan& plan) {
   plan.heal();
 }
 
+// The leader `one` is cut off with an entry that no other server has. Its successor removes `one`,
+// adds it again, and sends it a snapshot. The answer must not acknowledge that entry.
+void formerLeaderRejoins(Plan& plan) {
+  const Target one = plan.anyServer();
+  plan.wait(500, 1500);
+  proposeToLeader(plan);  // a leader commits an entry of its term before it changes members
+  plan.add(ChangeMembers{.add = {all}});  // so that the others are a majority
+  plan.wait(50, 100);
+  plan.transferTo(one, 10, 50);
+  plan.add(Verb::Snapshot, all);
+  plan.isolate(one);
+  plan.propose(one);
+  plan.wait(300, 600);
+  proposeToLeader(plan);
+  plan.add(ChangeMembers{.remove = {one}});
+  plan.wait(5, 30);
+  plan.heal();
+  plan.add(ChangeMembers{.add = {one}});
+}
+
 }  // namespace
+
+void beginWithAScene(Plan& plan) {
+  if (plan.cluster.hasLatecomer) latecomerUnderALease(plan);
+}
 
 Scene anyScene(Plan& plan) {
   const Cluster& cluster = plan.cluster;
@@ -252,6 +301,9 @@ void endWithAScene(Plan& plan) {
   const std::uint64_t which = plan.draws.below(3);
   if (which == 0) loneHeir(plan);
   if (which == 1) outsider(plan);
+  if (which == 2 && plan.cluster.changesMembers && plan.cluster.servers >= 3) {
+    formerLeaderRejoins(plan);
+  }
 }
 
 }  // namespace raft::hunt

@@ -44,10 +44,6 @@ void proposeSome(const Target& to, Plan& plan) {
   for (std::uint64_t i = 0; i < count; ++i) plan.propose(to);
 }
 
-void changeDisk(const Target& server, const scenario::DiskAction& action, Plan& plan) {
-  plan.add(scenario::ChangeDisks{.disks = {{.targets = {server}, .action = action}}});
-}
-
 // The near half and the server between elect a leader. That server installs a snapshot afterwards.
 void voteBeforeASnapshot(const Halves& its, Plan& plan) {
   const Target& old = its.far[0];
@@ -79,7 +75,7 @@ void leadInVain(const Halves& its, Plan& plan) {
   plan.elect(its.between);
   if (plan.draws.percent(50)) plan.add(Verb::Snapshot, all);
   if (plan.draws.percent(50)) {
-    changeDisk(its.between, {.verb = scenario::DiskAction::Verb::Stall}, plan);
+    plan.changeDisk(its.between, {.verb = scenario::DiskAction::Verb::Stall});
   }
   if (plan.draws.percent(50)) {
     plan.isolate(its.between);
@@ -110,11 +106,9 @@ void entriesInPlaceOfOthers(const Halves& its, Plan& plan) {
   if (plan.draws.percent(70)) leadInVain(its, plan);
   plan.elect(its.near[0]);
   const std::uint64_t every = plan.draws.from(1, 4);
-  changeDisk(its.between,
-             {.verb = scenario::DiskAction::Verb::Fail,
-              .failing = {.every = every},
-              .span = plan.draws.ms(10, 60)},
-             plan);
+  plan.changeDisk(its.between, {.verb = scenario::DiskAction::Verb::Fail,
+                                .failing = {.every = every},
+                                .span = plan.draws.ms(10, 60)});
   plan.heal();
   joinTo(its.near, its.between, plan);
   proposeSome(its.near[0], plan);
@@ -156,7 +150,7 @@ void answerOfAnEarlierTerm(Plan& plan) {
   const Halves its = halvesOf(plan);
   const Target& one = its.near[0];
   plan.elect(one);
-  changeDisk(one, {.verb = scenario::DiskAction::Verb::Stall}, plan);
+  plan.changeDisk(one, {.verb = scenario::DiskAction::Verb::Stall});
   joinTo(its.near, its.between, plan);
   std::vector<sim::Carriage> late(plan.draws.from(2, 4));
   for (sim::Carriage& each : late) each.latency = plan.draws.ms(30, 120);
@@ -165,7 +159,7 @@ void answerOfAnEarlierTerm(Plan& plan) {
   proposeSome(one, plan);
   plan.wait(3, 20);
   restart(one, plan);
-  changeDisk(one, {.verb = scenario::DiskAction::Verb::Mend}, plan);
+  plan.changeDisk(one, {.verb = scenario::DiskAction::Verb::Mend});
   plan.heal();
   plan.cut(one, its.between);
   plan.elect(one);

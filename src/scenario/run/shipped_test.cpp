@@ -84,7 +84,7 @@ TEST(Shipped, AllScenariosHold) {
   }
 }
 
-// Hunts advance by whole steps, and `raftlab run` replays their findings event by event.
+// Hunts advance by steps of the scenario, and `raftlab run` replays a finding event by event.
 TEST(Shipped, ARunByWholeStepsHasTheSameFacts) {
   for (const std::filesystem::path& path : scenariosIn(RAFTLAB_SCENARIOS_DIR)) {
     const Scenario scenario = readYaml(contentsOf(path)).scenario.value();
