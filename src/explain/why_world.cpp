@@ -114,7 +114,7 @@ ServerSet electable(const View& view) {
 
 ServerSet votersOf(const View& view) {
   const Configuration configuration = configurationOf(view);
-  return (configuration.voters | configuration.nextVoters) & view.all();
+  return configuration.allVoters() & view.all();
 }
 
 const Server* leaderOf(const View& view) {

@@ -20,7 +20,7 @@ const char* roleOf(const Server& server) {
 Json votesOf(const Server& server, const ServerSet& responded, const ServerSet& granted,
              const Names& names) {
   Json votes = Json::object();
-  for (ServerId voter : server.configuration.voters | server.configuration.nextVoters) {
+  for (ServerId voter : server.configuration.allVoters()) {
     votes[names.of(voter)] = granted.contains(voter)     ? "granted"
                              : responded.contains(voter) ? "refused"
                                                          : "asked";

@@ -46,8 +46,11 @@ struct BeyondFigure2 : Figure2, Extensions {
   Time nextDeadline() const;  // by the server's own clock
   bool mustStepDown(Time now, Effects& out);
   bool isAstray(const Envelope&) const;
+  // Whether a term is so high that elections could overflow it. Only a forged message has one.
+  static bool isTooFar(Term term) { return term > Term{farthest}; }
+  bool beginsPreVote(Time now, Effects& out);
   void standAside(Time now, Effects& out);
-  void beginLeading(Time now);
+  void beginLeading(Time now, Effects& out);
   void leaveTerm(Effects& out);
   bool refuses(const Propose&, Effects& out);
   bool isFromLeader(ServerId from, ServerId leaderId, Effects& out);
@@ -61,6 +64,16 @@ struct BeyondFigure2 : Figure2, Extensions {
   bool sendsOtherwise(ServerId to, Progress&, Effects& out);
   Index nextAtHeartbeat(const Progress&);
   void considerTransfer(ServerId from, const AppendEntries::Response&, Time now, Effects& out);
+  void noteProposal(Index first, const Propose&);
+  void noteStored(NewEntries, Index kept, Effects& out);
+  void noteSuccess(ServerId from, Progress&, Effects& out) const;
+  void noteApplied(Effects& out);
+  void skipConflicts(const Progress&, const AppendEntries::Response&, Index& next) const;
+  void beginHeartbeats(Time now);
+  // These set the fields that the extensions add to a message (message.h).
+  void extend(RequestVote::Request&) const;
+  void extend(AppendEntries::Request&) const;
+  void extendResponseTo(const AppendEntries::Request&, Effects& out) const;
   // Whether this server ignores the newer term of a message (pre_vote.cpp).
   bool disregards(const auto& /*rpc*/, Time /*now*/) const { return false; }
   bool disregards(const RequestVote::Request&, Time now) const;

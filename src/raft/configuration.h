@@ -25,6 +25,7 @@ struct Configuration {
   constexpr bool contains(ServerId server) const {
     return isVoter(server) || learners.contains(server);
   }
+  constexpr ServerSet allVoters() const { return voters | nextVoters; }  // of both halves
   // All servers that store the log, the leader included.
   constexpr ServerSet members() const { return voters | nextVoters | learners; }
 

@@ -18,8 +18,9 @@ ElectionTimedOut timedOut(const Figure2& s) {
           .canLead = s.settings.canLead};
 }
 
-BecameCandidate candidacy(const Figure2& s, bool leadershipTransfer) {
-  BecameCandidate candidacy{.termBefore = s.currentTerm, .leadershipTransfer = leadershipTransfer};
+BecameCandidate candidacy(const Figure2& s, CandidateExtensions more) {
+  BecameCandidate candidacy{.termBefore = s.currentTerm,
+                            .leadershipTransfer = more.leadershipTransfer};
   const Follower* follower = s.as<Follower>();
   if (follower && follower->beyond.canvass) candidacy.preVotes = follower->beyond.canvass->granted;
   return candidacy;
@@ -45,8 +46,7 @@ VoteCounted voteCounted(const Figure2& s, ServerId from, bool granted) {
 }
 
 BecameLeader elected(const Figure2& s) {
-  return {.votes = s.as<Candidate>()->votesGranted &
-                   (s.configuration.voters | s.configuration.nextVoters),
+  return {.votes = s.as<Candidate>()->votesGranted & s.configuration.allVoters(),
           .need = majority(s.configuration.voters.size()),
           .of = s.configuration.voters.size(),
           .joint = s.configuration.isJoint()};
@@ -88,7 +88,7 @@ namespace {
 
 // The voters that this leader knows to hold log[index].
 ServerSet holdersOf(const Figure2& s, Index index) {
-  return those(s.configuration.voters | s.configuration.nextVoters,
+  return those(s.configuration.allVoters(),
                [&](ServerId server) { return s.as<Leader>()->of(server).matchIndex >= index; });
 }
 

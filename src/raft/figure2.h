@@ -2,7 +2,8 @@
 //
 // Read this header beside the figure. Each box has a source: rules.cpp (Rules for Servers),
 // request_vote.cpp and append_entries.cpp. Each call of beyond() is a hook for the extensions, and
-// each member `beyond` holds their state (extensions.h). A host uses raft::Server (server.h).
+// each member `beyond` holds their state (extensions.h). beyond().receive() finds the receiver of
+// any RPC, the two of the figure included. A host uses raft::Server (server.h).
 #pragma once
 #include <memory>
 #include <optional>
@@ -104,7 +105,7 @@ struct Figure2 {
   void on(const Envelope&, Time now, Effects& out);
   bool electionTimeoutElapsed(Time now) const;  // requires a follower or candidate
   void becomeFollower(Term term, ServerId from, Time now, Effects& out);
-  void becomeCandidate(Time now, Effects& out, bool leadershipTransfer = false);
+  void becomeCandidate(Time now, Effects& out, CandidateExtensions more = {});
   void becomeLeader(Time now, Effects& out);
   void advanceCommitIndex(Index newMatchIndex, Effects& out);
   void setCommitIndex(Index n, Effects& out);

@@ -61,18 +61,31 @@ bool BeyondFigure2::isAstray(const Envelope& envelope) const {
   return envelope.to != id || envelope.from == id || !ServerSet::canHold(envelope.from);
 }
 
+// With pre-vote, a server asks the others before it starts an election (thesis §9.6).
+bool BeyondFigure2::beginsPreVote(Time now, Effects& out) {
+  if (!settings.preVote) return false;
+  canvass(now, out);
+  return true;
+}
+
 // The server remains a follower, and waits for another election timeout.
 void BeyondFigure2::standAside(Time now, Effects& out) {
   role = Follower{.electionDeadline = electionDeadline(now, out)};
 }
 
-void BeyondFigure2::beginLeading(Time now) {
+void BeyondFigure2::beginLeading(Time now, Effects& out) {
   Leader& leader = *as<Leader>();
   if (settings.checkQuorum) {
     for (Progress& progress : leader.progress) progress.beyond.heardAt = now;
   }
   leader.beyond.changing = configurationIndex > commitIndex || configuration.isJoint();
   busy |= leader.beyond.changing;
+  // Leaders: commit a blank no-op entry into the log at the start of its term (§8).
+  // Not in Figure 2: the initial AppendEntries then carry it, and so are not empty.
+  if (settings.noopAtElection) {
+    log.append(Entry::noop(currentTerm));
+    out.tell([&] { return appended(*this, log.lastIndex(), Source::Election); });
+  }
 }
 
 void BeyondFigure2::leaveTerm(Effects& out) {
@@ -185,6 +198,50 @@ void BeyondFigure2::considerTransfer(ServerId from, const AppendEntries::Respons
                                      Effects& out) {
   if (as<Leader>()->beyond.transfer) sendTimeoutNow(out);
   if (m.priority > settings.priority) yield(from, m.couldWin, now, out);
+}
+
+void BeyondFigure2::noteProposal(Index first, const Propose& proposal) {
+  if (settings.tellFates) rememberProposal(first, proposal.commands.size());
+}
+
+void BeyondFigure2::noteStored(NewEntries kind, Index kept, Effects& out) {
+  if (kind == NewEntries::Configure) useLatestConfiguration(kept, out);
+}
+
+void BeyondFigure2::noteSuccess(ServerId from, Progress& progress, Effects& out) const {
+  if (settings.maxMessagesInFlight > 1) noteAcknowledged(from, progress, out);
+}
+
+void BeyondFigure2::noteApplied(Effects& out) {
+  if (settings.compactAfter != 0) askToCompact(out);
+}
+
+// Lowers `next` further if the refusal has a conflict hint (§5.3).
+void BeyondFigure2::skipConflicts(const Progress& progress, const AppendEntries::Response& m,
+                                  Index& next) const {
+  if (settings.conflictHints && m.hint.given()) next = nextIndexByHint(progress, m.hint);
+}
+
+void BeyondFigure2::beginHeartbeats(Time now) {
+  if (settings.leases) beginLeaseRound(now);
+}
+
+void BeyondFigure2::extend(RequestVote::Request& request) const {
+  request.leadershipTransfer = as<Candidate>()->beyond.leadershipTransfer;
+}
+
+void BeyondFigure2::extend(AppendEntries::Request& request) const {
+  request.round = as<Leader>()->beyond.round;
+}
+
+// The response is the last message in `out`. Changing it there saves a copy.
+void BeyondFigure2::extendResponseTo(const AppendEntries::Request& request, Effects& out) const {
+  auto& response = *std::get_if<AppendEntries::Response>(&out.send.back().envelope.message);
+  response.round = request.round;
+  response.writing = !allDurable();
+  if (settings.priority == 0) return;
+  response.priority = settings.priority;
+  response.couldWin = couldWin();
 }
 
 // Continues membership changes, reads, leases and outcomes of proposals after a step.

@@ -41,7 +41,7 @@ ServerSet BeyondFigure2::heardWithinTimeout(Time now) const {
   const auto hasAnswered = [&](ServerId peer) {
     return now < as<Leader>()->of(peer).beyond.heardAt + settings.electionTimeoutMin;
   };
-  return ServerSet{id} | those(configuration.voters | configuration.nextVoters, hasAnswered);
+  return ServerSet{id} | those(configuration.allVoters(), hasAnswered);
 }
 
 }  // namespace raft

@@ -59,15 +59,14 @@ void Figure2::countVotes(Time now, Effects& out) {
 
 void Figure2::sendRequestVotes(Effects& out) const {
   const Candidate& candidate = *as<Candidate>();
-  for (ServerId peer : configuration.voters | configuration.nextVoters) {
+  for (ServerId peer : configuration.allVoters()) {
     if (candidate.votesResponded.contains(peer)) continue;
-    send(peer,
-         RequestVote::Request{.term = currentTerm,
-                              .candidateId = id,
-                              .lastLogIndex = log.lastIndex(),
-                              .lastLogTerm = log.lastTerm(),
-                              .leadershipTransfer = candidate.beyond.leadershipTransfer},
-         out);
+    RequestVote::Request request{.term = currentTerm,
+                                 .candidateId = id,
+                                 .lastLogIndex = log.lastIndex(),
+                                 .lastLogTerm = log.lastTerm()};
+    beyond().extend(request);
+    send(peer, request, out);
   }
 }
 

@@ -9,7 +9,7 @@
 namespace raft {
 
 ElectionTimedOut timedOut(const Figure2&);
-BecameCandidate candidacy(const Figure2&, bool leadershipTransfer);
+BecameCandidate candidacy(const Figure2&, CandidateExtensions);
 VoteRefused refusal(const Figure2&, ServerId from, const RequestVote::Request&);
 VoteCounted voteCounted(const Figure2&, ServerId from, bool granted);
 BecameLeader elected(const Figure2&);
