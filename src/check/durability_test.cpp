@@ -99,9 +99,11 @@ TEST_F(Durability, WhatIsLostFromSharedStorageIsFound) {
   tellStep(safety, ms(45), server);
   const auto restartsWith = [&](const Log& log) {
     Safety copy = safety;
+    copy.crashed(ms(50), server, false);
     Server restarted = restored(server);
     restarted.log = log;
     copy.started(ms(60), restarted, true);
+    copy.crashed(ms(70), restarted, false);
     copy.started(ms(80), restarted, true);
     return propertiesOf(copy);
   };

@@ -84,7 +84,7 @@ bool Progress::canAgree(const ServerSet& servers) const {
   for (ServerId each : standing) {
     const Configuration& its = seen(each).configuration;
     if (!isMajority(servers, its) || !(standing - its.members()).empty()) return false;
-    canWin |= isMajority(wouldVote(each, servers), its);
+    canWin = canWin || isMajority(wouldVote(each, servers), its);
   }
   return canWin;
 }

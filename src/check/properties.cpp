@@ -46,14 +46,20 @@ void Machines::checkSame(Time now, ServerId server, const trace::Replied& reply)
   if (first.term != reply.entry.term) parted_ = std::min(parted_, reply.index);
   const bool sameState = first.digest == reply.digest;
   if ((sameState && first.reply == reply.reply) || parted_ <= reply.index) return;
+  differentResult(now, server, reply, first);
+}
+
+void Machines::differentResult(Time now, ServerId server, const trace::Replied& reply,
+                               const Known& first) {
   report({.property = Property::SameState,
           .time = now,
           .servers = {server, first.server},
           .entries = {{reply.index, reply.entry.term}},
           .earlier = first.since,
-          .sentence = sameState ? "{s1}'s reply to {e1} differs from {s2}'s at {then}"
-                                : "after {e1}, {s1}'s state machine differs from {s2}'s, which "
-                                  "applied it at {then}"});
+          .sentence = first.digest == reply.digest
+                          ? "{s1}'s reply to {e1} differs from {s2}'s at {then}"
+                          : "after {e1}, {s1}'s state machine differs from {s2}'s, which "
+                            "applied it at {then}"});
 }
 
 // "Commands take effect instantaneously and exactly once according to their first appearance in the

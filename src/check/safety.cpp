@@ -5,12 +5,31 @@
 
 namespace raft::check {
 
+namespace {
+
+// The last index up to which both logs share their storage, or 0.
+Index sharedUpTo(const Log& a, const Log& b) {
+  const Index first = std::max(a.baseIndex(), b.baseIndex()) + 1;
+  const Index both = std::min(a.lastIndex(), b.lastIndex());
+  return both >= first && &a[first] == &b[first] ? both : Index{0};
+}
+
+}  // namespace
+
+void Safety::crashed(Time, const Server& server, bool) { seen(server.id).logAtCrash = server.log; }
+
 void Safety::started(Time now, const Server& server, bool again) {
   servers_.resize(std::max<std::size_t>(servers_.size(), server.id.value));
   Seen& known = seen(server.id);
   Seen fresh;
+  // The entries from before the crash are checked. Hashing them again would take most of a restart.
+  const Index same = sharedUpTo(known.logAtCrash, server.log);
+  if (same > Index{0}) {
+    fresh.log = std::move(known.log);
+    fresh.log.resize(same.value + 1);
+  }
   if (server.log.baseIndex() > Index{0}) checkSnapshot(now, server, fresh);
-  checkLog(now, server, fresh, 1);
+  checkLog(now, server, fresh, same + 1);
   fresh.durable = durableOf(server, fresh);
   if (again) checkRestored(now, server, known, fresh.durable);
   known = std::move(fresh);

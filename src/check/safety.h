@@ -21,6 +21,7 @@ class Safety final : public Checker {
  public:
   void started(Time, const Server&, bool again) override;
   void stepped(const trace::Step&) override;
+  void crashed(Time, const Server&, bool losesDisk) override;
 
   bool operator==(const Safety&) const = default;
 
@@ -38,6 +39,7 @@ class Safety final : public Checker {
   struct Seen {
     std::vector<Chain> log = {Chain{0}};  // the chain at each index, from that of the empty log on
     Term lastTerm = 0;
+    Log logAtCrash = {};
     Term leaderOf = 0;  // the last term in which it was elected since it started
     Index base = 0;     // a snapshot replaces its log up to here
     Index commitIndex = 0;

@@ -103,8 +103,10 @@ TEST(SnapshotSafety, ARestartFromSnapshotAndTailFindsWhatWasWritten) {
   tellCompacted(safety, ms(2), s1);
   s1.lastWrite = 1;
   tellWritten(safety, ms(3), s1);
+  safety.crashed(ms(4), s1, false);
   safety.started(ms(5), follower(1, logAfter(2, 1, {2}), "xy"), true);
   EXPECT_EQ(safety.violation(), nullptr);
+  safety.crashed(ms(6), s1, false);
   safety.started(ms(7), follower(1, logAfter(2, 1, {}), "xy"), true);  // the tail is lost
   ASSERT_NE(safety.violation(), nullptr);
   EXPECT_EQ(safety.violation()->property, Property::Durability);

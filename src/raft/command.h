@@ -39,9 +39,7 @@ class Command {
   std::string_view bytes() const {
     return {isShared() ? reinterpret_cast<const char*>(block() + 1) : place_.data(), size_};
   }
-  bool operator==(const Command& other) const {
-    return size_ == other.size_ && std::memcmp(bytes().data(), other.bytes().data(), size_) == 0;
-  }
+  bool operator==(const Command& other) const { return bytes() == other.bytes(); }
 
  private:
   struct Block {  // the bytes follow it

@@ -37,7 +37,6 @@ void World::apply(Host& host, const Apply& apply, Observer& observer) {
   scratch_.replies.clear();
   Index index = apply.first;
   for (const Entry& entry : apply.entries) {
-    Command& reply = scratch_.replies.emplace_back();
     // A core with a mistake may skip entries. The checkers find that.
     if (index == host.machine.lastApplied() + 1) {
       const auto awaits = [&](const Client& client) {
@@ -45,13 +44,22 @@ void World::apply(Host& host, const Apply& apply, Observer& observer) {
                client.accepted == Accepted{.index = index, .term = entry.term};
       };
       Outcome outcome = host.machine.apply(index, entry);
-      outcome.index = index;
-      outcome.entry = entry;
-      outcome.awaited =
+      const std::uint64_t digest = host.machine.digest();
+      const bool awaited =
           outcome.kind != Outcome::Kind::Nothing && std::ranges::any_of(clients_, awaits);
-      outcome.digest = host.machine.digest();
-      observer.replied(now_, host.server.id, outcome);
-      reply = std::move(outcome.reply);
+      observer.replied(now_, host.server.id,
+                       {.index = index,
+                        .entry = entry,
+                        .kind = outcome.kind,
+                        .reply = outcome.reply,
+                        .session = outcome.session,
+                        .sequence = outcome.sequence,
+                        .expired = outcome.expired,
+                        .awaited = awaited,
+                        .digest = digest});
+      scratch_.replies.push_back(std::move(outcome.reply));
+    } else {
+      scratch_.replies.emplace_back();
     }
     ++index;
   }

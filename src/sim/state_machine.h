@@ -22,9 +22,15 @@ namespace raft::sim {
 
 using trace::operator==;  // the parts of a world are equal if all their fields are
 
-// The result of an entry. A state machine sets the fields from `kind` to `expired`, and the world
-// the others.
-using Outcome = trace::Replied;
+// The result of an entry.
+struct Outcome {
+  using Kind = OutcomeKind;
+  Kind kind = Kind::Nothing;
+  Command reply = {};                         // as text
+  std::uint64_t session = 0;                  // of the request, or the one that was opened; 0: none
+  std::uint64_t sequence = 0;                 // of a request of a session
+  std::optional<std::uint64_t> expired = {};  // the session that made room for a new one
+};
 
 // Applies only commands, and returns the reply.
 template <class T>
