@@ -22,7 +22,7 @@ void Safety::started(Time now, const Server& server, bool again) {
   servers_.resize(std::max<std::size_t>(servers_.size(), server.id.value));
   Seen& known = seen(server.id);
   Seen fresh;
-  // The entries from before the crash are checked. Hashing them again would take most of a restart.
+  // Skips the entries that were checked before the crash, because hashing a long log is slow.
   const Index same = sharedUpTo(known.logAtCrash, server.log);
   if (same > Index{0}) {
     fresh.log = std::move(known.log);

@@ -74,7 +74,7 @@ class Run : private trace::Observers<Run> {
   // Performs the next event or the next step of the scenario. Requires !done().
   void advance(trace::Narrator* narrator = nullptr);
   // Does the same for all events before the next step, and for that step, or up to a violation.
-  // This is faster. If the scenario must look at the world after each event, it performs only one.
+  // This is faster. It equals advance() while the scenario checks a condition after each event.
   void advanceByStep(trace::Narrator* narrator = nullptr);
   bool done() const { return done_; }
   // Continues to the end, or until `stop` returns true. Calls it regularly.
