@@ -16,7 +16,7 @@ void DirectCluster::elect(std::uint32_t servers, std::uint64_t compacted) {
   const raft::ServerSet voters = raft::ServerSet::firstServers(servers);
   for (std::uint32_t id = 1; id <= servers; ++id) {
     raft::Settings settings;
-    settings.compactAfter = compacted;
+    settings.beyond.compactAfter = compacted;
     // Server 1 stands for election before anyone else would.
     if (id == 1) settings.electionTimeoutMax = settings.electionTimeoutMin;
     if (id != 1) settings.electionTimeoutMin = settings.electionTimeoutMax;

@@ -79,7 +79,8 @@ class Cluster {
     const bool alone = neglects(Neglect::BeginsWithAnotherConfiguration) && id == 1;
     const raft::ServerSet voters = alone ? raft::ServerSet{1} : raft::ServerSet{1, 2, 3};
     const raft::Settings settings{
-        .leases = true, .compactAfter = 5, .leaderStickiness = true, .checkQuorum = true};
+        .beyond = {
+            .leases = true, .compactAfter = 5, .leaderStickiness = true, .checkQuorum = true}};
     return raft::Server::start(id, voters, settings, chance_.next(), now_, disk);
   }
 

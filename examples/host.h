@@ -55,12 +55,12 @@ class Host {
   }
 
  private:
-  static constexpr raft::Settings settings{.compactAfter = 200,
-                                           .preVote = true,
-                                           .leaderStickiness = true,
-                                           .checkQuorum = true,
-                                           .maxMessagesInFlight = 8,
-                                           .conflictHints = true};
+  static constexpr raft::Settings settings{.beyond = {.compactAfter = 200,
+                                                      .preVote = true,
+                                                      .leaderStickiness = true,
+                                                      .checkQuorum = true,
+                                                      .maxMessagesInFlight = 8,
+                                                      .conflictHints = true}};
 
   struct Arrival {
     std::optional<raft::Input> input;

@@ -117,7 +117,7 @@ bool Progress::timely(const ServerSet& servers) const {
   Duration heartbeat = Duration(0);
   bool checked = false;  // whether a leader needs answers to its heartbeats
   for (ServerId each : servers) {
-    checked |= seen(each).settings.checkQuorum;
+    checked |= seen(each).settings.beyond.checkQuorum;
     least = std::min(least, seen(each).settings.electionTimeoutMin);
     heartbeat = std::max(heartbeat, seen(each).settings.heartbeatInterval);
   }
@@ -135,10 +135,13 @@ std::optional<Duration> Progress::boundFor(const ServerSet& servers) const {
   Duration withheld = Duration(0);  // the longest time that a server withholds its vote
   for (ServerId each : servers) {
     const Settings& its = seen(each).settings;
+    const SettingsExtensions& more = its.beyond;
     // Or it steps down because of the usual speed of its disk.
-    if (its.writeTimeout != Duration(0) && its.writeTimeout <= disk) return std::nullopt;
-    if (its.preVote) window = 3 * message + 4 * disk;
-    if (its.preVote || its.leaderStickiness) withheld = std::max(withheld, its.electionTimeoutMin);
+    if (more.writeTimeout != Duration(0) && more.writeTimeout <= disk) return std::nullopt;
+    if (more.preVote) window = 3 * message + 4 * disk;
+    if (more.preVote || more.leaderStickiness) {
+      withheld = std::max(withheld, its.electionTimeoutMin);
+    }
   }
   const auto settingsOf = [&](ServerId id) -> const Settings& { return seen(id).settings; };
   Duration attempt = Duration(0);

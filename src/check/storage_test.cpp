@@ -87,12 +87,12 @@ TEST(Progress, IsOwedAgainOnlyWhenEachDiskWorks) {
 }
 
 TEST(Progress, ADiskSlowerThanTheWriteTimeoutPromisesNothing) {
-  EXPECT_TRUE(finds(began({}, {.writeTimeout = ms(1)})));
+  EXPECT_TRUE(finds(began({}, {.beyond = {.writeTimeout = ms(1)}})));
   ProgressSettings slow = quick;
   slow.diskLatencyMax = ms(10);
   for (const Duration timeout : {ms(10), ms(11)}) {
     Progress progress(slow);
-    const Settings settings{.writeTimeout = timeout};
+    const Settings settings{.beyond = {.writeTimeout = timeout}};
     for (ServerId id : {1, 2, 3}) {
       progress.started(
           ms(0), {{{.id = id, .configuration = {{1, 2, 3}}, .settings = settings}, {}}}, false);

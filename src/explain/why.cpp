@@ -39,8 +39,9 @@ void sayContentment(const Server& server, Sentences& answer) {
              follower->leaderId ? "has heard" : "may have heard",
              follower->leaderId ? answer.view.phrase("leader %", follower->leaderId) : "a leader",
              server.settings.electionTimeoutMin,
-             server.settings.leaderStickiness ? "votes for no other server (thesis §4.2.3)."
-                                              : "refuses pre-votes to others (thesis §9.6).");
+             server.settings.beyond.leaderStickiness
+                 ? "votes for no other server (thesis §4.2.3)."
+                 : "refuses pre-votes to others (thesis §9.6).");
 }
 
 // The server whose election timeout elapses next.
@@ -132,7 +133,7 @@ void sayWhoRefuses(const Server& server, Sentences& answer) {
 void sayPriority(const Server& server, Sentences& answer) {
   const View& view = answer.view;
   const Server* leader = leaderOf(view);
-  if (!leader || leader->settings.priority >= server.settings.priority) return;
+  if (!leader || leader->settings.beyond.priority >= server.settings.beyond.priority) return;
   const LeaderExtensions& its = leader->as<Leader>()->beyond;
   const std::string silence = whyNoTalk(view, leader->id, server.id);
   const Progress* known = progressOf(view, server.id);
@@ -147,7 +148,7 @@ void sayPriority(const Server& server, Sentences& answer) {
                         wait)
           : view.phrase("will transfer leadership once % could win an election", server.id);
   answer.say("Leader % has the lower priority, % < %, and % (thesis §3.10).", leader->id,
-             leader->settings.priority, server.settings.priority, what);
+             leader->settings.beyond.priority, server.settings.beyond.priority, what);
 }
 
 }  // namespace
@@ -240,7 +241,7 @@ Answer whyRole(const View& view, ServerId server) {
     return answer.say("It does not know yet that % leads the newer term % (§5.1).", newest->id,
                       newest->currentTerm);
   }
-  if (!s.settings.canLead) {
+  if (!s.settings.beyond.canLead) {
     return answer.say("% is set not to lead, so it starts no election.", server);
   }
   const std::string outside = whyNoMember(view, server);

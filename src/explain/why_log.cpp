@@ -28,7 +28,7 @@ bool isCommitted(const View& view, Index index) {
 // The leader's messages to a follower that lacks the entry.
 std::string whatItSends(const View& view, const Server& leader, ServerId to, Index index) {
   const Progress& p = leader.as<Leader>()->of(to);
-  const Settings& its = leader.settings;
+  const SettingsExtensions& its = leader.settings.beyond;
   if (its.maxMessagesInFlight <= 1 || !p.beyond.waiting || index < p.nextIndex) {
     return view.phrase("% is sending it (§5.3)", leader.id);
   }
@@ -283,7 +283,7 @@ Answer whySnapshot(const View& view, ServerId id) {
                receiving->size);
   }
   const std::uint64_t applied = server.lastApplied.value - base.value;
-  const std::uint64_t after = server.settings.compactAfter;
+  const std::uint64_t after = server.settings.beyond.compactAfter;
   answer.say("% has applied % entr{y|ies}%; % (§7).", id, applied, has ? " since" : "",
              applied == 0 ? "so there is nothing to take a snapshot of"
              : after == 0 ? "it takes a snapshot only on request"

@@ -244,7 +244,7 @@ TEST(Why, NotLeaderAndLeader) {
 // By the server's own clock: the world's may be far ahead of it.
 TEST(Why, NoVoteFromAServerThatHearsALeader) {
   World world({});
-  world.of(2).settings.leaderStickiness = true;
+  world.of(2).settings.beyond.leaderStickiness = true;
   world.of(2).role =
       Follower{.leaderId = ServerId{1}, .beyond = {.withholdVotesUntil = milliseconds(50)}};
   const auto content = testing::Contains(
@@ -313,7 +313,7 @@ TEST(Why, AnEntryIsHeldBackBecauseTooManyMessagesAreUnanswered) {
   trace::Observer nobody;
   Settings settings;
   settings.noopAtElection = false;
-  settings.maxMessagesInFlight = 2;
+  settings.beyond.maxMessagesInFlight = 2;
   trace::TestCluster cluster(nobody, {{}, {}, {}}, settings,
                              {milliseconds(10), milliseconds(700), milliseconds(800)});
   cluster.runUntil(milliseconds(30));

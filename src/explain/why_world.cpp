@@ -194,7 +194,7 @@ Answer whyElectionsFail(const View& view) {
     return its.sum() >= view[its.candidate].settings.electionTimeoutMax;
   };
   const ServerSet slowDisks = those(electable(view), [&](ServerId id) {
-    const Duration bound = view[id].settings.writeTimeout;
+    const Duration bound = view[id].settings.beyond.writeTimeout;
     return bound != Duration(0) && view.writeTime[id.value - 1] > bound;
   });
   const bool fail = std::ranges::all_of(elections, [&](const ElectionTime& its) {
@@ -210,7 +210,7 @@ Answer whyElectionsFail(const View& view) {
   if (!slowDisks.empty()) {
     const ServerId one = *slowDisks.begin();
     answer.say("A write takes at least % on %, and the write timeout is %.",
-               view.writeTime[one.value - 1], slowDisks, view[one].settings.writeTimeout);
+               view.writeTime[one.value - 1], slowDisks, view[one].settings.beyond.writeTimeout);
     answer.say("So each candidate returns to follower before its own vote is durable.");
   }
   return answer;

@@ -228,14 +228,16 @@ TEST(Simpler, OfAMessageThatIsLateOrDoubled) {
 TEST(Simpler, OfALeaseKeepsTheSettingsThatItNeeds) {
   Scenario scenario = generate(1);
   for (sim::HostSettings& each : scenario.world.hosts) {
-    each.raft = {.leases = true, .leaderStickiness = true};
+    each.raft = {.beyond = {.leases = true, .leaderStickiness = true}};
   }
   const std::vector<Scenario> all = withSimplerSettings(scenario);
   EXPECT_FALSE(all.empty());
   for (const Scenario& simpler : all) {
     const auto hosts = simpler.world.hosts;
-    const auto leases = [](const sim::HostSettings& each) { return each.raft.leases; };
-    const auto isSticky = [](const sim::HostSettings& each) { return each.raft.leaderStickiness; };
+    const auto leases = [](const sim::HostSettings& each) { return each.raft.beyond.leases; };
+    const auto isSticky = [](const sim::HostSettings& each) {
+      return each.raft.beyond.leaderStickiness;
+    };
     EXPECT_TRUE(std::ranges::none_of(hosts, leases) || std::ranges::all_of(hosts, isSticky));
   }
 }

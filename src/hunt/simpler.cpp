@@ -154,9 +154,9 @@ std::vector<Action::What> simplerActions(const Action::What& what) {
 bool mayHaveLeases(const Scenario& scenario) {
   const std::vector<sim::HostSettings>& all = scenario.world.hosts;
   const Duration timeout = all[0].raft.electionTimeoutMin;
-  return std::ranges::none_of(all, ofRaft(&Settings::leases)) ||
+  return std::ranges::none_of(all, ofRaft(&SettingsExtensions::leases)) ||
          std::ranges::all_of(all, [&](const sim::HostSettings& each) {
-           return each.raft.leaderStickiness && each.raft.electionTimeoutMin == timeout;
+           return each.raft.beyond.leaderStickiness && each.raft.electionTimeoutMin == timeout;
          });
 }
 

@@ -1,4 +1,4 @@
-// A leader refuses proposals while more than Settings::maxUncommittedBytes wait to be committed.
+// A leader refuses proposals while more than maxUncommittedBytes wait to be committed.
 #include <gtest/gtest.h>
 
 #include "raft/effort_test_support.h"
@@ -10,7 +10,7 @@ namespace {
 
 Settings backPressure(std::uint64_t bytes) {
   Settings settings = plain;
-  settings.maxUncommittedBytes = bytes;
+  settings.beyond.maxUncommittedBytes = bytes;
   return settings;
 }
 

@@ -22,10 +22,10 @@ enum class NewEntries : std::uint8_t {
 };
 
 struct BeyondFigure2 : Figure2, Extensions {
-  // Whether this server starts elections: it has Settings::canLead and is a voter, or was one until
-  // a configuration that may not be committed (thesis §4.2.2).
+  // Whether this server starts elections: it has the setting canLead and is a voter, or was one
+  // until a configuration that may not be committed (thesis §4.2.2).
   bool mayStand() const;
-  // Whether its disk takes longer for a write than Settings::writeTimeout.
+  // Whether its disk takes longer for a write than the setting writeTimeout allows.
   bool diskStalls(Time now) const { return stallsAt() <= now; }
   // Whether it leads, or heard from its leader within electionTimeoutMin (thesis §4.2.3).
   bool hearsLeader(Time now) const;
@@ -98,8 +98,8 @@ struct BeyondFigure2 : Figure2, Extensions {
   bool mustWait(const Message& message) const;
   bool allDurable() const { return writing.empty(); }
   Time stallsAt() const {
-    const bool patient = writing.empty() || settings.writeTimeout == Duration(0);
-    return patient ? Time::max() : writing.front().asked + settings.writeTimeout;
+    const bool patient = writing.empty() || settings.beyond.writeTimeout == Duration(0);
+    return patient ? Time::max() : writing.front().asked + settings.beyond.writeTimeout;
   }
 
   // leadership.cpp: a leader or candidate becomes a follower in the same term, for example because
@@ -108,7 +108,7 @@ struct BeyondFigure2 : Figure2, Extensions {
   void loseLeadership(Effects& out);
   bool lostQuorum(Time now) const;
   ServerSet heardWithinTimeout(Time now) const;
-  Time heardAt(Time now) const { return settings.checkQuorum ? now : Time{}; }  // of a peer
+  Time heardAt(Time now) const { return settings.beyond.checkQuorum ? now : Time{}; }  // of a peer
 
   // pre_vote.cpp
   void canvass(Time now, Effects& out);

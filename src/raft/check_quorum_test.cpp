@@ -9,7 +9,7 @@ namespace {
 // s1, elected in term 1 at 100 ms by the votes of all.
 Server leader(const ServerSet& voters = three) {
   Server s1 = Server::start(1, voters, extended, 1, ms(0));
-  s1.settings.preVote = false;
+  s1.settings.beyond.preVote = false;
   stepChecked(s1, ms(100), Timeout{});
   stepChecked(s1, ms(100), Written{1});
   for (ServerId peer : voters) stepChecked(s1, ms(100), vote(peer, 1, 1));
@@ -41,7 +41,7 @@ TEST(CheckQuorum, ALeaderThatHearsFromNobodyStepsDownWithinItsTerm) {
 
 TEST(CheckQuorum, IsOffUnlessTheSettingsSaySo) {
   Server s1 = leader();
-  s1.settings.checkQuorum = false;
+  s1.settings.beyond.checkQuorum = false;
   wait(s1, ms(5000));
   EXPECT_TRUE(s1.is<Leader>());
 }
@@ -70,7 +70,7 @@ TEST(CheckQuorum, AnyAnswerOfItsTermKeepsItsLeader) {
 // itself. Of s2 and s3 it hears s2 alone.
 TEST(CheckQuorum, ALeaderThatIsRemovedDoesNotCountItself) {
   Server s1 = leaderOf(1, 4, logOf({1, 4}), three);
-  s1.settings.checkQuorum = true;
+  s1.settings.beyond.checkQuorum = true;
   s1.commitIndex = s1.lastApplied = 2;
   stepChecked(s1, ms(1), ChangeConfiguration{.removed = {1}});
   ASSERT_EQ(s1.configuration, Configuration(ServerSet{2, 3}));

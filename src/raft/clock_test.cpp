@@ -9,7 +9,7 @@ namespace {
 // s1 of three has led since 100 ms by its clock, and s2 has answered its first heartbeats at 110.
 Server leaderWithLease() {
   Settings its = extended;
-  its.leases = true;
+  its.beyond.leases = true;
   Server s1 = Server::start(1, three, its, 7, ms(0));
   const auto hear = [&](Time now, const Message& message) {
     stepChecked(s1, now, Envelope{2, 1, message});

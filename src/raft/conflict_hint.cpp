@@ -35,7 +35,7 @@ Index lastNotAbove(const Log& log, Index limit, Term term) {
 // leader has no entry of a term above prevLogTerm. So the follower skips its entries of later
 // terms.
 void BeyondFigure2::addHint(const AppendEntries::Request& m, Effects& out) const {
-  if (!settings.conflictHints) return;
+  if (!settings.beyond.conflictHints) return;
   ConflictHint hint;
   hint.last = lastNotAbove(log, std::min(m.prevLogIndex, log.lastIndex()), m.prevLogTerm);
   hint.term = log.term(hint.last);

@@ -14,7 +14,7 @@ const ServerSet two{1, 2};
 
 Settings hints() {
   Settings settings = plain;
-  settings.conflictHints = true;
+  settings.beyond.conflictHints = true;
   return settings;
 }
 

@@ -84,10 +84,10 @@ struct Cluster {
   }
   // What lies beyond Figure 2 is on or off, at each server.
   static Settings settingsOf(Settings settings, Random& chance) {
-    settings.preVote = chance.chance(700'000);
-    settings.leaderStickiness = chance.chance(700'000);
-    settings.checkQuorum = chance.chance(700'000);
-    settings.priority = static_cast<std::uint32_t>(chance.below(3));
+    settings.beyond.preVote = chance.chance(700'000);
+    settings.beyond.leaderStickiness = chance.chance(700'000);
+    settings.beyond.checkQuorum = chance.chance(700'000);
+    settings.beyond.priority = static_cast<std::uint32_t>(chance.below(3));
     return settings;
   }
   Host& of(ServerId id) { return hosts[id.value - 1]; }

@@ -119,8 +119,8 @@ TEST(CrashPoints, NoFailedOrTornWriteLosesWhatIsCommittedOrElectsTwoLeaders) {
 // on half of the seeds with disks that fail.
 TEST(CrashPoints, NoCrashLosesWhatASnapshotStandsForOrLeavesAGapAfterIt) {
   Settings settings;
-  settings.compactAfter = 2;
-  settings.snapshotChunkBytes = 25;
+  settings.beyond.compactAfter = 2;
+  settings.beyond.snapshotChunkBytes = 25;
   std::uint64_t crashes = 0;
   for (std::uint64_t seed = 101; seed <= 100 + scaled(12) && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -137,7 +137,7 @@ TEST(CrashPoints, NoCrashWhileMembersChangeLosesWhatIsCommittedOrElectsTwoLeader
   for (std::uint64_t seed = 201; seed <= 200 + scaled(20) && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Settings settings;
-    if (seed % 3 == 0) settings.compactAfter = 3;
+    if (seed % 3 == 0) settings.beyond.compactAfter = 3;
     crashes += crashesOfRun(seed, 160, settings, seed % 2 == 0 ? 150'000 : 0, 100'000);
   }
   RecordProperty("crashes", std::to_string(crashes));

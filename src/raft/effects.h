@@ -7,7 +7,7 @@
 // protocol survives it if no message leaves before its write.
 //
 // The core handles bad disks. The host only reports what happened: WriteFailed, or Written, however
-// late. For a disk that stalls, see Settings::writeTimeout.
+// late. For a disk that stalls, see the setting writeTimeout.
 #pragma once
 #include <concepts>
 #include <cstdint>
@@ -75,14 +75,14 @@ struct NotLeader {
 struct Transferring {
   ServerId to;
 };
-// Settings::maxUncommittedBytes does not allow more. Ask again after entries were committed.
+// The setting maxUncommittedBytes does not allow more. Ask again after entries were committed.
 struct TooMuchUncommitted {
   std::uint64_t bytes = 0;  // that are uncommitted
 };
 using Proposed = std::variant<Accepted, NotLeader, Transferring, TooMuchUncommitted>;
 
 // The outcome of the commands that this server Accepted at log[first … last] in `term`, with
-// Settings::tellFates. The server reports each command once as Committed or Lost, as soon as it
+// the setting tellFates. The server reports each command once as Committed or Lost, as soon as it
 // knows. Before that, it may report it once as Unknown. After a crash it reports nothing about
 // earlier commands. A client can use the result of a Committed command, safely repeat a Lost one,
 // and for an Unknown one either wait or repeat it in a session.
@@ -120,7 +120,7 @@ using ReadAnswer = std::variant<ReadAccepted, NotLeader>;
 // The answer to a Compact, or a request for one.
 enum class Compaction : std::uint8_t {
   None,
-  Wanted,  // Settings::compactAfter entries were applied: the host should give a Compact
+  Wanted,  // compactAfter entries were applied: the host should give a Compact
   Done,
   NotApplied,  // refused: the entry at that index is not applied
   Already,     // refused: a snapshot already replaces the entry at that index

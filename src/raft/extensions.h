@@ -33,7 +33,7 @@ struct CandidateExtensions {
 struct Window {
   struct InFlight {
     Index last;               // the last entry of the message
-    std::uint64_t bytes = 0;  // of its entries, if Settings::maxBytesInFlight bounds them
+    std::uint64_t bytes = 0;  // of its entries, if the setting maxBytesInFlight bounds them
   };
   std::vector<InFlight> messages = {};  // in order
   std::uint64_t bytes = 0;              // the sum of theirs

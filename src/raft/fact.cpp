@@ -15,7 +15,7 @@ ElectionTimedOut timedOut(const Figure2& s) {
   return {.role = roleOf(s),
           .leaderId = s.leader(),
           .preVoted = follower && follower->beyond.canvass,
-          .canLead = s.settings.canLead};
+          .canLead = s.settings.beyond.canLead};
 }
 
 BecameCandidate candidacy(const Figure2& s, CandidateExtensions more) {

@@ -28,7 +28,7 @@ struct ElectionTimedOut {
   std::optional<Duration> waited = {};    // since the timer was set; an observer adds it
   std::optional<ServerId> leaderId = {};  // the leader from which a follower heard nothing
   bool preVoted = false;                  // it had no majority of pre-votes
-  bool canLead = true;                    // Settings::canLead
+  bool canLead = true;                    // the setting of this name
 };
 struct BecameCandidate {
   Term termBefore = {};

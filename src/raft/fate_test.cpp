@@ -16,7 +16,7 @@ using Fates = std::vector<Fate>;
 // s1 leads term 4 with 1^1 2^2, both committed.
 Server leader() {
   Server s1 = leaderOf(1, 4, logOf({1, 2}), three);
-  s1.settings.tellFates = s1.busy = true;
+  s1.settings.beyond.tellFates = s1.busy = true;
   s1.commitIndex = s1.lastApplied = 2;
   return s1;
 }
@@ -58,7 +58,7 @@ TEST(Fate, WhatIsAppliedIsCommitted) {
 
 TEST(Fate, IsNotToldUnlessTheSettingsSaySo) {
   Server s1 = leader();
-  s1.settings.tellFates = false;
+  s1.settings.beyond.tellFates = false;
   stepChecked(s1, ms(1), Propose{{"3^4"}});
   stepChecked(s1, ms(1), Written{1});
   EXPECT_EQ(stepChecked(s1, ms(2), accepts(2, 2, 3)).more->fates, Fates{});
@@ -243,8 +243,8 @@ TEST(Fate, OfEveryProposalIsToldRightlyAndOnce) {
     Settings settings = plain;
     settings.electionTimeoutMax = ms(200);
     settings.noopAtElection = true;
-    settings.tellFates = true;
-    settings.maxMessagesInFlight = seed % 2 == 0 ? 1 : 4;
+    settings.beyond.tellFates = true;
+    settings.beyond.maxMessagesInFlight = seed % 2 == 0 ? 1 : 4;
     UnreliableCluster cluster(5, settings, seed);
     Fates5Servers fates(cluster);
     for (int i = 0; i < 1500 && !HasFailure(); ++i) cluster.happen();

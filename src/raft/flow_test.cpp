@@ -24,7 +24,7 @@ Server leader(Settings settings) {
 
 Settings pipelined(std::uint32_t messages) {
   Settings settings = plain;
-  settings.maxMessagesInFlight = messages;
+  settings.beyond.maxMessagesInFlight = messages;
   return settings;
 }
 
@@ -188,7 +188,7 @@ TEST(Flow, AHeartbeatsAnswerDoesNotEndTheProbingWhileEntriesAreUnderWay) {
 
 TEST(Flow, AMessageCarriesNoMoreEntriesThanTheSettingsAllow) {
   Settings settings = pipelined(9);
-  settings.maxEntriesPerMessage = 2;
+  settings.beyond.maxEntriesPerMessage = 2;
   Server s1 = leader(settings);
   EXPECT_EQ(sentToS2(stepChecked(s1, ms(1), Propose{{"a", "b", "c", "d", "e"}})),
             (Sent{{4, 2}, {6, 2}, {8, 1}}));
@@ -196,7 +196,7 @@ TEST(Flow, AMessageCarriesNoMoreEntriesThanTheSettingsAllow) {
 
 TEST(Flow, BoundedMessagesGoOneAtATimeWithoutPipelining) {
   Settings settings = plain;
-  settings.maxEntriesPerMessage = 2;
+  settings.beyond.maxEntriesPerMessage = 2;
   Server s1 = leader(settings);
   s1.as<Leader>()->of(2) = {.nextIndex = 5, .matchIndex = 4};
   EXPECT_EQ(sentToS2(stepChecked(s1, ms(1), Propose{{"a", "b", "c"}})), (Sent{{4, 2}}));
@@ -207,7 +207,7 @@ TEST(Flow, BoundedMessagesGoOneAtATimeWithoutPipelining) {
 
 TEST(Flow, AMessageCarriesNoMoreBytesThanTheSettingsAllow) {
   Settings settings = pipelined(9);
-  settings.maxBytesPerMessage = 7;
+  settings.beyond.maxBytesPerMessage = 7;
   Server s1 = leader(settings);
   EXPECT_EQ(sentToS2(stepChecked(s1, ms(1), Propose{{"12345", "12", "1", "", "123456", "12"}})),
             (Sent{{4, 2}, {6, 3}, {9, 1}}));
@@ -216,7 +216,7 @@ TEST(Flow, AMessageCarriesNoMoreBytesThanTheSettingsAllow) {
 // A message bounded in bytes always carries an entry, or the log would end there for ever.
 TEST(Flow, AnEntryLargerThanAnyBoundGoesAlone) {
   Settings settings = pipelined(9);
-  settings.maxBytesPerMessage = 4;
+  settings.beyond.maxBytesPerMessage = 4;
   Server s1 = leader(settings);
   EXPECT_EQ(sentToS2(stepChecked(s1, ms(1), Propose{{"1", "12345", "1"}})),
             (Sent{{4, 1}, {5, 1}, {6, 1}}));
@@ -224,7 +224,7 @@ TEST(Flow, AnEntryLargerThanAnyBoundGoesAlone) {
 
 TEST(Flow, BytesInFlightAreBounded) {
   Settings settings = pipelined(9);
-  settings.maxBytesInFlight = 10;
+  settings.beyond.maxBytesInFlight = 10;
   Server s1 = leader(settings);
   EXPECT_EQ(sentToS2(stepChecked(s1, ms(1), Propose{{"123456"}})), (Sent{{4, 1}}));
   // Only what fits into the window, and what follows waits …
@@ -253,13 +253,13 @@ Settings anySettings(Random& random) {
   Settings settings = plain;
   settings.electionTimeoutMax = ms(200);
   settings.noopAtElection = true;
-  settings.maxMessagesInFlight = static_cast<std::uint32_t>(random.below(5)) + 1;
-  settings.maxEntriesPerMessage = random.below(4);
-  settings.maxBytesPerMessage = random.chance(500'000) ? 0 : random.below(60) + 1;
-  settings.maxBytesInFlight = random.chance(500'000) ? 0 : random.below(90) + 1;
-  settings.maxUncommittedBytes = random.chance(500'000) ? 0 : random.below(200) + 1;
-  settings.conflictHints = random.chance(500'000);
-  settings.tellFates = random.chance(500'000);
+  settings.beyond.maxMessagesInFlight = static_cast<std::uint32_t>(random.below(5)) + 1;
+  settings.beyond.maxEntriesPerMessage = random.below(4);
+  settings.beyond.maxBytesPerMessage = random.chance(500'000) ? 0 : random.below(60) + 1;
+  settings.beyond.maxBytesInFlight = random.chance(500'000) ? 0 : random.below(90) + 1;
+  settings.beyond.maxUncommittedBytes = random.chance(500'000) ? 0 : random.below(200) + 1;
+  settings.beyond.conflictHints = random.chance(500'000);
+  settings.beyond.tellFates = random.chance(500'000);
   return settings;
 }
 
@@ -272,9 +272,9 @@ void checkBounds(const Settings& its, const Effects& effects) {
     const auto within = [](std::uint64_t value, std::uint64_t bound) {
       return bound == 0 || value <= bound;
     };
-    EXPECT_TRUE(within(m->entries.size(), its.maxEntriesPerMessage)) << m->entries.size();
-    EXPECT_TRUE(within(bytes, its.maxBytesPerMessage)) << bytes;
-    EXPECT_TRUE(within(bytes, its.maxBytesInFlight)) << bytes;
+    EXPECT_TRUE(within(m->entries.size(), its.beyond.maxEntriesPerMessage)) << m->entries.size();
+    EXPECT_TRUE(within(bytes, its.beyond.maxBytesPerMessage)) << bytes;
+    EXPECT_TRUE(within(bytes, its.beyond.maxBytesInFlight)) << bytes;
   }
 }
 

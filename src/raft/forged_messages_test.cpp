@@ -66,7 +66,7 @@ std::vector<Server> inEachRole() {
   all[5].as<Leader>()->beyond.transfer = Transfer{.to = 2, .deadline = ms(99)};
   for (Server& server : std::span(all).subspan(3)) {
     server.settings = extended;
-    server.busy = extended.leases || extended.tellFates;
+    server.busy = extended.beyond.leases || extended.beyond.tellFates;
   }
   std::ranges::copy(whileMembersChange(), std::back_inserter(all));
   return all;

@@ -51,7 +51,7 @@ bool BeyondFigure2::mustStepDown(Time now, Effects& out) {
     stepDown(StepDownCause::DiskStalls, now, out);
     return true;
   }
-  if (!settings.checkQuorum || !is<Leader>() || !lostQuorum(now)) return false;
+  if (!settings.beyond.checkQuorum || !is<Leader>() || !lostQuorum(now)) return false;
   stepDown(StepDownCause::NoMajority, now, out);
   return true;
 }
@@ -63,7 +63,7 @@ bool BeyondFigure2::isAstray(const Envelope& envelope) const {
 
 // With pre-vote, a server asks the others before it starts an election (thesis §9.6).
 bool BeyondFigure2::beginsPreVote(Time now, Effects& out) {
-  if (!settings.preVote) return false;
+  if (!settings.beyond.preVote) return false;
   canvass(now, out);
   return true;
 }
@@ -75,7 +75,7 @@ void BeyondFigure2::standAside(Time now, Effects& out) {
 
 void BeyondFigure2::beginLeading(Time now, Effects& out) {
   Leader& leader = *as<Leader>();
-  if (settings.checkQuorum) {
+  if (settings.beyond.checkQuorum) {
     for (Progress& progress : leader.progress) progress.beyond.heardAt = now;
   }
   leader.beyond.changing = configurationIndex > commitIndex || configuration.isJoint();
@@ -102,7 +102,7 @@ bool BeyondFigure2::refuses(const Propose& proposal, Effects& out) {
   } else if (const std::optional<Transfer>& transfer = leading->beyond.transfer) {
     out.proposed = Transferring{.to = transfer->to};
   } else {
-    return settings.maxUncommittedBytes != 0 && tooMuchUncommitted(proposal, out);
+    return settings.beyond.maxUncommittedBytes != 0 && tooMuchUncommitted(proposal, out);
   }
   return true;
 }
@@ -122,7 +122,7 @@ void BeyondFigure2::refuseStranger(ServerId from, Ignored why, Effects& out) con
 // A heartbeat ends a pre-vote, unless the leader asked for it. For a while, this server then
 // refuses to vote for others (thesis §4.2.3).
 void BeyondFigure2::heardLeader(Follower& follower, Time now) {
-  if (!settings.leaderStickiness && !settings.preVote) return;
+  if (!settings.beyond.leaderStickiness && !settings.beyond.preVote) return;
   follower.beyond.withholdVotesUntil = now + settings.electionTimeoutMin;
   Rare<Canvass>& canvass = follower.beyond.canvass;
   if (canvass && !canvass->leadershipTransfer) canvass.reset();
@@ -155,7 +155,7 @@ Progress* BeyondFigure2::heardFrom(ServerId from, Leader& leader, Round round, T
   Progress& progress = leader.progress.data()[from.value - 1];  // each member has its place
   if (round < progress.beyond.since) return ignore(Ignored::BeforeJoining);
   progress.beyond.round = std::max(progress.beyond.round, round);
-  if (settings.checkQuorum) progress.beyond.heardAt = now;
+  if (settings.beyond.checkQuorum) progress.beyond.heardAt = now;
   progress.beyond.unanswered = 0;
   return &progress;
 }
@@ -197,11 +197,11 @@ Index BeyondFigure2::nextAtHeartbeat(const Progress& progress) {
 void BeyondFigure2::considerTransfer(ServerId from, const AppendEntries::Response& m, Time now,
                                      Effects& out) {
   if (as<Leader>()->beyond.transfer) sendTimeoutNow(out);
-  if (m.priority > settings.priority) yield(from, m.couldWin, now, out);
+  if (m.priority > settings.beyond.priority) yield(from, m.couldWin, now, out);
 }
 
 void BeyondFigure2::noteProposal(Index first, const Propose& proposal) {
-  if (settings.tellFates) rememberProposal(first, proposal.commands.size());
+  if (settings.beyond.tellFates) rememberProposal(first, proposal.commands.size());
 }
 
 void BeyondFigure2::noteStored(NewEntries kind, Index kept, Effects& out) {
@@ -209,21 +209,21 @@ void BeyondFigure2::noteStored(NewEntries kind, Index kept, Effects& out) {
 }
 
 void BeyondFigure2::noteSuccess(ServerId from, Progress& progress, Effects& out) const {
-  if (settings.maxMessagesInFlight > 1) noteAcknowledged(from, progress, out);
+  if (settings.beyond.maxMessagesInFlight > 1) noteAcknowledged(from, progress, out);
 }
 
 void BeyondFigure2::noteApplied(Effects& out) {
-  if (settings.compactAfter != 0) askToCompact(out);
+  if (settings.beyond.compactAfter != 0) askToCompact(out);
 }
 
 // Lowers `next` further if the refusal has a conflict hint (§5.3).
 void BeyondFigure2::skipConflicts(const Progress& progress, const AppendEntries::Response& m,
                                   Index& next) const {
-  if (settings.conflictHints && m.hint.given()) next = nextIndexByHint(progress, m.hint);
+  if (settings.beyond.conflictHints && m.hint.given()) next = nextIndexByHint(progress, m.hint);
 }
 
 void BeyondFigure2::beginHeartbeats(Time now) {
-  if (settings.leases) beginLeaseRound(now);
+  if (settings.beyond.leases) beginLeaseRound(now);
 }
 
 void BeyondFigure2::extend(RequestVote::Request& request) const {
@@ -239,8 +239,8 @@ void BeyondFigure2::extendResponseTo(const AppendEntries::Request& request, Effe
   auto& response = *std::get_if<AppendEntries::Response>(&out.send.back().envelope.message);
   response.round = request.round;
   response.writing = !allDurable();
-  if (settings.priority == 0) return;
-  response.priority = settings.priority;
+  if (settings.beyond.priority == 0) return;
+  response.priority = settings.beyond.priority;
   response.couldWin = couldWin();
 }
 
@@ -248,10 +248,10 @@ void BeyondFigure2::extendResponseTo(const AppendEntries::Request& request, Effe
 [[gnu::noinline]] void BeyondFigure2::goOn(Time now, Effects& out) {
   const Leader* leader = as<Leader>();
   if (leader && leader->beyond.changing) carryOnChange(now, out);
-  if (readsEnded != lastRead || settings.leases) goOnWithReads(out);
-  if (settings.tellFates) tellFates(out);
+  if (readsEnded != lastRead || settings.beyond.leases) goOnWithReads(out);
+  if (settings.beyond.tellFates) tellFates(out);
   leader = as<Leader>();
-  busy = settings.leases || settings.tellFates || readsEnded != lastRead ||
+  busy = settings.beyond.leases || settings.beyond.tellFates || readsEnded != lastRead ||
          (leader && leader->beyond.changing);
 }
 

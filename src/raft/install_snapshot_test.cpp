@@ -101,7 +101,7 @@ TEST(Compact, ALaterSnapshotReplacesTheOneBefore) {
 // §7: "One simple strategy is to take a snapshot when the log reaches a fixed size".
 TEST(Compact, IsAskedForWhenAsMuchWasAppliedAsTheSettingsSay) {
   Server s2 = followerOf(2, 4, logOf({1, 1, 1, 1, 1, 1, 1, 4}), three);
-  s2.settings.compactAfter = 3;
+  s2.settings.beyond.compactAfter = 3;
   const auto commit = [&](Index index) {
     return stepChecked(s2, ms(10), Envelope{1, 2, AppendEntries::Request{4, 1, 8, 4, {}, index}})
         .more->compaction;

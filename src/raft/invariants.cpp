@@ -29,7 +29,7 @@ bool hasLatestConfiguration(const Server& s) {
 
 bool hasToGoOn(const Server& s) {
   const Leader* leader = s.as<Leader>();
-  return s.settings.leases || s.settings.tellFates || s.readsEnded != s.lastRead ||
+  return s.settings.beyond.leases || s.settings.beyond.tellFates || s.readsEnded != s.lastRead ||
          (leader && leader->beyond.changing);
 }
 
@@ -74,7 +74,7 @@ const char* brokenInFollower(const Server& s, const Follower& f) {
 const char* brokenInWindow(const Server& s, const Progress& p) {
   if (!p.beyond.window) return nullptr;
   const Window& window = *p.beyond.window;
-  const Settings& its = s.settings;
+  const SettingsExtensions& its = s.settings.beyond;
   Index last = p.matchIndex;
   std::uint64_t bytes = 0;
   bool inOrder = true;
@@ -184,7 +184,7 @@ const char* brokenInChange(const Vitals& b, const Server& a) {
            holds("a leader stays one until its term ends (§5.2)",
                  !sameTerm || b.role != Leader || role == Leader || !a.writing.empty() ||
                      (role == Follower &&
-                      (a.settings.checkQuorum || !a.configuration.isVoter(a.id)))) &&
+                      (a.settings.beyond.checkQuorum || !a.configuration.isVoter(a.id)))) &&
            holds("only a candidate becomes leader (§5.2)",
                  role != Leader || (sameTerm && b.role != Follower)) &&
            holds("a leader commits by counting only entries of its own term (§5.4.2)",

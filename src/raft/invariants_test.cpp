@@ -115,11 +115,11 @@ std::vector<Case> replication() {
       {"the entries between matchIndex and nextIndex are in flight", pipelines(),
        [](Step& s) { leaderOf(s).of(1).beyond.window->messages.pop_back(); }},
       {"the messages in flight are within the limits of the settings", pipelines(),
-       [](Step& s) { s.after.settings.maxMessagesInFlight = 1; }},
+       [](Step& s) { s.after.settings.beyond.maxMessagesInFlight = 1; }},
       {"a leader waits if and only if the window is full", pipelines(),
        [](Step& s) { leaderOf(s).of(1).beyond.waiting = false; }},
       {"a leader waits if and only if the window is full", pipelines(),
-       [](Step& s) { s.after.settings.maxMessagesInFlight = 3; }},
+       [](Step& s) { s.after.settings.beyond.maxMessagesInFlight = 3; }},
       {"a leader sends what the window allows", pipelines(),
        [](Step& s) {
          leaderOf(s).of(1) = {.nextIndex = 3, .matchIndex = 2, .beyond = {.window = Window{}}};
@@ -154,7 +154,7 @@ std::vector<Case> changes() {
       {"a leader stays one until its term ends (§5.2)", idle(),
        [](Step& s) {
          s.before.role = RoleName::Leader;
-         s.after.settings.checkQuorum = true;
+         s.after.settings.beyond.checkQuorum = true;
          s.after.role = Candidate{.votesResponded = {2}, .votesGranted = {2}};
          s.before.votedFor = s.after.votedFor = 2;
        }},

@@ -111,7 +111,7 @@ inline Step handsOver() {
 // s2 leads term 4, and two messages are in flight to s1, which are all that the settings allow.
 inline Step pipelines() {
   Step step = leads();
-  step.after.settings.maxMessagesInFlight = 2;
+  step.after.settings.beyond.maxMessagesInFlight = 2;
   step.after.as<Leader>()->of(1) = {
       .nextIndex = 4,
       .matchIndex = 1,

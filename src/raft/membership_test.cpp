@@ -265,8 +265,8 @@ TEST(Membership, ANewcomerThatReceivesASnapshotIsNotGivenUp) {
   Server s1 = leaderOf(1, 2, logAfter(2, 2, {2}), three);
   s1.snapshot = {2, 2, three, "0123456789"};
   s1.commitIndex = s1.lastApplied = 3;
-  s1.settings.snapshotChunkBytes = 1;
-  s1.settings.catchUpPatience = ms(50);
+  s1.settings.beyond.snapshotChunkBytes = 1;
+  s1.settings.beyond.catchUpPatience = ms(50);
   Leader& leader = *s1.as<Leader>();
   leader.of(2) = leader.of(3) = {.nextIndex = 4, .matchIndex = 3};
   const Effects begun = stepChecked(s1, ms(1), ChangeConfiguration{.voters = {4}});

@@ -59,7 +59,7 @@ struct AppendEntries {
     std::uint32_t priority = 0;  // of the follower (transfer.cpp)
     bool writing = false;        // the follower's disk still writes, so it may hold back responses
     bool couldWin = false;       // a majority would vote for the follower
-    ConflictHint hint = {};      // only in a refusal, with Settings::conflictHints
+    ConflictHint hint = {};      // only in a refusal, with the setting conflictHints
   };
 };
 

@@ -12,9 +12,9 @@ namespace {
 // The cluster as a whole: whoever leads, follows or was away, whatever each has on or off.
 Settings mixed(std::uint32_t bits) {
   Settings settings = plain;
-  settings.preVote = (bits & 1) != 0;
-  settings.leaderStickiness = (bits & 2) != 0;
-  settings.checkQuorum = (bits & 4) != 0;
+  settings.beyond.preVote = (bits & 1) != 0;
+  settings.beyond.leaderStickiness = (bits & 2) != 0;
+  settings.beyond.checkQuorum = (bits & 4) != 0;
   return settings;
 }
 
@@ -97,7 +97,7 @@ TEST(PreVoteMixed, FailuresBreakNoPromise) {
       Random chance{.seed = seed};
       for (Server& server : cluster.servers) {
         server.settings = mixed(static_cast<std::uint32_t>(chance.below(8)));
-        server.settings.priority = static_cast<std::uint32_t>(chance.below(3));
+        server.settings.beyond.priority = static_cast<std::uint32_t>(chance.below(3));
       }
     };
     const auto check = [&](TestCluster& cluster) {

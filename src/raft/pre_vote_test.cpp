@@ -241,7 +241,7 @@ TEST(Stickiness, WhoHearsItsLeaderNeitherVotesNorTakesTheTerm) {
 
 TEST(Stickiness, IsOffUnlessTheSettingsSaySo) {
   Server s2 = follower();
-  s2.settings.leaderStickiness = false;
+  s2.settings.beyond.leaderStickiness = false;
   stepChecked(s2, ms(1), Envelope{3, 2, RequestVote::Request{9, 3, 2, 2}});
   EXPECT_EQ(s2.votedFor, 3);
 }
@@ -272,7 +272,7 @@ TEST(Stickiness, ALeaderIsContentWithItselfOnlyIfItChecksItsQuorum) {
   for (bool checkQuorum : {true, false}) {
     Server s2 = leaderOf(2, 4, logOf({1, 2}), three);
     s2.settings = extended;
-    s2.settings.checkQuorum = checkQuorum;
+    s2.settings.beyond.checkQuorum = checkQuorum;
     stepChecked(s2, ms(1), Envelope{3, 2, RequestVote::Request{5, 3, 2, 2}});
     EXPECT_EQ(s2.is<Leader>(), checkQuorum);
   }

@@ -26,13 +26,12 @@ inline constexpr Settings plain{.electionTimeoutMin = ms(100),
                                 .noopAtElection = false};
 
 // The same with everything on that lies beyond Figure 2.
-inline constexpr Settings extended{.electionTimeoutMin = ms(100),
-                                   .electionTimeoutMax = ms(100),
-                                   .heartbeatInterval = ms(20),
-                                   .noopAtElection = false,
-                                   .preVote = true,
-                                   .leaderStickiness = true,
-                                   .checkQuorum = true};
+inline constexpr Settings extended{
+    .electionTimeoutMin = ms(100),
+    .electionTimeoutMax = ms(100),
+    .heartbeatInterval = ms(20),
+    .noopAtElection = false,
+    .beyond = {.preVote = true, .leaderStickiness = true, .checkQuorum = true}};
 
 inline const ServerSet three{1, 2, 3};
 

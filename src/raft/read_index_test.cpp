@@ -9,7 +9,7 @@ namespace {
 // s1 leads three servers in term 4, and knows that its log 1^1 2^4 is committed.
 Server leader(bool leases = false) {
   Server s1 = leaderOf(1, 4, logOf({1, 4}), three);
-  s1.settings.leases = s1.busy = leases;
+  s1.settings.beyond.leases = s1.busy = leases;
   s1.commitIndex = s1.lastApplied = 2;
   for (ServerId peer : three) s1.as<Leader>()->of(peer) = {.nextIndex = 3, .matchIndex = 2};
   return s1;
@@ -212,7 +212,7 @@ TEST(Lease, AReadWithinItIsAnsweredAtOnce) {
 // cluster, the leader would extend its lease to start + election timeout / clock drift bound"
 TEST(Lease, ItEndsAnElectionTimeoutLessTheDriftAfterTheRoundBegan) {
   Server s1 = withLease();
-  s1.settings.clockDriftBound = 100'000;  // a tenth: 100 ms · 0.9 / 1.1
+  s1.settings.beyond.clockDriftBound = 100'000;  // a tenth: 100 ms · 0.9 / 1.1
   const Duration lease(81'818);
   EXPECT_EQ(leaseDuration(s1.settings).count(), lease.count());
   Server late = s1;
@@ -225,7 +225,7 @@ TEST(Lease, ItEndsAnElectionTimeoutLessTheDriftAfterTheRoundBegan) {
 // It is counted from when the heartbeats were sent, not from when they were answered.
 TEST(Lease, ALateAnswerGivesALeaseFromTheBeginning) {
   Server s1 = leader(true);
-  s1.settings.clockDriftBound = 0;
+  s1.settings.beyond.clockDriftBound = 0;
   const Effects fx = stepChecked(s1, ms(20), Timeout{});
   stepChecked(s1, ms(40), Timeout{});
   stepChecked(s1, ms(119), answer(2, fx));
@@ -254,7 +254,7 @@ TEST(Lease, ItDoesNotHoldBeforeItBegan) {
 
 TEST(Lease, WithoutTheSettingThereIsNone) {
   Server s1 = withLease();
-  s1.settings.leases = false;
+  s1.settings.beyond.leases = false;
   EXPECT_EQ(stepChecked(s1, ms(22), Read{}).more->readable, 0);
 }
 

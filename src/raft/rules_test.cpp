@@ -49,10 +49,10 @@ Send heartbeat(ServerId to, Index leaderCommit = 0) {
                                               .leaderCommit = leaderCommit}}};
 }
 
-// Beyond Figure 2: Settings::canLead.
+// Beyond Figure 2: the setting canLead.
 TEST(CanLead, AServerWithoutItStartsNoElectionAndVotes) {
   Server s2 = follower();
-  s2.settings.canLead = false;
+  s2.settings.beyond.canLead = false;
   EXPECT_EQ(stepChecked(s2, ms(50), Timeout{}), Effects{});
   EXPECT_TRUE(s2.is<Follower>());
   EXPECT_GT(s2.deadline(), Time(ms(50)));

@@ -16,7 +16,7 @@ const Snapshot upTo3{3, 2, three, "abcdefgh"};
 // s1 leads term 4; a snapshot stands for its log up to 3^2, then comes 4^4. Chunks: three bytes.
 Server leader() {
   Server s1 = leaderOf(1, 4, logAfter(3, 2, {4}), three);
-  s1.settings.snapshotChunkBytes = 3;
+  s1.settings.beyond.snapshotChunkBytes = 3;
   s1.snapshot = upTo3;
   s1.commitIndex = s1.lastApplied = 3;
   return s1;
@@ -207,7 +207,7 @@ TestCluster compactedCluster() {
   TestCluster cluster;
   for (ServerId id : three) {
     cluster.servers.push_back(followerOf(id, 0, {}, three));
-    cluster.of(id).settings.snapshotChunkBytes = 3;
+    cluster.of(id).settings.beyond.snapshotChunkBytes = 3;
   }
   cluster.reached = {1, 2};
   cluster.stand(1);

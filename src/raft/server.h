@@ -37,7 +37,7 @@ struct Server : BeyondFigure2 {
   // Take `now` from a clock that never goes back, such as std::chrono::steady_clock. If the clock
   // does go back, the server continues from the latest time that it has seen, and a leader's lease
   // ends. A server notices this only if a step comes before the clock has caught up. Otherwise,
-  // with Settings::leases, an old leader may answer a read with an old value.
+  // with the setting leases, an old leader may answer a read with an old value.
   void step(Time now, InputRef input, Effects& out);
   [[nodiscard]] Effects step(Time now, InputRef input);
   // Performs step(now, Propose{commands}, out) and returns the answer. The cluster may commit the

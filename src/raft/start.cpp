@@ -31,12 +31,12 @@ const char* impossible(const Settings& s) {
        {"electionTimeoutMin is at most electionTimeoutMax",
         s.electionTimeoutMin <= s.electionTimeoutMax},
        {"writeTimeout and catchUpPatience are 0 or more",
-        none <= s.writeTimeout && none <= s.catchUpPatience},
+        none <= s.beyond.writeTimeout && none <= s.beyond.catchUpPatience},
        {"no setting is longer than 100 years (writeTimeout 0: a write takes as long as it likes)",
-        std::max({s.electionTimeoutMax, s.heartbeatInterval, s.writeTimeout, s.catchUpPatience}) <=
-            longest},
+        std::max({s.electionTimeoutMax, s.heartbeatInterval, s.beyond.writeTimeout,
+                  s.beyond.catchUpPatience}) <= longest},
        {"maxMessagesInFlight and snapshotChunkBytes are at least 1",
-        s.maxMessagesInFlight >= 1 && s.snapshotChunkBytes >= 1}});
+        s.beyond.maxMessagesInFlight >= 1 && s.beyond.snapshotChunkBytes >= 1}});
 }
 
 // Whether terms begin with 1 and never fall (§5.3), and all configurations can be decoded.
@@ -64,10 +64,11 @@ const char* problem(const Settings& s) {
         s.heartbeatInterval < s.electionTimeoutMin},
        {"leases come with leaderStickiness on all servers, or another leader may be elected while "
         "one lasts (thesis §6.4.1)",
-        !s.leases || s.leaderStickiness},
+        !s.beyond.leases || s.beyond.leaderStickiness},
        {"catchUpRounds and catchUpPatience are above 0, or no server can become a voter",
-        s.catchUpRounds > 0 && s.catchUpPatience > Duration(0)},
-       {"clockDriftBound is below 1,000,000 parts per million", s.clockDriftBound < 1'000'000}});
+        s.beyond.catchUpRounds > 0 && s.beyond.catchUpPatience > Duration(0)},
+       {"clockDriftBound is below 1,000,000 parts per million",
+        s.beyond.clockDriftBound < 1'000'000}});
 }
 
 const char* problem(ServerId id, const Configuration& base, const Persistent& durable) {
@@ -119,7 +120,7 @@ Server Server::startUnchecked(ServerId id, const Configuration& base, const Sett
   server.id = id;
   server.configuration = server.baseConfiguration = base;
   server.settings = settings;
-  server.busy = settings.leases || settings.tellFates;
+  server.busy = settings.beyond.leases || settings.beyond.tellFates;
   server.random = {.seed = seed};
   server.currentTerm = durable.currentTerm;
   server.votedFor = durable.votedFor;
@@ -139,7 +140,7 @@ Server Server::startUnchecked(ServerId id, const Configuration& base, const Sett
   Effects none;
   server.role = Follower{.electionDeadline = server.electionDeadline(now, none)};
   // Unless this is its first start, it may have heard from its leader just before it crashed.
-  if (settings.leaderStickiness && server.currentTerm != Term{0}) {
+  if (settings.beyond.leaderStickiness && server.currentTerm != Term{0}) {
     server.as<Follower>()->beyond.withholdVotesUntil = now + settings.electionTimeoutMin;
   }
   return server;

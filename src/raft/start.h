@@ -11,18 +11,8 @@
 
 namespace raft {
 
-// The settings of a server. problem() checks them.
-struct Settings {
-  // Election timeouts are chosen randomly from a fixed interval (§5.2). Equal ends fix the timeout.
-  Duration electionTimeoutMin = std::chrono::milliseconds(150);
-  Duration electionTimeoutMax = std::chrono::milliseconds(300);
-  // How often a leader sends heartbeats, and a candidate repeats unanswered requests (§5.1).
-  Duration heartbeatInterval = std::chrono::milliseconds(50);
-  // Whether a new leader appends a no-op, so that entries of earlier terms can commit (§8).
-  bool noopAtElection = true;
-
-  // Beyond Figure 2. Servers of one cluster may differ in these, except where noted.
-
+// The settings of the extensions. Servers of one cluster may differ in these, except where noted.
+struct SettingsExtensions {
   // A leader steps down if a write takes longer, so that a server whose disk works can lead. A good
   // value is about an election timeout. 0: no limit. See durability.cpp.
   Duration writeTimeout = Duration(0);
@@ -78,6 +68,18 @@ struct Settings {
   // A leader stops adding a voter that acknowledges no new entries and no new part of a snapshot
   // for this long. Above 0.
   Duration catchUpPatience = std::chrono::seconds(5);
+};
+
+// The settings of a server. problem() checks them.
+struct Settings {
+  // Election timeouts are chosen randomly from a fixed interval (§5.2). Equal ends fix the timeout.
+  Duration electionTimeoutMin = std::chrono::milliseconds(150);
+  Duration electionTimeoutMax = std::chrono::milliseconds(300);
+  // How often a leader sends heartbeats, and a candidate repeats unanswered requests (§5.1).
+  Duration heartbeatInterval = std::chrono::milliseconds(50);
+  // Whether a new leader appends a no-op, so that entries of earlier terms can commit (§8).
+  bool noopAtElection = true;
+  SettingsExtensions beyond = {};
 };
 
 // Null if the settings are valid, otherwise a sentence that should be true of them and is not.

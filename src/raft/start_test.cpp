@@ -38,10 +38,10 @@ TEST(Start, RefusesSettingsThatCannotWork) {
   const Cases all{{{.electionTimeoutMin = ms(0)}, "electionTimeoutMin"},
                   {{.heartbeatInterval = ms(0)}, "heartbeatInterval"},
                   {{.electionTimeoutMin = ms(400)}, "electionTimeoutMax"},
-                  {{.writeTimeout = ms(-1)}, "writeTimeout"},
-                  {{.writeTimeout = Duration::max()}, "100 years"},
-                  {{.snapshotChunkBytes = 0}, "snapshotChunkBytes"},
-                  {{.maxMessagesInFlight = 0}, "maxMessagesInFlight"}};
+                  {{.beyond = {.writeTimeout = ms(-1)}}, "writeTimeout"},
+                  {{.beyond = {.writeTimeout = Duration::max()}}, "100 years"},
+                  {{.beyond = {.snapshotChunkBytes = 0}}, "snapshotChunkBytes"},
+                  {{.beyond = {.maxMessagesInFlight = 0}}, "maxMessagesInFlight"}};
   for (const auto& [settings, word] : all) {
     EXPECT_NE(refusalOf(settings).find(word), std::string::npos) << word;
     EXPECT_EQ(refusalOf(settings), problem(settings));
@@ -53,8 +53,8 @@ TEST(Start, RefusesSettingsThatCannotWork) {
 // A simulator may have them, to show what comes of it.
 TEST(Start, RefusesSettingsThatAreUnsafeUnlessItIsASimulatorsServer) {
   const Cases all{{{.heartbeatInterval = ms(150)}, "heartbeatInterval"},
-                  {{.leases = true}, "leaderStickiness"},
-                  {{.clockDriftBound = 1'000'000}, "clockDriftBound"}};
+                  {{.beyond = {.leases = true}}, "leaderStickiness"},
+                  {{.beyond = {.clockDriftBound = 1'000'000}}, "clockDriftBound"}};
   for (const auto& [settings, word] : all) {
     EXPECT_NE(refusalOf(settings).find(word), std::string::npos) << word;
     EXPECT_EQ(refusal([&] { return Server::startUnchecked(1, three, settings, 7, ms(0)); }), "");

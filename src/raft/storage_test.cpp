@@ -21,7 +21,7 @@ Server follower(const Settings& settings = plain) {
 // Timeouts without chance; a leader bears a write of 50 ms.
 Settings impatient() {
   Settings settings = plain;
-  settings.writeTimeout = ms(50);
+  settings.beyond.writeTimeout = ms(50);
   return settings;
 }
 

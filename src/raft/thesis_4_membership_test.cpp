@@ -94,7 +94,7 @@ TEST(Thesis41, NoChangeBeginsWhileTheLeaderHandsOver) {
 // It is not taken for lost before it had time to answer (thesis §6.2).
 TEST(Thesis41, AServerThatIsAddedCountsAsHeardAtThatTime) {
   Cluster s(4);
-  s.of(1).settings.checkQuorum = true;
+  s.of(1).settings.beyond.checkQuorum = true;
   const Time then = s.now;
   s.reached = {1};
   s.run(1, ChangeConfiguration{.learners = {4}});
@@ -186,7 +186,7 @@ TEST(Thesis421, AServerThatAcknowledgesNothingIsGivenUp) {
   const Time began = s.now;
   s.run(1, ChangeConfiguration{.voters = {4}});
   while (s.changes.size() < 2 && s.now < began + ms(9000)) s.beat();
-  EXPECT_GE(s.now, began + plain.catchUpPatience);
+  EXPECT_GE(s.now, began + plain.beyond.catchUpPatience);
   EXPECT_EQ(s.changes.back(), (Change{.outcome = Outcome::TooSlow, .servers = {4}}));
   EXPECT_EQ(s.of(1).configuration, (Configuration{.voters = {1, 2, 3}, .learners = {4}}));
   s.run(1, ChangeConfiguration{.removed = {4}});
@@ -198,7 +198,7 @@ TEST(Thesis421, ANewcomerThatAcknowledgesNothingIsGivenUpThoughAnotherCatchesUp)
   Cluster s(5);
   s.reached = {1, 2, 3, 4};
   s.run(1, ChangeConfiguration{.voters = {4, 5}});
-  while (s.changes.size() < 2 && s.now < 2 * plain.catchUpPatience) {
+  while (s.changes.size() < 2 && s.now < 2 * plain.beyond.catchUpPatience) {
     s.run(1, Propose{{"more"}});
     s.beat();
   }
@@ -229,7 +229,7 @@ TEST(Thesis421, AServerWhoseRoundsAllTakeTooLongIsGivenUp) {
   Cluster s(4);
   s.reached = {1, 2, 3};
   s.run(1, ChangeConfiguration{.voters = {4}});
-  for (std::uint32_t round = 1; round <= plain.catchUpRounds; ++round) {
+  for (std::uint32_t round = 1; round <= plain.beyond.catchUpRounds; ++round) {
     ASSERT_TRUE(s.of(1).as<Leader>()->beyond.catchUp) << round;
     EXPECT_EQ(s.of(1).as<Leader>()->beyond.catchUp->round, round);
     const Index goal = s.of(1).as<Leader>()->beyond.catchUp->goal;
@@ -300,7 +300,7 @@ TEST(Thesis422, AServerThatIsRemovedStandsAndLeadsUntilThatIsCommitted) {
     s.run(1, ChangeConfiguration{.removed = {1}});
     ASSERT_EQ(s.of(1).configuration, Configuration(ServerSet{2}));
     s.of(1) = Server::start(1, ServerSet{1, 2}, plain, 1, s.now, {2, ServerId{1}, s.of(1).log});
-    s.of(1).settings.preVote = asksFirst;
+    s.of(1).settings.beyond.preVote = asksFirst;
     s.reached = {1, 2};
     s.stand(2);
     EXPECT_FALSE(s.of(2).is<Leader>());

@@ -154,7 +154,7 @@ TEST(TimeoutNow, OfANewerTermBringsTheTermAndNothingElse) {
 // TimeoutNow may be late, so it never does again in this term.
 TEST(Transfer, ALeaderThatToldAServerToStandHasNoLeaseAnyMore) {
   Server s1 = leader();
-  s1.settings.leases = s1.busy = true;
+  s1.settings.beyond.leases = s1.busy = true;
   s1.commitIndex = s1.lastApplied = 2;
   s1.as<Leader>()->beyond.reads.leaseFrom = ms(1);
   Server without = s1;
@@ -168,7 +168,7 @@ TEST(Transfer, ALeaderThatToldAServerToStandHasNoLeaseAnyMore) {
 // The TimeoutNow may still be under way when the leader gives the transfer up.
 TEST(Transfer, ALeaseDoesNotHoldAgainWhenTheTransferIsGivenUp) {
   Server s1 = leader();
-  s1.settings.leases = s1.busy = true;
+  s1.settings.beyond.leases = s1.busy = true;
   s1.commitIndex = s1.lastApplied = 2;
   stepChecked(s1, ms(2), TransferLeadership{3});
   while (s1.as<Leader>()->beyond.transfer) stepChecked(s1, s1.deadline(), Timeout{});
@@ -207,7 +207,7 @@ TEST(Transfer, EndsWithTheTargetAsLeaderOfTheNextTerm) {
 TestCluster withPriorities(std::initializer_list<std::uint32_t> priorities, Settings settings) {
   TestCluster cluster = clusterOf(settings);
   std::uint32_t id = 0;
-  for (std::uint32_t priority : priorities) cluster.of(++id).settings.priority = priority;
+  for (std::uint32_t priority : priorities) cluster.of(++id).settings.beyond.priority = priority;
   return cluster;
 }
 
@@ -260,7 +260,7 @@ TEST(Priority, ALeaderHandsOverOnceTheFollowerSaysThatItCouldWin) {
 // heartbeats do not end its asking, and its answers to them say whether a majority is for it.
 TEST(Priority, AFollowerLearnsWhetherItCouldWinBesideItsLeader) {
   Server s2 = follower();
-  s2.settings.priority = 1;
+  s2.settings.beyond.priority = 1;
   const Time timer = s2.as<Follower>()->electionDeadline;
   const Effects fx = stepChecked(s2, ms(1), Envelope{1, 2, TimeoutNow::Request{4, 1, true}});
   EXPECT_EQ(s2.as<Follower>()->electionDeadline, timer);

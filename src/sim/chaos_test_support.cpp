@@ -31,13 +31,13 @@ Link anyLink(Random& chance) {
 void anyReplication(std::uint64_t seed, Settings& to) {
   Random chance = Random::stream(seed, settingsPurpose, 1);
   if (chance.chance(500'000)) return;
-  to.maxMessagesInFlight = static_cast<std::uint32_t>(chance.below(6)) + 1;
-  to.maxEntriesPerMessage = chance.below(4);
-  if (chance.chance(300'000)) to.maxBytesPerMessage = chance.below(20) + 1;
-  if (chance.chance(300'000)) to.maxBytesInFlight = chance.below(40) + 1;
-  if (chance.chance(300'000)) to.maxUncommittedBytes = chance.below(60) + 1;
-  to.conflictHints = chance.chance(500'000);
-  to.tellFates = chance.chance(500'000);
+  to.beyond.maxMessagesInFlight = static_cast<std::uint32_t>(chance.below(6)) + 1;
+  to.beyond.maxEntriesPerMessage = chance.below(4);
+  if (chance.chance(300'000)) to.beyond.maxBytesPerMessage = chance.below(20) + 1;
+  if (chance.chance(300'000)) to.beyond.maxBytesInFlight = chance.below(40) + 1;
+  if (chance.chance(300'000)) to.beyond.maxUncommittedBytes = chance.below(60) + 1;
+  to.beyond.conflictHints = chance.chance(500'000);
+  to.beyond.tellFates = chance.chance(500'000);
 }
 
 struct Chaos {
@@ -142,8 +142,8 @@ WorldSettings chaoticSettings(std::uint64_t seed) {
   raft.noopAtElection = chance.chance(700'000);
   Random snapshots = Random::stream(seed, snapshotsPurpose, 0);
   if (snapshots.chance(500'000)) {
-    raft.compactAfter = snapshots.below(30) + 1;
-    raft.snapshotChunkBytes = static_cast<std::uint32_t>(snapshots.below(30)) + 1;
+    raft.beyond.compactAfter = snapshots.below(30) + 1;
+    raft.beyond.snapshotChunkBytes = static_cast<std::uint32_t>(snapshots.below(30)) + 1;
   }
   anyReplication(seed, raft);
   // Half of the clusters are of Figure 2 alone; in the others each server has some of what lies
@@ -153,11 +153,11 @@ WorldSettings chaoticSettings(std::uint64_t seed) {
   const bool mixed = beyond.chance(500'000);
   for (std::uint32_t i = 0; i < settings.servers; ++i) {
     if (!plain && (i == 0 || mixed)) {
-      raft.preVote = beyond.chance(700'000);
-      raft.leaderStickiness = beyond.chance(700'000);
-      raft.checkQuorum = beyond.chance(700'000);
+      raft.beyond.preVote = beyond.chance(700'000);
+      raft.beyond.leaderStickiness = beyond.chance(700'000);
+      raft.beyond.checkQuorum = beyond.chance(700'000);
     }
-    if (!plain) raft.priority = static_cast<std::uint32_t>(beyond.below(3)) * mixed;
+    if (!plain) raft.beyond.priority = static_cast<std::uint32_t>(beyond.below(3)) * mixed;
     settings.hosts.push_back(host);
   }
   if (chance.chance(600'000)) {
@@ -172,7 +172,7 @@ WorldSettings chaoticSettings(std::uint64_t seed) {
   const bool impatient = disks.chance(500'000);
   const bool drift = disks.chance(400'000);
   for (HostSettings& each : settings.hosts) {
-    if (impatient) each.raft.writeTimeout = milliseconds(200);
+    if (impatient) each.raft.beyond.writeTimeout = milliseconds(200);
     if (drift) each.clock = {static_cast<std::int32_t>(disks.below(200'001)) - 100'000};
   }
   Random membership = Random::stream(seed, membershipPurpose, 1);

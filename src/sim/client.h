@@ -2,7 +2,7 @@
 //
 // It starts with a random server, follows hints to the leader, and after a timeout repeats its
 // request to another server. So a command may be applied twice (§8), unless it belongs to a session
-// (thesis §6.3). With Settings::tellFates, a client repeats a lost command at once, which is safe
+// (thesis §6.3). With the setting tellFates, a client repeats a lost command at once, which is safe
 // even without a session. If a server refuses for now, the client asks it again after a while.
 #pragma once
 #include <cstdint>

@@ -140,7 +140,7 @@ TEST(Client, IsNotAnsweredByAServerThatHasCrashedSinceAndItsCommandMayBeAppliedT
 // The leader accepts a command and is cut off; another leads and commits in its place.
 TEST(Client, IsToldThatItsCommandIsLostAndAsksAgainAtOnce) {
   WorldSettings settings = withClients({{.timeout = seconds(30), .requests = 1}});
-  for (HostSettings& each : settings.hosts) each.raft.tellFates = true;
+  for (HostSettings& each : settings.hosts) each.raft.beyond.tellFates = true;
   World world(settings);
   Recorder told;
   world.runUntil(milliseconds(99), told);
@@ -163,7 +163,7 @@ TEST(Client, IsToldThatItsCommandIsLostAndAsksAgainAtOnce) {
 
 TEST(Client, ThatIsPutOffAsksTheSameServerAgainAfterAWhile) {
   WorldSettings settings = withClients({{.retry = milliseconds(40), .requests = 1}});
-  for (HostSettings& each : settings.hosts) each.raft.maxUncommittedBytes = 5;
+  for (HostSettings& each : settings.hosts) each.raft.beyond.maxUncommittedBytes = 5;
   World world(settings);
   Recorder told;
   world.runUntil(milliseconds(50), told);

@@ -14,8 +14,8 @@ using trace::WorldChange;
 
 // s1 leads from 12 ms on; a message takes 1 ms, a write `disk`.
 World ledWith(Duration disk, Duration writeTimeout = Duration(0)) {
-  World world(s1Leads(
-      {.raft = {.noopAtElection = false, .writeTimeout = writeTimeout}, .disk = {disk, disk}}));
+  World world(s1Leads({.raft = {.noopAtElection = false, .beyond = {.writeTimeout = writeTimeout}},
+                       .disk = {disk, disk}}));
   Recorder told;
   world.runUntil(milliseconds(60), told);
   return world;

@@ -84,7 +84,7 @@ TEST(Rules, MakeWorldsThatCanBeCopied) {
 TEST(Rules, HaveSnapshotsAndCrashes) {
   WorldSettings settings = countsTwenty();
   for (HostSettings& each : settings.hosts) {
-    each.raft.compactAfter = 4;
+    each.raft.beyond.compactAfter = 4;
     each.entriesKept = 0;
   }
   Recorder told;

@@ -49,7 +49,8 @@ TEST(SlowMachine, TakesAndInstallsSnapshots) {
   MachinePace pace = slow;
   pace.saveMin = pace.saveMax = milliseconds(20);
   pace.installMin = pace.installMax = milliseconds(100);
-  WorldSettings settings = s1Leads({.raft = {.compactAfter = 5}, .pace = pace, .entriesKept = 0});
+  WorldSettings settings =
+      s1Leads({.raft = {.beyond = {.compactAfter = 5}}, .pace = pace, .entriesKept = 0});
   settings.clients = {{.start = milliseconds(100), .interval = milliseconds(1), .requests = 30}};
   World world(settings);
   Recorder told;

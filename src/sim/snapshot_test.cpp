@@ -29,7 +29,7 @@ TEST(Snapshot, IsTakenOfWhatWasAppliedAndWritten) {
 }
 
 TEST(Snapshot, IsTakenByTheHostWhenTheServerAsks) {
-  WorldSettings settings = s1Leads({.raft = {.compactAfter = 4}, .entriesKept = 0});
+  WorldSettings settings = s1Leads({.raft = {.beyond = {.compactAfter = 4}}, .entriesKept = 0});
   settings.clients = {{.start = milliseconds(100), .interval = milliseconds(1), .requests = 20}};
   World world(settings);
   Recorder told;
@@ -91,8 +91,8 @@ TEST(Snapshot, ChaosLeavesEqualMachinesAndNoFindings) {
   for (std::uint64_t seed = 1; seed <= scaled(60); ++seed) {
     WorldSettings settings = chaoticSettings(seed);
     Settings& first = settings.hosts[0].raft;
-    first.compactAfter = seed % 7 + 1;
-    first.snapshotChunkBytes = static_cast<std::uint32_t>(seed % 11 + 1);
+    first.beyond.compactAfter = seed % 7 + 1;
+    first.beyond.snapshotChunkBytes = static_cast<std::uint32_t>(seed % 11 + 1);
     World world(settings);
     trace::FactList facts;
     trace::Narrator narrator(facts);

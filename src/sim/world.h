@@ -26,8 +26,8 @@ struct HostSettings {
   Disk disk = {};
   Clock clock = {};       // starts at 0
   MachinePace pace = {};  // of the state machine
-  // The number of latest entries that it keeps after a snapshot for Settings::compactAfter. Absent:
-  // that many. A follower that lacks only these receives entries, not the snapshot.
+  // The number of latest entries that it keeps after a snapshot for the setting compactAfter.
+  // Absent: that many. A follower that lacks only these receives entries, not the snapshot.
   std::optional<std::uint64_t> entriesKept = {};
   Persistent durable = {};  // the content of the disk at the start
   // Of its first election; absent: random. Give each server an element of its own: servers that
@@ -124,7 +124,7 @@ class World {
   // its step have the answer. A server that is down or paused does not get the request.
   void give(ServerId server, const Input& request, Observer&);
   // Takes a snapshot of the server's state machine. Requires that it runs. With
-  // Settings::compactAfter, hosts also do so by themselves. If the state machine needs time, the
+  // the setting compactAfter, hosts also do so by themselves. If the state machine needs time, the
   // server gets the snapshot later.
   void takeSnapshot(ServerId, Observer&);
   // Reads a key without a log entry, once the server has confirmed that it leads. With `local`, it

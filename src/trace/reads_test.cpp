@@ -49,7 +49,7 @@ TEST(ReadsTold, ARoundOfHeartbeatsConfirms) {
 }
 
 TEST(ReadsTold, ALeaseConfirmsAtOnce) {
-  ReadCluster run({.leases = true});
+  ReadCluster run({.beyond = {.leases = true}});
   run.cluster.runUntil(milliseconds(40));
   run.cluster.give(1, Read{});
   EXPECT_EQ(run.told(),

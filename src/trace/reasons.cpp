@@ -120,18 +120,18 @@ struct ForReason {
   // The limit that kept the message from having more entries, if the leader has more.
   Texts operator()(const EntriesSent& f) const {
     if (f.last >= its.log.lastIndex()) return {};
-    const Settings& settings = its.settings;
-    if (f.last.value - f.first.value + 1 == settings.maxEntriesPerMessage) {
+    const SettingsExtensions& limits = its.settings.beyond;
+    if (f.last.value - f.first.value + 1 == limits.maxEntriesPerMessage) {
       return {{"bound", "entries"}};
     }
     std::uint64_t bytes = 0;
     for (const Entry& entry : its.log.between(f.first, f.last + 1)) {
       bytes += entry.command.bytes().size();
     }
-    if (settings.maxBytesPerMessage != 0 && bytes > settings.maxBytesPerMessage) {
+    if (limits.maxBytesPerMessage != 0 && bytes > limits.maxBytesPerMessage) {
       return {{"bound", "bytes"}};
     }
-    if (settings.maxBytesInFlight == 0) return {};  // these came later
+    if (limits.maxBytesInFlight == 0) return {};  // these came later
     return {{"bound", "window"}};
   }
   Texts operator()(const AppendRefused&) const {
@@ -140,7 +140,7 @@ struct ForReason {
   Texts operator()(const NextIndexLowered&) const {
     const auto& m = std::get<AppendEntries::Response>(envelope().message);
     std::string hint;
-    if (its.settings.conflictHints && m.hint.given()) {
+    if (its.settings.beyond.conflictHints && m.hint.given()) {
       hint = m.hint.last == Index{0}
                  ? ", and nothing in its log can match"
                  : say("; its log can match up to %, and its term % begins at index %",
@@ -220,7 +220,7 @@ std::string reasonFor(const What& what, const Circumstances& at) {
                 .commitIndex = its.commitIndex,
                 .lastApplied = its.lastApplied,
                 .baseIndex = its.log.baseIndex(),
-                .ownPriority = its.settings.priority};
+                .ownPriority = its.settings.beyond.priority};
   if (leader && leader->beyond.transfer) moment.transferee = leader->beyond.transfer->to;
   const Texts none;
   const auto* envelope = std::get_if<Envelope>(&at.step.input);

@@ -17,7 +17,7 @@ const Names abc({"A", "B", "C"});
 Settings flowing() {
   Settings settings;
   settings.noopAtElection = false;
-  settings.tellFates = true;
+  settings.beyond.tellFates = true;
   return settings;
 }
 
@@ -51,7 +51,7 @@ using Sentences = std::vector<std::string>;
 
 TEST(Replication, TellsWhatIsHeldBackAndWhy) {
   Settings settings = flowing();
-  settings.maxMessagesInFlight = 2;
+  settings.beyond.maxMessagesInFlight = 2;
   Led led(settings);
   for (const char* command : {"1", "2", "3", "4"}) led.cluster.give(1, Propose{{command}});
   EXPECT_EQ((sentences<EntriesHeld, EntriesSent>(led.told.facts)),
@@ -63,9 +63,9 @@ TEST(Replication, TellsWhatIsHeldBackAndWhy) {
 
 TEST(Replication, TellsWhyAMessageCarriesAPart) {
   Settings settings = flowing();
-  settings.maxMessagesInFlight = 3;
-  settings.maxBytesPerMessage = 4;
-  settings.maxBytesInFlight = 6;
+  settings.beyond.maxMessagesInFlight = 3;
+  settings.beyond.maxBytesPerMessage = 4;
+  settings.beyond.maxBytesInFlight = 6;
   Led led(settings);
   led.cluster.give(1, Propose{{"123", "1", "12", "1"}});
   EXPECT_EQ(
@@ -81,7 +81,7 @@ TEST(Replication, TellsWhyAMessageCarriesAPart) {
 
 TEST(Replication, TellsThatALostMessageIsSentAgain) {
   Settings settings = flowing();
-  settings.maxMessagesInFlight = 4;
+  settings.beyond.maxMessagesInFlight = 4;
   Led led(settings);
   led.cluster.reaches[0] = {1, 2};
   led.cluster.give(1, Propose{{"1"}});
@@ -98,7 +98,7 @@ TEST(Replication, TellsThatALostMessageIsSentAgain) {
 
 TEST(Replication, TellsWhatAHintSays) {
   Settings settings = flowing();
-  settings.conflictHints = true;
+  settings.beyond.conflictHints = true;
   const auto disk = [](std::initializer_list<std::uint64_t> terms) {
     Log log;
     for (std::uint64_t term : terms) log.append({.term = term, .command = "x"});
@@ -118,7 +118,7 @@ TEST(Replication, TellsWhatAHintSays) {
 
 TEST(Replication, TellsWhyAProposalIsPutOff) {
   Settings settings = flowing();
-  settings.maxUncommittedBytes = 5;
+  settings.beyond.maxUncommittedBytes = 5;
   Led led(settings);
   led.cluster.give(1, Propose{{"1234"}});
   led.cluster.give(1, Propose{{"12"}});

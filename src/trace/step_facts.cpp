@@ -28,7 +28,7 @@ bool isLeaving(const raft::Fact& fact) {
 std::vector<EntriesHeld> entriesHeld(const Server& server,
                                      std::vector<std::optional<Index>>& known) {
   const Leader* leader = server.as<Leader>();
-  if (!leader || server.settings.maxMessagesInFlight <= 1) return {};
+  if (!leader || server.settings.beyond.maxMessagesInFlight <= 1) return {};
   known.resize(std::max(known.size(), leader->progress.size()));
   std::vector<EntriesHeld> held = {
       {.why = Held::Probing}, {.why = Held::Messages}, {.why = Held::Bytes}};
@@ -45,7 +45,8 @@ std::vector<EntriesHeld> entriesHeld(const Server& server,
       now = window ? Index{0} : progress.nextIndex;
     }
     if (std::exchange(known[peer.value - 1], now) == now || !now) continue;
-    const bool full = window && window->messages.size() >= server.settings.maxMessagesInFlight;
+    const bool full =
+        window && window->messages.size() >= server.settings.beyond.maxMessagesInFlight;
     EntriesHeld& group = held[!window ? 0 : full ? 1 : 2];
     group.to.insert(peer);
     group.first = group.last == Index{0} ? next : std::min(group.first, next);

@@ -77,7 +77,7 @@ void Happenings::Notes::proposals() const {
     for (std::uint64_t i = 0; i < proposal->commands.size(); ++i) {
       Entry entry{.term = step.after.currentTerm, .command = proposal->commands[i]};
       if (!accepted) declined.append(entry);
-      if (!accepted || !step.after.settings.tellFates) continue;
+      if (!accepted || !step.after.settings.beyond.tellFates) continue;
       server.accepted.emplace_back(accepted->index + i, std::move(entry));
     }
     if (!accepted) entries(Verb::Declines, 0, declined.from(1));

@@ -255,7 +255,7 @@ void checkTiming(Reading& in) {
          vote, most->raft.electionTimeoutMax);
   }
   for (const sim::HostSettings& each : hosts) {
-    const Duration patience = each.raft.writeTimeout;
+    const Duration patience = each.raft.beyond.writeTimeout;
     if (patience == Duration(0) || patience > writeOf(each)) continue;
     return warn(
         in, "write timeout",
@@ -268,11 +268,11 @@ void checkTiming(Reading& in) {
 // The conditions for a lease (thesis §6.4.1).
 void checkLeases(Reading& in) {
   const std::vector<sim::HostSettings>& all = in.scenario.world.hosts;
-  if (std::ranges::none_of(all, ofRaft(&Settings::leases))) return;
+  if (std::ranges::none_of(all, ofRaft(&SettingsExtensions::leases))) return;
   // This is the subject of the scenario.
   if (std::ranges::count(in.scenario.violates, check::Property::FreshReads) != 0) return;
   const char* const risk = "a read may miss what a newer leader has written (thesis §6.4.1)";
-  const auto aloof = std::ranges::find(all, false, ofRaft(&Settings::leaderStickiness));
+  const auto aloof = std::ranges::find(all, false, ofRaft(&SettingsExtensions::leaderStickiness));
   if (aloof != all.end()) {
     warn(in, "leases", "leases want leader stickiness on all servers, and {} lacks it: {}",
          in.scenario.names[aloof - all.begin()], risk);
@@ -287,7 +287,7 @@ void checkLeases(Reading& in) {
   }
   for (const sim::HostSettings& each : all) {
     const std::int32_t drift = std::abs(each.clock.driftPerMillion);
-    if (static_cast<std::uint32_t>(drift) <= each.raft.clockDriftBound) continue;
+    if (static_cast<std::uint32_t>(drift) <= each.raft.beyond.clockDriftBound) continue;
     return warn(in, "clock drift",
                 "leases want clocks that drift by no more than the `clock drift bound`, and the "
                 "clock of {} drifts by more: {}",

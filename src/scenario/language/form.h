@@ -233,10 +233,14 @@ inline void setServers(sim::WorldSettings& world, std::uint32_t servers) {
   world.servers = servers;
   world.hosts.resize(servers);
 }
-// A projection of WorldSettings::hosts, such as ofRaft(&Settings::leases).
+// The place of a setting in one of WorldSettings::hosts, such as ofRaft(&Settings::noopAtElection).
 template <class T>
 auto ofRaft(T Settings::*setting) {
-  return [=](const sim::HostSettings& host) { return host.raft.*setting; };
+  return [=](auto& host) -> auto& { return host.raft.*setting; };
+}
+template <class T>
+auto ofRaft(T SettingsExtensions::*setting) {
+  return [=](auto& host) -> auto& { return host.raft.beyond.*setting; };
 }
 
 }  // namespace raft::scenario

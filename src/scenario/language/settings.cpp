@@ -29,12 +29,6 @@ ServerSetting row(std::string_view key, Place place, const Form<T>& form,
             std::invoke(place, host) = std::invoke(place, usual);
           }};
 }
-// A setting of Raft's own.
-template <class T, class Written>
-ServerSetting row(std::string_view key, T Settings::*setting, const Form<Written>& form,
-                  std::string_view within = {}) {
-  return row(key, in(&Host::raft, setting), form, within);
-}
 
 using Ends = std::tuple<Duration, Duration>;
 Form<Ends> ends(const Form<DurationRange>& form) {
@@ -67,6 +61,7 @@ Form<std::uint32_t> driftBound() {
 
 std::vector<ServerSetting> allSettings() {
   using S = Settings;
+  using E = SettingsExtensions;
   using P = sim::MachinePace;
   using D = sim::Disk;
   const Form<Ends> range = ends(durationRange());
@@ -75,39 +70,39 @@ std::vector<ServerSetting> allSettings() {
       row("election timeout", in(&Host::raft, &S::electionTimeoutMin, &S::electionTimeoutMax),
           ends(positive(durationRange()))),
       row("first election timeout", &Host::firstTimeout, positive(duration())),
-      row("heartbeat interval", &S::heartbeatInterval, positive(duration())),
-      row("no-op", &S::noopAtElection, onOrOff()),
-      row("pre-vote", &S::preVote, onOrOff()),
-      row("leader stickiness", &S::leaderStickiness, onOrOff()),
-      row("check quorum", &S::checkQuorum, onOrOff()),
-      row("leases", &S::leases, onOrOff()),
-      row("clock drift bound", &S::clockDriftBound, driftBound()),
-      row("priority", &S::priority, count("a priority (a whole number)", 0, 1'000'000)),
-      row("can lead", &S::canLead, onOrOff()),
-      row("messages in flight", &S::maxMessagesInFlight,
+      row("heartbeat interval", ofRaft(&S::heartbeatInterval), positive(duration())),
+      row("no-op", ofRaft(&S::noopAtElection), onOrOff()),
+      row("pre-vote", ofRaft(&E::preVote), onOrOff()),
+      row("leader stickiness", ofRaft(&E::leaderStickiness), onOrOff()),
+      row("check quorum", ofRaft(&E::checkQuorum), onOrOff()),
+      row("leases", ofRaft(&E::leases), onOrOff()),
+      row("clock drift bound", ofRaft(&E::clockDriftBound), driftBound()),
+      row("priority", ofRaft(&E::priority), count("a priority (a whole number)", 0, 1'000'000)),
+      row("can lead", ofRaft(&E::canLead), onOrOff()),
+      row("messages in flight", ofRaft(&E::maxMessagesInFlight),
           count("how many messages may be in flight to a peer", 1, 1'000'000), "replication"),
-      row("bytes in flight", &S::maxBytesInFlight, bytes, "replication"),
-      row("entries per message", &S::maxEntriesPerMessage, count("how many entries"),
+      row("bytes in flight", ofRaft(&E::maxBytesInFlight), bytes, "replication"),
+      row("entries per message", ofRaft(&E::maxEntriesPerMessage), count("how many entries"),
           "replication"),
-      row("bytes per message", &S::maxBytesPerMessage, bytes, "replication"),
-      row("uncommitted bytes", &S::maxUncommittedBytes, bytes, "replication"),
-      row("conflict hints", &S::conflictHints, onOrOff(), "replication"),
-      row("fates", &S::tellFates, onOrOff(), "replication"),
-      row("snapshot after", &S::compactAfter,
+      row("bytes per message", ofRaft(&E::maxBytesPerMessage), bytes, "replication"),
+      row("uncommitted bytes", ofRaft(&E::maxUncommittedBytes), bytes, "replication"),
+      row("conflict hints", ofRaft(&E::conflictHints), onOrOff(), "replication"),
+      row("fates", ofRaft(&E::tellFates), onOrOff(), "replication"),
+      row("snapshot after", ofRaft(&E::compactAfter),
           count("after how many applied entries a snapshot is taken")),
-      row("snapshot chunk", &S::snapshotChunkBytes,
+      row("snapshot chunk", ofRaft(&E::snapshotChunkBytes),
           count("how many bytes of a snapshot a message carries", 1, 1 << 30)),
       row("entries kept", &Host::entriesKept, count("how many entries a server keeps", 0)),
-      row("rounds", &S::catchUpRounds,
+      row("rounds", ofRaft(&E::catchUpRounds),
           count("how many rounds a new server has to catch up", 1, UINT32_MAX), "catch-up"),
-      row("patience", &S::catchUpPatience, positive(duration()), "catch-up"),
+      row("patience", ofRaft(&E::catchUpPatience), positive(duration()), "catch-up"),
       row("apply", in(&Host::pace, &P::applyMin, &P::applyMax), range, "state machine"),
       row("snapshot", in(&Host::pace, &P::saveMin, &P::saveMax), range, "state machine"),
       row("install", in(&Host::pace, &P::installMin, &P::installMax), range, "state machine"),
       row("disk latency", in(&Host::disk, &D::latencyMin, &D::latencyMax), range),
       row("disk writes", in(&Host::disk, &D::queues),
           either("queue or overlap", "queue", "overlap")),
-      row("write timeout", &S::writeTimeout, positive(duration())),
+      row("write timeout", ofRaft(&E::writeTimeout), positive(duration())),
       row("clock drift", in(&Host::clock, &sim::Clock::driftPerMillion),
           textual("how a clock drifts, such as 5 % fast", parseDrift, driftText)),
   };

@@ -35,13 +35,13 @@ TEST(Leadership, SettingsAreForAllOrForEach) {
   ASSERT_TRUE(read.scenario);
   const auto raftOf = [&](std::size_t i) { return read.scenario->world.hosts[i].raft; };
   for (const std::size_t i : {0, 1, 2}) {
-    EXPECT_TRUE(raftOf(i).preVote);
-    EXPECT_EQ(raftOf(i).checkQuorum, i == 0);
-    EXPECT_EQ(raftOf(i).leaderStickiness, i == 1);
+    EXPECT_TRUE(raftOf(i).beyond.preVote);
+    EXPECT_EQ(raftOf(i).beyond.checkQuorum, i == 0);
+    EXPECT_EQ(raftOf(i).beyond.leaderStickiness, i == 1);
   }
-  EXPECT_EQ(raftOf(0).priority, 2u);
-  EXPECT_EQ(raftOf(1).priority, 0u);
-  EXPECT_EQ(raftOf(2).priority, 1u);
+  EXPECT_EQ(raftOf(0).beyond.priority, 2u);
+  EXPECT_EQ(raftOf(1).beyond.priority, 0u);
+  EXPECT_EQ(raftOf(2).beyond.priority, 1u);
 }
 
 TEST(Leadership, AnElectionTimeoutMayBeCutShort) {
