@@ -28,6 +28,7 @@ def sources(build):
         if line.endswith("#") or line.startswith("#") or line.count("\t") != 4:
             continue
         start, end, _, output, _ = line.split("\t")
+        output = output.removeprefix(f"{build}/")  # CMake names some outputs in both ways
         if output.endswith((".o", ".gch", ".pch")) and (build / output).exists():
             last[output] = (int(end) - int(start)) / 1000
     return [(seconds, name_of(build, output)) for output, seconds in last.items()]
