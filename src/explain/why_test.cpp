@@ -312,7 +312,7 @@ TEST(Why, NotApplied) {
 TEST(Why, AnEntryIsHeldBackBecauseTooManyMessagesAreUnanswered) {
   trace::Observer nobody;
   Settings settings;
-  settings.noopAtElection = false;
+  settings.beyond.noopAtElection = false;
   settings.beyond.maxMessagesInFlight = 2;
   trace::TestCluster cluster(nobody, {{}, {}, {}}, settings,
                              {milliseconds(10), milliseconds(700), milliseconds(800)});

@@ -76,7 +76,7 @@ TEST(BackPressure, IsWhatTheLogSays) {
   for (std::uint64_t seed = 1; seed <= scaled(30); ++seed) {
     Settings settings = backPressure(100);
     settings.electionTimeoutMax = ms(200);
-    settings.noopAtElection = seed % 2 == 0;
+    settings.beyond.noopAtElection = seed % 2 == 0;
     UnreliableCluster cluster(3, settings, seed);
     std::uint64_t refusals = 0;
     cluster.watch = [&](const Server& before, const Input& input, const Server& after,

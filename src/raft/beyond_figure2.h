@@ -55,6 +55,7 @@ struct BeyondFigure2 : Figure2, Extensions {
   bool refuses(const Propose&, Effects& out);
   bool isFromLeader(ServerId from, ServerId leaderId, Effects& out);
   void refuseStranger(ServerId from, Ignored why, Effects& out) const;
+  bool withholdsVote(ServerId from, const RequestVote::Request&, Time now) const;
   void heardLeader(Follower&, Time now);
   NewEntries inspect(ServerId from, const AppendEntries::Request&, const Entry* fresh, Index index,
                      Effects& out);

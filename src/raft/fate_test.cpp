@@ -242,7 +242,7 @@ TEST(Fate, OfEveryProposalIsToldRightlyAndOnce) {
   for (std::uint64_t seed = 1; seed <= scaled(60); ++seed) {
     Settings settings = plain;
     settings.electionTimeoutMax = ms(200);
-    settings.noopAtElection = true;
+    settings.beyond.noopAtElection = true;
     settings.beyond.tellFates = true;
     settings.beyond.maxMessagesInFlight = seed % 2 == 0 ? 1 : 4;
     UnreliableCluster cluster(5, settings, seed);

@@ -3,7 +3,9 @@
 // Read this header beside the figure. Each box has a source: rules.cpp (Rules for Servers),
 // request_vote.cpp and append_entries.cpp. Each call of beyond() is a hook for the extensions, and
 // each member `beyond` holds their state (extensions.h). beyond().receive() finds the receiver of
-// any RPC, the two of the figure included. A host uses raft::Server (server.h).
+// any RPC, the two of the figure included. out.tell() reports a fact (fact.h) and changes nothing.
+// A response repeats a part of its request, because it may be late (message.h). A host uses
+// raft::Server (server.h).
 #pragma once
 #include <memory>
 #include <optional>
@@ -64,12 +66,12 @@ using Role = std::variant<Follower, Candidate, Leader>;
 
 struct Figure2 {
   ServerId id;
-  Configuration configuration;  // the servers of the cluster
-  Settings settings = {};       // election timeouts, the heartbeat interval, and more (start.h)
+  Configuration configuration;  // the members of the cluster; without §6, all are voters
+  Settings settings = {};       // election timeouts and the heartbeat interval (start.h)
   Random random = {};           // election timeouts are drawn from it
 
-  // Persistent state on all servers (updated on stable storage before responding to RPCs, by
-  // durability.cpp).
+  // Persistent state on all servers (updated on stable storage before responding to RPCs).
+  // After each step, durability.cpp asks to write the changes, and lets responses wait for that.
   Term currentTerm = 0;                   // latest term server has seen
   std::optional<ServerId> votedFor = {};  // candidate that received vote in current term
   Log log = {};                           // log entries

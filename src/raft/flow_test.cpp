@@ -252,7 +252,7 @@ TEST(Flow, ANewLeaderBeginsWithNothingInFlight) {
 Settings anySettings(Random& random) {
   Settings settings = plain;
   settings.electionTimeoutMax = ms(200);
-  settings.noopAtElection = true;
+  settings.beyond.noopAtElection = true;
   settings.beyond.maxMessagesInFlight = static_cast<std::uint32_t>(random.below(5)) + 1;
   settings.beyond.maxEntriesPerMessage = random.below(4);
   settings.beyond.maxBytesPerMessage = random.chance(500'000) ? 0 : random.below(60) + 1;

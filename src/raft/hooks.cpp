@@ -75,6 +75,7 @@ void BeyondFigure2::standAside(Time now, Effects& out) {
 
 void BeyondFigure2::beginLeading(Time now, Effects& out) {
   Leader& leader = *as<Leader>();
+  leader.of(id).matchIndex = durableIndex;  // it counts only its durable entries (thesis §10.2.1)
   if (settings.beyond.checkQuorum) {
     for (Progress& progress : leader.progress) progress.beyond.heardAt = now;
   }
@@ -82,7 +83,7 @@ void BeyondFigure2::beginLeading(Time now, Effects& out) {
   busy |= leader.beyond.changing;
   // Leaders: commit a blank no-op entry into the log at the start of its term (§8).
   // Not in Figure 2: the initial AppendEntries then carry it, and so are not empty.
-  if (settings.noopAtElection) {
+  if (settings.beyond.noopAtElection) {
     log.append(Entry::noop(currentTerm));
     out.tell([&] { return appended(*this, log.lastIndex(), Source::Election); });
   }
@@ -94,17 +95,13 @@ void BeyondFigure2::leaveTerm(Effects& out) {
   loseLeadership(out);
 }
 
-// Whether this server refuses commands. If so, sets the answer.
+// Whether this leader refuses commands. If so, sets the answer.
 bool BeyondFigure2::refuses(const Propose& proposal, Effects& out) {
-  const Leader* leading = as<Leader>();
-  if (!leading) {
-    out.proposed = NotLeader{.leaderId = leader()};
-  } else if (const std::optional<Transfer>& transfer = leading->beyond.transfer) {
+  if (const std::optional<Transfer>& transfer = as<Leader>()->beyond.transfer) {
     out.proposed = Transferring{.to = transfer->to};
-  } else {
-    return settings.beyond.maxUncommittedBytes != 0 && tooMuchUncommitted(proposal, out);
+    return true;
   }
-  return true;
+  return settings.beyond.maxUncommittedBytes != 0 && tooMuchUncommitted(proposal, out);
 }
 
 // Whether the sender of a message of the current term can be its leader (§5.2).
@@ -117,6 +114,11 @@ bool BeyondFigure2::isFromLeader(ServerId from, ServerId leaderId, Effects& out)
 void BeyondFigure2::refuseStranger(ServerId from, Ignored why, Effects& out) const {
   out.tell(why);
   out.beyond().stranger = from;
+}
+
+// Whether the request is forged, or this server still hears its leader (thesis §4.2.3).
+bool BeyondFigure2::withholdsVote(ServerId from, const RequestVote::Request& m, Time now) const {
+  return from != m.candidateId || disregards(m, now);
 }
 
 // A heartbeat ends a pre-vote, unless the leader asked for it. For a while, this server then

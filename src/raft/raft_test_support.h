@@ -23,15 +23,15 @@ constexpr Duration ms(std::int64_t n) { return std::chrono::milliseconds(n); }
 inline constexpr Settings plain{.electionTimeoutMin = ms(100),
                                 .electionTimeoutMax = ms(100),
                                 .heartbeatInterval = ms(20),
-                                .noopAtElection = false};
+                                .beyond = {.noopAtElection = false}};
 
 // The same with everything on that lies beyond Figure 2.
 inline constexpr Settings extended{
     .electionTimeoutMin = ms(100),
     .electionTimeoutMax = ms(100),
     .heartbeatInterval = ms(20),
-    .noopAtElection = false,
-    .beyond = {.preVote = true, .leaderStickiness = true, .checkQuorum = true}};
+    .beyond = {
+        .noopAtElection = false, .preVote = true, .leaderStickiness = true, .checkQuorum = true}};
 
 inline const ServerSet three{1, 2, 3};
 

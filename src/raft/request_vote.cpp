@@ -18,8 +18,8 @@ void Figure2::receive(ServerId from, const RequestVote::Request& m, Time now, Ef
   const bool upToDate = isUpToDate(m.lastLogIndex, m.lastLogTerm);
 
   Follower* follower = as<Follower>();  // null for others: they have voted for themselves
-  const bool granted = current && mayVote && upToDate && follower && from == m.candidateId &&
-                       !beyond().disregards(m, now);
+  const bool granted =
+      current && mayVote && upToDate && follower && !beyond().withholdsVote(from, m, now);
   if (!granted) out.tell([&] { return refusal(*this, from, m); });
   if (granted) {
     out.tell(VoteGranted{.candidate = from, .again = votedFor.has_value()});

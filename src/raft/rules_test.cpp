@@ -220,7 +220,7 @@ TEST(Leaders, DoNotMakeUpForALateHeartbeat) {
 // §8: "having each leader commit a blank no-op entry into the log at the start of its term"
 TEST(Leaders, AppendANoopUponElectionIfTheirSettingsSaySo) {
   Server s2 = candidate();
-  s2.settings.noopAtElection = true;
+  s2.settings.beyond.noopAtElection = true;
   const Effects fx = stepChecked(s2, ms(5), Envelope{3, 2, RequestVote::Response{4, true, 4}});
   EXPECT_EQ(
       fx.write,

@@ -13,6 +13,9 @@ namespace raft {
 
 // The settings of the extensions. Servers of one cluster may differ in these, except where noted.
 struct SettingsExtensions {
+  // Whether a new leader appends a no-op, so that entries of earlier terms can commit (§8).
+  bool noopAtElection = true;
+
   // A leader steps down if a write takes longer, so that a server whose disk works can lead. A good
   // value is about an election timeout. 0: no limit. See durability.cpp.
   Duration writeTimeout = Duration(0);
@@ -77,8 +80,6 @@ struct Settings {
   Duration electionTimeoutMax = std::chrono::milliseconds(300);
   // How often a leader sends heartbeats, and a candidate repeats unanswered requests (§5.1).
   Duration heartbeatInterval = std::chrono::milliseconds(50);
-  // Whether a new leader appends a no-op, so that entries of earlier terms can commit (§8).
-  bool noopAtElection = true;
   SettingsExtensions beyond = {};
 };
 

@@ -139,7 +139,7 @@ WorldSettings chaoticSettings(std::uint64_t seed) {
       .servers = static_cast<std::uint32_t>(chance.below(7)) + 1, .seed = seed, .machine = Puts()};
   HostSettings host{.entriesKept = 0};
   Settings& raft = host.raft;
-  raft.noopAtElection = chance.chance(700'000);
+  raft.beyond.noopAtElection = chance.chance(700'000);
   Random snapshots = Random::stream(seed, snapshotsPurpose, 0);
   if (snapshots.chance(500'000)) {
     raft.beyond.compactAfter = snapshots.below(30) + 1;

@@ -18,7 +18,7 @@ using trace::ClientTold;
 // s1 leads from 12 ms on; a client's turn comes at 100 ms.
 WorldSettings withClients(std::vector<ClientSettings> clients) {
   for (ClientSettings& client : clients) client.start = milliseconds(100);
-  WorldSettings out = s1Leads({.raft = {.noopAtElection = false}});
+  WorldSettings out = s1Leads({.raft = {.beyond = {.noopAtElection = false}}});
   out.clients = std::move(clients);
   return out;
 }

@@ -14,7 +14,7 @@ using trace::WorldChange;
 
 // s1 leads from 12 ms on; a message takes 1 ms, a write `disk`.
 World ledWith(Duration disk, Duration writeTimeout = Duration(0)) {
-  World world(s1Leads({.raft = {.noopAtElection = false, .beyond = {.writeTimeout = writeTimeout}},
+  World world(s1Leads({.raft = {.beyond = {.noopAtElection = false, .writeTimeout = writeTimeout}},
                        .disk = {disk, disk}}));
   Recorder told;
   world.runUntil(milliseconds(60), told);

@@ -16,7 +16,7 @@ using std::chrono::seconds;
 
 // s1 stands for election at 10 ms; a message takes 1 ms, a write `disk`.
 World slowDisks(Duration disk) {
-  return World(s1Leads({.raft = {.noopAtElection = false}, .disk = {disk, disk}}));
+  return World(s1Leads({.raft = {.beyond = {.noopAtElection = false}}, .disk = {disk, disk}}));
 }
 
 TEST(Disk, WhatSpeaksOfAWriteLeavesWhenTheWriteIsDurable) {

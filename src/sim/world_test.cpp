@@ -96,7 +96,7 @@ TEST(World, AServerThatDoesNotMoveItsDeadlineDoesNotStopTime) {
 }
 
 TEST(World, AClusterOfOneCommitsWithinTheStepThatProposes) {
-  World world({.servers = 1, .hosts = {{.raft = {.noopAtElection = false}}}});
+  World world({.servers = 1, .hosts = {{.raft = {.beyond = {.noopAtElection = false}}}}});
   Recorder told;
   world.runUntil(seconds(1), told);
   ASSERT_EQ(world.leader(), ServerId{1});

@@ -16,7 +16,7 @@ const Names abc({"A", "B", "C"});
 
 Settings flowing() {
   Settings settings;
-  settings.noopAtElection = false;
+  settings.beyond.noopAtElection = false;
   settings.beyond.tellFates = true;
   return settings;
 }

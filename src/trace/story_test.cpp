@@ -41,7 +41,7 @@ std::string storyOf(std::vector<Persistent> disks, StoryOptions options, Tell te
   Story story(options, out);
   Narrator narrator(story, abc);
   Settings settings;
-  settings.noopAtElection = false;
+  settings.beyond.noopAtElection = false;
   TestCluster cluster(narrator, std::move(disks), settings, std::move(firstTimeout));
   tell(cluster);
   story.finish();
@@ -296,7 +296,7 @@ TEST(Facts, OfEachKindHaveTheirReasons) {
   FirstOfEachKind sink;
   Narrator narrator(sink, abc);
   Settings settings;
-  settings.noopAtElection = false;
+  settings.beyond.noopAtElection = false;
   {
     TestCluster cluster(narrator, std::vector<Persistent>(3), settings, {milliseconds(10)});
     loseTheLeader(cluster);

@@ -233,7 +233,7 @@ inline void setServers(sim::WorldSettings& world, std::uint32_t servers) {
   world.servers = servers;
   world.hosts.resize(servers);
 }
-// The place of a setting in one of WorldSettings::hosts, such as ofRaft(&Settings::noopAtElection).
+// The place of a setting in a sim::HostSettings, such as ofRaft(&Settings::heartbeatInterval).
 template <class T>
 auto ofRaft(T Settings::*setting) {
   return [=](auto& host) -> auto& { return host.raft.*setting; };

@@ -71,7 +71,7 @@ std::vector<ServerSetting> allSettings() {
           ends(positive(durationRange()))),
       row("first election timeout", &Host::firstTimeout, positive(duration())),
       row("heartbeat interval", ofRaft(&S::heartbeatInterval), positive(duration())),
-      row("no-op", ofRaft(&S::noopAtElection), onOrOff()),
+      row("no-op", ofRaft(&E::noopAtElection), onOrOff()),
       row("pre-vote", ofRaft(&E::preVote), onOrOff()),
       row("leader stickiness", ofRaft(&E::leaderStickiness), onOrOff()),
       row("check quorum", ofRaft(&E::checkQuorum), onOrOff()),
