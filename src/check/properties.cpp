@@ -38,15 +38,20 @@ void Machines::replied(Time now, ServerId server, const trace::Replied& reply) {
 }
 
 void Machines::checkSame(Time now, ServerId server, const trace::Replied& reply) {
-  if (reply.index.value > first_.size()) first_.resize(reply.index.value);
-  Known& first = first_[reply.index.value - 1];
-  if (first.server == ServerId{0}) {
-    first = {server, reply.entry.term, now, reply.digest, reply.reply};
-  }
+  const bool isFirst =
+      reply.index.value > first_.size() || first_[reply.index.value - 1].server == ServerId{0};
+  if (isFirst) return noteFirst(now, server, reply);
+  const Known& first = first_[reply.index.value - 1];
   if (first.term != reply.entry.term) parted_ = std::min(parted_, reply.index);
   const bool sameState = first.digest == reply.digest;
   if ((sameState && first.reply == reply.reply) || parted_ <= reply.index) return;
   differentResult(now, server, reply, first);
+}
+
+// Not inlined, because other servers and each restart apply the same entries many times again.
+[[gnu::noinline]] void Machines::noteFirst(Time now, ServerId server, const trace::Replied& reply) {
+  if (reply.index.value > first_.size()) first_.resize(reply.index.value);
+  first_[reply.index.value - 1] = {server, reply.entry.term, now, reply.digest, reply.reply};
 }
 
 void Machines::differentResult(Time now, ServerId server, const trace::Replied& reply,

@@ -55,6 +55,7 @@ class Machines final : public Checker {
   };
 
   void checkSame(Time, ServerId, const trace::Replied&);
+  void noteFirst(Time, ServerId, const trace::Replied&);
   void differentResult(Time, ServerId, const trace::Replied&, const Known& first);
   void checkOnce(Time, ServerId, const trace::Replied&);
 

@@ -138,8 +138,12 @@ Machine::Machine(const Limits& limits) : sessions_(limits) {
 Outcome Machine::apply(Index index, const Entry& entry) {
   RAFT_ASSERT(index == lastApplied_ + 1, "entries are applied in order, each once");
   lastApplied_ = index;
-  if (entry.type != EntryType::Command) return {};
-  const Request request = parse(entry.command.bytes());
+  return entry.type == EntryType::Command ? applyCommand(index, entry.command) : Outcome();
+}
+
+// Not inlined, so that a no-op does not pay for its large frame.
+[[gnu::noinline]] Outcome Machine::applyCommand(Index index, const Command& command) {
+  const Request request = parse(command.bytes());
   const auto carryOut = [&] {
     return std::visit([&](const auto& each) { return on(each, values_); }, request.operation);
   };

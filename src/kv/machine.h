@@ -51,6 +51,8 @@ class Machine {
   bool operator==(const Machine&) const = default;
 
  private:
+  Outcome applyCommand(Index index, const Command& command);
+
   Index lastApplied_ = 0;
   Tree<Command, Command> values_ = {};
   Sessions sessions_;

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <string>
 
 #include "sim/client.h"
@@ -101,7 +102,9 @@ void World::answer(const Host& host, const Apply& apply, Observer& observer) {
     const auto [index, term] = *client.accepted;
     if (index < apply.first || apply.first + apply.entries.size() <= index) continue;
     if (apply.entries[index.value - apply.first.value].term != term) continue;
-    answered(client, index, scratch_.replies[index.value - apply.first.value], observer);
+    const auto reply =
+        std::ranges::find(scratch_.awaited, index, &std::pair<Index, Command>::first);
+    answered(client, index, reply == scratch_.awaited.end() ? Command() : reply->second, observer);
   }
 }
 

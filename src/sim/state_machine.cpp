@@ -9,12 +9,15 @@
 
 namespace raft::sim {
 
-Outcome AnyStateMachine::apply(Index index, const Entry& entry) {
+Outcome AnyStateMachine::apply(Index index, const Entry& entry, std::uint64_t* digest) {
   RAFT_ASSERT(index == lastApplied_ + 1, "entries are applied in order, each once");
   lastApplied_ = index;
-  if (!type_) return {};
+  if (!type_) {
+    if (digest) *digest = 0;
+    return {};
+  }
   if (!now_.has_value()) now_ = *start_;
-  return type_->apply(now_, index, entry);
+  return type_->apply(now_, index, entry, digest);
 }
 
 void AnyStateMachine::reset() {
@@ -34,34 +37,29 @@ void AnyStateMachine::restore(const Snapshot& snapshot) {
 
 // Applies committed entries, and answers the clients that wait for them.
 void World::apply(Host& host, const Apply& apply, Observer& observer) {
-  scratch_.replies.clear();
-  Index index = apply.first;
+  scratch_.awaited.clear();
+  Index next = apply.first;
   for (const Entry& entry : apply.entries) {
+    const Index index = std::exchange(next, next + 1);
     // A core with a mistake may skip entries. The checkers find that.
-    if (index == host.machine.lastApplied() + 1) {
-      const auto awaits = [&](const Client& client) {
-        return client.server == host.server.id &&
-               client.accepted == Accepted{.index = index, .term = entry.term};
-      };
-      Outcome outcome = host.machine.apply(index, entry);
-      const std::uint64_t digest = host.machine.digest();
-      const bool awaited =
-          outcome.kind != Outcome::Kind::Nothing && std::ranges::any_of(clients_, awaits);
-      observer.replied(now_, host.server.id,
-                       {.index = index,
-                        .entry = entry,
-                        .kind = outcome.kind,
-                        .reply = outcome.reply,
-                        .session = outcome.session,
-                        .sequence = outcome.sequence,
-                        .expired = outcome.expired,
-                        .awaited = awaited,
-                        .digest = digest});
-      scratch_.replies.push_back(std::move(outcome.reply));
-    } else {
-      scratch_.replies.emplace_back();
-    }
-    ++index;
+    if (index != host.machine.lastApplied() + 1) continue;
+    std::uint64_t digest = 0;
+    Outcome outcome = host.machine.apply(index, entry, &digest);
+    const bool awaited = std::ranges::any_of(clients_, [&](const Client& client) {
+      return client.server == host.server.id &&
+             client.accepted == Accepted{.index = index, .term = entry.term};
+    });
+    if (awaited) scratch_.awaited.emplace_back(index, outcome.reply);
+    observer.replied(now_, host.server.id,
+                     {.index = index,
+                      .entry = entry,
+                      .kind = outcome.kind,
+                      .reply = std::move(outcome.reply),
+                      .session = outcome.session,
+                      .sequence = outcome.sequence,
+                      .expired = outcome.expired,
+                      .awaited = awaited && outcome.kind != Outcome::Kind::Nothing,
+                      .digest = digest});
   }
   answer(host, apply, observer);
 }

@@ -78,8 +78,9 @@ class AnyStateMachine {
   }
   Index lastApplied() const { return lastApplied_; }
 
-  // Requires index == lastApplied() + 1.
-  Outcome apply(Index index, const Entry& entry);
+  // Requires index == lastApplied() + 1. Sets `digest`, if given, to that of the new state, which
+  // is faster than a call of digest().
+  Outcome apply(Index index, const Entry& entry, std::uint64_t* digest = nullptr);
   // Returns to the first state, with nothing applied.
   void reset();
   // Loads the snapshot's state. Without a readable snapshot, does the same as reset().
@@ -97,7 +98,7 @@ class AnyStateMachine {
  private:
   // The functions of a type of state machine.
   struct Type {
-    Outcome (*apply)(std::any& state, Index index, const Entry& entry);
+    Outcome (*apply)(std::any& state, Index index, const Entry& entry, std::uint64_t* digest);
     std::string (*save)(const std::any& state);
     bool (*load)(std::any& state, std::string_view bytes);
     std::uint64_t (*digest)(const std::any& state);
@@ -105,6 +106,22 @@ class AnyStateMachine {
   };
   template <class T>
   static const Type typeOf;
+
+  static Outcome applyTo(AppliesEntries auto& state, Index index, const Entry& entry) {
+    return state.apply(index, entry);
+  }
+  static Outcome applyTo(auto& state, Index, const Entry& entry) {
+    if (entry.type != EntryType::Command) return {};
+    const std::string reply = state.apply(entry.command.bytes());
+    return {.kind = Outcome::Kind::Applied, .reply = std::string_view(reply)};
+  }
+  static std::uint64_t digestOf(const auto& state) {
+    if constexpr (requires { state.digest(); }) {
+      return state.digest();
+    } else {
+      return hashOf(state.save());
+    }
+  }
 
   const std::any* state() const { return now_.has_value() ? &now_ : start_.get(); }
 
@@ -116,16 +133,13 @@ class AnyStateMachine {
 
 template <class T>
 const AnyStateMachine::Type AnyStateMachine::typeOf = {
-    .apply = [](std::any& state, Index index, const Entry& entry) -> Outcome {
-      T& its = *std::any_cast<T>(&state);
-      if constexpr (AppliesEntries<T>) {
-        return its.apply(index, entry);
-      } else {
-        if (entry.type != EntryType::Command) return {};
-        const std::string reply = its.apply(entry.command.bytes());
-        return {.kind = Outcome::Kind::Applied, .reply = std::string_view(reply)};
-      }
-    },
+    .apply =
+        [](std::any& state, Index index, const Entry& entry, std::uint64_t* digest) {
+          T& its = *std::any_cast<T>(&state);
+          Outcome outcome = applyTo(its, index, entry);
+          if (digest) *digest = digestOf(its);
+          return outcome;
+        },
     .save = [](const std::any& state) -> std::string { return std::any_cast<T>(&state)->save(); },
     .load =
         [](std::any& state, std::string_view bytes) {
@@ -137,14 +151,7 @@ const AnyStateMachine::Type AnyStateMachine::typeOf = {
             return true;
           }
         },
-    .digest = [](const std::any& state) -> std::uint64_t {
-      const T& its = *std::any_cast<T>(&state);
-      if constexpr (requires { its.digest(); }) {
-        return its.digest();
-      } else {
-        return hashOf(its.save());
-      }
-    },
+    .digest = [](const std::any& state) { return digestOf(*std::any_cast<T>(&state)); },
     .find = [](const std::any& state, const Command& key) -> std::optional<Command> {
       const T& its = *std::any_cast<T>(&state);
       if constexpr (requires { its.find(key); }) {

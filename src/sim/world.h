@@ -151,9 +151,9 @@ class World {
   // Memory that steps reuse. It is not a part of the value.
   struct Scratch {
     Effects effects = {};
-    std::vector<Command> replies = {};                  // to the entries that were applied last
-    std::string bytes = {};                             // of a message
-    Input proposal = Propose{.commands = {Command()}};  // of a client
+    std::vector<std::pair<Index, Command>> awaited = {};  // replies for which clients wait
+    std::string bytes = {};                               // of a message
+    Input proposal = Propose{.commands = {Command()}};    // of a client
     Scratch() = default;
     Scratch(const Scratch&) : Scratch() {}
     Scratch& operator=(const Scratch&) { return *this; }
