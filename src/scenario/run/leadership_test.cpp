@@ -1,7 +1,7 @@
 // Pre-vote, stickiness, check quorum, transfers and priorities in the language of scenarios.
 #include <gtest/gtest.h>
 
-#include "scenario/run/run.h"
+#include "scenario/run/run_test_support.h"
 #include "scenario/yaml.h"
 
 namespace raft::scenario::leadership_test {
@@ -153,6 +153,29 @@ steps:
 until: 10 s
 )");
   EXPECT_TRUE(result.passed());
+}
+
+// B learns only from snapshots that it is a voter, and never that it is removed. So it deposes each
+// leader (thesis §4.2.3), and no progress is due. Shrunk from the hunt's seed 2382606.
+TEST(Progress, IsNotDueWhileAVoterOfASnapshotDisturbsTheOthers) {
+  expectHolds(R"(
+servers: [A, B, C, D]
+members: [A, C, D]
+seed: 2382606
+snapshot after: {A: 1}
+snapshot chunk: {A: 56}
+entries kept: {A: 0}
+network: 6 ms
+clients: 1
+steps:
+  - {at: 300 ms, cut: leader -> a follower}
+  - {at: 800 ms, members: {add: B}}
+  - {at: 1.3 s, members: {remove: B}}
+  - {at: 2.8 s, heal: all}
+  - {at: 2.8 s, network: 1 ms}
+until: 6723 ms
+expect: [B is a candidate, there is no leader]
+)");
 }
 
 }  // namespace
