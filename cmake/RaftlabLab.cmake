@@ -1,11 +1,11 @@
 # The lab: a page that runs scenarios itself (src/lab). The target `lab` makes its parts, and the
 # program puts them together: `raftlab lab`. Nothing else needs them, or the packages below.
 #
-#   core.lzma    the core, compiled by clang 19 for WebAssembly, as one source a floor; a lesson can
-#                switch off the rule that mutants/commit-of-earlier-term.patch leaves out
-#   scripts.lzma the script of the page, a form feed, and the script of its worker, which calls the
-#                core, and reads YAML with the package `yaml`
-#   start.js     unpacks both scripts; `hashes` has that of this script and of the page's
+#   core.wasm  the core, compiled by clang 19 for WebAssembly, as one source a floor; a lesson can
+#              switch off the rule that mutants/commit-of-earlier-term.patch leaves out
+#   page.js    the script of the page
+#   worker.js  that of its worker, which calls the core, and reads YAML with the package `yaml`
+#   start.js   unpacks both scripts; `hashes` has that of this script and of the page's
 #
 # Included by CMakeLists.txt, this file adds the target. Run by the build as a script, it bundles
 # the scripts, or writes the source with the switch.
@@ -48,8 +48,8 @@ if(CMAKE_SCRIPT_MODE_FILE)
   file(REMOVE_RECURSE "${WRITTEN}/ui")
   hash_source(page_hash "${page}")
   hash_source(start_hash "${start}")
-  string(ASCII 12 form_feed)
-  file(WRITE "${WRITTEN}/scripts" "${page}${form_feed}${worker}")
+  file(WRITE "${WRITTEN}/page.js" "${page}")
+  file(WRITE "${WRITTEN}/worker.js" "${worker}")
   file(WRITE "${WRITTEN}/start.js" "${start}")
   file(WRITE "${WRITTEN}/hashes" "${start_hash} ${page_hash}")
   return()
@@ -67,7 +67,7 @@ file(MAKE_DIRECTORY "${objects}/include")
 file(CREATE_LINK "${json_headers}/nlohmann" "${objects}/include/nlohmann" SYMBOLIC)
 
 # What needs more than the standard library and nlohmann-json stays out.
-set(left_out _test _test_support /main scenario/yaml page/dense page/diagram page/html
+set(left_out _test _test_support /main scenario/yaml page/diagram page/html
              page/space_time linear/small_models linear/table_models)
 list(JOIN left_out "|" left_out)
 
@@ -82,8 +82,6 @@ add_custom_command(
   COMMENT "Adding the lab's switch to src/raft/rules.cpp"
   VERBATIM)
 
-# The one form that src/page/ui/lzma.ts reads.
-set(lzma xz --format=lzma --lzma1=preset=9e,pb=0 --stdout)
 set(linked "")
 foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario measure page lab)
   file(GLOB sources CONFIGURE_DEPENDS "src/${floor}/*.cpp" "src/${floor}/*/*.cpp")
@@ -113,13 +111,12 @@ foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario
 endforeach()
 list(REMOVE_ITEM clang ${CMAKE_CXX_COMPILER_LAUNCHER})
 add_custom_command(
-  OUTPUT "${folder}/core.lzma"
+  OUTPUT "${folder}/core.wasm"
   COMMAND "${CMAKE_COMMAND}" -E make_directory "${folder}"
   # clang calls wasm-opt of the package binaryen.
   COMMAND ${clang} -mexec-model=reactor -Wl,--strip-all,-mllvm,-inline-threshold=-50 ${linked} -o
           "${objects}/core.wasm"
-  COMMAND wasm-opt -Os --low-memory-unused "${objects}/core.wasm" -o "${objects}/core.wasm"
-  COMMAND ${lzma} "${objects}/core.wasm" > "${folder}/core.lzma"
+  COMMAND wasm-opt -Os --low-memory-unused "${objects}/core.wasm" -o "${folder}/core.wasm"
   DEPENDS ${linked}
   COMMENT "Linking the core of the lab"
   VERBATIM)
@@ -129,11 +126,9 @@ add_custom_command(
 file(GLOB scripts CONFIGURE_DEPENDS src/page/ui/*.ts src/lab/ui/*.ts src/lab/codemirror/*.ts)
 function(raftlab_lab_scripts folder)
   add_custom_command(
-    OUTPUT "${folder}/scripts.lzma" "${folder}/start.js" "${folder}/hashes"
+    OUTPUT "${folder}/page.js" "${folder}/worker.js" "${folder}/start.js" "${folder}/hashes"
     COMMAND "${CMAKE_COMMAND}" "-DESBUILD=${ESBUILD}" "-DSOURCES=${PROJECT_SOURCE_DIR}/src"
             "-DWRITTEN=${folder}" "-DCODEMIRROR=${ARGN}" -P "${CMAKE_CURRENT_FUNCTION_LIST_FILE}"
-    COMMAND ${lzma} "${folder}/scripts" > "${folder}/scripts.lzma"
-    COMMAND "${CMAKE_COMMAND}" -E rm "${folder}/scripts"
     DEPENDS "${CMAKE_CURRENT_FUNCTION_LIST_FILE}"
             "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/RaftlabBundle.cmake" ${scripts} ${ARGN}
     COMMENT "Bundling the lab"
@@ -161,16 +156,16 @@ if(RAFTLAB_CODEMIRROR)
 else()
   raftlab_lab_scripts("${folder}")
 endif()
-add_custom_target(lab DEPENDS "${folder}/core.lzma" "${folder}/scripts.lzma")
+add_custom_target(lab DEPENDS "${folder}/core.wasm" "${folder}/page.js")
 
 # For the test of the option: a program whose lab has CodeMirror, whatever the option says.
 set(tested "${codemirror}/share/raftlab/lab")
 raftlab_lab_scripts("${tested}" "${packages}")
 add_custom_target(
   lab_with_codemirror
-  COMMAND "${CMAKE_COMMAND}" -E copy "${folder}/core.lzma" "${tested}"
+  COMMAND "${CMAKE_COMMAND}" -E copy "${folder}/core.wasm" "${tested}"
   COMMAND "${CMAKE_COMMAND}" -E copy $<TARGET_FILE:raftlab> "${codemirror}"
-  DEPENDS "${folder}/core.lzma" "${tested}/scripts.lzma"
+  DEPENDS "${folder}/core.wasm" "${tested}/page.js"
   VERBATIM)
 add_custom_target(codemirror DEPENDS "${packages}")
 # Only if it was built.

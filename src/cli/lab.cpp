@@ -21,14 +21,15 @@ using Json = nlohmann::ordered_json;
 std::optional<page::Lab> builtLab() {
   const std::filesystem::path folder = shippedFolder("lab");
   std::error_code error;
-  if (!std::filesystem::exists(folder / "core.lzma", error)) return std::nullopt;
+  if (!std::filesystem::exists(folder / "core.wasm", error)) return std::nullopt;
   const auto contents = [&](const char* name) {
     return readFile((folder / name).string()).value_or("");
   };
   return page::Lab{.start = contents("start.js"),
-                   .scripts = contents("scripts.lzma"),
+                   .page = contents("page.js"),
                    .hashes = contents("hashes"),
-                   .core = contents("core.lzma")};
+                   .worker = contents("worker.js"),
+                   .core = contents("core.wasm")};
 }
 
 void add(Json& all, const Loaded& loaded, const std::string& name) {

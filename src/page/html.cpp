@@ -4,7 +4,6 @@
 
 #include <zlib.h>
 
-#include "page/dense.h"
 #include "page/ui.h"
 #include "raft/assert.h"
 
@@ -64,9 +63,10 @@ std::string join(std::initializer_list<std::string_view> parts) {
   return out;
 }
 
-// An element that no browser runs or shows.
+// An element that no browser runs or shows, with the data as base64 of gzip, for ui/packed.ts.
 std::string dataElement(std::string_view id, std::string_view data) {
-  return join({"<script type=\"text/plain\" id=\"", id, "\">", data, "</script>\n"});
+  return join(
+      {"<script type=\"text/plain\" id=\"", id, "\">", base64(zipped(data)), "</script>\n"});
 }
 
 struct Parts {
@@ -110,15 +110,14 @@ std::string htmlOf(std::string_view title, const std::vector<std::string>& runs)
   for (std::size_t i = 0; i < runs.size(); ++i) data += (i == 0 ? "" : ",") + runs[i];
   data += "]}";
   return htmlOf({title, script, scriptHash, join({"<style>", style, "</style>\n"}),
-                 dataElement("runs", base64(zipped(data)))});
+                 dataElement("runs", data)});
 }
 
 std::string htmlOf(std::string_view title, std::string_view scenarios, const Lab& lab) {
   return htmlOf({title, lab.start, lab.hashes + " 'wasm-unsafe-eval'; worker-src blob:", "",
-                 dataElement("scenarios", dense(zipped(scenarios))) +
-                     dataElement("style", dense(zipped(style))) +
-                     dataElement("scripts", dense(lab.scripts)) +
-                     dataElement("core", dense(lab.core))});
+                 dataElement("scenarios", scenarios) + dataElement("style", style) +
+                     dataElement("page", lab.page) + dataElement("worker", lab.worker) +
+                     dataElement("core", lab.core)});
 }
 
 }  // namespace raft::page

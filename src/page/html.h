@@ -12,10 +12,11 @@ std::string htmlOf(std::string_view title, const std::vector<std::string>& runs)
 
 // The built parts of src/lab, for a page that runs scenarios itself.
 struct Lab {
-  std::string start;    // the script that unpacks the others
-  std::string scripts;  // of the page, and of the worker that runs the core; as LZMA
-  std::string hashes;   // of the first two, for the content security policy
-  std::string core;     // the WebAssembly module, as LZMA
+  std::string start;   // the script that unpacks the others
+  std::string page;    // the script of the page
+  std::string hashes;  // of the first two, for the content security policy
+  std::string worker;  // the script that runs the core
+  std::string core;    // the WebAssembly module
 };
 // `scenarios` is JSON for ui/lab.ts. The content security policy also allows the page's worker and
 // its module.

@@ -20,12 +20,13 @@ test("a lab begins with the given scenario, and has all that ship", async () => 
 });
 
 test("the file is small enough to send", async () => {
-  assert.ok(statSync(await writeLab()).size < 500 * 1024);
+  const { size } = statSync(await writeLab());
+  assert.ok(size < 1_000_000, `${size} bytes`);
 });
 
 test("the page says that its file is damaged", async () => {
   const text = readFileSync(await writeLab(), "utf8");
-  for (const id of ["style", "scripts", "scenarios"]) {
+  for (const id of ["style", "page", "worker", "core", "scenarios"]) {
     const damaged = join(folder, `damaged-${id}.html`);
     writeFileSync(damaged, text.replace(new RegExp(`(id="${id}">[^<]{99})[^<]*`), "$1"));
     const page = await open(damaged);

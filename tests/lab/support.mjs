@@ -1,13 +1,10 @@
 // The lab's worker without a browser: messages go in and come out as they do there.
-import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import vm from "node:vm";
 
-// As in src/page/ui/start.ts and core.ts.
-const unpacked = (name) => execFileSync("xz", ["--decompress", "--format=lzma", "--stdout",
-  join(process.env.LAB, name)], { maxBuffer: 1 << 28 });
-const [, script] = unpacked("scripts.lzma").toString().split("\f");
-const core = new Uint8Array(unpacked("core.lzma")).buffer;
+const script = readFileSync(join(process.env.LAB, "worker.js"), "utf8");
+const core = new Uint8Array(readFileSync(join(process.env.LAB, "core.wasm"))).buffer;
 
 /** Starts a worker. Returns a function that sends a request and gives the text of its reply. */
 export function worker() {

@@ -1,7 +1,6 @@
 // The core in a worker: it reads scenarios, runs them and says why. src/lab/ui/worker.ts is the
 // other end.
-import { unpackedLzma } from "./lzma";
-import { denseIn, packedIn } from "./packed";
+import { dataIn } from "./packed";
 import type { Run } from "./run";
 
 export interface File {
@@ -101,12 +100,10 @@ export class Core {
     });
   }
 
-  /** start.ts has unpacked the worker's script. */
-  static start(): Core {
-    const code = new Blob([packedIn("worker")], { type: "text/javascript" });
-    const address = URL.createObjectURL(code);
-    const worker = new Worker(address);
-    const module = unpackedLzma(denseIn("core")).slice().buffer;
+  static async start(): Promise<Core> {
+    const [script, module] =
+      await Promise.all([dataIn("worker").text(), dataIn("core").arrayBuffer()]);
+    const worker = new Worker(URL.createObjectURL(new Blob([script], { type: "text/javascript" })));
     worker.postMessage(module, [module]);
     return new Core(worker);
   }

@@ -4,7 +4,7 @@ import { Core } from "./core";
 import { findingsOf } from "./findings";
 import { Library, type Titled } from "./library";
 import { damaged } from "./open";
-import { denseIn, Unreadable, unpacked } from "./packed";
+import { dataIn, Unreadable } from "./packed";
 import { showRun } from "./page";
 import type { Run } from "./run";
 import { type Landing, Session } from "./session";
@@ -19,7 +19,7 @@ interface Shelf {
 async function open(): Promise<Shelf & { core: Core }> {
   try {
     const [shelf, core] = await Promise.all([
-      unpacked(denseIn("scenarios")).json() as Promise<Shelf>,
+      dataIn("scenarios").json() as Promise<Shelf>,
       Core.start(),
     ]);
     return { ...shelf, core };

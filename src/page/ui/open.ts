@@ -1,5 +1,5 @@
 // The runs that a page carries.
-import { bytesOf, packedIn, Unreadable, unpacked } from "./packed";
+import { dataIn, Unreadable } from "./packed";
 import type { Run, Runs } from "./run";
 
 export const damaged =
@@ -7,7 +7,7 @@ export const damaged =
 
 export async function open(): Promise<Run[]> {
   try {
-    const { runs } = await unpacked(bytesOf(packedIn("runs"))).json() as Runs;
+    const { runs } = await dataIn("runs").json() as Runs;
     if (runs.length > 0 && runs.every((run) => run.facts.length > 0)) return runs;
   } catch (error) {
     if (error instanceof Unreadable) throw error;
