@@ -58,8 +58,7 @@ endif()
 set(folder "${PROJECT_BINARY_DIR}/share/raftlab/lab")
 set(objects "${PROJECT_BINARY_DIR}/lab")
 set(clang ${CMAKE_CXX_COMPILER_LAUNCHER} clang++-19 --target=wasm32-wasi -Oz -flto
-          -fno-exceptions -fno-rtti -fno-c++-static-destructors -mbulk-memory
-          -mnontrapping-fptoint -Xclang -fmerge-functions)
+          -fno-exceptions -fno-rtti -mbulk-memory -mnontrapping-fptoint)
 
 # Of the system's own headers this one alone.
 find_path(json_headers nlohmann/json.hpp)
@@ -68,7 +67,7 @@ file(CREATE_LINK "${json_headers}/nlohmann" "${objects}/include/nlohmann" SYMBOL
 
 # What needs more than the standard library and nlohmann-json stays out.
 set(left_out _test _test_support /main scenario/yaml page/diagram page/html
-             page/space_time linear/small_models linear/table_models)
+             page/space_time)
 list(JOIN left_out "|" left_out)
 
 # A copy of this source has the switch.
@@ -113,10 +112,8 @@ list(REMOVE_ITEM clang ${CMAKE_CXX_COMPILER_LAUNCHER})
 add_custom_command(
   OUTPUT "${folder}/core.wasm"
   COMMAND "${CMAKE_COMMAND}" -E make_directory "${folder}"
-  # clang calls wasm-opt of the package binaryen.
-  COMMAND ${clang} -mexec-model=reactor -Wl,--strip-all,-mllvm,-inline-threshold=-50 ${linked} -o
-          "${objects}/core.wasm"
-  COMMAND wasm-opt -Os --low-memory-unused "${objects}/core.wasm" -o "${folder}/core.wasm"
+  COMMAND ${clang} -mexec-model=reactor -Wl,--strip-all ${linked} -o "${objects}/core.wasm"
+  COMMAND wasm-opt -Os "${objects}/core.wasm" -o "${folder}/core.wasm"
   DEPENDS ${linked}
   COMMENT "Linking the core of the lab"
   VERBATIM)

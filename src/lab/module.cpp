@@ -3,11 +3,9 @@
 // The caller asks for memory, writes a text into it, and calls a function that takes it. The result
 // is valid until the next call.
 #include <cstdint>
-#include <cstdio>
 #include <string>
 
 #include "lab/lab.h"
-#include "linear/models.h"
 #include "raft/assert.h"
 
 // Switches off a rule of advanceCommitIndex(), for a lesson. cmake/RaftlabLab.cmake adds this
@@ -52,31 +50,6 @@ raft::lab::Lab& lab() {
 }
 
 }  // namespace
-
-// In a browser, the output of the C library is invisible; broken() replaces it. Without these
-// functions, the module would include the code that formats numbers.
-extern "C" {
-int fprintf(std::FILE*, const char*, ...) { return 0; }
-int snprintf(char*, std::size_t, const char*, ...) { return 0; }
-void abort_message(const char*, ...) { __builtin_trap(); }
-}
-void std::__libcpp_verbose_abort(const char*, ...) { __builtin_trap(); }
-
-// Scenarios have key-value stores, so the module leaves out the models of all other objects.
-namespace raft::linear {
-namespace {
-ModelPointer none() {
-  RAFT_ASSERT(false, "a scenario's clients use a key-value store");
-  return nullptr;
-}
-}  // namespace
-ModelPointer versionedModel(const Subject&) { return none(); }
-ModelPointer counterModel(const Subject&) { return none(); }
-ModelPointer setModel(const Subject&) { return none(); }
-ModelPointer queueModel(const Subject&) { return none(); }
-ModelPointer bagModel(const Subject&) { return none(); }
-ModelPointer registersModel(const Subject&) { return none(); }
-}  // namespace raft::linear
 
 #define EXPORTED(name) extern "C" [[clang::export_name(#name)]]
 

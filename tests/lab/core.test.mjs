@@ -132,6 +132,13 @@ for (const name of ["figure-16", "split-votes", "pre-vote"]) {
   });
 }
 
+test("a control character in a mistake gives valid JSON", async () => {
+  const file = { path: "mine", text: 'servers: 3\n"a\\x01b": 1\n' };
+  const { mistakes } = JSON.parse(await worker()({ what: "load", file }));
+  assert.equal(mistakes.length, 1);
+  assert.ok(mistakes[0].message.includes("a\x01b"), mistakes[0].message);
+});
+
 test("a file with a mistake leaves the run before as it was", async () => {
   const ask = worker();
   const load = (text) => ask({ what: "load", file: { path: "mine", text } });
