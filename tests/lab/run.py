@@ -1,4 +1,4 @@
-"""Builds the lab and runs one test of it under node, or the commands of a document.
+"""Runs one test of the built lab under node, or the commands of a document.
 
 usage: run.py BUILD RAFTLAB TEST
 
@@ -25,6 +25,7 @@ NEEDED = {
     "node": "Node 18 or later",
 }
 
+PARTS = ("core.wasm", "page.js", "worker.js", "start.js", "hashes")
 NODE_ALONE = ("core.test.mjs", "write.test.mjs")
 CODEMIRROR = "codemirror.test.mjs"
 
@@ -34,12 +35,25 @@ def is_there(sign):
 
 
 def build(folder, target):
-    """Returns what went wrong. One test builds, the others wait for it."""
+    """Returns what went wrong. The lock keeps two runs of the test apart."""
     with open(folder / "lab.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         done = subprocess.run(["cmake", "--build", folder, "--target", target], check=False,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return None if done.returncode == 0 else done.stdout
+
+
+def build_with_codemirror(folder):
+    """Returns the exit code."""
+    wrong = build(folder, "codemirror")
+    if wrong is not None:
+        print(f"{wrong}\nnpm could not install CodeMirror, see above")
+        return SKIPPED
+    wrong = build(folder, "lab_with_codemirror")
+    if wrong is not None:
+        print(f"{wrong}\nthe lab with CodeMirror cannot be built, see above")
+        return 1
+    return 0
 
 
 def main(folder, raftlab, test):
@@ -51,23 +65,22 @@ def main(folder, raftlab, test):
         reader = [sys.executable, "tools/readme_test.py", test]
         return subprocess.run(reader, check=False).returncode
     folder = pathlib.Path(folder).resolve()
+    lab = folder / "share" / "raftlab" / "lab"
+    if not all((lab / part).exists() for part in PARTS):
+        print(f"the lab is not built in {lab}: run `./dev lab`")
+        return 1
     name = pathlib.Path(test).name
     if name == CODEMIRROR:
-        wrong = build(folder, "codemirror")
-        if wrong is not None:
-            print(f"{wrong}\nnpm could not install CodeMirror, see above")
-            return SKIPPED
+        status = build_with_codemirror(folder)
+        if status != 0:
+            return status
         raftlab = folder / "lab" / "codemirror" / "raftlab"
         os.environ["RAFTLAB_SCENARIOS"] = str(pathlib.Path("scenarios").resolve())
-    wrong = build(folder, "lab_with_codemirror" if name == CODEMIRROR else "lab")
-    if wrong is not None:
-        print(f"{wrong}\nthe lab cannot be built, see above")
-        return 1
     if name not in NODE_ALONE:
         page = pathlib.Path(__file__).resolve().parent.parent / "page" / "run.py"
         return subprocess.run([sys.executable, page, folder / "page_tests", raftlab, "", test],
                               check=False).returncode
-    environment = dict(os.environ, RAFTLAB=raftlab, LAB=str(folder / "share" / "raftlab" / "lab"))
+    environment = dict(os.environ, RAFTLAB=raftlab, LAB=str(lab))
     return subprocess.run(["node", "--test", test], env=environment, check=False).returncode
 
 
