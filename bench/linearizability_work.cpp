@@ -1,8 +1,9 @@
 // One of the histories of linearizability_bench, checked again and again for some time, or written
-// as JSON lines for others to check. Prints what was measured as JSON.
+// as JSON lines for `raftlab check`. Prints what was measured as JSON.
 //
-// linearizability_work [--shape NAME] [--clients N] [--operations N] [--seconds T] [--write FILE]
-// gives up a check after T seconds. With --write it only writes.
+// linearizability_work [--shape NAME] [--clients N] [--operations N] [--search raftlab|textbook]
+//                      [--seconds T] [--write FILE]
+// Our search gives up after T seconds, the textbook's after 1 GiB. With --write it only writes.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -22,6 +23,7 @@ using namespace raft::linear;
 
 struct Work {
   HistoryShape shape = registers;
+  std::string search = "raftlab";
   double seconds = 5;
   std::string write = {};
 };
@@ -50,6 +52,8 @@ bool read(int argc, char** argv, Work& work) {
   if (const auto at = flags.extract("--seconds")) {
     work.seconds = std::strtod(at.mapped().data(), nullptr);
   }
+  if (const auto at = flags.extract("--search")) work.search = at.mapped();
+  if (work.search != "raftlab" && work.search != "textbook") return false;
   if (const auto at = flags.extract("--write")) work.write = at.mapped();
   return flags.empty() && work.shape.clients > 0 && work.shape.operations > 0;
 }
@@ -83,16 +87,28 @@ void write(const History& history, const std::string& path) {
   for (const auto& [when, line] : lines) out << line;
 }
 
-Verdict check(const History& history, const Limits& limits, std::uint64_t& configurations) {
+Linearization textbookSearch(const std::vector<Interval>& operations, Model& model) {
+  const PlainResult found = plainSearch(operations, model, std::uint64_t{1} << 30);
+  Linearization out;
+  out.verdict = found.linearizable ? Verdict::Linearizable : Verdict::NotLinearizable;
+  if (found.gaveUp) out.verdict = Verdict::Unknown;
+  out.configurations = found.configurations;
+  return out;
+}
+
+Verdict check(const History& history, bool textbook, const Limits& limits,
+              std::uint64_t& configurations) {
   Verdict verdict = Verdict::Linearizable;
   configurations = 0;
   for (const std::vector<Operation>& part : partsOf(history.operations)) {
     const std::unique_ptr<Model> model = modelOf(history.traits, part, history.values);
-    const Linearization found = linearize(intervalsOf(part), *model, limits);
+    const Linearization found = textbook ? textbookSearch(intervalsOf(part), *model)
+                                         : linearize(intervalsOf(part), *model, limits);
     configurations += found.configurations;
     if (found.verdict == Verdict::NotLinearizable || verdict == Verdict::Linearizable) {
       verdict = found.verdict;
     }
+    if (found.verdict == Verdict::Unknown) break;  // the limit is one for the whole history
   }
   return verdict;
 }
@@ -121,16 +137,17 @@ int run(const Work& work) {
     const double due = cpuSeconds() + work.seconds;
     const Limits limits{.bytes = std::uint64_t{1} << 33,
                         .stop = [due] { return cpuSeconds() >= due; }};
-    verdict = check(history, limits, configurations);
+    verdict = check(history, work.search == "textbook", limits, configurations);
     ++checks;
   }
   const double seconds = cpuSeconds() - begin;
   static constexpr const char* verdicts[] = {"linearizable", "not linearizable", "unknown"};
   std::printf(
-      "{\"implementation\": \"raftlab\", \"verdict\": \"%s\", \"checks\": %llu, \"cpuSeconds\": "
+      "{\"implementation\": \"%s\", \"verdict\": \"%s\", \"checks\": %llu, \"cpuSeconds\": "
       "%g, \"operations\": %zu, \"maxBytes\": %llu, \"configurations\": %llu}\n",
-      verdicts[static_cast<int>(verdict)], static_cast<unsigned long long>(checks), seconds,
-      history.operations.size(), static_cast<unsigned long long>(mostMemory()),
+      work.search.c_str(), verdicts[static_cast<int>(verdict)],
+      static_cast<unsigned long long>(checks), seconds, history.operations.size(),
+      static_cast<unsigned long long>(mostMemory()),
       static_cast<unsigned long long>(configurations));
   return 0;
 }
@@ -144,7 +161,7 @@ int main(int argc, char** argv) {
     std::fputs(
         "usage: linearizability_work [--shape registers|staleRegister|manyKeys|compareAndSet|"
         "staleCompareAndSet|putsAndAppends] [--clients N] [--operations N] [--seconds T] "
-        "[--write FILE]\n",
+        "[--search raftlab|textbook] [--write FILE]\n",
         stderr);
     return 2;
   }
