@@ -19,7 +19,8 @@ if(RAFTLAB_BUILD_PROGRAM)
 endif()
 configure_package_config_file(cmake/raftlab-config.cmake.in raftlab-config.cmake
                               INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(raftlab-config-version.cmake COMPATIBILITY SameMinorVersion)
+# A program that asks for one release works with every later one (docs/installing.md).
+write_basic_package_version_file(raftlab-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/raftlab-config.cmake"
               "${PROJECT_BINARY_DIR}/raftlab-config-version.cmake" DESTINATION ${package_dir}
         COMPONENT linear)
