@@ -10,15 +10,17 @@
 //
 // Each value has one form. The decoder refuses all others.
 //
-// Version 2 added RequestVote::Response::requestTerm. Writes and snapshots still have version 1, so
-// an older program can read the files of a newer one.
+// Writes and snapshots have version 1, so an older program can read the files of a newer one.
+// codec_versions.h says which fields each version of a message has.
 #include "raft/codec.h"
 
+#include <algorithm>
 #include <concepts>
 #include <type_traits>
 #include <utility>
 #include <variant>
 
+#include "raft/codec_versions.h"
 #include "raft/fields.h"
 
 namespace raft {
@@ -27,11 +29,16 @@ namespace {
 
 enum class Kind : std::uint8_t { Envelope = 1, Write, Snapshot };
 
-// The version in which this kind got its form.
-constexpr std::uint8_t versionOf(Kind kind) { return kind == Kind::Envelope ? codecVersion : 1; }
+constexpr std::uint8_t storedVersion = 1;  // of writes and snapshots
+
+constexpr bool isKnown(Kind kind, std::uint8_t version) {
+  if (kind != Kind::Envelope) return version == storedVersion;
+  return oldestCodecVersion <= version && version <= codecVersion;
+}
 
 struct Writer {
   std::string& out;
+  std::uint8_t version;
 
   void put(std::uint64_t number) {
     for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
@@ -65,7 +72,7 @@ struct Writer {
   }
   template <PlainStruct T>
   void put(const T& value) {
-    withFields(value, [&](const auto&... fields) { (put(fields), ...); });
+    eachFieldIn(version, value, [this](const auto& field) { put(field); });
   }
 };
 
@@ -73,6 +80,7 @@ struct Writer {
 struct Reader {
   std::string_view rest;
   const char* problem = nullptr;
+  std::uint8_t version = 0;
 
   void refuse(const char* why) {
     if (!problem) problem = why;
@@ -149,25 +157,25 @@ struct Reader {
   }
   template <PlainStruct T>
   void take(T& value) {
-    withFields(value, [&](auto&... fields) { (take(fields), ...); });
+    eachFieldIn(version, value, [this](auto& field) { take(field); });
   }
 };
 
 template <class T>
-void encodeAs(Kind kind, const T& value, std::string& out) {
-  out += static_cast<char>(versionOf(kind));
+void encodeAs(Kind kind, std::uint8_t version, const T& value, std::string& out) {
+  out += static_cast<char>(version);
   out += static_cast<char>(kind);
-  Writer{out}.put(value);
+  Writer{out, version}.put(value);
 }
 
 template <class T>
 Decoded<T> decodeAs(Kind kind, std::string_view bytes) {
   Reader reader{bytes};
-  const std::uint8_t version = reader.byte();
+  reader.version = reader.byte();
   if (reader.byte() != static_cast<std::uint8_t>(kind)) {
     reader.refuse("The bytes stand for a value of another kind.");
   }
-  if (version != versionOf(kind)) reader.refuse("The bytes are of another version.");
+  if (!isKnown(kind, reader.version)) reader.refuse("The bytes are of another version.");
   T value;
   if (!reader.problem) reader.take(value);
   if (!reader.rest.empty()) reader.refuse("More bytes follow the value.");
@@ -177,9 +185,19 @@ Decoded<T> decodeAs(Kind kind, std::string_view bytes) {
 
 }  // namespace
 
-void encode(const Envelope& envelope, std::string& out) { encodeAs(Kind::Envelope, envelope, out); }
-void encode(const Write& write, std::string& out) { encodeAs(Kind::Write, write, out); }
-void encode(const Snapshot& snapshot, std::string& out) { encodeAs(Kind::Snapshot, snapshot, out); }
+void encode(const Envelope& envelope, std::string& out, std::uint8_t peerVersion) {
+  const std::uint8_t version = std::clamp(peerVersion, oldestCodecVersion, codecVersion);
+  encodeAs(Kind::Envelope, version, envelope, out);
+}
+void encode(const Envelope& envelope, std::string& out) {
+  encode(envelope, out, oldestCodecVersion);
+}
+void encode(const Write& write, std::string& out) {
+  encodeAs(Kind::Write, storedVersion, write, out);
+}
+void encode(const Snapshot& snapshot, std::string& out) {
+  encodeAs(Kind::Snapshot, storedVersion, snapshot, out);
+}
 
 Decoded<Envelope> decodeEnvelope(std::string_view bytes) {
   return decodeAs<Envelope>(Kind::Envelope, bytes);

@@ -4,9 +4,18 @@
 
 #include <gtest/gtest.h>
 
+#include "raft/codec_versions.h"
 #include "raft/effort_test_support.h"
 #include "raft/fields.h"
 #include "raft/raft_test_support.h"
+
+namespace raft::codec_test {
+struct Grown {
+  int a, b, c, d, e;
+};
+}  // namespace raft::codec_test
+template <>
+inline constexpr auto raft::addedIn<raft::codec_test::Grown> = std::array{3, 3, 5};
 
 namespace raft::codec_test {
 
@@ -126,10 +135,10 @@ void expectSafety(const T& value, Random& random) {
   }
 }
 
-// Servers of one version talk to each other, and files stay for years. If this test fails, the
-// format has changed: raise codecVersion, and expect the new bytes here.
+// Servers of different releases talk to each other, and files stay for years. If this test fails,
+// a struct has a field that codec_versions.h does not know.
 TEST(Codec, TheBytesOfVersion2StayAsTheyAre) {
-  ASSERT_EQ(codecVersion, 2);
+  ASSERT_EQ(oldestCodecVersion, 2);
   const auto message = [](const Message& message) { return Envelope{1, 2, message}; };
   const Entries entries{{.term = 3, .command = "put x 1"}, Entry::noop(4)};
   const Configuration joint{.voters = {1, 2, 3}, .nextVoters = {2, 9}, .learners = {17}};
@@ -167,6 +176,29 @@ TEST(Codec, EachValueComesBackAndSpoiltBytesAreRefusedOrAnotherValue) {
   }
 }
 
+TEST(Codec, TwoServersUseTheLowerOfTheirVersions) {
+  const Envelope vote{1, 2, RequestVote::Response{7, true, 7}};
+  for (std::uint32_t peer = 0; peer <= UINT8_MAX; ++peer) {
+    std::string bytes;
+    encode(vote, bytes, static_cast<std::uint8_t>(peer));
+    EXPECT_EQ(bytes[0], peer < 2 ? 2 : std::min<std::uint32_t>(peer, codecVersion)) << peer;
+    EXPECT_EQ(decodeEnvelope(bytes), vote) << peer;
+  }
+}
+
+TEST(Codec, AVersionHasNoFieldThatALaterOneAdded) {
+  const auto fieldsIn = [](std::uint8_t version) {
+    const Grown grown{1, 2, 3, 4, 5};
+    std::vector<int> fields;
+    eachFieldIn(version, grown, [&](int field) { fields.push_back(field); });
+    return fields;
+  };
+  EXPECT_EQ(fieldsIn(2), (std::vector{1, 2}));
+  EXPECT_EQ(fieldsIn(3), (std::vector{1, 2, 3, 4}));
+  EXPECT_EQ(fieldsIn(4), (std::vector{1, 2, 3, 4}));
+  EXPECT_EQ(fieldsIn(5), (std::vector{1, 2, 3, 4, 5}));
+}
+
 TEST(Codec, ARefusalSaysWhy) {
   const auto why = [](std::string_view bytes) {
     return std::string(decodeEnvelope(bytes).error());
@@ -174,6 +206,7 @@ TEST(Codec, ARefusalSaysWhy) {
   const std::string vote = bytesOf(Envelope{1, 2, RequestVote::Response{7, true, 7}});
   EXPECT_EQ(why(""), "The bytes end early.");
   EXPECT_EQ(why("\x01" + vote.substr(1)), "The bytes are of another version.");
+  EXPECT_EQ(why(char{codecVersion + 1} + vote.substr(1)), "The bytes are of another version.");
   EXPECT_EQ(why(bytesOf(Snapshot{})), "The bytes stand for a value of another kind.");
   EXPECT_EQ(why(vote + "x"), "More bytes follow the value.");
   EXPECT_EQ(why(vote.substr(0, 6) + "\x02"), "A number is too high.");
