@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.1.0 LANGUAGES CXX
+project(raftlab VERSION 0.2.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM
@@ -7,6 +7,7 @@ option(RAFTLAB_BUILD_PROGRAM
        ${PROJECT_IS_TOP_LEVEL})
 option(RAFTLAB_BUILD_TESTS "Build the tests (needs GoogleTest)" OFF)
 option(RAFTLAB_BUILD_BENCH "Build the benchmarks (needs Google Benchmark)" OFF)
+option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 19 for WebAssembly)" OFF)
 option(RAFTLAB_CODEMIRROR "Edit scenarios in the lab with CodeMirror (needs npm)" OFF)
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
@@ -18,6 +19,9 @@ if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_COMPILE_WARNING_AS_ERROR AND
    "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
   set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
 endif()
+
+# A compiler cache restores a precompiled header at another time than clang noted in it.
+add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
@@ -65,10 +69,14 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES nlohmann_json ZLIB)
   include(RaftlabPage)
   include(RaftlabLab)
+  if(RAFTLAB_BUILD_LAB)
+    set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
+  endif()
   raftlab_floor(cli INSTALL COLD AS_ONE 8 HEADERS app.h
                 LINKS page hunt measure scenario sim check history linear explain trace kv raft
                 PACKAGES CLI11 fmt)
   include(RaftlabCommit)
+  include(RaftlabPrecompile)
 endif()
 
 if(RAFTLAB_BUILD_BENCH AND EXISTS "${PROJECT_SOURCE_DIR}/bench/CMakeLists.txt")

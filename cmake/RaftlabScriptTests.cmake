@@ -1,6 +1,6 @@
 # The tests of the house itself, which are scripts. Another one is a line:
 #
-#   raftlab_script_test(NAME <name> COMMAND <command> [<argument>...])
+#   raftlab_script_test(NAME <name> [SLOW] [THREADS] COMMAND <command> [<argument>...])
 #
 # Exit code 0: passed, 77: skipped (the last line it prints says why), all else: failed.
 
@@ -23,23 +23,29 @@ raftlab_script_test(
 raftlab_script_test(
   NAME house/readme_refuses COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
-raftlab_script_test(NAME house/raftlab_and_dev COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
+raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
+raftlab_script_test(
+  NAME house/lint SLOW
+  COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+raftlab_script_test(
+  NAME house/lint_refuses SLOW COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
-  NAME house/install COMMAND tools/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
+  NAME house/install SLOW
+  COMMAND tools/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
 
 # The lower floors build without exceptions, as the browser needs them, and the benchmarks build at
 # all, under both compilers. (clang builds the lower floors so for the lab, and everything else for
 # the tests under sanitizers.)
-raftlab_script_test(NAME house/compiles_g++_lower COMMAND tools/compile_test.sh g++ lower)
+raftlab_script_test(NAME house/compiles_g++_lower SLOW COMMAND tools/compile_test.sh g++ lower)
 foreach(compiler IN ITEMS g++ clang++-19)
-  raftlab_script_test(NAME house/compiles_${compiler}_bench
+  raftlab_script_test(NAME house/compiles_${compiler}_bench SLOW
                       COMMAND tools/compile_test.sh ${compiler} bench)
 endforeach()
 
 raftlab_script_test(
-  NAME house/compiles_headers_alone COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers
-                                            "${PROJECT_BINARY_DIR}/include")
+  NAME house/compiles_headers_alone SLOW
+  COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers "${PROJECT_BINARY_DIR}/include")
 
 # One seed gives one run, to the byte, whoever compiles it.
 if(TARGET raftlab_sim)
@@ -48,7 +54,7 @@ if(TARGET raftlab_sim)
   raftlab_warnings(digests)
   foreach(compiler IN ITEMS g++ clang++-19)
     raftlab_script_test(
-      NAME determinism/${compiler}_gives_the_same_runs
+      NAME determinism/${compiler}_gives_the_same_runs SLOW
       COMMAND ${RAFTLAB_PYTHON} tests/determinism/determinism_test.py $<TARGET_FILE:digests>
               ${compiler})
   endforeach()
@@ -70,28 +76,35 @@ if(TARGET raftlab)
     COMMAND ${RAFTLAB_PYTHON} tests/determinism/program_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME scenario/tells_the_same_facts
                       COMMAND ${RAFTLAB_PYTHON} tests/facts_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/does_what_people_ask_of_it
+  raftlab_script_test(NAME cli/does_what_people_ask_of_it THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/finds_and_reads_files
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_pages_and_diagrams
                       COMMAND ${RAFTLAB_PYTHON} tests/pictures_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/checks_histories
+  raftlab_script_test(NAME cli/checks_histories THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/check_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/reads_histories_of_all_kinds
                       COMMAND ${RAFTLAB_PYTHON} tests/history_kinds_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/measures
+  raftlab_script_test(NAME cli/measures THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/measure_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures_the_curves_of_the_paper
                       COMMAND ${RAFTLAB_PYTHON} tests/curves_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/hunts_at_scale
                       COMMAND ${RAFTLAB_PYTHON} tests/scale_test.py $<TARGET_FILE:raftlab>)
 
+  # Programs, command lines and stored data of each release, against this build as installed.
+  set(released ${RAFTLAB_PYTHON} tests/released_test.py "${PROJECT_BINARY_DIR}"
+               "${CMAKE_CXX_COMPILER}")
+  raftlab_script_test(NAME released/data COMMAND ${released} data)
+  raftlab_script_test(NAME released/bytes SLOW COMMAND ${released} bytes)
+  raftlab_script_test(NAME released/programs SLOW COMMAND ${released} programs)
+
   # What others install: Debian's package of this build, looked at, and used on a bare Debian.
   raftlab_script_test(
-    NAME house/package
+    NAME house/package SLOW
     COMMAND ${RAFTLAB_PYTHON} tests/package_test.py "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
-  raftlab_script_test(NAME house/package_on_a_bare_debian
+  raftlab_script_test(NAME house/package_on_a_bare_debian SLOW
                       COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
 endif()
 
@@ -104,11 +117,11 @@ if(TARGET raftlab)
   endif()
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
-    raftlab_script_test(NAME lab/${name} COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py
-                                                 ${PROJECT_BINARY_DIR} $<TARGET_FILE:raftlab>
-                                                 ${subject})
+    raftlab_script_test(NAME lab/${name} SLOW
+                        COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
+                                $<TARGET_FILE:raftlab> ${subject})
   endforeach()
-  raftlab_script_test(NAME lab/document
+  raftlab_script_test(NAME lab/document SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
                               $<TARGET_FILE:raftlab> docs/lab.md)
 endif()
@@ -121,7 +134,7 @@ if(TARGET raftlab_page AND TARGET raftlab)
   file(GLOB subjects CONFIGURE_DEPENDS tests/page/*.test.mjs)
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
-    raftlab_script_test(NAME page/${name}
+    raftlab_script_test(NAME page/${name} SLOW
                         COMMAND ${RAFTLAB_PYTHON} tests/page/run.py ${PROJECT_BINARY_DIR}/page_tests
                                 $<TARGET_FILE:raftlab> $<TARGET_FILE:page_states> ${subject})
   endforeach()

@@ -1,4 +1,7 @@
 # How tests are registered. `./dev test` runs all of them; `./dev test REGEX` those whose name fits.
+#
+# With RAFTLAB_THREADED_TESTS, as in the preset `threads`, only tests that start threads exist: the
+# GoogleTests of each source that has the word "thread", and the script tests marked THREADS.
 
 if(RAFTLAB_BUILD_TESTS)
   enable_testing()
@@ -40,6 +43,14 @@ function(raftlab_floor_tests name)
     # Last, since what it links must not contain itself.
     target_link_libraries(${support} INTERFACE ${support}_code)
   endif()
+  if(RAFTLAB_THREADED_TESTS)
+    foreach(source IN LISTS floor_TESTS)
+      file(STRINGS "${source}" threaded REGEX "[Tt]hread" LIMIT_COUNT 1)
+      if(NOT threaded)
+        list(REMOVE_ITEM floor_TESTS "${source}")
+      endif()
+    endforeach()
+  endif()
   if(floor_TESTS)
     add_executable(${name}_test ${floor_TESTS})
     # raftlab_raft, for the headers that were compiled once contain some of it.
@@ -74,17 +85,19 @@ function(raftlab_floor_tests name)
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> COMMAND <command> [<argument>...])
+# raftlab_script_test(NAME <name> [SLOW] [THREADS] COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
 # (the command says why), all else is failed. `./dev test FILTER` builds the programs it names.
+# SLOW: it opens a browser or compiles, so `./dev test --quick` leaves it out. THREADS: its programs
+# start threads, so it also runs under ThreadSanitizer.
 function(raftlab_script_test)
-  cmake_parse_arguments(PARSE_ARGV 0 test "" "NAME" "COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THREADS" "NAME" "COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
-  set(once "^(house|determinism|page|lab)/|^scenario/(tells|schema)_|^trace/json_")
-  if(NOT RAFTLAB_BUILD_TESTS OR
+  set(once "^(house|determinism|page|lab|released)/|^scenario/(tells|schema)_|^trace/json_")
+  if(NOT RAFTLAB_BUILD_TESTS OR (RAFTLAB_THREADED_TESTS AND NOT test_THREADS) OR
      (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${once}"))
     return()
   endif()
@@ -93,4 +106,7 @@ function(raftlab_script_test)
   # COST: they are the longest, so they begin first, and all processors have work to the end.
   set_tests_properties(
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${programs}" COST 100)
+  if(test_SLOW)
+    set_tests_properties(${test_NAME} PROPERTIES LABELS slow)
+  endif()
 endfunction()

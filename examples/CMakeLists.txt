@@ -5,7 +5,7 @@ find_package(Threads REQUIRED)
 add_executable(replicated_kv replicated_kv.cpp)
 target_link_libraries(replicated_kv PRIVATE raftlab::kv Threads::Threads)
 raftlab_warnings(replicated_kv)
-raftlab_script_test(NAME examples/replicated_kv
+raftlab_script_test(NAME examples/replicated_kv THREADS
                     COMMAND ${RAFTLAB_PYTHON} tests/embedding_test.py
                             $<TARGET_FILE:replicated_kv> $<TARGET_FILE:smallest_host>)
 add_executable(smallest_host smallest_host.cpp)
@@ -19,12 +19,14 @@ gtest_add_tests(
   TARGET hosts_test
   SOURCES file_test.cpp host_test.cpp careless_hosts_test.cpp
   TEST_PREFIX "examples/"
-  EXTRA_ARGS --gtest_brief=1)
+  EXTRA_ARGS --gtest_brief=1
+  TEST_LIST found)
+set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:hosts_test>)
 if(TARGET raftlab_cli)
   add_executable(own_rules own_rules.cpp)
   target_link_libraries(own_rules PRIVATE raftlab::cli)
   raftlab_warnings(own_rules)
-  raftlab_script_test(NAME examples/own_rules
+  raftlab_script_test(NAME examples/own_rules THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/own_rules_test.py
                               $<TARGET_FILE:own_rules>)
 endif()

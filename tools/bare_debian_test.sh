@@ -1,9 +1,6 @@
 #!/bin/sh
 # Installs Debian's package of a build on a bare Debian, and uses it there as a plain user.
 # usage: bare_debian_test.sh BUILD
-#
-# debootstrap makes the system in a temporary folder, from the mirror that apt uses here. It is of
-# the release that runs here, since the program is linked with that one's libraries.
 set -eu
 build=$1
 
@@ -14,16 +11,10 @@ skip() {
 for tool in cpack dpkg-shlibdeps apt-get; do
   command -v "$tool" >/dev/null || skip "$tool is not installed"
 done
-PATH=$PATH:/usr/sbin:/sbin
-command -v debootstrap >/dev/null || skip "debootstrap is not installed"
-[ "$(id -u)" = 0 ] || skip "debootstrap needs root"
-# shellcheck source=/dev/null
-. /etc/os-release
-release=${VERSION_CODENAME:-}
-mirror=$(apt-get indextargets --format "\$(REPO_URI)" "Codename: $release" | head -n 1)
-if [ "$ID" != debian ] || [ -z "$mirror" ]; then
-  skip "apt knows no mirror of this system's release"
-fi
+# shellcheck source=tools/bootstrap.sh
+. tools/bootstrap.sh
+why=$(why_no_bootstrap)
+[ -z "$why" ] || skip "$why"
 
 place=$(mktemp -d)
 trap 'rm -rf --one-file-system "$place"' EXIT
@@ -33,18 +24,13 @@ quietly() { "$@" >"$place/log" 2>&1 || { cat "$place/log"; return 1; }; }
 
 quietly cpack --config "$build/CPackConfig.cmake" -G DEB -B "$place/package"
 chmod 755 "$place"
-quietly debootstrap --variant=minbase "$release" "$root" "$mirror" ||
-  skip "debootstrap failed, see above"
+quietly bootstrap "$root" || skip "debootstrap failed, see above"
 
-inside() {
-  chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive \
-    http_proxy="${http_proxy:-}" "$@"
-}
 as_user() { chroot --userspec=nobody:nogroup "$root" env -i PATH=/usr/bin:/bin "$@"; }
 
 cp "$place"/package/*.deb "$root/tmp/raftlab.deb"
-quietly inside apt-get -q -y install --no-install-recommends man-db
-quietly inside apt-get -q -y install --no-install-recommends /tmp/raftlab.deb
+quietly inside "$root" apt-get -q -y install --no-install-recommends man-db
+quietly inside "$root" apt-get -q -y install --no-install-recommends /tmp/raftlab.deb
 
 # says <text> <command>...: the plain user runs the command in $folder, and its output has the text.
 says() {
@@ -61,7 +47,7 @@ for folder in / /usr/share /tmp; do
   says "raftlab run my.yaml" man raftlab
   says "^raftlab [0-9]" raftlab --version
 done
-quietly inside apt-get -q -y purge raftlab
+quietly inside "$root" apt-get -q -y purge raftlab
 left=$(find "$root/usr" "$root/etc" "$root/var/lib/raftlab" -name '*raftlab*' 2>/dev/null || true)
 [ -z "$left" ] || { echo "left behind: $left"; exit 1; }
 echo "installed and used on a bare Debian ($release): $(cat "$place/said")"

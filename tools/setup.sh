@@ -30,6 +30,7 @@ base  zlib1g-dev          <zlib.h>                 zlib 1.2
 base  esbuild             esbuild                  esbuild 0.17
 test  libgtest-dev        <gtest/gtest.h>          GoogleTest
 test  libgmock-dev        <gmock/gmock.h>          GoogleMock
+test  make                make                     make, which CMake uses by default
 test  python3             $PYTHON                  Python 3.9 or later
 bench libbenchmark-dev    <benchmark/benchmark.h>  Google Benchmark
 peers libraft-dev         <raft.h>                 C-Raft (cowsql/raft)
@@ -38,6 +39,9 @@ clang clang-19             clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19
 clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
 format clang-format-14    clang-format-14          clang-format 14
+lint  clang-tidy-19       clang-tidy-19            clang-tidy 19
+lint  python3-flake8      module:flake8            flake8
+lint  python3-mypy        module:mypy              mypy
 lab   clang-19            clang++-19               clang 19
 lab   lld-19              wasm-ld-19               lld 19
 lab   libclang-rt-19-dev-wasm32 $WASM_BUILTINS     the runtime of clang 19 for WebAssembly
@@ -45,12 +49,11 @@ lab   libc++-19-dev-wasm32 $WASM/libc++.a          libc++ 19 for WebAssembly
 lab   libc++abi-19-dev-wasm32 $WASM/libc++abi.a    libc++abi 19 for WebAssembly
 lab   wasi-libc           $WASM/libc.a             wasi-libc
 lab   binaryen            wasm-opt                 Binaryen
-lab   xz-utils            xz                       XZ Utils
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
+bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 codemirror npm            npm                      npm
 dev   shellcheck          shellcheck               ShellCheck
 dev   parallel            parallel                 GNU parallel
-dev   debootstrap         debootstrap              debootstrap
 dev   dpkg-dev            dpkg-shlibdeps           dpkg-dev
 dev   file                file                     file
 dev   mandoc              mandoc                   mandoc
@@ -70,6 +73,11 @@ if [[ ! -d /run/systemd/system ]]; then
   NEEDS+="dev openssh-server /usr/sbin/sshd OpenSSH's server"
 fi
 readonly NEEDS
+
+# Without the first, ccache refuses each source that uses a precompiled header. With the second,
+# checkouts in different places share what they compile.
+export CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros}
+export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root}
 
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 
@@ -219,6 +227,7 @@ configure() {
   local folder=$root/build/$1 log=$root/build/$1/configure.log
   # g++, which is what was looked for, even where c++ is something else.
   if [[ -z ${CXX:-} ]]; then export CXX=g++; fi
+  set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)"
   # A checkout that was moved or copied: CMake would refuse to go on where it was not begun.
   if grep -qsxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$folder/CMakeCache.txt" &&
     cmake -S "$root" --preset "$@" </dev/null >"$log" 2>&1; then

@@ -16,9 +16,11 @@ using history::andList;
 using history::nearest;
 using history::orList;
 using history::parseCount;
-using history::quoted;
 using history::suggestion;
 using history::trimmed;
+
+// An object, because for a function and a std::string the compiler would prefer std::quoted.
+inline constexpr auto quoted = [](std::string_view words) { return text::quoted(words); };
 using trace::percent;
 
 // The characters of names.

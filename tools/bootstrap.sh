@@ -1,0 +1,31 @@
+# shellcheck shell=sh
+# A bare Debian in a folder; to be sourced. It comes from the mirror that apt uses here, and is of
+# the release that runs here, so that programs which were built here run there.
+
+PATH=$PATH:/usr/sbin:/sbin
+# shellcheck source=/dev/null
+release=$(. /etc/os-release && [ "$ID" = debian ] && echo "${VERSION_CODENAME:-}") || release=
+
+mirror() { apt-get indextargets --format "\$(REPO_URI)" "Codename: $release" | head -n 1; }
+
+# Prints what keeps bootstrap from working here, or nothing.
+why_no_bootstrap() {
+  if ! command -v debootstrap >/dev/null; then
+    echo "debootstrap is not installed"
+  elif [ "$(id -u)" != 0 ]; then
+    echo "debootstrap needs root"
+  elif [ -z "$release" ] || [ -z "$(mirror)" ]; then
+    echo "apt knows no mirror of this system's release"
+  fi
+}
+
+# bootstrap <folder>
+bootstrap() { debootstrap --variant=minbase "$release" "$1" "$(mirror)"; }
+
+# inside <folder> <command>...: runs it as root of that system, without our environment.
+inside() {
+  system=$1
+  shift
+  chroot "$system" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive \
+    HOME=/root http_proxy="${http_proxy:-}" "$@"
+}
