@@ -72,7 +72,7 @@ struct Writer {
   }
   template <PlainStruct T>
   void put(const T& value) {
-    eachFieldIn(version, value, [this](const auto& field) { put(field); });
+    eachFieldIn(version, value, [&](const auto& field) { put(field); });
   }
 };
 
@@ -157,7 +157,7 @@ struct Reader {
   }
   template <PlainStruct T>
   void take(T& value) {
-    eachFieldIn(version, value, [this](auto& field) { take(field); });
+    eachFieldIn(version, value, [&](auto& field) { take(field); });
   }
 };
 
