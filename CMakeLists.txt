@@ -76,7 +76,6 @@ if(RAFTLAB_BUILD_PROGRAM)
                 LINKS page hunt measure scenario sim check history linear explain trace kv raft
                 PACKAGES CLI11 fmt)
   include(RaftlabCommit)
-  include(RaftlabPrecompile)
 endif()
 
 if(RAFTLAB_BUILD_BENCH AND EXISTS "${PROJECT_SOURCE_DIR}/bench/CMakeLists.txt")
