@@ -2,6 +2,7 @@
 #include "file.h"
 
 #include <map>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -29,16 +30,19 @@ struct Disk {
   }
 };
 Disk disk;
+std::mutex diskMutex;  // the hosts of host_test.cpp write on threads of their own
 
 }  // namespace
 
 // These take the place of the C library's functions.
 extern "C" ssize_t pwrite(int file, const void* bytes, std::size_t size, off_t place) {
+  const std::scoped_lock lock(diskMutex);
   disk.files[Disk::about(file).st_ino].cached[static_cast<std::size_t>(place)] =
       std::string(static_cast<const char*>(bytes), size);
   return syscall(SYS_pwrite64, file, bytes, size, place);
 }
 extern "C" int fdatasync(int file) {
+  const std::scoped_lock lock(diskMutex);
   const struct stat its = Disk::about(file);
   Disk::File& on = disk.files[its.st_ino];
   const auto written = std::exchange(on.cached, {});

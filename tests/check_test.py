@@ -9,6 +9,7 @@ import os
 import pathlib
 import pty
 import random
+import re
 import signal
 import subprocess
 import sys
@@ -277,7 +278,7 @@ class Mistakes(Cli):
                     out.write(gzip.compress(part, 1))
             limited = ["bash", "-c", 'ulimit -v 400000; exec "$@"', "bash", PROGRAM, "check",
                        str(self.folder / "long.gz")]
-            if b"__asan_init" in pathlib.Path(PROGRAM).read_bytes():
+            if re.search(b"__[at]san_init", pathlib.Path(PROGRAM).read_bytes()):
                 limited = limited[4:]  # it takes terabytes of addresses
             done = subprocess.run(limited, capture_output=True, text=True, timeout=120,
                                   check=False)

@@ -31,7 +31,7 @@ mount -t devpts -o newinstance,ptmxmode=666 devpts "$bare/dev/pts"
 ln -sf pts/ptmx "$bare/dev/ptmx"
 quietly inside "$bare" apt-get -q -y install --no-install-recommends git
 
-checkout=/srv/raftlab
+checkout=/checkout
 quietly git clone --no-hardlinks . "$bare$checkout"
 git diff --binary HEAD | git -C "$bare$checkout" apply --allow-empty
 git ls-files -z --others --exclude-standard | xargs -0 -r cp -a --parents -t "$bare$checkout"

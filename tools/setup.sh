@@ -38,6 +38,7 @@ peers valgrind            valgrind                 Valgrind
 clang clang-19             clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19
 clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
+clang llvm-19              llvm-symbolizer-19       the symbolizer of LLVM 19
 format clang-format-14    clang-format-14          clang-format 14
 lint  clang-tidy-19       clang-tidy-19            clang-tidy 19
 lint  python3-flake8      module:flake8            flake8

@@ -1,5 +1,6 @@
 #include "cli/terminal.h"
 
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -14,9 +15,11 @@
 namespace raft::cli {
 namespace {
 
-volatile std::sig_atomic_t askedToStop = 0;
+// A signal handler sets it, and every thread reads it.
+std::atomic<bool> askedToStop = false;
+static_assert(decltype(askedToStop)::is_always_lock_free);
 
-void askToStop(int) { askedToStop = 1; }
+void askToStop(int) { askedToStop = true; }
 
 // Writes everything, even if signals interrupt it. Returns false if it fails; see errno.
 bool writeAll(int file, std::string_view text) {
@@ -52,7 +55,7 @@ void catchSignals() {
   std::signal(SIGPIPE, SIG_DFL);  // the parent process may have ignored it
 }
 
-bool interrupted() { return askedToStop != 0; }
+bool interrupted() { return askedToStop; }
 
 void print(std::string_view text) {
   if (writeAll(STDOUT_FILENO, text)) return;
