@@ -34,11 +34,11 @@ def documents():
     """(name, text) of each scenario that must fit."""
     for path in sorted((ROOT / "scenarios").rglob("*.yaml")):
         yield path.relative_to(ROOT), path.read_text(encoding="utf-8")
-    reference = ROOT / "docs" / "scenarios.md"
-    fences = re.finditer(r"^```yaml.*\n((?:.*\n)*?)```$", reference.read_text(encoding="utf-8"),
-                         re.MULTILINE)
-    for number, fence in enumerate(fences, 1):
-        yield f"docs/scenarios.md, example {number}", fence.group(1)
+    for page in ("docs/scenarios.md", "docs/conditions.md"):
+        fences = re.finditer(r"^```yaml.*\n((?:.*\n)*?)```$", (ROOT / page).read_text("utf-8"),
+                             re.MULTILINE)
+        for number, fence in enumerate(fences, 1):
+            yield f"{page}, example {number}", fence.group(1)
 
 
 def main():
