@@ -78,7 +78,7 @@ function entryBox(view: CellView, entry: Entry): HTMLElement {
   const words = shortened(entry.text ?? "", 400);
   const state = `, ${committed ? "committed" : "not committed"}${applied ? ", applied" : ""}` +
     `${durable ? ", on disk" : ", being written"}${changed ? ", new" : ""}`;
-  return el("div", { className: classes.filter(Boolean).join(" "),
+  return el("div", { className: classes.filter(Boolean).join(" "), "data-index": index,
     title: `${index}^${entry.term} ${words}` },
   el("span", { className: "id" }, `${index}^${entry.term}`),
   el("span", { className: "tx" }, words),

@@ -2,6 +2,7 @@
 // content by whole columns and rows, so that only cells in sight exist.
 import { leaderOf, logRange } from "./cluster";
 import { attribute, el, text } from "./dom";
+import { offerEntries, type OnEntry } from "./log-asking";
 import { legend } from "./log-cell";
 import { changesOfLogs } from "./log-changes";
 import { type LogRow, logRow } from "./log-row";
@@ -23,7 +24,8 @@ interface Shape {
   rows: number;
 }
 
-export function logs(): Part {
+/** With `onEntry`, the reader can choose an entry to ask about it. */
+export function logs(onEntry?: OnEntry): Part {
   const numbers = el("tr");
   const body = el("tbody");
   const table = el("table", { className: "log" },
@@ -128,12 +130,17 @@ export function logs(): Part {
     const sight = { from, longest, cell: shape.cell, leader: servers[leader ?? -1] ?? null };
     rows.forEach((row, i) => {
       const server = order[i === 0 ? 0 : i + above]!;
+      attribute(row.element, "data-server", server);
       row.show(run!.servers[server]!, servers[server]!, changes.get(server) ?? null, sight,
         moment.selected === server);
     });
     empty.hidden = longest > 0;
   }
 
+  if (onEntry) {
+    box.classList.add("asks");
+    offerEntries(box, onEntry, (right, down) => box.scrollBy(right * shape.cell, down * shape.row));
+  }
   box.addEventListener("scroll", () => {
     if (!latest) return;
     const to = Math.round(box.scrollLeft / shape.cell);
