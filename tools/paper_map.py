@@ -9,13 +9,14 @@ Code names a rule by quoting it in a comment of src/raft/ or src/kv/, wrapped as
 A test names a rule by its id in the comment right above it (`Candidates.1` stands for 1a to 1d):
     // Figure 2, AppendEntries.2: the entry before the new ones has another term.
 Ids and texts are in tools/paper_rules.json. Any comment may name sections (§5.4.1), sections of the
-thesis (thesis §10.2.1) or other figures (Figure 8); they make up the page's second table.
+thesis (thesis §10.2.1) or other figures (Figure 8); they make up the page's last part.
 """
 
 import json
 import pathlib
 import re
 import sys
+import textwrap
 from dataclasses import dataclass, field
 
 from cpp_text import outline
@@ -162,19 +163,26 @@ def build(rules, code, tests):
     return result, complaints
 
 
-def shown(places):
-    """Places as a cell: file by file, without lines, so that the page changes with its subject."""
-    by_file = {}
-    for place in places:
-        names = by_file.setdefault(place.path, [])
-        name = place.test or place.function
-        if name and name not in names:
-            names.append(name)
-    cells = []
-    for path, names in by_file.items():
-        link = f"[{path.removeprefix('src/')}](../{path})"
-        cells.append(link + (": " + ", ".join(f"`{name}`" for name in names) if names else ""))
-    return "<br>".join(cells) or "—"
+def item(text, indent=""):
+    return textwrap.wrap(text, 120, initial_indent=f"{indent}- ", subsequent_indent=f"{indent}  ",
+                         break_long_words=False, break_on_hyphens=False)
+
+
+def shown(result, key):
+    """Its code and its tests: file by file, without lines, so that the page changes with its
+    subject."""
+    lines = []
+    for kind, table in (("code", result.code), ("tests", result.tests)):
+        by_file = {}
+        for place in table.get(key, []):
+            names = by_file.setdefault(place.path, [])
+            name = place.test or place.function
+            if name and f"`{name}`" not in names:
+                names.append(f"`{name}`")
+        for path, names in by_file.items():
+            link = f"{kind} in [{path.removeprefix('src/')}](../{path})"
+            lines += item(f"{link}: {', '.join(names)}" if names else link, "  ")
+    return lines
 
 
 def section_order(name):
@@ -197,23 +205,20 @@ def page(rules, result):
         if box.get("part", FIRST_PART) != part:
             part = box["part"]
             lines += ["", f"## The rules of {part}"]
-        lines += ["", f"### {box['title']}", "", "| | rule | code | tests |", "|---|---|---|---|"]
+        lines += ["", f"### {box['title']}", ""]
         for rule in box["rules"]:
             under = f"{rule['under']} " if "under" in rule else ""
             reference = f" ({rule['sections']})" if "sections" in rule else ""
             number = rule["id"].split(".")[1]
-            lines.append(f"| {number} | {under}{rule['text']}{reference} | "
-                         f"{shown(result.code.get(rule['id'], []))} | "
-                         f"{shown(result.tests.get(rule['id'], []))} |")
+            lines += item(f"**{number}.** {under}{rule['text']}{reference}")
+            lines += shown(result, rule["id"])
     names = {name for table in (result.code, result.tests) for name in table
              if not ID.fullmatch(name)}
     lines += ["", "## By section", "",
               "Sections and figures of the paper, then sections of the thesis, wherever a comment",
-              "of the core or right above a test names them.", "",
-              "| section | code | tests |", "|---|---|---|"]
+              "of the core or right above a test names them.", ""]
     for name in sorted(names, key=section_order):
-        lines.append(f"| {name} | {shown(result.code.get(name, []))} | "
-                     f"{shown(result.tests.get(name, []))} |")
+        lines += item(f"**{name}**") + shown(result, name)
     return "\n".join(lines) + "\n"
 
 
