@@ -15,11 +15,11 @@ raftlab_script_test(NAME house/paper_map COMMAND ${RAFTLAB_PYTHON} tools/paper_m
 raftlab_script_test(
   NAME house/paper_map_refuses COMMAND ${RAFTLAB_PYTHON} tools/paper_map_test.py)
 raftlab_script_test(NAME house/mutants_apply COMMAND ${RAFTLAB_PYTHON} tools/mutants.py --check)
+raftlab_script_test(NAME house/mutants_page COMMAND ${RAFTLAB_PYTHON} tools/mutants_page_test.py)
 raftlab_script_test(NAME house/readme COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py)
 raftlab_script_test(
   NAME house/pages COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md
-                           docs/questions.md docs/page.md docs/measure.md docs/timeouts.md
-                           CONTRIBUTING.md)
+                           docs/questions.md docs/measure.md CONTRIBUTING.md)
 raftlab_script_test(
   NAME house/readme_refuses COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Draws the curves of the README and of docs/timeouts.md anew: curves.sh <path of raftlab>
+# Draws the curves of the README and of docs/measure.md anew: curves.sh <path of raftlab>
 set -euo pipefail
 
 cd "$(dirname -- "${BASH_SOURCE[0]}")/.."

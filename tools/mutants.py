@@ -5,7 +5,7 @@ usage: mutants.py [NAME...] [--seeds N] [--write]     build and judge each, all 
        mutants.py --build NAME                        build it, and print where its program is
 
 A mutant is a file of mutants/: lines `What:`, `Seen:`, `Fails:` and `Faults:`, then a patch of the
-real sources; some have a story in mutants/stories/, written by hand, that shows it. The directed
+real sources; some have a story in mutants/stories/ that shows it. The directed
 tests of raft/ and kv/, the shipped scenarios and three hunts search for it. Each hunt has one kind
 of judges (`raftlab hunt --judge`). If no property can find the mistake, a line `Unseen:` says why.
 
@@ -210,7 +210,7 @@ def play(program):
 
 
 def story(mutant, program):
-    """How many deeds the story by hand has, if there is one; -1: it does not show the mistake."""
+    """How many deeds the written story has, if there is one; -1: it does not show the mistake."""
     path = PATCHES / "stories" / f"{mutant.name}.yaml"
     if not path.exists():
         return None
