@@ -304,7 +304,7 @@ def check_links(path, text, _code):
 
 
 def check_prose(path, text, _code):
-    """A document has short sentences with a subject, in words that a stranger knows."""
+    """A document has short sentences with a subject, in known words, and is no diary."""
     if path in prose.ALLOWED:
         return
     text = prose.prose_of(text)
@@ -315,7 +315,7 @@ def check_prose(path, text, _code):
             yield line_of(text, place), count, f"at most {WORDS_OF_A_SENTENCE}; split it"
         if re.match(r"(?:Who|What|Which)\b", sentence) and not sentence.endswith("?"):
             yield line_of(text, place), f"`{start} …`", "a question, or a noun as the subject"
-    for place, word, better in prose.words_in(text):
+    for place, word, better in prose.words_in(text) + prose.diary_in(text):
         yield line_of(text, place), f"`{word}`", better
 
 

@@ -270,6 +270,19 @@ class Prose(unittest.TestCase):
         self.assertEqual(found("docs/a.md", "\nTwo deeds are under\nway.\n"),
                          ["2: `deeds`", "2: `under way`"])
 
+    def test_a_document_is_no_diary(self):
+        for sign in ("2031-02-03", "March 2031", "March 3, 2031", "goal: 50", "aim of 1,000",
+                     "missed by 2", "by hand", "hand-written", "Previously", "until now",
+                     "we planted", "hunts used to"):
+            with self.subTest(sign):
+                text = "Title.\nSo " + sign.replace(" ", "\n", 1) + " it is.\n"
+                self.assertEqual(found("docs/a.md", text), [f"2: `{sign}`"])
+
+    def test_a_manual_may_cite_a_year_and_name_a_goal(self):
+        text = ("A seed is used to draw times (Ongaro, 2014). It may take 2000 ms.\n"
+                "A task has a goal: a condition, such as `goal: 2 is committed`.\n")
+        self.assertEqual(found("docs/a.md", text), [])
+
     def test_exceptions_are_needed(self):
         for path in prose.ALLOWED:
             self.assertTrue((tidy.ROOT / path).is_file(), path)
