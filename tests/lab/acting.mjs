@@ -45,7 +45,8 @@ export async function goToTime(page, time) {
   // As with the keyboard, but in one message to the browser.
   await page.evaluate((count) => {
     for (let i = 0; i < count; ++i) {
-      const press = new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true });
+      const press = new KeyboardEvent("keydown",
+        { key: "ArrowRight", shiftKey: true, bubbles: true });
       document.body.dispatchEvent(press);
     }
   }, facts.length - 1);

@@ -1,17 +1,11 @@
 // Each click becomes a line of the scenario, and all that happened before stays.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
-import { drawn, folder, open } from "../page/support.mjs";
+import { drawn, open } from "../page/support.mjs";
 import { choose, done, factsOf, goToTime, server, textOf, timeOf } from "./acting.mjs";
 import { writeLab } from "./page.mjs";
 
-// Not as a lesson, so that the page lists the messages in flight.
-const scenario = join(folder, "leader.yaml");
-writeFileSync(scenario, readFileSync("scenarios/challenge/3-leader-failure.yaml", "utf8")
-  .replace(/^never:\n(?: +#.*\n)+ +- /m, "never: "));
-const file = await writeLab(scenario);
+const file = await writeLab("challenge/3-leader-failure");
 const now = 16_000;
 
 /** Opens the lab at this time and acts. All facts up to this time must stay the same. */
@@ -48,7 +42,7 @@ test("a server's election timeout elapses at once", async () => {
   const { page, after } =
     await acting((page) => choose(page, "C", "Time out now"), "C times out", "time out: C");
   assert.ok(after.some((line) => timeOf(line) === now && /"kind":"electionTimedOut"/.test(line)));
-  for (let i = 0; i < 3; ++i) await page.keyboard.press("ArrowRight");
+  for (let i = 0; i < 3; ++i) await page.keyboard.press("Shift+ArrowRight");
   await drawn(page);
   assert.match(await server(page, "C").getAttribute("aria-label"), /candidate/);
   await server(page, "A").click();
@@ -181,7 +175,23 @@ test("later steps that an action makes impossible become remarks", async () => {
     await acting((page) => choose(page, "A", "Crash"), "A crashes", "crash: A");
   assert.match(text, /^ {4}partition: \[\[A\], \[B, C\]\]$/m);
   assert.match(text, /^ {4}# propose: {command: SetX=11, to: A}$/m);
-  assert.match(text, /^# never: SetX=11 is committed$/m);
+  assert.match(text, /^ *# - SetX=11 is committed$/m);
+  await page.close();
+});
+
+test("after a click, the page tells no expectation of the scenario's author", async () => {
+  const page = await open(await writeLab("challenge/1-basic-election"));
+  await choose(page, "A", "Crash");
+  await done(page, "A crashes");
+  const told = [];
+  for (const key of [...Array(15).fill("ArrowRight"), "End", "Shift+ArrowLeft"]) {
+    await page.keyboard.press(key);
+    await drawn(page);
+    told.push(await page.locator(".say").innerText());
+    assert.equal(await page.getByRole("alert").count(), 0);
+  }
+  assert.match(told.join("\n"), /becomes leader/);
+  assert.doesNotMatch(told.join("\n"), /expected|@/i);
   await page.close();
 });
 

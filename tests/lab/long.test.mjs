@@ -43,7 +43,7 @@ test("the core plays 100,000 facts ahead, in small parts, and the page stays", a
   // It rests until the person gets near the end of the known part.
   assert.ok(later.length <= 48, `${later.length} parts`);
   const { fact, facts } = await position(page);
-  await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("Shift+ArrowRight");
   assert.deepEqual(await position(page), { fact: fact + 1, facts });
   assert.equal((await asked()).length, 1 + later.length);
 
@@ -69,7 +69,8 @@ test("the page learns of findings that come late", async () => {
   await page.getByRole("alert").filter({ hasText: "there are two leaders" }).waitFor();
   await choose(page, "Lesson");
   await waitFor(page);
-  await page.getByText("Solved at 30").waitFor({ state: "attached" });
+  await page.keyboard.press("End");
+  await page.getByText("Solved at 30").waitFor();
   await page.close();
 });
 

@@ -83,6 +83,7 @@ test("an opened file can be changed, and a link carries the changes", async () =
 
 test("the page says what is wrong with a link, and keeps its scenario", async () => {
   const page = await open(file);
+  await choose(page, "4. A split vote");
   const good = await linkOf(page);
   const text = new URLSearchParams(good.slice(1)).get("text");
   const packed = (words) => gzipSync(words).toString("base64url");
@@ -106,7 +107,7 @@ test("the page says what is wrong with a link, and keeps its scenario", async ()
   await page.close();
   const first = await open(file, { hash: "#nonsense" });
   await says(first, "This link was not made by a lab");
-  assert.equal(await heading(first), "1. A basic election");
+  assert.equal(await heading(first), "See how servers agree");
   await first.close();
 });
 

@@ -9,18 +9,18 @@ test("keys lead through a run from its first screen to its end", async () => {
   const page = await open(file);
   const keys = page.keyboard;
   const first = await factOf(page);
-  await keys.press("ArrowRight");
+  await keys.press("Shift+ArrowRight");
   assert.equal(await factOf(page), first + 1);
-  await keys.press("ArrowLeft");
+  await keys.press("Shift+ArrowLeft");
   assert.equal(await factOf(page), first);
 
   const story = [];
   const { facts } = await position(page);
   for (let place = 0; place !== facts;) {
-    await keys.press("Shift+ArrowRight");
+    await keys.press("ArrowRight");
     place = await factOf(page);
     story.push(await page.locator("[aria-live=polite]").first().textContent());
-    assert.ok(story.length <= facts, "each event leads further");
+    assert.ok(story.length <= facts, "each press leads further");
   }
   const told = story.join("\n");
   let from = 0;
@@ -36,6 +36,23 @@ test("keys lead through a run from its first screen to its end", async () => {
   assert.equal(await factOf(page), 1);
   await keys.press("End");
   assert.equal(await factOf(page), facts);
+  await page.close();
+});
+
+test("→ tells each sentence once, and the picture shows what it says", async () => {
+  const page = await open(await write("course/10-an-old-entry-waits"));
+  const told = [];
+  while (!/becomes leader/.test(told.at(-1))) {
+    await page.keyboard.press("ArrowRight");
+    await drawn(page);
+    told.push(await page.locator(".say .words > p").innerText());
+    assert.ok(told.length <= 3, `a timeout, the votes and the leader, not\n${told.join("\n")}`);
+  }
+  assert.equal(new Set(told).size, told.length);
+  assert.ok(await page.locator(".ring").getByRole("button", { name: /^A, leader/ }).isVisible());
+  await page.keyboard.press("ArrowLeft");
+  await drawn(page);
+  assert.equal(await page.locator(".say .words > p").innerText(), told.at(-2));
   await page.close();
 });
 

@@ -6,24 +6,23 @@ import { factOf, open, position, write } from "./support.mjs";
 const file = await write("challenge/3-leader-failure");
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
-test("buttons go a fact and an event forward and back, and to the start", async () => {
+test("buttons go a sentence and a fact forward and back, and to the start", async () => {
   const page = await open(file, { hash: "#fact=100" });
-  await press(page, "Next fact");
+  const single = page.getByRole("button", { name: /^Next fact/ });
+  await single.click();
   assert.equal(await factOf(page), 101);
-  await press(page, "Previous fact");
-  await press(page, "Previous fact");
+  await single.click({ modifiers: ["Shift"], clickCount: 2 });
   assert.equal(await factOf(page), 99);
-  const next = page.getByRole("button", { name: /^Next event/ });
-  await next.click();
-  const event = await factOf(page);
-  assert.ok(event > 99);
-  await next.click();
-  assert.ok(await factOf(page) > event);
-  await next.click({ modifiers: ["Shift"] });
-  assert.equal(await factOf(page), event);
+  await press(page, "Next sentence");
+  const sentence = await factOf(page);
+  assert.ok(sentence > 99);
+  await press(page, "Next sentence");
+  assert.ok(await factOf(page) > sentence);
+  await press(page, "Previous sentence");
+  assert.equal(await factOf(page), sentence);
   await press(page, "To the start");
   assert.equal(await factOf(page), 1);
-  await press(page, "Previous fact");
+  await press(page, "Previous sentence");
   assert.equal(await factOf(page), 1);
   await page.close();
 });
@@ -64,7 +63,7 @@ test("a click, a drag and keys on the strip change the time", async () => {
   await slider.press("End");
   const { fact, facts } = await position(page);
   assert.equal(fact, facts);
-  await slider.press("ArrowLeft");
+  await slider.press("ArrowDown");
   assert.equal(await factOf(page), facts - 1);
   await slider.press("PageDown");
   assert.ok(await factOf(page) < facts * 0.95);

@@ -38,11 +38,11 @@ test("the picture is the same forwards, backwards and by a link", async () => {
     for (let fact = 20; fact < facts - 3; fact += Math.floor(facts / 12)) {
       await go(fact - 2);
       await drawn(page);
-      for (const _ of "12") await page.keyboard.press("ArrowRight");
+      for (const _ of "12") await page.keyboard.press("Shift+ArrowRight");
       const forwards = await picture(page);
       await go(fact + 2);
       await drawn(page);
-      for (const _ of "12") await page.keyboard.press("ArrowLeft");
+      for (const _ of "12") await page.keyboard.press("Shift+ArrowLeft");
       assertSame(await picture(page), forwards, `backwards to fact ${fact} of run ${run}`);
       await go(facts);
       await drawn(page);

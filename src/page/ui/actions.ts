@@ -2,8 +2,8 @@
 import { leaderOf } from "./cluster";
 import { cutsBy } from "./cuts";
 import { type Flight, flightsOf } from "./flights";
+import type { Action } from "./landing";
 import type { Moment } from "./moment";
-import type { Action } from "./session";
 import { roleWord, wordOf } from "./shapes";
 
 export interface Choice extends Action {

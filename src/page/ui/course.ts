@@ -1,7 +1,7 @@
 // The course: the page's scenarios that are lessons, and those that the learner has solved.
 import { el } from "./dom";
 import type { Lesson } from "./lesson";
-import { taskIn } from "./task";
+import { isLesson } from "./task";
 
 interface Scenario {
   path: string;
@@ -10,6 +10,12 @@ interface Scenario {
 }
 
 const store = "raftlab-solved";
+/** The paths under which a lab of version 0.1 remembers the first lessons. */
+const moved = new Map([
+  ["challenge/1-basic-election", "course/01-an-election"],
+  ["challenge/2-log-replication", "course/02-a-command"],
+  ["challenge/3-leader-failure", "course/03-the-leader-fails"],
+]);
 
 export class Course {
   /** The lessons on the shelf, by the number in the title. Those without a number come first. */
@@ -18,9 +24,9 @@ export class Course {
 
   constructor(private readonly shelf: Scenario[]) {
     const numberOf = (place: number): number => parseInt(shelf[place]!.title, 10) || 0;
-    this.places = shelf.flatMap(({ text }, place) => (taskIn(text) ? [place] : []))
+    this.places = shelf.flatMap(({ text }, place) => (isLesson(text) ? [place] : []))
       .sort((a, b) => numberOf(a) - numberOf(b));
-    this.solved = new Set(remembered());
+    this.solved = new Set(remembered().map((path) => moved.get(path) ?? path));
   }
 
   get lessons(): Lesson[] {
@@ -35,17 +41,15 @@ export class Course {
     return this.places.findIndex((place) => this.shelf[place]!.title === title);
   }
 
-  /** Returns whether the lesson was unsolved before. */
-  noteSolved(number: number): boolean {
+  noteSolved(number: number): void {
     const { path } = this.shelf[this.places[number] ?? -1] ?? {};
-    if (path === undefined || this.solved.has(path)) return false;
+    if (path === undefined || this.solved.has(path)) return;
     this.solved.add(path);
     try {
       localStorage.setItem(store, JSON.stringify([...this.solved].slice(-500)));
     } catch {
       // The browser may forbid storage. Then the page forgets the lesson when it closes.
     }
-    return true;
   }
 }
 

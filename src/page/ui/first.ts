@@ -12,13 +12,8 @@ export function beginning({ run, telling }: Player): number {
   return Math.max(run.servers.length, place);  // every server has started
 }
 
-/**
- * `canBreak`: a click on a server opens a menu of actions. `beginCourse` opens the lesson, if the
- * run is one.
- */
-export function first(
-  player: Player, canBreak: boolean, beginCourse?: () => void,
-): HTMLElement {
+/** `canBreak`: a click on a server opens a menu of actions. */
+export function first(player: Player, canBreak: boolean): HTMLElement {
   const { run } = player;
   const count = run.servers.length;
   const servers = `${words[count] ?? count} simulated server${count === 1 ? " keeps" : "s keep"}`;
@@ -34,12 +29,10 @@ export function first(
           ...prose(`${next}.`)),
       el("div", { className: "row" },
         next !== undefined && el("button",
-          { className: "btn go big", on: { click: () => player.step(1) } },
-          "Next fact ", el("kbd", {}, "→")),
+          { className: "btn go big", on: { click: () => player.skip(1) } },
+          "Next ", el("kbd", {}, "→")),
         el("button", { className: "btn big", on: { click: () => player.toggle() } },
-          "Play ", el("kbd", {}, "Space")),
-        beginCourse && el("button", { className: "btn big", on: { click: beginCourse } },
-          "Start the course"))),
+          "Play ", el("kbd", {}, "Space")))),
     about && el("p", { className: "about" }, ...prose(about)),
     el("p", { className: "small" }, "Time, network, disks and clients are simulated. " +
       "The protocol is the one that the terminal runs."));

@@ -7,6 +7,8 @@ export interface Acts {
   choose(run: number): void;
   copyLink(): void;
   help(): void;
+  /** Leads to the start of a lab. */
+  home?: (() => void) | undefined;
   /** Other buttons, placed before help. */
   more: HTMLElement[];
 }
@@ -16,23 +18,41 @@ export interface Choices {
   names: string[];
   /** The group of each, if the list has groups. */
   groups?: string[] | undefined;
+  /** -1: none. */
   chosen: number;
   /** "Replay" or "Lab" */
   kind: string;
 }
 
-export function header(run: Run, choices: Choices, acts: Acts): HTMLElement {
-  const { names, groups, chosen, kind } = choices;
+function menuOf({ names, groups, chosen }: Choices, choose: Acts["choose"]): HTMLElement {
   const options = names.map((name, i) => el("option", { value: String(i) }, name));
   const menu = el("select", { className: "btn quiet scn", "aria-label": "Run",
-    on: { change: () => acts.choose(Number(menu.value)) } },
+    on: { change: () => choose(Number(menu.value)) } },
+    chosen < 0 && el("option", { value: "-1", disabled: true }, "All scenarios"),
     ...(groups ? [...new Set(groups)].map((label) =>
       el("optgroup", { label }, ...options.filter((_, i) => groups[i] === label))) : options));
   menu.value = String(chosen);
+  return letGo(menu);
+}
+
+function brand(home?: () => void): HTMLElement {
+  const name = [logo(), el("span", {}, "Raftlab")];
+  if (!home) return el("div", { className: "brand" }, ...name);
+  return el("button", { type: "button", className: "brand", title: "Free play or the course",
+    "aria-label": "Raftlab: free play or the course", on: { click: home } }, ...name);
+}
+
+/** The header of a lab before it shows a run. */
+export const plainHeader = (choices: Choices, acts: Pick<Acts, "choose" | "more">): HTMLElement =>
+  el("header", {}, brand(), el("span", { className: "sp" }), menuOf(choices, acts.choose),
+    ...acts.more, themeSwitch());
+
+export function header(run: Run, choices: Choices, acts: Acts): HTMLElement {
+  const { names, kind } = choices;
   return el("header", {},
-    el("div", { className: "brand" }, logo(), el("span", {}, "Raftlab")),
+    brand(acts.home),
     el("h1", { className: names.length > 1 ? "vh" : "scn", title: run.title }, run.title),
-    names.length > 1 && letGo(menu),
+    names.length > 1 && menuOf(choices, acts.choose),
     el("span", { className: "badge" }, `seed ${run.seed}`),
     el("span", { className: "badge strong" }, kind),
     el("span", { className: "sp" }),

@@ -2,16 +2,18 @@
 import type { Ask } from "./ask";
 import { Core } from "./core";
 import { findingsOf } from "./findings";
+import { freeSpeed, isFreePlay } from "./free-play";
+import type { Landing } from "./landing";
 import { Library, type Titled } from "./library";
 import { damaged } from "./open";
 import { dataIn, Unreadable } from "./packed";
 import { showRun } from "./page";
 import type { Run } from "./run";
-import { type Landing, Session } from "./session";
+import { Session } from "./session";
 import { enter } from "./stage";
 import { Tools } from "./tools";
 
-/** The contents of the file beside the core. The lab opens the first scenario. */
+/** The contents of the file beside the core. */
 interface Shelf {
   scenarios: Titled[];
 }
@@ -47,14 +49,15 @@ enter(async (stage) => {
   const session = new Session(core, { show, grow, say, changed: () => tools.changed() });
   const tools = new Tools(session, say);
   const library = new Library(scenarios, session,
-    { say, goToTime: (time) => stage.shown!.player.goToTime(time) });
+    { say, showOnly: (elements) => stage.showOnly(elements) });
   const ask: Ask = (place, condition) => session.why(place, condition);
   /** The number of findings that the page knows. */
   let findings = 0;
 
-  function show(run: Run, { spot, time, place }: Landing): void {
+  function show(run: Run, { spot, time, place, isClick }: Landing): void {
     findings = findingsOf(run).length;
-    const { seen, place: chosen, around } = library.around(run);
+    const { place: chosen, around } = library.around(run);
+    if (!spot && !stage.shown) return;  // the person has gone to the start
     const before = spot ? null : stage.shown;
     const { playing, speed, isAtEnd } = before?.player ?? {};
     const at = { ...(spot ?? before!.spot()), run: chosen };
@@ -62,7 +65,7 @@ enter(async (stage) => {
     if (time !== undefined) at.place = isHere ? place! : 0;
     const focused = document.activeElement;
     stage.show(run.title,
-      () => showRun(seen, at, { ...around, kind: "Lab", say, ask, tools, speed, branching: {
+      () => showRun(run, at, { ...around, kind: "Lab", say, ask, tools, speed, branching: {
         futures: (...which) => session.futures(run, ...which),
         open: (from, future) => void session.branch(from, future),
       }, measuring: {
@@ -72,20 +75,26 @@ enter(async (stage) => {
     const { player } = stage.shown!;
     if (time !== undefined && !isHere) player.goToTime(time);
     else if (time === undefined && isAtEnd) player.goToEnd();
-    if (playing) player.toggle();
+    player.isSteady = isFreePlay(run.path);
+    const isStart = player.isSteady && spot?.place === null;
+    if (isStart) {
+      player.speed = freeSpeed;
+      player.goToTime(0);
+      say("Click a server, a link or a message to disturb it.");
+    }
+    // A click that solves a task plays to the result.
+    const isSolution = isClick === true && (run.task?.solved ?? -1) > time!;
+    if (playing || isStart || isSolution) player.toggle();
     // The ring draws its servers in the next frame.
     requestAnimationFrame(() => requestAnimationFrame(() => focusLike(focused)));
   }
 
   // The page follows its run. For new findings, a new page begins, because many parts show them.
   function grow(run: Run, rests: boolean): void {
-    const { player } = stage.shown!;
-    const { end, goesOn } = run;
-    if (player.run !== run) Object.assign(player.run, { end, goesOn });  // a lesson's copy
-    player.grow();
+    stage.shown?.player.grow();
     const isNew = findings < findingsOf(run).length;
     // At the first one, the alarm does not wait until the core rests.
-    if (rests ? isNew || player.run !== run : isNew && findings === 0) show(run, {});
+    if (isNew && (rests || findings === 0)) show(run, {});
   }
 
   await library.begin();

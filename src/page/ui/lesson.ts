@@ -1,8 +1,9 @@
-// The panel of a lesson: what to look for, the task, and whether it is solved.
+// The panel of a lesson: what to look for, the task, and what happened once it is solved.
 import { arrange, attribute, el, svg, text } from "./dom";
+import type { Moment, Part } from "./moment";
 import { prose } from "./prose";
+import type { Task } from "./run";
 import { tick } from "./shapes";
-import type { Task } from "./task";
 import { clock } from "./time-bar";
 
 export interface Lesson {
@@ -13,59 +14,127 @@ export interface Lesson {
 export interface LessonParts {
   title: string;
   about: string;
-  task: Task;
-  /** The time at which the task is solved in this run. */
-  solvedAt: number | null;
-  /** The whole course, and the number of this lesson in it; -1: it is not part of it. */
-  course: Lesson[];
+  /** The task of a run that grows may change. */
+  task(): Task;
+  course(): Lesson[];
+  /** The number of this lesson in the course; -1: it is not part of it. */
   number: number;
 }
 
 export interface LessonActs {
-  goToTime(time: number): void;
   choose(lesson: number): void;
   showAll(): void;
+  /** Discards the learner's changes. */
+  beginAgain(): void;
+  /** The learner has seen the result of a solution. */
+  solved(lesson: number): void;
 }
 
+/** `coming`: the run solves the task, but the learner has not seen that moment yet. */
+type Outcome = "open" | "coming" | "solved" | "missed" | "forbidden";
+
 /** The panel and an open hint stay while the learner changes the run. */
-export class LessonPanel {
+export class LessonPanel implements Part {
   private readonly heading = el("h2");
   private readonly body = el("div", { className: "in", tabIndex: 0, role: "group",
     "aria-label": "Text of the lesson" });
+  private readonly wanted = el("p");
+  private readonly status = el("div", { role: "status" });
+  private readonly buttons = el("div", { className: "row" });
+  private readonly job = el("div", { className: "job" },
+    el("h3", {}, "Your task"), this.wanted, this.status, this.buttons);
   readonly element = el("section", { className: "panel les", "aria-label": "Lesson" },
     el("div", { className: "ph" }, this.heading, el("span", { className: "sp" }),
       el("button", { type: "button", className: "btn sm quiet",
         on: { click: () => this.acts.showAll() } }, "All lessons")),
-    this.body);
+    this.body, this.job);
 
-  private text: HTMLElement[] = [];
+  private parts: LessonParts | null = null;
+  private title = el("h3");
+  private about: HTMLElement[] = [];
   private hint: HTMLElement | null = null;
-  private shown = "";
+  private written = "";
+  private outcome: Outcome | null = null;
 
   constructor(private readonly acts: LessonActs) {}
 
-  show(parts: LessonParts): void {
-    const { about, course, number, task, title } = parts;
-    text(this.heading, number < 0 ? "Lesson" : `Lesson ${number + 1} of ${course.length}`);
-    const key = JSON.stringify([title, about, task.words, task.hint]);
-    const isNew = key !== this.shown;
-    const hadFocus = this.body.contains(document.activeElement);
-    if (isNew) {
-      this.shown = key;
-      this.body.scrollTop = 0;
-      const paragraphs = about.trim().split(/\n\s*\n/).filter(Boolean);
-      this.text = [el("h3", {}, title.replace(/^\d+\. /, "")),
-        ...paragraphs.map((each) => el("p", {}, ...prose(each)))];
-      this.hint = task.hint === "" ? null : el("details", {}, el("summary", {}, "Show me a way"),
-        el("p", {}, ...prose(task.hint)));
-    }
-    arrange(this.body, [
-      ...(number >= 0 ? [progress(course, number, this.acts)] : []),
-      ...this.text, taskBox(parts, this.acts), ...(this.hint ? [this.hint] : [])]);
+  /** Call this for each run of a lesson, before the page shows it. */
+  begin(parts: LessonParts): void {
+    const { about, number, title } = parts;
+    const task = parts.task();
+    this.parts = parts;
+    this.outcome = null;
+    const count = parts.course().length;
+    text(this.heading, number < 0 ? "Lesson" : `Lesson ${number + 1} of ${count}`);
+    const key = JSON.stringify([title, about, task.text, task.hint]);
+    if (key === this.written) return;
+    this.written = key;
+    this.body.scrollTop = 0;
+    this.title = el("h3", {}, title.replace(/^\d+\. /, ""));
+    this.about = paragraphs(about);
+    this.hint?.remove();
+    this.hint = task.hint === "" ? null
+      : el("details", {}, el("summary", {}, "Show me a way"), ...paragraphs(task.hint));
+    if (this.hint) this.job.append(this.hint);
+  }
+
+  show(moment: Moment): void {
+    const task = this.parts!.task();
+    // Going back in time does not take the explanation away.
+    const outcome = this.outcome === "solved" ? "solved" : outcomeAt(task, moment);
+    if (outcome === this.outcome) return;
+    this.outcome = outcome;
+    if (outcome === "solved") this.acts.solved(this.parts!.number);
+    const hadFocus = this.element.contains(document.activeElement);
+    this.draw(task, outcome);
     // The button that led here is gone.
-    if (isNew && hadFocus) this.body.focus({ preventScroll: true });
+    if (hadFocus && !this.element.contains(document.activeElement)) {
+      this.body.focus({ preventScroll: true });
+    }
+  }
+
+  private draw(task: Task, outcome: Outcome): void {
+    const { number } = this.parts!;
+    const course = this.parts!.course();
+    const isSolved = outcome === "solved";
+    const closing = isSolved && task.closing !== "" &&
+      [el("h4", {}, "What happened"), ...paragraphs(task.closing)];
+    arrange(this.body, [...(number >= 0 ? [progress(course, number, this.acts)] : []),
+      this.title, ...(closing || this.about)]);
+    attribute(this.job, "class", isSolved ? "job solved" : "job");
+    this.wanted.replaceChildren(sign(isSolved), el("span", {}, ...prose(task.text)));
+    text(this.status, wordsFor(task, outcome));
+    if (this.hint) this.hint.hidden = isSolved;
+    const button = (look: string, name: string, click: () => void): HTMLElement =>
+      el("button", { type: "button", className: `btn sm ${look}`, on: { click } }, name);
+    const hasNext = isSolved && number >= 0 && number + 1 < course.length;
+    this.buttons.replaceChildren(
+      ...(hasNext ? [button("go", "Next lesson", () => this.acts.choose(number + 1))] : []),
+      ...(outcome === "open" || outcome === "coming" ? []
+        : [button("", "Try again", () => this.acts.beginAgain())]));
   }
 }
+
+function outcomeAt({ solved, forbidden }: Task, { run, place, time }: Moment): Outcome {
+  if (forbidden) return "forbidden";
+  const isOver = !run.goesOn && place === run.facts.length - 1;
+  if (solved !== null) return time >= solved || isOver ? "solved" : "coming";
+  return isOver ? "missed" : "open";
+}
+
+function wordsFor({ solved, forbidden }: Task, outcome: Outcome): string {
+  switch (outcome) {
+    case "open": return "";
+    case "coming": return "Watch what follows.";
+    case "solved": return `Solved at ${clock(solved!)}.`;
+    case "missed": return "The run has ended, and the task is not solved.";
+    case "forbidden":
+      return `This task does not allow “${forbidden!.action}” (line ${forbidden!.line}).`;
+  }
+}
+
+const paragraphs = (words: string): HTMLElement[] =>
+  words.trim().split(/\n\s*\n/).filter(Boolean).map((each) => el("p", {}, ...prose(each)));
 
 function progress(course: Lesson[], number: number, acts: LessonActs): HTMLElement {
   return el("nav", { className: "prog", "aria-label": "Lessons" }, ...course.map((each, i) => {
@@ -82,17 +151,3 @@ const sign = (isSolved: boolean): SVGSVGElement =>
     ...(isSolved ? [svg("circle", { r: 9, fill: "var(--ink)" }), tick(0.9, "var(--panel)", 2)]
       : [svg("circle", { r: 8.5, fill: "none", stroke: "currentColor", "stroke-width": 2 }),
         svg("circle", { r: 3.5, fill: "currentColor" })]));
-
-function taskBox({ task, solvedAt, course, number }: LessonParts, acts: LessonActs): HTMLElement {
-  const isSolved = solvedAt !== null;
-  const next = number >= 0 && number + 1 < course.length;
-  return el("div", { className: isSolved ? "job solved" : "job" },
-    el("h4", {}, "Your task"),
-    el("p", {}, sign(isSolved), el("span", {}, ...prose(task.words))),
-    el("div", { role: "status" }, isSolved && `Solved at ${clock(solvedAt)}.`),
-    isSolved && el("div", { className: "row" },
-      el("button", { type: "button", className: "btn sm",
-        on: { click: () => acts.goToTime(solvedAt) } }, "Go there"),
-      next && el("button", { type: "button", className: "btn sm go",
-        on: { click: () => acts.choose(number + 1) } }, "Next lesson")));
-}

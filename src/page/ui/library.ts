@@ -3,45 +3,47 @@
 import { Course, listOf } from "./course";
 import type { File as Scenario } from "./core";
 import { el } from "./dom";
+import { freePlay, isFreePlay, sizes } from "./free-play";
+import { plainHeader } from "./header";
 import { isText } from "./keys";
 import { bookmarkIn, linkTo, packedLink } from "./lab-link";
 import { LessonPanel } from "./lesson";
-import type { Spot } from "./link";
 import { openedFrom, partingOf, type Recorded } from "./open-file";
 import { Unreadable } from "./packed";
 import type { Surroundings } from "./page";
 import type { Run } from "./run";
 import type { Session } from "./session";
-import { attemptOf, taskIn } from "./task";
+import { isLesson } from "./task";
+import { welcome } from "./welcome";
 
 export type Titled = Scenario & { title: string };
 
 export interface Host {
-  goToTime(time: number): void;
+  showOnly(elements: HTMLElement[]): void;
   say(words: string): void;
 }
 
 type Around = Pick<Surroundings,
-  "names" | "groups" | "choose" | "link" | "buttons" | "lesson" | "isWelcome">;
+  "names" | "groups" | "choose" | "link" | "buttons" | "lesson" | "shows" | "home">;
 
 export class Library {
   private readonly course: Course;
   private readonly lesson = new LessonPanel({
-    goToTime: (time) => this.host.goToTime(time),
     choose: (chosen) => this.chooseLesson(chosen),
     showAll: () => this.showLessons(),
+    beginAgain: () => void this.session.open(this.session.versions[0]!.file),
+    solved: (number) => this.course.noteSolved(number),
   });
   private readonly buttons = this.makeButtons();
-  /** Whether the first screen precedes the first lesson: the address names no scenario. */
-  private isWelcome = false;
+  private readonly shelf: Titled[];
   /** The present scenario, packed for a link. */
   private packed = "";
 
-  constructor(
-    private readonly shelf: Titled[], private readonly session: Session,
-    private readonly host: Host,
-  ) {
-    this.course = new Course(shelf);
+  constructor(given: Titled[], private readonly session: Session, private readonly host: Host) {
+    const own = given.filter((each) => groupOf(each) === ownFiles);
+    const lessons = given.filter((each) => groupOf(each) === "Lessons");
+    this.shelf = [...new Set([...own, ...sizes.map(freePlay), ...lessons, ...given])];
+    this.course = new Course(this.shelf);
     addEventListener("hashchange", () => void this.follow());
     addEventListener("paste", (event) => {
       const [link] = /#lab=\S+/.exec(event.clipboardData?.getData("text") ?? "") ?? [];
@@ -57,42 +59,52 @@ export class Library {
     });
   }
 
-  /** Opens the scenario in the address, or else the first one. */
+  /** Opens the scenario in the address, or the one that the page was made for, or the start. */
   async begin(): Promise<void> {
     if (location.hash.length > 1 && await this.follow()) return;
     const first = this.shelf[0]!;
-    this.isWelcome = groupOf(first) === "Lessons";
-    await this.session.open(first);
+    if (groupOf(first) === ownFiles && await this.session.open(first)) return;
+    this.showStart();
   }
 
-  /** The session's run as the page shows it, its place in the menu, and its surroundings. */
-  around(run: Run): { seen: Run; place: number; around: Around } {
-    const { version: { file }, versions } = this.session;
+  private showStart(): void {
+    const menu = this.menu();
+    this.host.showOnly([
+      plainHeader({ ...menu, chosen: -1, kind: "Lab" }, { ...menu, more: this.buttons }),
+      welcome(this.course.lessons, {
+        play: (servers) => void this.session.open(freePlay(servers)),
+        choose: (lesson) => this.chooseLesson(lesson),
+        showAll: () => this.showLessons(),
+      })]);
+  }
+
+  private menu(): Pick<Around, "names" | "groups" | "choose"> {
+    return {
+      names: this.shelf.map(({ title }) => title),
+      groups: this.shelf.map(groupOf),
+      choose: (chosen) => void this.session.open(this.shelf[chosen]!),
+    };
+  }
+
+  /** The place of the session's run in the menu, and its surroundings. */
+  around(run: Run): { place: number; around: Around } {
+    const { file } = this.session.version;
     // Packs the link in advance, because the browser lets a page copy only at the click itself.
     void packedLink(file).then((packed) => {
       if (this.session.version.file === file) this.packed = packed;
     });
     const place = this.placeOf(file, run.title);
     const around: Around = {
-      names: this.shelf.map(({ title }) => title),
-      groups: this.shelf.map(groupOf),
-      choose: (chosen) => void this.open(this.shelf[chosen]!),
+      ...this.menu(),
       link: (spot) => linkTo(this.packed, spot),
       buttons: this.buttons,
-      isWelcome: this.isWelcome,
+      home: () => this.showStart(),
+      ...(isFreePlay(file.path) && { shows: ["logs"] }),
     };
-    // A change may remove the task's condition. The task stays, and undo makes it possible again.
-    const given = taskIn(versions[0]!.file.text);
-    const task = taskIn(file.text) ?? (given && { ...given, line: 0 });
-    if (!task) return { seen: run, place, around };
-    const { run: seen, solved } = attemptOf(run, task);
-    const number = this.course.find(run.title);
-    if (solved !== null && this.course.noteSolved(number)) {
-      this.host.say("You have solved the task.");
-    }
-    this.lesson.show({ title: run.title, about: run.about, task, number,
-      course: this.course.lessons, solvedAt: solved === null ? null : run.facts[solved]!.time });
-    return { seen, place, around: { ...around, lesson: this.lesson.element } };
+    if (!run.task) return { place, around };
+    this.lesson.begin({ title: run.title, about: run.about, task: () => run.task!,
+      number: this.course.find(run.title), course: () => this.course.lessons });
+    return { place, around: { ...around, lesson: this.lesson, shows: run.task.shows } };
   }
 
   // Adds a new scenario to the menu. A person's own file keeps its changes there.
@@ -104,13 +116,8 @@ export class Library {
     return known;
   }
 
-  private open(scenario: Scenario, spot?: Spot): Promise<boolean> {
-    this.isWelcome = false;
-    return this.session.open(scenario, spot);
-  }
-
   private chooseLesson(number: number): void {
-    void this.open(this.shelf[this.course.places[number]!]!);
+    void this.session.open(this.shelf[this.course.places[number]!]!);
   }
 
   private showLessons(): void {
@@ -137,14 +144,14 @@ export class Library {
   private follow(): Promise<boolean> {
     return this.tell(async () => {
       const { scenario, spot } = await bookmarkIn(location.hash);
-      return this.open(scenario, spot);
+      return this.session.open(scenario, spot);
     });
   }
 
   private openFile(file: File): Promise<boolean> {
     return this.tell(async () => {
       const { scenario, replay } = await openedFrom(file);
-      const isPlayed = await this.open(scenario);
+      const isPlayed = await this.session.open(scenario);
       if (isPlayed && replay) void this.verify(replay);
       return isPlayed;
     });
@@ -175,5 +182,6 @@ const ownFiles = "Your files";
 function groupOf({ path, text }: Scenario): string {
   const [, folder] = /^([\w-]+)\/[\w-]+$/.exec(path) ?? [];
   if (folder === undefined) return ownFiles;
-  return taskIn(text) ? "Lessons" : folder;
+  if (isFreePlay(path)) return "Free play";
+  return isLesson(text) ? "Lessons" : folder;
 }

@@ -14,10 +14,11 @@ import { type Spot, write } from "./link";
 import { logs } from "./logs";
 import { isMeasured, Measures, type Measuring } from "./measures";
 import type { Control, Moment, Part } from "./moment";
+import { Panels } from "./panels";
 import { Player } from "./player";
 import { queues } from "./queues";
 import { ring } from "./ring";
-import type { Run } from "./run";
+import type { Panel, Run } from "./run";
 import { sentence } from "./sentence";
 import { later, sparing } from "./sparing";
 import { stretchOf } from "./stretch";
@@ -49,9 +50,11 @@ export interface Surroundings {
   link?(spot: Spot): string;
   /** Answers any question. Only a lab has it. */
   ask?: Ask;
-  /** Stands at the left instead of the first screen, or after it if `isWelcome`. */
-  lesson?: HTMLElement;
-  isWelcome?: boolean;
+  /** Stands at the left. */
+  lesson?: Part;
+  /** The page has no first screen, and begins with only these panels beside the ring. */
+  shows?: Panel[];
+  home?: () => void;
   /** For the header. */
   buttons?: HTMLElement[];
   /** Only in a lab. */
@@ -76,12 +79,11 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   const redraw = (): void => player.touch();
   const findings = findingsOf(run);
   const reasons = why(redraw, around.ask);
-  const start = first(player, tools !== undefined, lesson && (() => {
-    leaveFirst();
-    redraw();
-  }));
+  const panels = new Panels(around.shows, redraw);
+  const start = first(player, tools !== undefined);
   const time = timeBar(player, tools?.futures.element);
-  const told = sentence(player, () => reasons.open(true), around.ask !== undefined);
+  const told = sentence(player, () => reasons.open(true), around.ask !== undefined,
+    panels.button);
   const violations = violationsAmong(findings);
   const since = around.branching && violations.length > 0
     ? new Inevitability(run, violations, control, around.branching) : null;
@@ -94,11 +96,13 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     ? new Measures(run.scenario, around.measuring) : null;
   const details = dock(control, tools?.edit, { Futures: since, Curves: measures });
   if (measures) details.tab = "curves";
+  if (panels.tab) details.tab = panels.tab;
   const save = exportMenu(control, around.finish);
   const circle = ring(control, tools?.ring, tools?.buttons);
   const waiting = queues(tools && ((flight, box) => tools.openMessage(flight, box)));
+  const entries = logs();
   const areas: Record<string, Part> = {
-    ring: circle, queues: waiting, why: reasons, logs: logs(), dock: details,
+    ring: circle, queues: waiting, why: reasons, logs: entries, dock: details,
   };
   const shows = Object.values(areas).map((part) => {
     const show = part === circle ? part.show : sparing(part, () => player.playing);
@@ -106,17 +110,21 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   });
   for (const [area, { element }] of Object.entries(areas)) element.dataset["area"] = area;
   const main = tools?.main ?? el("main");
-  arrange(main, [start, ...(lesson ? [lesson] : []), ...(tools ? [tools.editor.element] : []),
+  // A lesson needs the whole height, so the sentence stands beside it.
+  const words = [banner.element, told.element];
+  arrange(main, [start,
+    ...(lesson ? [lesson.element, el("div", { className: "beside" }, ...words)] : []),
+    ...(tools ? [tools.editor.element] : []),
     ...Object.values(areas).map(({ element }) => element), banner.evidence,
     ...(tools ? [tools.popup.element] : [])]);
 
   const left = new AbortController();
   const keys = listen([...keysOf(), ...(tools?.keys() ?? [])], left.signal);
   const top = header(run, { ...around, chosen: spot.run },
-    { choose: around.choose, copyLink, help: keys.help,
+    { choose: around.choose, copyLink, help: keys.help, home: around.home,
       more: [...(around.buttons ?? []), save.element] });
 
-  let isFirst = !lesson || around.isWelcome === true;
+  let isFirst = around.shows === undefined;
   let moment: Moment | null = null;
 
   function show(now: Moment): void {
@@ -124,19 +132,28 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
       now.selected !== null || (moment !== null && moment.place !== now.place);
     if (isFirst && acted) leaveFirst();
     moment = now;
-    attribute(main, "class", isFirst ? "first" : lesson ? "lesson" : null);
     banner.show(now);
-    start.hidden = !isFirst;
-    details.element.hidden = isFirst;
-    told.element.hidden = isFirst || banner.isHere;
-    banner.evidence.hidden = !banner.isHere || reasons.isOpen;
-    waiting.element.hidden = isFirst || banner.isHere || reasons.isOpen || lesson !== undefined;
-    if (lesson) lesson.hidden = isFirst || banner.isHere || reasons.isOpen;
+    lay();
     const seen = isFirst ? { ...now, changed: new Map() } : now;
     for (const part of [time, told, lamps, save, ...shows]) {
       if (!part.element.hidden) part.show(seen);
     }
+    lesson?.show(now);
     tools?.show(now);
+  }
+
+  // Decides which parts are visible. Some share their place.
+  function lay(): void {
+    const kind = lesson ? "calm lesson" : around.shows ? "calm" : null;
+    attribute(main, "class", isFirst ? "first" : kind);
+    time.element.classList.toggle("calm", panels.isCalm);
+    start.hidden = !isFirst;
+    details.element.hidden = isFirst || !panels.has("dock");
+    entries.element.hidden = !panels.has("logs");
+    told.element.hidden = isFirst || banner.isHere;
+    banner.evidence.hidden = !banner.isHere || reasons.isOpen;
+    waiting.element.hidden = isFirst || banner.isHere || reasons.isOpen || !panels.has("messages");
+    if (lesson) lesson.element.hidden = reasons.isOpen;
   }
 
   // The pressed button disappears, so the focus moves to one that does the same.
@@ -148,15 +165,21 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   }
 
   function goTo({ place, server, tab }: Spot): void {
+    const opens = run.task?.opens ?? null;
+    if (place === null && opens !== null) return player.goToTime(opens);
     if (place === null) return player.pauseBefore(beginning(player));
     isFirst = false;
-    if (tab !== null) details.tab = tab;
+    if (tab !== null) {
+      details.tab = tab;
+      panels.showAll(true);
+    }
     player.selected = run.servers[server ?? -1] === undefined ? null : server;
     player.goTo(place);
   }
 
   const here = (): Spot =>
-    ({ run: spot.run, place: moment?.place ?? null, server: player.selected, tab: details.tab });
+    ({ run: spot.run, place: moment?.place ?? null, server: player.selected,
+      tab: panels.isCalm ? null : details.tab });
 
   function copyLink(): void {
     history.replaceState(null, "", (around.link ?? write)(here()));
@@ -167,6 +190,8 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
 
   function openTab(tab: string): void {
     details.tab = tab;
+    panels.showAll(true);
+    lay();
     details.element.scrollIntoView({ block: "nearest" });
   }
 
@@ -178,11 +203,11 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     };
     return [
       { keys: [" "], shown: ["Space"], does: "play, pause", act: () => player.toggle() },
-      { keys: ["ArrowLeft", "ArrowRight"], shown: ["←", "→"], does: "previous fact, next fact",
-        act: (key) => player.step(key === "ArrowLeft" ? -1 : 1) },
-      { keys: ["Shift+ArrowLeft", "Shift+ArrowRight"], shown: ["Shift ←", "Shift →"],
-        does: "previous event, next event",
+      { keys: ["ArrowLeft", "ArrowRight"], shown: ["←", "→"],
+        does: "previous sentence, next sentence",
         act: (key) => player.skip(key === "ArrowLeft" ? -1 : 1) },
+      { keys: ["Shift+ArrowLeft", "Shift+ArrowRight"], shown: ["Shift ←", "Shift →"],
+        does: "previous fact, next fact", act: (key) => player.step(key === "ArrowLeft" ? -1 : 1) },
       { keys: ["Home", "End"], shown: ["Home", "End"], does: "to the start, to the end",
         act: (key) => (key === "Home" ? player.goTo(0) : player.goToEnd()) },
       { keys: ["w"], shown: ["W"], does: "ask why", act: () => reasons.open(!reasons.isOpen) },
@@ -207,7 +232,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   goTo(spot);
   setTimeout(() => stretchOf(run), 300);  // in advance for the dock: a long run takes a while
   return {
-    elements: [top, time.element, banner.element, told.element, main, lamps.element, keys.element],
+    elements: [top, time.element, ...(lesson ? [] : words), main, lamps.element, keys.element],
     player, goTo, redraw,
     spot: () => (isFirst ? { ...here(), place: null } : here()),
     leave() {

@@ -35,6 +35,8 @@ export class Player {
   selected: number | null = null;
   /** Shows the newest fact, also when the run grows. */
   isAtEnd = false;
+  /** Time never hurries through a stretch without sentences. */
+  isSteady = false;
   readonly telling: Telling;
 
   private readonly replay: Replay;
@@ -80,12 +82,23 @@ export class Player {
     this.goTo(this.place + count);
   }
 
-  /** Goes to the next fact worth a stop, or to the previous one. */
+  /** Goes to the next sentence, or to the previous one. */
   skip(direction: 1 | -1): void {
-    const { stops } = this.telling;
-    const next = countUpTo(stops, direction === 1 ? this.place : this.place - 1);
-    const place = direction === 1 ? stops[next] : stops[next - 1];
-    this.goTo(place ?? (direction === 1 ? this.last : 0));
+    const { telling, place } = this;
+    // While time passes, the page shows a sentence before all of its facts have happened.
+    const shown = this.byTime ? telling.latest(place).sentence : null;
+    const others = (at: number | undefined): boolean =>
+      at === undefined || telling.at(at).sentence !== shown;
+    let next = direction === 1 ? countUpTo(telling.endings, place)
+      : countUpTo(telling.endings, place - 1) - 1;
+    if (!others(telling.endings[next])) next += direction;
+    this.goTo(telling.endings[next] ?? (direction === 1 ? this.afterLastSentence() : 0));
+  }
+
+  private afterLastSentence(): number {
+    const { facts } = this.run;
+    if (!this.isSteady) return this.last;
+    return this.telling.lastOf(facts[Math.min(this.last, this.place + 1)]!.step);
   }
 
   /** Goes to a time just before the fact at `place`. */
@@ -159,6 +172,7 @@ export class Player {
     const { last } = this;
     this.wait = Math.max(0, this.wait - seconds);
     if (this.wait > 0) return;
+    const before = this.time;
     if (this.speed === Infinity) {
       const facts = Math.ceil((last * seconds) / shortest);
       this.place = Math.min(last, this.place + facts);
@@ -169,7 +183,11 @@ export class Player {
       const time = Math.min(until, this.time + pace * seconds);
       if (!this.read(time)) this.setTime(time);
     }
-    if (this.isOver) this.pause();
+    // A lesson pauses at the result of its solution.
+    const result = this.run.task?.solved ?? Infinity;
+    const isThere = before < result && result <= this.time;
+    if (isThere) this.setTime(result);
+    if (isThere || this.isOver) this.pause();
   }
 
   // Stops at the next new sentence if there is one up to `time`. One moment may have several.
@@ -193,7 +211,7 @@ export class Player {
     const from = (facts[stops[next - 1] ?? -1]?.time ?? 0) + patience.before * speed;
     const to = (facts[stops[next] ?? -1]?.time ?? end) - patience.after * speed;
     const pace = (to - from) / patience.idle;
-    if (pace <= 2 * speed || time >= to) return { pace: speed, until: this.run.end };
+    if (this.isSteady || pace <= 2 * speed || time >= to) return { pace: speed, until: end };
     return time < from ? { pace: speed, until: from } : { pace, until: to };
   }
 

@@ -1,7 +1,9 @@
 // A run that the core plays while the page shows it.
 import type { Core, File, Mistake } from "./core";
-import type { Run } from "./run";
+import { Untested } from "./expectations";
+import type { Run, Task } from "./run";
 import { stretchOf } from "./stretch";
+import { taskOf } from "./task";
 
 /**
  * Facts in the first part, and in each later one. The page adds so few within a frame, and so keeps
@@ -18,17 +20,29 @@ export class Mistaken extends Error {
   }
 }
 
+export interface Playing {
+  /** Clicks have changed the run, so its expectations no longer apply. */
+  isChanged: boolean;
+  /** The task, if the text has lost it. */
+  task?: Task | undefined;
+}
+
 /** Returns the run so far, the same one after each new part. The caller may stop at any time. */
-export async function* play(core: Core, file: File): AsyncGenerator<Run> {
+export async function* play(core: Core, file: File, how: Playing): AsyncGenerator<Run> {
   const { mistakes } = await core.load(file);
   if (mistakes.length > 0) throw new Mistaken(mistakes);
-  const { over, part: run } = await core.run(count.first);
-  run.goesOn = !over;
+  const untested = new Untested();
+  const next = async (facts: number): Promise<Run> => {
+    const { over, part } = await core.run(facts);
+    part.goesOn = !over;
+    part.task = taskOf(part) ?? how.task;
+    if (part.task || how.isChanged) untested.strip(part);
+    return part;
+  };
+  const run = await next(count.first);
   yield run;
   while (run.goesOn) {
-    const progress = await core.run(count.later);
-    append(run, progress.part);
-    run.goesOn = !progress.over;
+    append(run, await next(count.later));
     stretchOf(run);  // each time a little: the page needs it soon
     yield run;
   }

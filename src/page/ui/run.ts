@@ -72,6 +72,24 @@ export interface Failure {
   why: string[];
 }
 
+export type Panel = "logs" | "messages" | "diagram" | "servers";
+
+/** The key `task` of a lesson (docs/scenarios.md), and what this run makes of it. */
+export interface Task {
+  text: string;
+  hint: string;
+  closing: string;
+  /** The time at which the lesson opens. */
+  opens: number | null;
+  shows: Panel[];
+  /** The kinds of actions that a solution may use; null: all. */
+  allowed: string[] | null;
+  /** The time at which the goal is reached. */
+  solved: number | null;
+  /** An action of the scenario that the task does not allow. */
+  forbidden: { line: number; action: string } | null;
+}
+
 export interface Run {
   title: string;
   about: string;
@@ -103,6 +121,9 @@ export interface Run {
   /** The line of each step that has acted, with the latest fact at that moment. */
   steps: [place: number, line: number][];
   failures: Failure[];
+  task?: Task | undefined;
+  /** Steps that the page does not tell (expectations.ts). */
+  untold?: Set<number>;
   /** Questions and answers. `answers` has the indices of those that make sense from a place on. */
   texts: (string | string[])[];
   answers: [place: number, [question: number, answer: number][]][];

@@ -7,14 +7,20 @@ import { serverIcon, type ServerShape } from "./shapes";
 import { questionsAt } from "./why";
 
 /** A sentence, or the fact's own words where its step has none. */
-export function toldAt({ run, place, sentence }: Moment): string {
+export function toldAt({ run, place, last, sentence }: Moment): string {
   if (sentence) return sentence.text;
-  const { reason } = run.facts[place]!;
-  return `${run.deeds[place]}${reason ? `: ${reason}` : ""}.`;
+  const told = Math.min(place, last);  // the step at `place` may be untold
+  const { reason } = run.facts[told]!;
+  return `${run.deeds[told]}${reason ? `: ${reason}` : ""}.`;
 }
 
-/** `ask` opens the questions. `canAskAll`: any question, not only those of the recording. */
-export function sentence(player: Player, ask: () => void, canAskAll = false): Part {
+/**
+ * `ask` opens the questions. `canAskAll`: any question, not only those of the recording. `more`:
+ * another button.
+ */
+export function sentence(
+  player: Player, ask: () => void, canAskAll: boolean, more: HTMLElement,
+): Part {
   const { run } = player;
   const icons = new Map<string, ServerShape & { svg: SVGSVGElement }>();
   const who = el("span", { className: "who" });
@@ -29,7 +35,7 @@ export function sentence(player: Player, ask: () => void, canAskAll = false): Pa
     "Ask why ", el("kbd", {}, "W"));
   const element = el("section", { className: "say", "aria-label": "Sentence" },
     who, el("div", { className: "words" }, words, meaning), spoken,
-    el("div", { className: "act" }, explain, why));
+    el("div", { className: "act" }, explain, why, more));
 
   let isOpen = false;
   let shown = "";

@@ -2,6 +2,7 @@
 // makes a new version; going back and doing something else keeps the old ones.
 import type { Answer, Core, File, Measured, Mistake, Written } from "./core";
 import { Lead } from "./lead";
+import type { Action, Landing, Listener } from "./landing";
 import type { Spot } from "./link";
 import { minesIn, moved } from "./mine";
 import { Mistaken, play } from "./playing";
@@ -10,35 +11,6 @@ import { setAside } from "./set-aside";
 import { leadershipsOf } from "./strip";
 import { countWhile } from "./telling";
 import { first, type Version, withText } from "./version";
-
-/** A person's action, as lines of the scenario. */
-export interface Action {
-  /** "B crashes" */
-  says: string;
-  lines: string[];
-  /** When it acts, if not now: an action on a message acts when the message is sent. */
-  at?: number;
-  /** The time to show afterwards, if not now. */
-  shows?: number;
-}
-
-/** The place at which to show a run. Without any of these, the reader stays at the present one. */
-export interface Landing {
-  /** For another scenario, which opens there. */
-  spot?: Spot;
-  time?: number;
-  /** This fact, if it happens at `time`. */
-  place?: number;
-}
-
-export interface Listener {
-  show(run: Run, where: Landing): void;
-  /** The run has grown. `rests`: it does not grow again soon. */
-  grow(run: Run, rests: boolean): void;
-  /** The text or its mistakes have changed. */
-  changed(): void;
-  say(words: string): void;
-}
 
 /** The first screen. */
 const beginning: Spot = { run: 0, place: null, server: null, tab: null };
@@ -137,15 +109,15 @@ export class Session {
     return this.toPresent(async () => {
       if (this.isHalfWritten()) return;
       const before = this.versionAt(now);
-      const { facts } = this.run!;
+      const { facts, task } = this.run!;
       const place = countWhile(facts.length, (i) => facts[i]!.time <= now);
       const where = action.at === undefined ? { time: now, place } : { time: action.shows ?? now };
       const written = await this.write(before, action, now);
       if (!written) return this.listener.say("This scenario has no place for another step.");
       const file = { ...before.file, text: written.text };
       const version = { ...first(file), says: action.says, time: now, before,
-        mine: minesIn(before, written) };
-      const mistake = await this.playFitting(version, written, where);
+        mine: minesIn(before, written), task: task && { ...task, solved: null } };
+      const mistake = await this.playFitting(version, written, { ...where, isClick: true });
       if (mistake) this.listener.say(`That is not possible now: ${mistake.message}`);
     });
   }
@@ -218,7 +190,8 @@ export class Session {
 
   // Returns the mistakes of the text. If there are any, nothing changes.
   private async play(version: Version, where: Landing): Promise<Mistake[]> {
-    const runs = play(this.core, version.file);
+    const runs = play(this.core, version.file,
+      { isChanged: version.mine.length > 0, task: version.task });
     try {
       let run: Run = (await runs.next()).value;
       while (!reaches(run, where)) {
@@ -293,5 +266,6 @@ export class Session {
 const edited = "text edited";
 const aside = "Later steps that are no longer possible are now comments.";
 
-const reaches = ({ facts }: Run, { spot, time }: Landing): boolean =>
-  facts.length > (spot?.place ?? 0) && facts.at(-1)!.time > (time ?? -1);
+const reaches = ({ facts, task }: Run, { spot, time }: Landing): boolean =>
+  facts.length > (spot?.place ?? 0) &&
+  facts.at(-1)!.time > (time ?? (spot && task?.opens) ?? -1);

@@ -31,6 +31,14 @@ export class Stage {
     arrange(document.body, [...this.shown.elements, this.message]);
     if (hadFocus) document.querySelector<HTMLElement>("header select")?.focus();
   }
+
+  /** Replaces the run by a screen without one. */
+  showOnly(elements: HTMLElement[]): void {
+    this.shown?.leave();
+    this.shown = null;
+    document.title = "Raftlab";
+    arrange(document.body, [...elements, this.message]);
+  }
 }
 
 /** Runs an entry. If it fails, the page says why and shows nothing else. */

@@ -31,6 +31,8 @@ export class Telling {
   readonly stops: number[] = [];
   /** The first place of each sentence: one sentence may tell several steps. */
   readonly openings: number[] = [];
+  /** The place at which each sentence has come true, so that the picture shows what it says. */
+  readonly endings: number[] = [];
   private readonly sentences = new Map<number, Sentence>();
   private known = 0;
 
@@ -49,11 +51,21 @@ export class Telling {
         this.sentences.set(step, sentence);
         insert(this.stops, first);
       }
+      insert(this.endings, this.endingOf(sentence));
     }
   }
 
+  // A sentence about a long time, such as that of repeated heartbeats, is true from its start.
+  private endingOf({ steps }: Sentence): number {
+    const timeOf = (step: number): number | undefined => this.run.facts[this.firstOf(step)]?.time;
+    const start = timeOf(steps[0]!);
+    return this.lastOf(steps.filter((step) => timeOf(step) === start).at(-1)!);
+  }
+
   at(place: number): Told {
-    const { step } = this.run.facts[place]!;
+    const { facts, untold } = this.run;
+    while (place > 0 && untold?.has(facts[place]!.step)) --place;
+    const { step } = facts[place]!;
     const sentence = this.sentences.get(step) ?? null;
     return { sentence, steps: sentence?.steps ?? [step] };
   }

@@ -11,14 +11,14 @@ const icons = {
   play: "M5 3l8 5-8 5z",
   pause: "M4.5 3.5h2v9h-2zM9.5 3.5h2v9h-2z",
   forward: "M5 3.5v9L12 8z",
-  next: "M3 3.5v9L8.5 8zM9 3.5v9L14.5 8z",
+  fact: "M5 5.5v5L9 8zM11 5v6",
 };
 
 /** In milliseconds, as exact as the facts: `348.354 ms`. */
 export const clock = (time: number): string => `${Math.round(time) / 1000} ms`;
 
 export interface TimeBar extends Part {
-  /** The button that goes a fact forward. */
+  /** The button that goes to the next sentence. */
   readonly forward: HTMLButtonElement;
 }
 
@@ -38,8 +38,8 @@ export function timeBar(player: Player, more: HTMLElement | null = null): TimeBa
 
   const playing = svg("path", { d: icons.play, fill: "currentColor" });
   const play = button("go play", "Play", "Space", playing, () => player.toggle());
-  const forward = button("", "Next fact", "→", icon("forward"), () => player.step(1));
-  const skip = (event: MouseEvent): void => player.skip(event.shiftKey ? -1 : 1);
+  const forward = button("", "Next sentence", "→", icon("forward"), () => player.skip(1));
+  const step = (event: MouseEvent): void => player.step(event.shiftKey ? -1 : 1);
   const now = el("span", { className: "now mono" });
   const count = el("span", { className: "of" });
   const hurry = el("span", { className: "hurry small" });
@@ -47,10 +47,11 @@ export function timeBar(player: Player, more: HTMLElement | null = null): TimeBa
     slider,
     el("div", { className: "ctl" },
       button("quiet start", "To the start", "Home", icon("start"), () => player.goTo(0)),
-      button("", "Previous fact", "←", icon("back"), () => player.step(-1)),
+      button("", "Previous sentence", "←", icon("back"), () => player.skip(-1)),
       play,
       forward,
-      button("quiet", "Next event; with Shift, the previous one", "Shift →", icon("next"), skip),
+      button("quiet fact", "Next fact; with Shift, the previous one", "Shift →", icon("fact"),
+        step),
       el("span", { className: "nw" }, now, count, hurry),
       more,
       el("span", { className: "sp" }),
@@ -109,7 +110,7 @@ function listen(slider: HTMLElement, strip: Strip, player: Player): void {
   const { run } = player;
   const at = (event: PointerEvent): [number, number] => {
     const box = slider.getBoundingClientRect();
-    return [event.clientX - box.left, event.clientY - box.top];
+    return [event.clientX - box.left, event.clientY - strip.element.getBoundingClientRect().top];
   };
   slider.addEventListener("pointerdown", (event) => {
     if (event.button !== 0) return;
@@ -130,8 +131,8 @@ function listen(slider: HTMLElement, strip: Strip, player: Player): void {
   });
   const tenth = (): number => run.facts.length / 10;
   const keys: Record<string, () => void> = {
-    ArrowLeft: () => player.step(-1), ArrowDown: () => player.step(-1),
-    ArrowRight: () => player.step(1), ArrowUp: () => player.step(1),
+    ArrowLeft: () => player.skip(-1), ArrowDown: () => player.step(-1),
+    ArrowRight: () => player.skip(1), ArrowUp: () => player.step(1),
     PageDown: () => player.step(-tenth()), PageUp: () => player.step(tenth()),
     Home: () => player.goTo(0), End: () => player.goToEnd(),
   };

@@ -14,6 +14,9 @@ import { type Item, Popup } from "./popup";
 import { RingTools } from "./ring-tools";
 import type { Session } from "./session";
 import { wordOf } from "./shapes";
+import { allows } from "./task";
+
+const notAllowed = "The task of this lesson does not allow that.";
 
 export class Tools {
   /** The columns of the page. They stay while runs change, so that the person can keep writing. */
@@ -78,6 +81,9 @@ export class Tools {
     const { version, versions, text, mistakes } = this.session;
     this.editor.show({ text, mistakes, mine: mistakes.length > 0 ? [] : version.mine,
       isNew: versions.length === 1 });
+    const lacks = (line: string): boolean => !allows(this.session.run?.task, { lines: [line] });
+    this.buttons[0]!.hidden = lacks("partition:") && lacks("cut: <->");
+    this.buttons[1]!.hidden = lacks("propose:");
     this.futures.show(version, versions, mistakes.length > 0);
   }
 
@@ -132,8 +138,10 @@ export class Tools {
 
   private open(title: string, choices: Choice[], box: DOMRect, more: Item[] = []): void {
     if (choices.length === 0) return this.say("This message cannot be changed.");
+    const allowed = choices.filter((choice) => allows(this.session.run!.task, choice));
+    if (allowed.length === 0) return this.say(notAllowed);
     const ring = this.ring.element.getBoundingClientRect();
-    const items: Item[] = choices.map((choice) =>
+    const items: Item[] = allowed.map((choice) =>
       ({ name: choice.name, ...(choice.key && { key: choice.key }), act: () => this.act(choice) }));
     items.push(...more);
     const isHeld = this.player!.playing;
@@ -148,8 +156,9 @@ export class Tools {
   }
 
   private act(choice: Choice | null, otherwise = ""): void {
-    if (choice) void this.session.act(choice, this.now);
-    else this.say(otherwise);
+    if (!choice) this.say(otherwise);
+    else if (!allows(this.session.run!.task, choice)) this.say(notAllowed);
+    else void this.session.act(choice, this.now);
   }
 
   private onKey(key: string): void {

@@ -1,5 +1,6 @@
 // The versions of a scenario: each change makes a new one from the one before.
 import type { File } from "./core";
+import type { Task } from "./run";
 import type { Leadership } from "./strip";
 
 export interface Version {
@@ -11,6 +12,8 @@ export interface Version {
   readonly before: Version | null;
   /** Lines that clicks have written. */
   readonly mine: number[];
+  /** The task when a click made it. A click may turn the task into a remark (set-aside.ts). */
+  readonly task?: Task | undefined;
   /** The latest version made from it. */
   next: Version | null;
   /** A summary of its run; null: it has not been played. */

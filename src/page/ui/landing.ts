@@ -1,0 +1,34 @@
+// What a session takes from the page, and what it tells it.
+import type { Spot } from "./link";
+import type { Run } from "./run";
+
+/** A person's action, as lines of the scenario. */
+export interface Action {
+  /** "B crashes" */
+  says: string;
+  lines: string[];
+  /** When it acts, if not now: an action on a message acts when the message is sent. */
+  at?: number;
+  /** The time to show afterwards, if not now. */
+  shows?: number;
+}
+
+/** The place at which to show a run. Without any of these, the reader stays at the present one. */
+export interface Landing {
+  /** For another scenario, which opens there. */
+  spot?: Spot;
+  time?: number;
+  /** This fact, if it happens at `time`. */
+  place?: number;
+  /** The person has just acted. */
+  isClick?: boolean;
+}
+
+export interface Listener {
+  show(run: Run, where: Landing): void;
+  /** The run has grown. `rests`: it does not grow again soon. */
+  grow(run: Run, rests: boolean): void;
+  /** The text or its mistakes have changed. */
+  changed(): void;
+  say(words: string): void;
+}
