@@ -1,112 +1,146 @@
-// Each lesson can be solved by clicks and keys, as its hint says, and the page sees that.
+// Each lesson opens at its scene and can be solved by clicks; a wrong solution does not count.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { drawn, open } from "../page/support.mjs";
-import { goToTime, server } from "./acting.mjs";
-import { choose, writeLab } from "./page.mjs";
-
-/**
- * The learner's actions at these milliseconds. "A c" presses C on server A; "A – B: Heal" chooses
- * Heal in the menu of the link.
- */
-const solutions = {
-  "challenge/1-basic-election": { 7: ["A c"] },
-  "challenge/2-log-replication": { 70: ["A r"] },
-  "challenge/3-leader-failure": { 100: ["A h", "C x"] },
-  "course/04-split-votes": { 50: ["B c"] },
-  "course/05-catching-up": { 200: ["C c"] },
-  "course/06-a-leader-loses-an-entry": { 150: ["A x"], 600: ["B r"], 700: ["A h"] },
-  "course/07-a-minority": { 150: ["A h", "A m", "B m", "A x"] },
-  "course/08-the-election-restriction": { 120: ["A – C: Heal"] },
-  "course/09-figure-7": { 30: ["L c"] },
-  "course/10-an-old-entry-waits": { 100: ["A r"] },
-  "course/11-figure-8": { 50: ["S1 r"] },
-  "course/12-the-disk": { 110: ["A c", "B c", "C c"], 200: ["A c", "B c", "C c"] },
-  "course/13-pre-vote": { 1000: ["E h"] },
-  "course/14-one-way-links": { 100: ["A – B: Cut A → B", "A – C: Cut A → C"] },
-  "course/15-duplicates": { 50: ["A h"] },
-  "course/16-snapshots": { 200: ["C c"], 500: ["C c"] },
-  "course/17-a-new-server": { 200: ["D h"] },
-  "course/18-a-command-sent-twice": { 53: ["A c"] },
-  "course/19-figure-8-without-its-rule": { 50: ["S1 c", "S5 c"] },
-};
-
-async function solve(page, solution) {
-  for (const [time, actions] of Object.entries(solution)) {
-    await goToTime(page, Number(time) * 1000);
-    for (const action of actions) await act(page, action);
-  }
-}
-
-async function act(page, action) {
-  const done = page.locator(".futures .done");
-  const before = await done.textContent();
-  const [link, item] = action.split(": ");
-  if (item) {
-    await page.getByRole("button", { name: `Link ${link}` }).press("Enter");
-    await page.getByRole("menuitem", { name: item }).click();
-  } else {
-    const [name, key] = action.split(" ");
-    await server(page, name).press(key);
-    if (key === "m") return;  // marks a server, and changes nothing yet
-  }
-  await page.waitForFunction((was) =>
-    document.querySelector(".futures .done").textContent !== was, before);
-  await drawn(page);
-}
+import { server, textOf } from "./acting.mjs";
+import { lessonOf, make, nowOf, openLesson } from "./learner.mjs";
+import { hand, says, writeLab } from "./page.mjs";
+import { solutions } from "./solutions.mjs";
 
 const file = await writeLab();
+const fast = (page) => page.getByLabel("Speed").selectOption("1: a second shows 1 s");
+const solved = (page) => lessonOf(page).getByText(/^Solved at/);
 
-for (const [number, [name, solution]] of Object.entries(solutions).entries()) {
-  test(`${name} can be solved`, async () => {
+for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entries()) {
+  test(`${name} refuses a wrong solution, and explains a right one`, async () => {
     const scenario = readFileSync(`scenarios/${name}.yaml`, "utf8");
-    const [, title] = /^title: "(.+)"$/m.exec(scenario);
+    const opens = Number(/^ +opens: ([\d.]+) ms/m.exec(scenario)[1]);
     const page = await open(file);
-    await choose(page, title);
-    const lesson = page.getByRole("region", { name: "Lesson" });
-    await lesson.getByText(`Lesson ${number + 1} of ${Object.keys(solutions).length}`).waitFor();
-    assert.equal(await lesson.getByText(/^Solved at/).count(), 0);
+    const lesson = lessonOf(page);
+    await openLesson(page, place + 1);
+    assert.equal(await nowOf(page), opens);
 
-    await solve(page, solution);
-    await lesson.getByText(/^Solved at/).waitFor();
-    // No alarm: to break what the scenario expects was the task. Only a Raft without a rule
-    // violates a property.
-    const isMutant = /^# Mutant: /m.test(scenario);
-    assert.equal(await page.getByRole("alert").isVisible(), isMutant);
-    await lesson.getByRole("button", { name: `Lesson ${number + 1}, solved` }).waitFor();
+    await make(page, wrong);
+    await page.keyboard.press("End");
+    await lesson.getByText("the task is not solved").waitFor();
+    await lesson.getByRole("button", { name: "Try again" }).click();
+    await page.locator(".futures").waitFor({ state: "hidden" });
+    await drawn(page);
+    assert.equal(await nowOf(page), opens);
+
+    await fast(page);
+    await make(page, right);
+    await solved(page).waitFor();
+    await lesson.getByRole("heading", { name: "What happened" }).waitFor();
+    await page.getByRole("button", { name: "Play", exact: true }).waitFor();
+    assert.equal(await solved(page).innerText(), `Solved at ${await nowOf(page)} ms.`);
+    // Only a Raft without a rule violates a property.
+    assert.equal(await page.getByRole("alert").isVisible(), /^# Mutant: /m.test(scenario));
+    await lesson.getByRole("button", { name: `Lesson ${place + 1}, solved` }).waitFor();
     await page.close();
   });
 }
 
-test("the course leads from lesson to lesson, and remembers those that are solved", async () => {
+test("a task is solved when the learner sees the result, not at the click", async () => {
   const page = await open(file);
   await page.getByRole("button", { name: "Start the course" }).click();
-  await drawn(page);
-  const lesson = page.getByRole("region", { name: "Lesson" });
+  const lesson = lessonOf(page);
   await lesson.getByText("Show me a way").click();
-  await lesson.getByText(/Crash A before its election timeout/).waitFor();
-  await solve(page, solutions["challenge/1-basic-election"]);
-  assert.ok(await lesson.getByText(/^Crash A/).isVisible(), "the hint stays open");
+  await page.getByLabel("Speed").selectOption({ index: 0 });
+  await make(page, ["A: Crash"]);
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await lesson.getByText("Watch what follows.").waitFor();
+  assert.equal(await solved(page).count(), 0);
+  assert.ok(await lesson.locator("details p").isVisible(), "the hint stays open");
+  for (let presses = 0; await solved(page).count() === 0; ++presses) {
+    assert.ok(presses < 8, "a few sentences lead to the result");
+    await page.keyboard.press("ArrowRight");
+    await drawn(page);
+  }
   await lesson.getByRole("button", { name: "Next lesson" }).click();
   await lesson.getByText("Lesson 2 of").waitFor();
   await page.reload();
-  await page.getByRole("button", { name: "Lessons", exact: true }).click();
-  const list = page.getByRole("dialog", { name: "Lessons" });
-  await list.getByRole("button", { name: /^1\. .*solved$/ }).waitFor();
-  await list.getByRole("button", { name: /^4\. A split vote/ }).click();
-  await lesson.getByText("Lesson 4 of").waitFor();
+  await page.getByRole("button", { name: "Continue with lesson 2" }).waitFor();
+  await page.getByRole("button", { name: "All lessons" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: /^1\. .*solved$/ }).waitFor();
   await page.close();
 });
 
-test("a change that removes the task's condition leaves the task", async () => {
+test("the first lesson shows ring and logs, and a button adds the rest", async () => {
   const page = await open(file);
-  await choose(page, "3. The leader fails");
-  await goToTime(page, 16_000);
-  await act(page, "A c");
-  const lesson = page.getByRole("region", { name: "Lesson" });
-  await lesson.getByText("Save SetX=11, so that it is committed.").waitFor();
-  await lesson.getByText("Lesson 3 of").waitFor();
-  assert.equal(await lesson.getByText(/^Solved at/).count(), 0);
+  await openLesson(page, 1);
+  const shown = async () => (await Promise.all(["Ring", "Logs panel", "Queues", "Details"].map(
+    async (name) => await page.getByRole("region", { name }).isVisible() && name))).filter(Boolean);
+  assert.deepEqual(await shown(), ["Ring", "Logs panel"]);
+  await page.getByRole("button", { name: "Details" }).click();
+  await make(page, ["B: Crash"]);
+  assert.deepEqual(await shown(), ["Ring", "Logs panel", "Queues", "Details"]);
+  await page.close();
+});
+
+test("a lesson offers only the actions that it allows, and counts no others", async () => {
+  const page = await open(file);
+  await openLesson(page, 14);
+  await server(page, "A").press("c");
+  await says(page, "does not allow that");
+  const text = await textOf(page);
+  await page.getByRole("textbox", { name: "Text of the scenario" })
+    .fill(text.replace("\nsteps:\n", "\nsteps:\n  - at: 40 ms\n    crash: A\n")
+      .replace("SetX=1", "{command: SetX=1, to: B}"));
+  await lessonOf(page).getByText(/does not allow “crash”/).waitFor();
+  await page.close();
+});
+
+test("a task that is deleted from the text leaves the screen", async () => {
+  const page = await open(file);
+  await openLesson(page, 1);
+  await textOf(page);
+  await page.getByRole("textbox", { name: "Text of the scenario" }).fill("servers: 5\n");
+  await server(page, "E").waitFor();
+  assert.equal(await lessonOf(page).count(), 0);
+  await page.close();
+});
+
+const remark = `title: Mine
+first election timeout: {A: 10 ms}
+steps:
+  - at: 20 ms
+    propose: {command: SetX=1, to: A}
+never:
+  # Task: Elect another server.
+  # Hint: Crash A.
+  - B or C is leader
+`;
+
+test("a task that is a remark can be solved, and its expectation is not told", async () => {
+  const page = await open(file);
+  await hand(page, "mine.yaml", remark);
+  await lessonOf(page).getByText("Elect another server.").waitFor();
+  await fast(page);
+  await make(page, ["A: Crash"]);
+  await solved(page).waitFor();
+  assert.match(await page.locator(".say").innerText(), /leader/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /expected/i);
+  await page.close();
+});
+
+test("a click that makes the task's condition impossible leaves the task", async () => {
+  const page = await open(file);
+  await hand(page, "mine.yaml", remark.replace("B or C is leader", "SetX=1 is applied twice"));
+  await lessonOf(page).waitFor();
+  await make(page, ["A: Crash"]);
+  assert.match(await textOf(page), /# .*SetX=1 is applied twice/);
+  await lessonOf(page).getByText("Elect another server.").waitFor();
+  assert.equal(await solved(page).count(), 0);
+  await page.close();
+});
+
+test("lessons that a lab of version 0.1 remembers stay solved", async () => {
+  const page = await open(file);
+  await page.evaluate(() =>
+    localStorage.setItem("raftlab-solved", '["challenge/1-basic-election"]'));
+  await page.reload();
+  await page.getByRole("button", { name: "Continue with lesson 2" }).waitFor();
   await page.close();
 });

@@ -1,24 +1,32 @@
-// A lesson fits a phone, and axe finds no violation, light and dark, wide and narrow.
-import { readFileSync } from "node:fs";
+// The start, free play and lessons fit each window, and axe finds no violation, light and dark.
+import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isAccessible, open } from "../page/support.mjs";
-import { choose, hand, writeLab } from "./page.mjs";
+import { drawn, isAccessible, open } from "../page/support.mjs";
+import { lessonOf, make, openLesson } from "./learner.mjs";
+import { choose, writeLab } from "./page.mjs";
 
 const file = await writeLab();
-const solved = readFileSync("scenarios/course/05-catching-up.yaml", "utf8")
-  .replace("\nnever:", "  - at: 200 ms\n    restart: C\n\nnever:");
 
 const states = {
-  "a lesson": (page) => choose(page, "5. A follower catches up"),
+  "the start": () => undefined,
+  "free play": async (page) => {
+    await page.getByRole("button", { name: "5 servers" }).click();
+    await page.getByRole("button", { name: "Pause", exact: true }).click();
+  },
+  "Figure 7": (page) => choose(page, "9. Figure 7: different logs"),
+  "a violation": (page) => openLesson(page, 19),
   "a lesson solved": async (page) => {
-    await hand(page, "mine.yaml", solved);
+    await openLesson(page, 1);
+    await make(page, ["A: Crash"]);
+    await page.keyboard.press("End");
     await page.getByText(/^Solved at/).waitFor();
   },
-  "a written question": async (page) => {
+  "a written question, with details": async (page) => {
+    await page.getByRole("button", { name: "Details" }).click();
     await page.keyboard.press("w");
-    await page.getByRole("combobox", { name: "Does this hold" }).fill("the logs agree");
+    await page.locator(".why input").fill("Why do the logs agree?");
     await page.keyboard.press("Enter");
-    await page.getByText(/^At .* this/).waitFor();
+    await page.locator(".why .own h3").waitFor();
   },
   "all lessons": async (page) => {
     await page.keyboard.press("Escape");
@@ -27,9 +35,9 @@ const states = {
   },
 };
 
-for (const width of [1440, 375]) {
+for (const [width, height] of [[1440, 900], [375, 740]]) {
   test(`${width} pixels`, async () => {
-    const page = await open(file, { viewport: { width, height: 900 } });
+    const page = await open(file, { viewport: { width, height } });
     for (const [name, reach] of Object.entries(states)) {
       await reach(page);
       await isAccessible(page, name);
@@ -37,3 +45,35 @@ for (const width of [1440, 375]) {
     await page.close();
   });
 }
+
+async function isInSight(page, locator) {
+  const { x, y, width, height } = await locator.boundingBox();
+  const window = page.viewportSize();
+  return x >= 0 && y >= 0 && x + width <= window.width && y + height <= window.height;
+}
+
+test("a phone's first screen has the servers", async () => {
+  const page = await open(file, { viewport: { width: 375, height: 740 } });
+  assert.ok(await isInSight(page, page.getByRole("img", { name: /^Five servers/ })));
+  await openLesson(page, 1);
+  assert.ok(await isInSight(page, page.locator(".ring")));
+  await page.close();
+});
+
+test("at 1280x720 each lesson shows its task, its ring and its logs at once", async () => {
+  const page = await open(file, { viewport: { width: 1280, height: 720 } });
+  const scrolls = (part) => page.locator(part).evaluate((its) =>
+    its.scrollHeight > its.clientHeight + 1 || its.scrollWidth > its.clientWidth + 1);
+  for (let number = 1; number <= 19; ++number) {
+    await openLesson(page, number);
+    await drawn(page);
+    for (const part of [lessonOf(page).locator(".job"), page.locator(".ring")]) {
+      assert.ok(await isInSight(page, part), `lesson ${number}`);
+    }
+    assert.ok(!await scrolls(".les .in"), `the text of lesson ${number}`);
+    if (![9, 11, 19].includes(number)) continue;
+    assert.ok(await isInSight(page, page.locator(".logs")), `the figure of lesson ${number}`);
+    assert.ok(!await scrolls(".logs .lt"), `the figure of lesson ${number}`);
+  }
+  await page.close();
+});
