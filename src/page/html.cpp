@@ -69,6 +69,13 @@ std::string dataElement(std::string_view id, std::string_view data) {
       {"<script type=\"text/plain\" id=\"", id, "\">", base64(zipped(data)), "</script>\n"});
 }
 
+// Stands before the data, so that the browser shows it at once, until the page replaces it. It is
+// SVG because the lab's style is still packed, and the policy allows no other.
+constexpr std::string_view loading =
+    "<p id=\"loading\" role=\"status\"><svg width=\"100%\" height=\"320\" role=\"none\">"
+    "<text x=\"50%\" y=\"75%\" text-anchor=\"middle\" font-family=\"system-ui, sans-serif\" "
+    "font-size=\"18\" fill=\"currentColor\">Raftlab is loading…</text></svg></p>\n";
+
 struct Parts {
   std::string_view title;
   std::string_view script;
@@ -81,13 +88,14 @@ std::string htmlOf(const Parts& parts) {
   return join(
       {"<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
        "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
+       "<meta name=\"color-scheme\" content=\"light dark\">\n"
        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
        "script-src ",
        parts.allowed, "; style-src ", styleHash, "; img-src data: blob:\">\n<title>",
        asMarkup(parts.title), "</title>\n<link rel=\"icon\" href=\"data:,\">\n", parts.style,
        "</head>\n<body>\n<noscript>This page shows a run of Raft. It needs "
        "JavaScript.</noscript>\n",
-       parts.data, "<script>", parts.script, "</script>\n</body>\n</html>\n"});
+       loading, parts.data, "<script>", parts.script, "</script>\n</body>\n</html>\n"});
 }
 
 }  // namespace
