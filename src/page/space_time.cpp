@@ -11,12 +11,12 @@ namespace {
 
 using trace::Fact;
 
-// The colours of terms 1 to 5, then again; of term 0. The page has the same (ui/frame.css).
-constexpr const char* termColours[] = {"#5C6673", "#00639C", "#8A5A00",
-                                       "#00704F", "#97406F", "#1B6A99"};
+// The colours of term 0 and of terms 1 to 8, then again. The page has the same (ui/frame.css).
+constexpr const char* termColours[] = {"#5C6673", "#005BB0", "#945800", "#00703A", "#B01E78",
+                                       "#626B00", "#7326D9", "#006B7A", "#6B3A2E"};
 
 const char* colourOf(Term term) {
-  return term == Term{0} ? termColours[0] : termColours[1 + (term.value - 1) % 5];
+  return term == Term{0} ? termColours[0] : termColours[1 + (term.value - 1) % 8];
 }
 
 // With a tenth, in integers: the same everywhere.

@@ -1,7 +1,7 @@
 // The messages of a space-time diagram. Each is an arrow in the colour of its term. If there is
 // room, it carries the shape of its kind.
 import type { Flight } from "./flights";
-import { kindOf, messageShape, reachOf, termClass } from "./shapes";
+import { kindOf, messageShape, reachOf, termClass, termColours } from "./shapes";
 import { halfBand, Paths, timeOf, xOf, yOf, type Boxes, type Sight } from "./sight";
 
 /** A shape on an arrow. It moves with its message and stops at (x, y). */
@@ -12,6 +12,8 @@ export interface Traveller {
   from: [x: number, y: number];
   x: number;
   y: number;
+  width: number;
+  height: number;
 }
 
 /** With more arrows than this, none carries a shape. */
@@ -55,11 +57,12 @@ export function drawMessages(
 function lookOf({ run, left }: Sight, { flight, x0, x1 }: Arrow, isCrowd: boolean): number {
   const { from, to, message, lost, isAnswer } = flight;
   const count = run.servers.length;
-  const link = ((from * count + to) * 2 + Number(lost)) * 10;
-  if (isCrowd) return Math.round((x0 - left) / 6) * count * count * 20 + link;
+  const links = count * count * 2;
+  const link = (from * count + to) * 2 + Number(lost);
+  if (isCrowd) return Math.round((x0 - left) / 6) * links + link;
   const length = Math.max(0, Math.min(4095, Math.round(x1 - x0)));
-  const kind = (message.term % 5) * 2 + Number(isAnswer);
-  return (Math.round(x0 - left) * 4096 + length) * count * count * 20 + link + kind;
+  const kind = (message.term % termColours) * 2 + Number(isAnswer);
+  return ((Math.round(x0 - left) * 4096 + length) * links + link) * 2 * termColours + kind;
 }
 
 function arrowOf(sight: Sight, flight: Flight): Arrow {
@@ -129,7 +132,7 @@ function shapeOn(sight: Sight, arrow: Arrow, boxes: Boxes): Traveller[] {
     const y = y0 + share * (y1 - y0);
     if (!boxes.take(x - half[0]!, y - half[1]!, 2 * half[0]!, 2 * half[1]!)) continue;
     const element = messageShape(message, size);
-    return [{ flight, element, from: [x0, y0], x, y }];
+    return [{ flight, element, from: [x0, y0], x, y, width: 2 * half[0]!, height: 2 * half[1]! }];
   }
   return [];
 }

@@ -3,6 +3,7 @@ import { svg } from "./dom";
 import type { Run } from "./run";
 import { halfBand, xOf, yOf, type Boxes, type Sight } from "./sight";
 import { countWhile } from "./telling";
+import { textWidth } from "./text-width";
 
 interface Note {
   place: number;
@@ -11,8 +12,6 @@ interface Note {
   text: string;
   rank: number;
   alarm: boolean;
-  /** In pixels, once it is known. */
-  width?: number;
 }
 
 /** The notes of a whole run. */
@@ -63,23 +62,17 @@ function shorten(text: string, most = 46): string {
   return `${plain.slice(0, end > most / 2 ? end : most)}…`;
 }
 
-let pen: CanvasRenderingContext2D | null = null;
-function widthOf(text: string): number {
-  if (!pen) {
-    pen = document.createElement("canvas").getContext("2d")!;
-    pen.font = `500 12px ${getComputedStyle(document.documentElement).fontFamily}`;
-  }
-  return pen.measureText(text).width;
-}
-
 /** A note as drawn. */
 export interface Remark {
   place: number;
   element: SVGGElement;
+  text: SVGTextElement;
   /** The left end, base line and width of the text. */
   x: number;
   y: number;
   width: number;
+  /** The left end in the window, which is another one near an edge; null: it is hidden. */
+  shownAt: number | null;
 }
 
 export function drawNotes(
@@ -94,7 +87,10 @@ export function drawNotes(
 
 function drawNote(sight: Sight, note: Note, boxes: Boxes): Remark[] {
   const x = Math.round(xOf(sight, note.time)) + 0.5;
-  const width = (note.width ??= widthOf(note.text) + 8);
+  // In a narrow window the text is shorter, so that it can be seen whole.
+  const words = shorten(note.text, Math.max(16, Math.floor(sight.window / 9)));
+  // An alarm is bold.
+  const width = textWidth(words) * (note.alarm ? 1.18 : 1) + 8;
   const bottom = yOf(sight, sight.run.servers.length - 0.5);
   const reach = halfBand(sight) + 4;
   const rows = note.server === null ? [[14, sight.top]]
@@ -105,12 +101,13 @@ function drawNote(sight: Sight, note: Note, boxes: Boxes): Remark[] {
     });
   for (const [y, end] of rows as [number, number][]) {
     if (y > bottom || !boxes.take(x, y - 11, width, 14)) continue;
-    const text = svg("text", { class: "hal", x: x + 5, y }, note.text);
+    const text = svg("text", { class: "hal", x: x + 5, y }, words);
     text.style.fontWeight = note.alarm ? "600" : "500";
     if (note.alarm) text.style.fill = "var(--alarm)";
     const line = svg("path", { d: `M${x} ${y < end ? y - 10 : y + 3}V${end}`, fill: "none",
       stroke: note.alarm ? "var(--alarm-line)" : "var(--edge)" });
-    return [{ place: note.place, element: svg("g", null, line, text), x, y, width }];
+    const element = svg("g", null, line, text);
+    return [{ place: note.place, element, text, x, y, width, shownAt: x }];
   }
   return [];
 }

@@ -5,6 +5,7 @@ import { drawMessages, messageAt, type Traveller } from "./diagram-messages";
 import { drawNotes, type Notes, type Remark } from "./diagram-notes";
 import { svg } from "./dom";
 import { Boxes, timeOf, xOf, yOf, type Label, type Sight } from "./sight";
+import { textWidth } from "./text-width";
 
 export interface Diagram {
   sight: Sight;
@@ -16,14 +17,22 @@ export interface Diagram {
   remarks: Remark[];
   travellers: Traveller[];
   labels: Label[];
+  /** The numbers on the axis. */
+  times: Time[];
+}
+
+interface Time {
+  element: SVGElement;
+  x: number;
+  width: number;
 }
 
 /** The fact drawn at a point, or null. */
 export function placeAt(diagram: Diagram, x: number, y: number): number | null {
   const { sight, remarks, travellers } = diagram;
   const on = travellers.find((each) => Math.hypot(each.x - x, each.y - y) < 14);
-  const remark = remarks.find((each) =>
-    x >= each.x && x <= each.x + each.width && y <= each.y + 4 && y >= each.y - 12);
+  const remark = remarks.find(({ shownAt, width, y: base }) =>
+    shownAt !== null && x >= shownAt && x <= shownAt + width && y <= base + 4 && y >= base - 12);
   return remark?.place ?? on?.flight.sent ?? messageAt(sight, x, y);
 }
 
@@ -39,8 +48,9 @@ export function drawDiagram(sight: Sight, notes: Notes): Diagram {
   const ground = svg("g", null, ...cuts, ...drawFolds(sight), ...lines, ...bands);
   const above = svg("g", null,
     ...[...remarks, ...travellers, ...labels].map(({ element }) => element));
-  const axis = svg("g", null, ...drawAxis(sight, from, to));
-  return { sight, ground, above, axis, remarks, travellers, labels };
+  const times = drawAxis(sight, from, to);
+  const axis = svg("g", null, ...times.map(({ element }) => element));
+  return { sight, ground, above, axis, remarks, travellers, labels, times };
 }
 
 const bottomOf = (sight: Sight): number => yOf(sight, sight.run.servers.length - 0.5);
@@ -64,18 +74,19 @@ function drawFolds(sight: Sight): SVGElement[] {
 /** Pixels for a time on the axis. */
 const room = 64;
 
-function drawAxis(sight: Sight, from: number, to: number): SVGElement[] {
+function drawAxis(sight: Sight, from: number, to: number): Time[] {
   const wanted = room / sight.scale;
   const power = 10 ** Math.floor(Math.log10(wanted));
   const step = power * [1, 2, 5, 10].find((each) => each * power >= wanted)!;
-  const all: SVGElement[] = [];
+  const all: Time[] = [];
   const end = Math.min(to, sight.run.end);
   let last = -Infinity;
   const add = (x: number, content: string): void => {
     if (x - last < room * 0.75) return;
     last = x;
-    all.push(svg("path", { d: `M${x} 0v4`, stroke: "var(--line2)" }),
+    const element = svg("g", null, svg("path", { d: `M${x} 0v4`, stroke: "var(--line2)" }),
       svg("text", { x, y: 16, "text-anchor": "middle", class: "faint" }, content));
+    all.push({ element, x, width: textWidth(content) + 2 });
   };
   for (let time = Math.max(0, Math.ceil(from / step) * step); time <= end;) {
     const fold = sight.time.hiding(time);

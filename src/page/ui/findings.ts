@@ -11,7 +11,7 @@ export interface Finding {
   meaning: string;
   /** Further lines that show the violation. */
   evidence: string[];
-  /** The name of the lamp that shows it, or empty. */
+  /** The name of the violated property, or empty. */
   property: string;
 }
 

@@ -1,5 +1,7 @@
-// The keys of the page, and the dialog that lists them and can switch them off.
+// The keys of the page, and the help, which explains the signs, lists the keys and can switch
+// them off.
 import { el } from "./dom";
+import { signs } from "./signs";
 
 export interface Key {
   /** The values of event.key that trigger it, with "Shift+" in front if Shift is held. */
@@ -40,13 +42,23 @@ const isPressed = (event: KeyboardEvent, focusIsSeen: boolean): boolean => {
 export function listen(keys: Key[], stop: AbortSignal): Help {
   const byKey = new Map(keys.flatMap((key) => key.keys.map((each) => [each, key] as const)));
   const on = el("input", { type: "checkbox", checked: true });
-  const element = el("dialog", { className: "help", "aria-label": "Help" },
-    el("div", { className: "ph" }, el("h2", {}, "Keys"), el("span", { className: "sp" }),
-      el("button", { className: "btn quiet ic", "aria-label": "Close (Esc)",
-        on: { click: () => element.close() } }, "✕")),
+  const contents = el("div",
+    { className: "in", tabIndex: 0, role: "group", "aria-label": "Signs and keys" },
+    el("h3", {}, "Keys"),
     el("dl", {}, ...keys.map(({ shown, does }) => el("div", {},
       el("dt", {}, ...shown.flatMap((key) => [el("kbd", {}, key), " "])), el("dd", {}, does)))),
     el("label", {}, on, " These keys act anywhere on the page, except in text fields"));
+  const element = el("dialog", { className: "help guide", "aria-label": "Help" },
+    el("div", { className: "ph" }, el("h2", {}, "Signs and keys"), el("span", { className: "sp" }),
+      el("button", { className: "btn quiet ic", "aria-label": "Close (Esc)",
+        on: { click: () => element.close() } }, "✕")),
+    contents);
+
+  // The signs are drawn only when somebody wants to see them.
+  function help(): void {
+    if (!contents.querySelector(".signs")) contents.prepend(...signs());
+    element.showModal();
+  }
 
   let focusIsSeen = false;
   document.addEventListener("focusin", ({ target }) => {
@@ -64,5 +76,5 @@ export function listen(keys: Key[], stop: AbortSignal): Help {
     if (event.target instanceof HTMLButtonElement) event.target.blur();
     key.act(letter);
   }, { signal: stop });
-  return { element, help: () => element.showModal() };
+  return { element, help };
 }

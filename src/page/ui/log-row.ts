@@ -3,6 +3,7 @@ import { logRange } from "./cluster";
 import { attribute, el, text } from "./dom";
 import { type CellView, logCell } from "./log-cell";
 import type { LogChange } from "./log-changes";
+import type { LogLayout } from "./log-layout";
 import type { ServerState } from "./run";
 import { roleWord, serverIcon, type ServerShape, shortened } from "./shapes";
 
@@ -10,8 +11,6 @@ export interface Sight {
   /** The first index in sight, and the last that any server has. */
   from: number;
   longest: number;
-  /** Pixels for a cell. */
-  cell: number;
   leader: ServerState | null;
 }
 
@@ -21,15 +20,19 @@ export interface LogRow {
     selected: boolean): void;
 }
 
-export function logRow(cells: number): LogRow {
+/** `asks`: a click on an entry asks about it. */
+export function logRow(layout: LogLayout, asks: boolean): LogRow {
   const icon = el("span", { className: "ic" });
   const title = el("b");
+  const term = el("small");
   const role = el("small");
   const head = el("th", { scope: "row" },
-    el("div", { className: "sv" }, icon, el("span", { className: "nm" }, title, role)));
-  const columns = Array.from({ length: cells }, logCell);
+    el("div", { className: "sv" }, icon, el("span", { className: "nm" },
+      el("span", {}, title, " ", term), " ", role)));
+  const columns = Array.from({ length: layout.cells }, () => logCell(layout, asks));
   const machine = el("td", { className: "sm" });
-  const element = el("tr", {}, head, ...columns.map((column) => column.element), machine);
+  const element = el("tr", {}, head, ...columns.map((column) => column.element),
+    layout.machine > 0 && machine);
   let shape: ServerShape | null = null;
   let known: string | null = null;
   return {
@@ -42,30 +45,31 @@ export function logRow(cells: number): LogRow {
         its.show(server);
         icon.replaceChildren(its.svg);
         text(title, shortened(name, 90));
-        // If the icon has no room for the name, a narrow table shows the name without the icon.
-        attribute(head, "class", its.svg.textContent === "" ? "long" : null);
+        // If the icon has no room for the name, a narrow table shows the name beside it or alone.
+        attribute(head, "class", its.svg.textContent !== name ? "long" : null);
         head.title = name.slice(0, 200);
       }
       shape?.show(server);
       const word = server.running === "up" ? roleWord(server) : server.running;
-      text(role, word === "down" ? word : `${word}, term ${server.currentTerm}`);
+      text(role, word);
+      text(term, word === "down" ? "" : `term ${server.currentTerm}`);
       attribute(element, "class", selected ? "sel" : null);
-      viewsOf(name, server, change, sight, cells).forEach((view, i) => columns[i]!.show(view));
-      showMachine(machine, server, change);
+      viewsOf(name, server, change, sight, layout).forEach((view, i) => columns[i]!.show(view));
+      showMachine(machine, server, change, layout.lines);
     },
   };
 }
 
 function viewsOf(name: string, server: ServerState, change: LogChange | null, sight: Sight,
-  cells: number): (CellView | null)[] {
+  { cells, cell }: LogLayout): (CellView | null)[] {
   const { first, last } = logRange(server);
   const { leader, from } = sight;
   const snapshot = server.snapshot;
   const hidden = snapshot ? Math.min(cells, first - from) : 0;
-  const marks = marksOf(leader?.peers?.[name], from, cells, sight.cell);
+  const marks = marksOf(leader?.peers?.[name], from, cells, cell);
   const marksAt = (i: number): [number, string][] =>
     marks.slice(i, Math.max(i + 1, i === 0 ? hidden : 0))
-      .flatMap((mark, ahead) => (mark ? [[ahead * sight.cell, mark]] : []));
+      .flatMap((mark, ahead) => (mark ? [[ahead * cell, mark]] : []));
   return Array.from({ length: cells }, (_, i) => {
     const index = from + i;
     if (i > 0 && i < hidden) return null;
@@ -102,23 +106,22 @@ function marksOf(peer: { nextIndex: number; matchIndex: number } | undefined, fr
   return marks;
 }
 
-const linesOfMachine = 2;
-
-function showMachine(cell: HTMLElement, server: ServerState, change: LogChange | null): void {
+function showMachine(cell: HTMLElement, server: ServerState, change: LogChange | null,
+  most: number): void {
   if (server.running === "down") return note(cell, "gone");
   const all = Object.keys(server.machine ?? {});
   if (all.length === 0) return note(cell, "empty");
   // The changed ones first, then the latest.
   const changed = all.filter((key) => change?.keys.has(key));
   const others = all.filter((key) => !change?.keys.has(key)).reverse();
-  const shown = [...changed, ...others].slice(0, linesOfMachine);
+  const shown = [...changed, ...others].slice(0, most);
   const lines = shown.map((key) => {
     const words = `${shortened(key, 120)} = ${shortened(server.machine![key]!, 160)}`;
     return el("div", { className: changed.includes(key) ? "chg" : "", title: words }, words);
   });
   const more = all.length - shown.length;
   cell.replaceChildren(el("div", { className: "val" }, ...lines,
-    more > 0 && el("div", { className: "more" }, `and ${more} more`)));
+    more > 0 && most > 1 && el("div", { className: "more" }, `and ${more} more`)));
 }
 
 function note(cell: HTMLElement, words: string): void {

@@ -5,24 +5,10 @@ import { attribute, el, text } from "./dom";
 import { offerEntries, type OnEntry } from "./log-asking";
 import { legend } from "./log-cell";
 import { changesOfLogs } from "./log-changes";
+import { headHeight, type LogLayout, logLayout, wantedHeight, wideHead } from "./log-layout";
 import { type LogRow, logRow } from "./log-row";
 import type { Moment, Part } from "./moment";
-import type { Run } from "./run";
-
-const heights = { head: 24, row: 60, dense: 36 };
-
-/** On such screens the box grows with its rows, up to `tallest`, as in picture.css. */
-const pageScrolls = matchMedia("(max-width: 1199px), (max-height: 799px)");
-const tallest = 480;
-
-interface Shape {
-  /** Pixels for the names, and for an index. */
-  head: number;
-  cell: number;
-  cells: number;
-  row: number;
-  rows: number;
-}
+import type { Entry, Run } from "./run";
 
 /** With `onEntry`, the reader can choose an entry to ask about it. */
 export function logs(onEntry?: OnEntry): Part {
@@ -41,12 +27,13 @@ export function logs(onEntry?: OnEntry): Part {
     box, empty);
 
   let run: Run | null = null;
-  /** The longest log of the run, from so many of its changes. */
+  /** The longest log and the longest command of the run, from so many of its changes. */
   let longestEver = 0;
+  let command = "";
   let known = 0;
   let latest: Moment | null = null;
   let size = { width: 0, height: 0 };
-  let shape: Shape = { head: 0, cell: 0, cells: 0, row: 0, rows: 0 };
+  let shape: LogLayout = { head: 0, machine: 0, cell: 0, cells: 0, row: 0, rows: 0, lines: 1 };
   let rows: LogRow[] = [];
   let shown = "";
   /** The first column and row in sight; null: the newest entries. */
@@ -56,24 +43,24 @@ export function logs(onEntry?: OnEntry): Part {
   let selected: number | null = null;
   const changesOf = changesOfLogs();
 
-  // The longest log of the run decides the width of the columns, so that it changes only if the
-  // run grows.
-  function fittingShape(): Shape {
-    const { changes, servers } = run!;
+  // The columns make room for four more entries at a time, so that their width seldom changes. One
+  // more column is for nextIndex.
+  function fittingShape({ changes, servers }: Run, longest: number): LogLayout {
     for (; known < changes.length; ++known) {
-      const { log } = changes[known]![2];
-      for (const index of Object.keys(log ?? {}).map(Number)) {
-        if (index > longestEver) longestEver = index;
+      const log = (changes[known]![2]["log"] ?? {}) as Record<string, Entry | null>;
+      for (const [index, entry] of Object.entries(log)) {
+        longestEver = Math.max(longestEver, Number(index));
+        const words = entry?.configures ? "" : entry?.text?.slice(0, 40) ?? "";
+        if (words.length > command.length) command = words;
       }
     }
-    const height = pageScrolls.matches ? tallest : size.height;
-    return shapeFor(size.width, height, servers.length, longestEver);
+    const columns = Math.min(longestEver, 4 * Math.max(1, Math.ceil(longest / 4))) + 1;
+    return logLayout(size.width, size.height, { names: servers, columns, command });
   }
 
-  function build(): void {
-    shape = fittingShape();
-    above = Math.min(above, run!.servers.length - shape.rows);
-    rows = Array.from({ length: shape.rows }, () => logRow(shape.cells));
+  function build(servers: number): void {
+    above = Math.min(above, servers - shape.rows);
+    rows = Array.from({ length: shape.rows }, () => logRow(shape, onEntry !== undefined));
     body.replaceChildren(...rows.map((row) => row.element));
     const heading = (className: string, width: number, words = ""): HTMLElement => {
       const head = el("th", { scope: "col", className }, words);
@@ -81,33 +68,40 @@ export function logs(onEntry?: OnEntry): Part {
       return head;
     };
     numbers.replaceChildren(heading("", shape.head, "server"),
-      ...Array.from({ length: shape.cells }, () => heading("mono", shape.cell)),
-      el("th", { scope: "col", className: "sm" }, size.width < 480 ? "state" : "state machine"));
-    const dense = shape.row === heights.dense;
-    attribute(table, "class", ["log", dense && "dense", size.width < 480 && "nar",
-      shape.cell < 60 && "thin", shape.cell < (dense ? 90 : 60) && "bare"]
-      .filter(Boolean).join(" "));
-    table.style.width = `${size.width}px`;
-    room.style.height = `${heights.head + run!.servers.length * shape.row}px`;
+      ...Array.from({ length: shape.cells }, () => heading("mono", shape.cell)));
+    if (shape.machine > 0) {
+      const words = size.width < 480 ? "state" : "state machine";
+      numbers.append(el("th", { scope: "col", className: "sm" }, words));
+    }
+    attribute(table, "class", ["log", shape.lines === 1 && "dense", shape.head < wideHead && "nar",
+      shape.head < 60 && "tiny"].filter(Boolean).join(" "));
+    table.style.setProperty("--row", `${shape.row}px`);
+    room.style.height = `${headHeight + servers * shape.row}px`;
     shown = "";
   }
 
   function show(moment: Moment): void {
     latest = moment;
+    const { servers } = moment;
+    // The page's layout may give the box more or less.
+    box.style.height = `${wantedHeight(servers.length)}px`;
     if (size.width === 0) return;
     if (run !== moment.run) {
       run = moment.run;
       column = null;
       above = 0;
-      build();
-    } else if (shape.cell !== fittingShape().cell) {  // the run has grown
-      build();
+      shown = "";
     }
-    const key = [moment.place, moment.first, moment.selected, column, above].join();
+    const longest = Math.max(0, ...servers.map((server) => logRange(server).last));
+    const fitting = fittingShape(run, longest);
+    if (JSON.stringify(fitting) !== JSON.stringify(shape)) {
+      shape = fitting;
+      build(servers.length);
+    }
+    const key = [moment.place, moment.first, moment.selected, column, above, size.width].join();
     if (key === shown) return;
     shown = key;
-    const { servers } = moment;
-    const longest = Math.max(0, ...servers.map((server) => logRange(server).last));
+    table.style.width = `${size.width}px`;
     const columns = Math.max(longest + 1, shape.cells);
     newest = columns - shape.cells;
     const from = Math.min(column ?? newest, newest) + 1;
@@ -127,7 +121,7 @@ export function logs(onEntry?: OnEntry): Part {
       if (at >= 0 && (at < above || at >= above + shape.rows - 1)) box.scrollTop = at * shape.row;
     }
     const changes = changesOf(moment);
-    const sight = { from, longest, cell: shape.cell, leader: servers[leader ?? -1] ?? null };
+    const sight = { from, longest, leader: servers[leader ?? -1] ?? null };
     rows.forEach((row, i) => {
       const server = order[i === 0 ? 0 : i + above]!;
       attribute(row.element, "data-server", server);
@@ -142,7 +136,7 @@ export function logs(onEntry?: OnEntry): Part {
     offerEntries(box, onEntry, (right, down) => box.scrollBy(right * shape.cell, down * shape.row));
   }
   box.addEventListener("scroll", () => {
-    if (!latest) return;
+    if (!run || !latest) return;
     const to = Math.round(box.scrollLeft / shape.cell);
     column = to >= newest ? null : to;
     above = Math.min(Math.round(box.scrollTop / shape.row), latest.servers.length - shape.rows);
@@ -152,20 +146,7 @@ export function logs(onEntry?: OnEntry): Part {
     const { width, height } = entry!.contentRect;
     if (width === size.width && height === size.height) return;
     size = { width, height };
-    if (!latest || width === 0) return;
-    if (run) build();
-    show(latest);
+    if (latest) show(latest);
   }).observe(box);
   return { element, show };
-}
-
-function shapeFor(width: number, height: number, servers: number, longest: number): Shape {
-  const row = heights.head + servers * heights.row <= height + 4 ? heights.row : heights.dense;
-  const head = width < 480 ? 48 : row === heights.dense ? 92 : 132;
-  const free = width - head - (width < 480 ? 72 : 92);
-  const fits = [92, 66, 44].find((each) => (longest + 1) * each <= free);
-  const cell = fits ?? (longest < 20 ? 44 : 66);
-  const fitting = Math.max(2, Math.floor((height + 4 - heights.head) / row));
-  return { head, cell, cells: Math.max(1, Math.floor(free / cell)), row,
-    rows: Math.min(servers, fitting) };
 }

@@ -2,8 +2,12 @@
 // var(--…), so that an exported picture only needs to replace these.
 import { svg } from "./dom";
 
+/** So many terms have colours of their own (frame.css). Then the colours repeat. */
+export const termColours = 8;
+
 /** Sets the colours of a term: --f fills, --o is for text on it, --l draws lines, --sft is soft. */
-export const termClass = (term: number): string => (term > 0 ? `t${((term - 1) % 5) + 1}` : "t0");
+export const termClass = (term: number): string =>
+  (term > 0 ? `t${((term - 1) % termColours) + 1}` : "t0");
 
 export const stroke = (d: string, color: string, width: number): SVGPathElement =>
   svg("path", {

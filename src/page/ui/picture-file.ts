@@ -1,4 +1,5 @@
 // The space-time diagram as a file of its own, with all colours and fonts in it.
+import { keepWhole } from "./diagram-edges";
 import { drawLegend } from "./diagram-legend";
 import { drawDiagram, type Diagram } from "./diagram";
 import { svg } from "./dom";
@@ -41,14 +42,13 @@ export function diagramPicture(moment: Moment): SVGSVGElement {
 }
 
 // Moves messages and labels to their final places.
-function rest({ travellers, labels, sight }: Diagram): void {
-  for (const { element, x, y } of travellers) {
+function rest(diagram: Diagram): void {
+  const { left, right } = diagram.sight;
+  for (const { element, x, y, width } of diagram.travellers) {
     element.setAttribute("transform", `translate(${x} ${y})`);
+    if (x - width / 2 < left || x + width / 2 > right) element.remove();
   }
-  for (const { element, from, until, y, width } of labels) {
-    const x = Math.min(Math.max(from, sight.left + width / 2 + 4), until);
-    element.setAttribute("transform", `translate(${x} ${y})`);
-  }
+  keepWhole(diagram, left, right);
 }
 
 const nameAt = (name: string, y: number): SVGElement =>
@@ -60,7 +60,7 @@ const properties = ["fill", "stroke", "stroke-width", "font-size", "font-weight"
 // Turns styles and classes, which only the page knows, into attributes.
 function resolve(element: Element, term: number): void {
   const root = getComputedStyle(document.documentElement);
-  const own = /(?:^|\s)t([0-5])(?:\s|$)/.exec(element.getAttribute("class") ?? "");
+  const own = /(?:^|\s)t(\d)(?:\s|$)/.exec(element.getAttribute("class") ?? "");
   const its = own ? Number(own[1]) : term;
   const value = (text: string): string => text.replace(/var\(--([\w-]+)\)/g, (_, name: string) => {
     const part = { f: "f", o: "o", l: "l", sft: "s" }[name];

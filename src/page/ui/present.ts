@@ -1,6 +1,7 @@
 // The present moment on a space-time diagram: a line, a veil over the future, and the messages in
 // flight, which move with it.
 import type { Diagram } from "./diagram";
+import { keepWhole } from "./diagram-edges";
 import { attribute, svg } from "./dom";
 import type { Moment } from "./moment";
 
@@ -16,9 +17,9 @@ export class Present {
   }
 
   show(
-    { remarks, travellers, labels }: Diagram, moment: Moment, x: number, left: number,
-    width: number, bottom: number,
+    diagram: Diagram, moment: Moment, x: number, left: number, width: number, bottom: number,
   ): void {
+    const { remarks, travellers } = diagram;
     const at = Math.round(x);
     attribute(this.line, "transform", `translate(${at} 0)`);
     attribute(this.stroke, "d", `M0 4V${bottom}`);
@@ -30,17 +31,14 @@ export class Present {
     }
     for (const traveller of travellers) {
       const { flight, element, from } = traveller;
-      const isSent = flight.sent <= moment.place;
-      attribute(element, "display", isSent ? null : "none");
-      if (!isSent) continue;
       const run = traveller.x - from[0];
       const share = run <= 0 ? 1 : Math.max(0, Math.min(1, (left + x - from[0]) / run));
       const [px, py] = [from[0] + share * run, from[1] + share * (traveller.y - from[1])];
-      attribute(element, "transform", `translate(${px.toFixed(1)} ${py.toFixed(1)})`);
+      const isWhole = Math.abs(px - left - width / 2) <= (width - traveller.width) / 2;
+      const isShown = isWhole && flight.sent <= moment.place;
+      attribute(element, "display", isShown ? null : "none");
+      if (isShown) attribute(element, "transform", `translate(${px.toFixed(1)} ${py.toFixed(1)})`);
     }
-    for (const { element, from, until, y, width: wide } of labels) {
-      const to = Math.min(Math.max(from, left + wide / 2 + 4), until);
-      attribute(element, "transform", `translate(${Math.round(to)} ${y})`);
-    }
+    keepWhole(diagram, left, left + width);
   }
 }

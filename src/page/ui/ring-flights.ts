@@ -3,10 +3,11 @@
 import { attribute, svg, text } from "./dom";
 import type { Flight, Flights } from "./flights";
 import type { Moment } from "./moment";
-import { type Layout, onWay } from "./ring-layout";
+import { lane, type Layout, onWay, shortestGap } from "./ring-layout";
+import { roomOutside, touchesWords } from "./ring-room";
 import { cross, messageShape, reachOf, termClass, wordOf } from "./shapes";
+import { textWidth } from "./text-width";
 
-const lane = 9;
 /** The share of its way after which a message is lost. A cut link has its cross there. */
 const breaks = 0.5;
 
@@ -30,7 +31,12 @@ export class RingFlights {
   private readonly said = new Map<string, SVGTextElement>();
   private readonly still = matchMedia("(prefers-reduced-motion: reduce)");
 
-  constructor(private readonly flights: Flights, private readonly layout: Layout) {}
+  /** Of the shapes: they are smaller between servers that stand close. */
+  private readonly size: number;
+
+  constructor(private readonly flights: Flights, private readonly layout: Layout) {
+    this.size = shortestGap(layout) < 56 ? 0.75 : 1;
+  }
 
   /** Draws messages of `focus` as shapes, others as dots. With up to 5 servers, all are shapes. */
   show(moment: Moment, underWay: Flight[], focus: number | null): void {
@@ -48,7 +54,7 @@ export class RingFlights {
       const id = whole ? flight.sent : -1 - flight.sent;
       let shape = this.shown.get(id);
       if (!shape) {
-        shape = whole ? fullShape(flight) : dotShape(flight);
+        shape = whole ? fullShape(flight, this.size) : dotShape(flight);
         this.shown.set(id, shape);
       }
       // Later messages lie on top, even after a step back.
@@ -83,9 +89,10 @@ export class RingFlights {
       attribute(shape.body, "opacity", null);
       attribute(shape.nose, "transform", `${place} rotate(${n(turn)})`);
     } else {
-      // Towards the middle, where no label stands.
+      // Towards the middle, and upwards if a label stands below.
       const side = at.x < this.layout.width / 2 ? 1 : -1;
-      const [x, y] = [at.x + side * (14 + fallen * 6), at.y + 20 + fallen * 20];
+      const down = touchesWords(this.layout, at.x + side * 20, at.y + 40) ? -1 : 1;
+      const [x, y] = [at.x + side * (14 + fallen * 6), at.y + down * (20 + fallen * 20)];
       const turn = side * (16 + fallen * 20);
       attribute(shape.body, "transform", `translate(${n(x)} ${n(y)}) rotate(${n(turn)})`);
       attribute(shape.body, "opacity", n(1 - fallen * 0.6));
@@ -107,7 +114,7 @@ export class RingFlights {
 
   // Names messages outside the ring, beside the middle of their link. The names do not move.
   private showWords(flights: Map<string, [number, number, Flight]>): void {
-    const { spots, radius, width } = this.layout;
+    const { spots, width } = this.layout;
     const count = spots.length;
     for (const key of this.said.keys()) if (!flights.has(key)) this.say(key, null);
     if (count < 2 || count > (this.layout.height < 320 ? 3 : 4)) return;
@@ -119,17 +126,15 @@ export class RingFlights {
         this.say(key, null);
         continue;
       }
-      const level = Math.abs(at.uy) < 0.2;
-      const long = words.length * 6.6;
-      const side = at.x < width / 2 ? -1 : 1;
-      const gap = Math.abs(spots[to]!.x - spots[from]!.x) - 2 * radius - 30;
-      const room = level ? gap : width / 2 - Math.abs(at.x - width / 2) - 34;
-      this.say(key, long > room ? null : words, level ? at.x : at.x + side * 30,
-        level ? at.y + 32 : at.y - 3, level ? "middle" : side < 0 ? "end" : "start");
+      const isLevel = Math.abs(at.uy) < 0.2;
+      const outwards: [number, number] = isLevel ? [0, 1] : [at.x < width / 2 ? -1 : 1, 0];
+      const room = roomOutside(this.layout, at.x, at.y, outwards, textWidth(words));
+      if (room) this.say(key, words, room.x, room.y + 11);
+      else this.say(key, null);
     }
   }
 
-  private say(key: string, words: string | null, x = 0, y = 0, anchor = "middle"): void {
+  private say(key: string, words: string | null, x = 0, y = 0): void {
     let label = this.said.get(key);
     if (words === null) {
       label?.remove();
@@ -144,22 +149,22 @@ export class RingFlights {
     text(label, words);
     attribute(label, "x", n(x));
     attribute(label, "y", n(y));
-    attribute(label, "text-anchor", anchor);
   }
 }
 
-function fullShape(flight: Flight): Shown {
+function fullShape(flight: Flight, size: number): Shown {
   const { message } = flight;
-  const shape = messageShape(message);
+  const shape = messageShape(message, size);
   const tail = svg("path", { class: "tail" });
   const body = svg("g", null, shape);
   if (flight.copy) {
-    const twin = messageShape(message);
+    const twin = messageShape(message, size);
     attribute(twin, "transform", "translate(5 5)");
     attribute(twin, "opacity", "0.45");
     body.prepend(twin);
   }
-  const ahead = reachOf(message) + 9;
+  // A small shape has no text that would widen it.
+  const ahead = (size < 1 ? Math.min(15, reachOf(message)) * size : reachOf(message)) + 9;
   const nose = svg("g", null, svg("path", { d: `M${ahead} 0l-7 -4.5v9z`, fill: "var(--l)" }));
   return shown(flight, tail, body, nose);
 }

@@ -1,11 +1,12 @@
 // The places of the servers: up to 12 on a ring, more in a grid. In real pixels, so that a letter
 // keeps its size.
+import { type Box, roomBeside } from "./ring-room";
 
 export interface Spot {
   x: number;
   y: number;
-  /** The side that has room for a word about the server. */
-  words: "right" | "left" | "below" | "none";
+  /** The room for its role and its votes. Without any, a word stands inside the server. */
+  words: Box | null;
 }
 
 export interface Layout {
@@ -17,35 +18,57 @@ export interface Layout {
   spots: Spot[];
 }
 
-const wordsOf: Spot["words"][][] = [
-  [], ["below"], ["below", "below"], ["right", "below", "below"],
-  ["right", "below", "right", "below"], ["right", "below", "right", "left", "below"],
-];
+/** A message travels so many pixels to the right of its link. */
+export const lane = 9;
 
 export function layoutOf(count: number, width: number, height: number): Layout {
-  return count <= 12 ? ringOf(count, width, height) : gridOf(count, width, height);
+  if (count > 12) return gridOf(count, width, height);
+  return (count < 6 ? ringWithWords(count, width, height) : null) ??
+    ringOf(count, width, height, { above: 0, beside: 0, below: 0 });
 }
 
-function ringOf(count: number, width: number, height: number): Layout {
+/** Pixels to leave free around the ring. */
+interface Margins {
+  above: number;
+  beside: number;
+  below: number;
+}
+
+// The largest ring that has room for words beside each server; null if it would be cramped.
+function ringWithWords(count: number, width: number, height: number): Layout | null {
+  const margins = [[0, 4, 40], [0, 36, 0], [0, 64, 0], [0, 36, 40], [12, 64, 0], [12, 64, 40],
+    [40, 56, 40]] as const;
+  for (const [above, beside, below] of margins) {
+    const layout = ringOf(count, width, height, { above, beside, below });
+    if (shortestGap(layout) < 64) continue;
+    if (layout.spots.every((spot, i) => (spot.words = roomBeside(layout, i)))) return layout;
+  }
+  return null;
+}
+
+/** The least room between two servers. */
+export function shortestGap({ spots, radius }: Layout): number {
+  const distances = spots.slice(1).map(({ x, y }, i) =>
+    Math.hypot(x - spots[i]!.x, y - spots[i]!.y));
+  return Math.min(...distances) - 2 * radius;
+}
+
+function ringOf(count: number, width: number, height: number, margins: Margins): Layout {
   const room = Math.min(width, height * 1.2);
-  const few = room < (count < 4 ? 300 : 380) ? 28 : room < 430 ? 34 : 40;
+  const few = room < (count < 4 ? 350 : 400) ? 28 : room < 460 ? 34 : 40;
   const radius = count < 6 ? few : Math.round(35 - count * 1.1) + (room < 380 ? -2 : 2);
-  const narrow = width < 420;
-  const words = (wordsOf[count] ?? Array<Spot["words"]>(count).fill("none"))
-    .map((side, i) => (narrow && i > 0 && side !== "none" ? "below" : side));
-  const above = radius + 20;
-  const below = radius + (count < 4 ? 62 : narrow && count < 6 ? 44 : 20);
-  const beside = radius + (narrow ? 26 : ([0, 0, 72, 22, 56, 56][count] ?? 22));
-  const ring = turns(count, 2.2);
+  // The timer, and the ring that marks a server.
+  const edge = radius + 20;
+  const high = Math.max(0, height - 2 * edge - margins.above - margins.below);
+  const wide = Math.max(0, width - 2 * edge - 2 * margins.beside);
+  const ring = turns(count, Math.min(wide, 660) / Math.max(1, Math.min(high, 400)));
   const farthest = (values: number[]): number => Math.max(0.1, ...values);
   const lowest = farthest(ring.map(({ y }) => y));
-  const rx = Math.min(count < 6 ? 190 : 330,
-    (width / 2 - beside) / farthest(ring.map(({ x }) => x)));
-  const ry = count < 3 ? 0 : Math.min(200, (height - above - below) / (1 + lowest));
-  const free = height - above - below - ry * (1 + lowest);
-  const middle = above + ry + free / 2;
-  const spots = ring.map(({ x, y }, i): Spot => (
-    { x: width / 2 + rx * x, y: middle + ry * y, words: words[i]! }));
+  const rx = Math.min(count < 6 ? 190 : 330, wide / 2 / farthest(ring.map(({ x }) => x)));
+  const ry = count < 3 ? 0 : Math.min(200, high / (1 + lowest));
+  const middle = edge + margins.above + ry + (high - ry * (1 + lowest)) / 2;
+  const spots = ring.map(({ x, y }): Spot => (
+    { x: width / 2 + rx * x, y: middle + ry * y, words: null }));
   return { width, height, kind: "ring", radius, spots };
 }
 
@@ -77,7 +100,7 @@ function gridOf(count: number, width: number, height: number): Layout {
   const spots = Array.from({ length: count }, (_, i): Spot => ({
     x: ((i % columns) + 0.5) * cell.width,
     y: (Math.floor(i / columns) + 0.5) * cell.height,
-    words: "none",
+    words: null,
   }));
   const room = Math.min(cell.width, cell.height);
   return {

@@ -3,6 +3,7 @@
 import type { Cuts } from "./cuts";
 import { svg } from "./dom";
 import { type Layout, onWay } from "./ring-layout";
+import { isClear } from "./ring-room";
 import { cross, shortened, stroke } from "./shapes";
 
 interface Point {
@@ -105,11 +106,11 @@ export function cutWords(names: string[], cuts: Cuts, room: number): string {
   return `${pairs} links cut`;
 }
 
-/** The label, at the end of a line or in a corner; null if it would cover a server anywhere. */
+/** The label, at the end of a line or in a corner; null if none of them is clear. */
 export function cutLabel(
   layout: Layout, words: string, lines: [Point, Point][],
 ): SVGGElement | null {
-  const { width, height, spots, radius } = layout;
+  const { width, height } = layout;
   const wide = 46 + words.length * 7;
   // Several lines begin in the middle.
   const ends = lines.length > 1 ? lines.map(([, end]) => end) : lines.flat();
@@ -118,11 +119,8 @@ export function cutLabel(
     x: Math.max(8, Math.min(width - wide - 8, x - wide / 2)),
     y: Math.max(18, Math.min(height - 18, y)),
   }));
-  const best = places.find(({ x, y }) => spots.every((spot) => {
-    const dx = spot.x - Math.max(x, Math.min(x + wide, spot.x));
-    const dy = spot.y - Math.max(y - 14, Math.min(y + 14, spot.y));
-    return Math.hypot(dx, dy) >= radius + 12;
-  }));
+  const best = places.find(({ x, y }) =>
+    isClear(layout, { x, y: y - 14, width: wide, height: 28 }));
   if (!best) return null;
   const name = svg("text", { x: 33, y: 4.5, class: "cw" }, words);
   return svg("g", { transform: `translate(${best.x} ${best.y})` },

@@ -3,10 +3,14 @@
 import { logRange, type Standing } from "./cluster";
 import { attribute, el, svg, text } from "./dom";
 import type { Layout, Spot } from "./ring-layout";
+import type { Box } from "./ring-room";
 import type { ServerState } from "./run";
 import { cross, roleWord, serverShape, shortened, termClass } from "./shapes";
+import { textWidth } from "./text-width";
 
 export interface RingServer {
+  /** The layers below and above the messages: these cover a timer, but no name or number. */
+  readonly ground: SVGGElement;
   readonly element: SVGGElement;
   readonly button: HTMLButtonElement;
   show(server: ServerState, time: number, marks: RingMarks): void;
@@ -23,27 +27,29 @@ export interface RingMarks {
 export function ringServer(name: string, label: string, at: number, layout: Layout): RingServer {
   const r = layout.radius;
   const spot = layout.spots[at]!;
-  const shape = serverShape(label, r);
   const grid = layout.kind === "grid";
+  const hasCaption = !grid && spot.words === null && r >= 24;
+  const shape = serverShape(label, r);
   const halo = svg("circle", { class: "halo", r: grid ? r + 4 : r + 13 });
   if (grid) halo.style.strokeWidth = "6px";
   const chosen = svg("circle", { class: "chosen", r: grid ? r + 5 : r + 18 });
   const timer = timerArc(r + (r < 30 ? 8 : 11));
-  const words = wordsBeside(spot, layout);
-  const element = svg("g", { transform: `translate(${spot.x} ${spot.y})` },
-    halo, chosen, grid ? null : timer.element, shape.element, words.element);
+  const words = spot.words ? wordsBeside(spot, spot.words) : hasCaption ? wordInside(r) : null;
+  const transform = `translate(${spot.x} ${spot.y})`;
+  const ground = svg("g", { transform }, halo, chosen, grid ? null : timer.element);
+  const element = svg("g", { transform }, shape.element, words?.element);
   const reach = grid ? Math.max(12, r + 2) : r + 9;
   const button = el("button", { className: "hit", type: "button", tabIndex: -1 });
   Object.assign(button.style, { left: `${spot.x - reach}px`, top: `${spot.y - reach}px`,
     width: `${2 * reach}px`, height: `${2 * reach}px` });
   return {
-    element, button,
+    ground, element, button,
     show(server, time, marks) {
       shape.show(server);
       attribute(halo, "display", marks.changed ? null : "none");
       attribute(chosen, "display", marks.selected ? null : "none");
       if (!grid) timer.show(server, time);
-      words.show(server, marks);
+      words?.show(server, marks);
       const isOutside = marks.standing === "outside" && server.running === "up";
       attribute(element, "class", isOutside ? "outside" : null);
       attribute(button, "aria-label", described(name, server, marks.standing));
@@ -71,11 +77,11 @@ function roleIn(server: ServerState, standing: Standing): string {
 
 interface Timer {
   readonly element: SVGGElement;
-  show(server: ServerState, time: number): void;
+  show(server: Pick<ServerState, "deadline" | "timerSet" | "running">, time: number): void;
 }
 
 // The arc is full when the timer is set. Its knob reaches the top when the timer elapses.
-function timerArc(r: number): Timer {
+export function timerArc(r: number): Timer {
   const arc = svg("path", { class: "arc" });
   const knob = svg("circle", { class: "knob", r: 3.5 });
   const element = svg("g", null, svg("circle", { class: "arc0", r }), arc, knob);
@@ -102,45 +108,57 @@ interface Words {
   show(server: ServerState, marks: RingMarks): void;
 }
 
+const votesIn = (server: ServerState): [string, Vote][] =>
+  (server.running === "down" ? [] : Object.entries(server.votes ?? {}));
+
+const countOf = (votes: [string, Vote][]): string =>
+  `${votes.filter(([, vote]) => vote === "granted").length} of ${votes.length}`;
+
+// Below the name: the votes, or the role of a server that is no plain follower.
+function wordInside(radius: number): Words {
+  const line = svg("text", { class: "caption hal", y: radius * 0.2 + 7, "text-anchor": "middle" });
+  return {
+    element: svg("g", { class: "words" }, line),
+    show(server, { standing }) {
+      const votes = votesIn(server);
+      const role = server.running === "up" ? roleIn(server, standing) : server.running;
+      const isSaid = ["leader", "learner", "paused", "down"].includes(role);
+      text(line, isSaid ? role : votes.length > 0 ? countOf(votes) : "");
+    },
+  };
+}
+
 // The server's role, and a pip for each voter in its election.
-function wordsBeside(spot: Spot, layout: Layout): Words {
-  const { radius: r, width } = layout;
-  const below = spot.words === "below";
-  const line = svg("text", { class: "rl hal",
-    "text-anchor": below ? "middle" : spot.words === "right" ? "start" : "end" });
+function wordsBeside(spot: Spot, room: Box): Words {
+  const line = svg("text", { class: "rl hal", "text-anchor": "middle" });
   const pips = svg("g");
   const element = svg("g", null, line, pips);
-  const tight = below && layout.spots.length === 5 && layout.height < 340;
-  const beside = spot.words === "right" ? r + 20 : -r - 20;
-  const room = { below: tight ? 0 : 160, right: width - spot.x - beside, left: spot.x + beside,
-    none: 0 }[spot.words];
+  const [left, top] = [room.x - spot.x, room.y - spot.y];
+  // The middle of a thing of this size, as near to the server as the room allows.
+  const xOf = (width: number): number =>
+    Math.max(left + width / 2, Math.min(left + room.width - width / 2, 0));
+  const yOfOneLine = Math.max(top + 11, Math.min(top + room.height - 3, 4));
   let known = "";
   return {
     element,
     show(server, { coming, standing }) {
-      if (spot.words === "none") return;
-      const votes = server.running === "down" ? [] : Object.entries(server.votes ?? {});
+      const votes = votesIn(server);
       attribute(element, "class", `words ${termClass(server.currentTerm)}`);
       const role = roleIn(server, standing);
       const key = `${role} ${votes.join()} ${[...coming].join()}`;
       if (key === known) return;
       known = key;
-      const granted = votes.filter(([, vote]) => vote === "granted").length;
-      const count = `${granted} of ${votes.length} votes`;
-      pips.replaceChildren();
-      // A plain follower among many needs no word: most are.
-      const plain = role === "follower" && layout.spots.length > 4;
-      text(line, plain ? "" : votes.length === 0 ? role : room < 150 ? count : `${role}: ${count}`);
-      attribute(line, "x", below ? 0 : beside);
-      attribute(line, "y", below ? r + 29 : votes.length > 0 ? -7 : 4);
-      if (tight) return;
-      const step = Math.min(23, (room - 20) / Math.max(1, votes.length - 1));
-      pips.append(...votes.map(([voter, vote], i) =>
-        pip(voter, vote, coming.has(voter), i * step)));
+      const count = `${countOf(votes)} votes`;
+      const choices = votes.length > 0 ? [`${role}: ${count}`, count] : [role, server.running];
+      const words = choices.find((each) => textWidth(each) <= room.width) ?? choices[1]!;
+      text(line, words);
+      attribute(line, "x", xOf(textWidth(words)));
+      attribute(line, "y", votes.length > 0 ? top + 11 : yOfOneLine);
+      const step = Math.min(23, (room.width - 22) / Math.max(1, votes.length - 1));
       const long = (votes.length - 1) * step;
-      const start = below ? -long / 2 : spot.words === "right" ? beside + 11 : beside - long - 11;
-      const x = Math.max(14 - spot.x, Math.min(width - 14 - long - spot.x, start));
-      attribute(pips, "transform", `translate(${x} ${below ? r + 47 : 13})`);
+      pips.replaceChildren(...votes.map(([voter, vote], i) =>
+        pip(voter, vote, coming.has(voter), i * step)));
+      attribute(pips, "transform", `translate(${xOf(long + 22) - long / 2} ${top + 27})`);
     },
   };
 }
@@ -148,7 +166,7 @@ function wordsBeside(spot: Spot, layout: Layout): Words {
 type Vote = "granted" | "refused" | "asked";
 
 // Filled: given. Dashed: on its way. Faint: none yet. Crossed: refused.
-function pip(voter: string, vote: Vote, comes: boolean, x: number): SVGGElement {
+export function pip(voter: string, vote: Vote, comes: boolean, x: number): SVGGElement {
   const given = vote === "granted";
   const label = svg("text", { y: 4.3, "text-anchor": "middle", "font-weight": 600 },
     shortened(voter, 17));

@@ -71,8 +71,8 @@ export function ring(control: Control, tools?: RingTools, buttons: HTMLElement[]
     drawn = "";
     picture.setAttribute("width", String(layout.width));
     picture.setAttribute("height", String(layout.height));
-    picture.replaceChildren(behind, ...servers.map((server) => server.element), flying.element,
-      front, flying.words);
+    picture.replaceChildren(behind, ...servers.map((server) => server.ground), flying.element,
+      ...servers.map((server) => server.element), front, flying.words);
     const focused = servers.length > 0 && box.contains(document.activeElement);
     box.replaceChildren(picture, ...servers.map((server) => server.button),
       ...(tools ? [tools.element] : []));

@@ -111,7 +111,7 @@ function nameOn(name: string, r: number): SVGTextElement | null {
     ? (r < 30 ? 14 : 18) : 12;
   const shown = shortened(name, room, size);
   if (r < 15 && shown !== name) return null;
-  const text = svg("text", { y: size * 0.36, "text-anchor": "middle" }, shown);
+  const text = svg("text", { class: "name", y: size * 0.36, "text-anchor": "middle" }, shown);
   text.style.fontSize = `${size}px`;
   text.style.fontWeight = "650";
   text.style.paintOrder = "stroke";

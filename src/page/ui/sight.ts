@@ -15,6 +15,8 @@ export interface Sight {
   /** The edges of the drawing, in pixels from the start of the run. */
   left: number;
   right: number;
+  /** The width of the part that is seen at one time. */
+  window: number;
   /** Height of a lane, and of the room above the first. */
   lane: number;
   top: number;

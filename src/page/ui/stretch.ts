@@ -73,7 +73,7 @@ export class Stretch {
   sight(selected: number | null, lane: number, top: number, before: number, after: number): Sight {
     const { run, lanes, flights, time, scale, left, width } = this;
     return { run, lanes, flights, time, scale, lane, top, heartbeats: this.heartbeats,
-      left: left - width * before, right: left + width * (1 + after),
+      left: left - width * before, right: left + width * (1 + after), window: width,
       only: this.one ? selected : null };
   }
 
