@@ -1,5 +1,5 @@
-// Questions that the core answers: some that fit the present moment, and any condition of the
-// scenario language. The answer changes with the moment.
+// Questions that the core answers: some that fit the present moment, and any that the reader
+// writes. The answer changes with the moment.
 import type { Answer } from "./core";
 import { el } from "./dom";
 import type { Moment } from "./moment";
@@ -11,9 +11,11 @@ import type { Question } from "./why";
 export type Ask = (place: number, condition: string) => Promise<Answer>;
 
 export interface OpenQuestion {
-  /** For the reader: the condition itself if the reader wrote it. */
   question: string;
+  /** What the core is asked: the reader's own words, or a condition. */
   condition: string;
+  /** The question for a moment at which the condition holds, and for one at which it does not. */
+  headings?: { holds: string; fails: string };
 }
 
 export interface Asking {
@@ -30,7 +32,7 @@ export const nothing: OpenQuestion = { question: "", condition: "" };
 export function asking(ask: Ask, changed: () => void): Asking {
   const list = el("datalist", { id: "conditions" });
   const field = el("input", { type: "text", className: "find", autocomplete: "off", maxLength: 300,
-    placeholder: "A is leader", "aria-label": "Does this hold, and why?" });
+    placeholder: "Why is A not leader?", "aria-label": "Does this hold, and why?" });
   field.setAttribute("list", list.id);
   const answer = el("div", { className: "own", role: "status" });
   const form = el("form", { className: "asking", on: { submit(event) {
@@ -42,15 +44,15 @@ export function asking(ask: Ask, changed: () => void): Asking {
   let latest = "";
   let isAsking = false;
 
-  function draw(reply: Answer): void {
+  function draw({ question, headings }: OpenQuestion, reply: Answer): void {
     if ("wrong" in reply) {
       answer.replaceChildren(el("p", {}, `${reply.wrong.slice(0, 600)}.`));
       return;
     }
-    const { time, holds, answer: sentences } = reply;
+    const { time, holds, verdict, answer: sentences } = reply;
     answer.replaceChildren(
-      el("h3", { className: "q1" }, it.asked.question),
-      el("p", {}, `At ${clock(time)}, this ${holds ? "holds" : "does not hold"}.`),
+      el("h3", { className: "q1" }, headings?.[holds ? "holds" : "fails"] ?? question),
+      el("p", {}, `At ${clock(time)}, ${verdict ?? `this ${holds ? "holds" : "does not hold"}`}.`),
       ...sentences.map((each) => el("p", { className: "small" }, ...prose(each))));
   }
 
@@ -59,7 +61,8 @@ export function asking(ask: Ask, changed: () => void): Asking {
     asked: nothing,
     show(moment) {
       offer(list, moment);
-      const { condition } = it.asked;
+      const { asked } = it;
+      const { condition } = asked;
       const { run, place } = moment;
       const key = `${place} ${condition}`;
       const isPassing = run.goesOn && place === run.facts.length - 1;
@@ -67,7 +70,7 @@ export function asking(ask: Ask, changed: () => void): Asking {
       latest = key;
       if (!condition) return;
       isAsking = true;
-      ask(place, condition).then(draw, (error: unknown) => {
+      ask(place, condition).then((reply) => draw(asked, reply), (error: unknown) => {
         console.error(error);
         answer.replaceChildren(el("p", {}, "The simulator could not answer this."));
       }).finally(() => {
@@ -79,40 +82,58 @@ export function asking(ask: Ask, changed: () => void): Asking {
   return it;
 }
 
+/** The highest index that any server has known as committed, even if all have forgotten it. */
+export function committedAt({ run, place, servers }: Moment): number {
+  const latest = run.marks.filter(([at, mark]) => mark === "commit" && at <= place).at(-1);
+  return Math.max(latest ? Number(run.facts[latest[0]]!["after"]) : 0,
+    ...servers.map(({ commitIndex }) => commitIndex ?? 0));
+}
+
 /** Questions that are not among the `known` ones, the most likely first. */
-export function openQuestionsAt(
-  { servers, run, selected }: Moment, known: Question[],
-): OpenQuestion[] {
+export function openQuestionsAt(moment: Moment, known: Question[]): OpenQuestion[] {
+  const { servers, run, selected } = moment;
   const up = servers.filter(({ running }) => running === "up");
-  const committed = Math.max(0, ...up.map(({ commitIndex }) => commitIndex ?? 0));
+  const committed = committedAt(moment);
   const waiting = up.flatMap(({ log }) => Object.keys(log ?? {}).map(Number))
     .filter((index) => index > committed);
-  const open: OpenQuestion[] = [...new Set(waiting)].sort((a, b) => a - b).slice(0, 5)
-    .map((index) => ({ question: `Why is entry ${index} not committed?`,
-      condition: `entry ${index} is committed` }));
+  const open = [...new Set(waiting)].sort((a, b) => a - b).slice(0, 5)
+    .map((index) => aboutEntry(`entry ${index}`));
   const name = selected === null ? undefined : run.servers[selected];
   if (name !== undefined) open.unshift(...aboutServer(name, servers[selected!]!));
   if (new Set(up.map(lastEntry)).size > 1) {
-    open.push({ question: "Why do the logs differ?", condition: "the logs agree" });
+    open.push(either("the logs agree", false,
+      { holds: "Do the logs differ?", fails: "Why do the logs differ?" }));
   }
   return open.filter(({ question }) => known.every((each) => each.question !== question));
 }
 
+function either(
+  condition: string, holds: boolean, headings: { holds: string; fails: string },
+): OpenQuestion {
+  return { question: holds ? headings.holds : headings.fails, condition, headings };
+}
+
+/** `entry` is "entry 3" or "entry 3 of term 2". The answer decides which heading it gets. */
+export function aboutEntry(entry: string): OpenQuestion {
+  return either(`${entry} is committed`, false,
+    { holds: `Why is ${entry} committed?`, fails: `Why is ${entry} not committed?` });
+}
+
 function lastEntry({ log, snapshot }: ServerState): string {
   const index = Object.keys(log ?? {}).at(-1);
-  return index === undefined ? `${snapshot?.lastIncludedIndex}` : `${index}^${log![index]!.term}`;
+  if (index !== undefined) return `${index}^${log![index]!.term}`;
+  return snapshot ? `${snapshot.lastIncludedIndex}^${snapshot.lastIncludedTerm}` : "";
 }
 
 function aboutServer(name: string, { role, running, votedFor }: ServerState): OpenQuestion[] {
   if (running !== "up") return [];
-  return [
-    role === "leader"
-      ? { question: `Why does ${name} lead?`, condition: `${name} is leader` }
-      : { question: `Why is ${name} not leader?`, condition: `${name} is leader` },
-    ...(votedFor !== undefined
-      ? [{ question: `Why has ${name} voted for ${votedFor}?`,
-        condition: `${name} has voted for ${votedFor}` }] : []),
-  ];
+  const leading = either(`${name} is leader`, role === "leader",
+    { holds: `Why does ${name} lead?`, fails: `Why is ${name} not leader?` });
+  if (votedFor === undefined) return [leading];
+  return [leading, either(`${name} has voted for ${votedFor}`, true, {
+    holds: `Why has ${name} voted for ${votedFor}?`,
+    fails: `Why has ${name} not voted for ${votedFor}?`,
+  })];
 }
 
 // Suggests conditions that make sense in most moments.

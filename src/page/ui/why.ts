@@ -1,5 +1,7 @@
 // The questions that make sense at a place, with their answers. They replace the queues.
-import { type Ask, asking, nothing, type OpenQuestion, openQuestionsAt } from "./ask";
+import {
+  aboutEntry, type Ask, asking, committedAt, nothing, type OpenQuestion, openQuestionsAt,
+} from "./ask";
 import { el } from "./dom";
 import type { Moment, Part } from "./moment";
 import { prose } from "./prose";
@@ -10,9 +12,9 @@ export interface Question {
   answer: string[];
 }
 
-/** The most likely one first. */
-export function questionsAt({ run, place }: Moment): Question[] {
-  const { answers, facts, texts } = run;
+/** The most likely one first. None assumes what the page does not show at this moment. */
+export function questionsAt(moment: Moment): Question[] {
+  const { run: { answers, facts, texts }, place } = moment;
   let known = countWhile(answers.length, (i) => answers[i]![0] <= place);
   // A server changes with the first fact of a step; the answers follow after its last effect.
   const { time, server } = facts[place]!;
@@ -21,13 +23,55 @@ export function questionsAt({ run, place }: Moment): Question[] {
   const next = answers[known];
   if (next && next[0] <= last && answers[known - 1]?.[0] !== place) ++known;
   const textOf = (at: number): string[] => [texts[at] ?? []].flat();
-  return (answers[known - 1]?.[1] ?? []).map(([question, answer]) =>
+  const recorded = (at: number): Question[] => (answers[at]?.[1] ?? []).map(([question, answer]) =>
     ({ question: textOf(question).join(" "), answer: textOf(answer) }));
+  const fits = ({ question }: Question): boolean => isPremiseTrue(question, moment);
+  // Facts of other servers may stand between a change and the answers that know of it.
+  const follows = known < answers.length && facts[answers[known]![0]]?.time === time;
+  return recorded(follows && !recorded(known - 1).every(fits) ? known : known - 1).filter(fits);
+}
+
+// For the questions of Recording::noteAnswers.
+function isPremiseTrue(question: string, { run, servers }: Moment): boolean {
+  if (question === "Why is there no leader?") {
+    return !servers.some(({ role, running }) => role === "leader" && running === "up");
+  }
+  const [, name, isDenied] = /^Why (?:is|does) (\S+) (?:(not leader)|lead)\?$/.exec(question) ?? [];
+  const server = servers[run.servers.indexOf(name ?? "")];
+  if (server) return (server.role === "leader" && server.running !== "down") === !isDenied;
+  const index = indexIn(question);
+  return index === undefined
+    || servers.every(({ running, commitIndex }) => running === "down" || commitIndex < index);
+}
+
+function indexIn(question: string): number | undefined {
+  const [, index] = /\bentry (\d+) /.exec(question) ?? [];
+  return index === undefined ? undefined : Number(index);
+}
+
+/** What the servers' states alone say about an entry, for a page that has no core to ask. */
+function plainlyAbout(moment: Moment, index: number, term: number): Question {
+  const { run, servers } = moment;
+  const termOn = (at: number): number | undefined => servers[at]!.log?.[index]?.term;
+  const places = [...servers.keys()];
+  const names = (some: number[]): string => some.map((at) => run.servers[at]).join(", ")
+    .replace(/, (?=[^,]*$)/, " and ");
+  const holders = places.filter((at) => termOn(at) === term);
+  const knowing = places.filter((at) => servers[at]!.commitIndex >= index);
+  const other = knowing.map(termOn).find((its) => its !== undefined && its !== term);
+  const state = knowing.some((at) => termOn(at) === term) ? "It is committed."
+    : other !== undefined ? `It is not committed: an entry of term ${other} is, in its place.`
+    : index > committedAt(moment) ? "It is not committed."
+    : "No server that has it in its log knows it as committed.";
+  return { question: `Is entry ${index} of term ${term} committed?`,
+    answer: [state, `It is in the log of ${names(holders)}.`] };
 }
 
 export interface Why extends Part {
   open(isOpen: boolean): void;
   readonly isOpen: boolean;
+  /** Opens the panel with the question about an entry in the log of `server`, from 0. */
+  askAboutEntry(moment: Moment, server: number, index: number): void;
 }
 
 /**
@@ -52,6 +96,8 @@ export function why(changed: () => void, ask?: Ask): Why {
   let questions: Question[] = [];
   let others: OpenQuestion[] = [];
   let chosen = "";
+  let clicked: { index: number; term: number } | undefined;  // in a page without a core
+  let aboutClicked: Question | undefined;
   let shown = "";
   let origin: Element | null = null;
 
@@ -62,12 +108,14 @@ export function why(changed: () => void, ask?: Ask): Why {
     if (isOpen) origin = document.activeElement;
     else if (origin instanceof HTMLElement) origin.focus();
     chosen = "";
+    clicked = undefined;
     changed();
     if (isOpen) body.focus();
   }
 
   function choose(question: string): void {
     chosen = question;
+    clicked = aboutClicked = undefined;
     if (own) own.asked = nothing;
     draw();
     body.focus();
@@ -79,10 +127,31 @@ export function why(changed: () => void, ask?: Ask): Why {
     body.focus();
   }
 
+  function askAboutEntry(moment: Moment, server: number, index: number): void {
+    const term = moment.servers[server]?.log?.[index]?.term;
+    if (term === undefined) return;
+    open(true);
+    if (own) own.asked = aboutEntry(`entry ${index} of term ${term}`);
+    else clicked = { index, term };
+    changed();
+    body.focus();
+  }
+
+  // The recorded question about an index is about the entry of the newest leader.
+  function questionAbout(moment: Moment, index: number, term: number): Question | undefined {
+    if (!moment.servers.some(({ log }) => log?.[index]?.term === term)) return undefined;
+    const [leader] = moment.servers
+      .filter(({ role, running }) => role === "leader" && running === "up")
+      .sort((a, b) => b.currentTerm - a.currentTerm);
+    const recorded = questions.find(({ question }) => indexIn(question) === index);
+    return recorded && leader?.log?.[index]?.term === term
+      ? recorded : plainlyAbout(moment, index, term);
+  }
+
   function draw(): void {
     const asked = own?.asked.condition;
     const now = asked ? undefined
-      : questions.find(({ question }) => question === chosen) ?? questions[0];
+      : aboutClicked ?? questions.find(({ question }) => question === chosen) ?? questions[0];
     const key = JSON.stringify([asked, now, questions.map(({ question }) => question),
       others]);
     if (key === shown) return;
@@ -104,10 +173,12 @@ export function why(changed: () => void, ask?: Ask): Why {
   return {
     element,
     open,
+    askAboutEntry,
     get isOpen() { return isOpen; },
     show(moment) {
       if (!isOpen) return;
       questions = questionsAt(moment);
+      aboutClicked = clicked && questionAbout(moment, clicked.index, clicked.term);
       others = own ? openQuestionsAt(moment, questions) : [];
       own?.show(moment);
       draw();
