@@ -1,5 +1,6 @@
 #include "trace/narrator.h"
 
+#include "trace/state.h"
 #include "trace/words.h"
 
 namespace raft::trace {
@@ -79,7 +80,8 @@ void Narrator::replied(Time time, ServerId server, const Replied& reply) {
 }
 
 void Narrator::invariantBroken(Time time, const Server& server, const char* sentence) {
-  tell(time, server.id, InvariantBroken{sentence}, {{"state", stateText(server, names_)}});
+  tell(time, server.id, InvariantBroken{sentence},
+       {{"state", stateInWords(server, names_) + progressInWords(server, names_)}});
 }
 
 }  // namespace raft::trace

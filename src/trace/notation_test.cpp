@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "trace/fact_list_test_support.h"
+#include "trace/narrator.h"
+
 namespace raft::trace::notation_test {
 namespace {
 
@@ -51,6 +54,22 @@ TEST(Notation, WritesAServerAsALine) {
   EXPECT_EQ(stateText(server, abc), "B@2 follower of A  log 1^1 2^2  commit 0");
   server.role = Candidate{.votesGranted = {1, 2}};
   EXPECT_EQ(stateText(server, abc), "B@2 candidate  votes {A B}  log 1^1 2^2  commit 0");
+}
+
+TEST(Notation, ABrokenInvariantSaysTheStateInWords) {
+  Server server =
+      Server::startUnchecked(2, ServerSet{1, 2}, {}, 1, Time(0),
+                             {.currentTerm = 2, .votedFor = {}, .log = {{1, "x"}, {2, "y"}}});
+  server.role = Leader{};
+  server.as<Leader>()->progress.resize(2);
+  server.as<Leader>()->of(1).matchIndex = 1;
+  server.as<Leader>()->of(1).nextIndex = 3;
+  FactList told;
+  Narrator(told, abc).invariantBroken(Time(0), server, "a rule");
+  EXPECT_EQ(told.facts.at(0).reason,
+            "expected it to hold for each server at any time, but B is the leader of term 2; its "
+            "log holds 1^1 2^2, and it has committed nothing; A matches up to index 1 and gets "
+            "index 3 next");
 }
 
 TEST(Notation, WritesMessagesAndEffects) {

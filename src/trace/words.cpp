@@ -374,7 +374,7 @@ constexpr Row rows[] = {
                  "{watch=never?never|always} hold{holds?s}}: $text"),
     is<WhyAsked>("Why \"$condition\" {holds?holds|does not hold}"),
     is<InvariantBroken>("violate[s] an invariant, \"$sentence\"",
-                        "expected it to hold for each server at any time; $state"),
+                        "expected it to hold for each server at any time, but $server is $state"),
     is<PropertyViolated>("$property is violated"),
 };
 

@@ -6,6 +6,7 @@
 #include "scenario/answers/evaluate.h"
 #include "scenario/language/vocabulary.h"
 #include "scenario/store/store.h"
+#include "trace/state.h"
 
 namespace raft::scenario {
 namespace {
@@ -15,6 +16,7 @@ using trace::text;
 // The words of the current state, by kind of condition.
 struct Instead {
   const Scene& scene;
+  ServerSet deciding;  // these come first, because a story tells only the first line
   const sim::World& world = scene.world;
   const trace::Phrase& say = scene.say;
 
@@ -26,20 +28,25 @@ struct Instead {
   }
   // A line for each server, up to a limit.
   template <class TextOf>
-  static std::string lines(const ServerSet& servers, TextOf textOf) {
+  std::string lines(const ServerSet& servers, TextOf textOf) const {
     constexpr std::uint32_t most = 7;
     std::uint32_t place = 0;
-    const ServerSet first = those(servers, [&](ServerId) { return ++place <= most; });
-    return each(first, "\n", textOf) +
-           (place > most ? "\n… and " + text(place - most) + " more" : "");
+    std::string out;
+    for (const ServerSet& part : {servers & deciding, servers - deciding}) {
+      for (ServerId id : part) {
+        if (++place <= most) out.append(out.empty() ? "" : "\n").append(textOf(id));
+      }
+    }
+    return out + (place > most ? "\n… and " + text(place - most) + " more" : "");
   }
-  std::string downOrPaused(ServerId id) const {
-    if (!world.isUp(id)) return "  (down)";
-    return world.isPaused(id) ? "  (paused)" : "";
+  std::string subject(ServerId id) const {
+    if (!world.isUp(id)) return say("%, which is down,", id);
+    return world.isPaused(id) ? say("%, which is paused,", id) : say("%", id);
   }
   std::string states(const ServerSet& servers) const {
     return lines(servers, [&](ServerId id) {
-      return trace::stateText(world.server(id), scene.names) + downOrPaused(id);
+      return say("% % %", subject(id), world.isUp(id) ? "is" : "was",
+                 trace::stateInWords(world.server(id), scene.names));
     });
   }
   // "A has committed 1^1 (no-op), 2^1 (SetX=10)", with commands, because the condition names them.
@@ -54,8 +61,8 @@ struct Instead {
       const Index last = reached(world.server(id), stage);
       const Index left = last > Index(most) ? last - most : Index(0);
       const Index first = std::max(log.baseIndex(), left) + 1;
-      return say("% has %%%%", id, how, first > Index(1) ? "… " : "",
-                 trace::entriesInFull(first, log.between(first, last), most), downOrPaused(id));
+      return say("% has %%%", subject(id), how, first > Index(1) ? "… " : "",
+                 trace::entriesInFull(first, log.between(first, last), most));
     });
   }
   std::string leaders() const {
@@ -148,6 +155,21 @@ struct Instead {
   }
 };
 
+// The servers that decide a condition alone: those that break "all …", or fulfil "A or B …".
+ServerSet decidersOf(const Condition& condition, const Scene& scene) {
+  return condition.what.visit([&](const auto& c) {
+    if constexpr (requires { c.who.each; }) {
+      const bool ofAll = c.who.each == Who::Each::All && !c.who.targets.empty();
+      return those(scene.all(), [&](ServerId id) {
+        auto alone = c;
+        alone.who = {.targets = {serverAlone(id)}};
+        return holds({.at = {}, .text = {}, .what = alone}, scene) != ofAll;
+      });
+    }
+    return ServerSet();
+  });
+}
+
 // "2^1 (SetX=2)"
 std::string entryIn(const Log& log, Index index) {
   return trace::entriesInFull(index, log.between(index, index));
@@ -165,7 +187,7 @@ bool denies(const Condition& condition) {
 }  // namespace
 
 std::string insteadOf(const Condition& condition, const Scene& scene) {
-  return condition.what.visit(Instead{scene});
+  return condition.what.visit(Instead{scene, decidersOf(condition, scene)});
 }
 
 explain::View viewOf(const Scene& scene) {

@@ -226,7 +226,7 @@ TEST(Conditions, AFailureSaysWhereWhatWasExpectedWhatIsSoAndWhy) {
   const Failure& failure = result.failures[0];
   EXPECT_EQ(failure.at, (Position{.line = 11, .column = 13}));
   EXPECT_EQ(failure.expected, "B is leader");
-  EXPECT_EQ(failure.instead.substr(0, 12), "B@1 follower");
+  EXPECT_TRUE(failure.instead.starts_with("B is a follower of A in term 1; ")) << failure.instead;
   EXPECT_FALSE(failure.why.empty());
 }
 

@@ -72,7 +72,7 @@ TEST(Explain, WhatShallNeverHappenDoes) {
   scenario::Run run(*read.scenario);
   run.finish();
   ASSERT_EQ(run.result().failures.size(), 1);
-  EXPECT_TRUE(run.result().failures[0].instead.starts_with("at that moment it happens\nA@1 "))
+  EXPECT_TRUE(run.result().failures[0].instead.starts_with("at that moment it happens\nA is "))
       << run.result().failures[0].instead;
 }
 
@@ -157,7 +157,8 @@ TEST(Explain, ALinkThatLosesAllIsNone) {
 
 TEST(Explain, ThatNoServerIsUpComesFirst) {
   const std::string at = stepAt("40 ms", "crash: all");
-  expectTold(at, "SetX=1 is applied on B", {"B has applied nothing  (down)\nNo server is up.\n"});
+  expectTold(at, "SetX=1 is applied on B",
+             {"B, which is down, has applied nothing\nNo server is up.\n"});
   expectTold(at, "A is leader", {"\nNo server is up.\n"});
   expectTold(at, "all are in term 1", {"\nNo server is up."});
 }
@@ -168,7 +169,8 @@ TEST(Explain, NobodyDeniesWhatSomebodyDoes) {
   expectTold(stepAt("40 ms"), "entry 1 is applied on nobody", {"Entry 1^1 is committed"});
   const std::string crashed = stepAt("40 ms", "crash: C");
   for (const char* expectation : {"all are up", "nobody is down", "C is not down"}) {
-    expectTold(crashed, expectation, {"\nC crashed at 40 ms and is still down.", "(down)"});
+    expectTold(crashed, expectation,
+               {"\nC crashed at 40 ms and is still down.", "C, which is down, was a follower"});
   }
 }
 
