@@ -166,4 +166,6 @@ add_custom_target(
   VERBATIM)
 add_custom_target(codemirror DEPENDS "${packages}")
 # Only if it was built.
+install(CODE "set(lab [[${folder}]])")
+install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/lab-is-built.cmake")
 install(DIRECTORY "${folder}" DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab OPTIONAL)

@@ -17,11 +17,13 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// The lab that the build has put beside the shipped scenarios. Nothing if it has built none.
+// The lab that the build has put beside the shipped scenarios. Nothing if a part is missing.
 std::optional<page::Lab> builtLab() {
   const std::filesystem::path folder = shippedFolder("lab");
-  std::error_code error;
-  if (!std::filesystem::exists(folder / "core.wasm", error)) return std::nullopt;
+  for (const char* part : {"start.js", "page.js", "hashes", "worker.js", "core.wasm"}) {
+    std::error_code error;
+    if (!std::filesystem::exists(folder / part, error)) return std::nullopt;
+  }
   const auto contents = [&](const char* name) {
     return readFile((folder / name).string()).value_or("");
   };
@@ -67,8 +69,9 @@ int lab(const Options& options) {
   const std::optional<page::Lab> lab = builtLab();
   if (!lab) {
     return refuse(
-        "this program was built without the lab: {} is missing. In a checkout, `./raftlab lab` "
-        "builds it",
+        "this program was built without the lab: {} is missing or incomplete. In a checkout of "
+        "Raftlab, `./raftlab lab` builds and opens it. To install it, run `./dev lab` there, then "
+        "install again (docs/installing.md)",
         shippedFolder("lab").string());
   }
   std::string path = options.html;

@@ -180,19 +180,20 @@ std::string mistakeText(const std::string& path, const scenario::Mistake& mistak
 }
 
 fs::path shippedFolder(const char* name) {
-  const fs::path installed = fs::path(RAFTLAB_INSTALLED_SCENARIOS_DIR).parent_path() / name;
-  const fs::path below = fs::path("share/raftlab") / name;
+  const fs::path installed = fs::path(RAFTLAB_INSTALLED_SCENARIOS_DIR).parent_path();
+  const fs::path below = "share/raftlab";
   const fs::path program = programFolder();
   // Installed programs have share/ beside bin/, and a build has it inside. Your own program with
   // raftlab::cli may be anywhere, so it uses the installed files, ours or those of Debian's
-  // package.
+  // package. All folders come from the same one: the lab of another may not fit this program.
   for (const fs::path& folder :
        {program / ".." / below, program / below, installed, "/usr" / below}) {
     std::error_code error;
-    const fs::path found = fs::canonical(folder, error);
+    if (!fs::exists(folder / "scenarios", error)) continue;
+    const fs::path found = fs::weakly_canonical(folder / name, error);
     if (!error) return found;
   }
-  return installed;
+  return installed / name;
 }
 
 fs::path shippedScenarios() {
