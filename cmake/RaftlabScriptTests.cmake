@@ -78,6 +78,8 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/facts_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/does_what_people_ask_of_it THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/tells_the_demo
+                      COMMAND ${RAFTLAB_PYTHON} tests/demo_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/finds_and_reads_files
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_pages_and_diagrams

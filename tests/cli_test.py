@@ -36,7 +36,7 @@ class Story(Cli):
         path = self.file("fails.yaml", FAILS)
         done = run("run", path)
         self.assertEqual(done.returncode, 1)
-        self.assertIn(f"{path}:5:13: at 100 ms, expected: B is leader\n  but: B@1 follower",
+        self.assertIn(f"{path}:5:13: at 100 ms, expected: B is leader\n  but: B is a follower",
                       done.stdout)
         self.assertIn("  why: ", done.stdout)
         self.assertIn("✗ 1 of 1 expectation failed (", done.stdout)
@@ -268,11 +268,6 @@ class Flags(Cli):
         self.assertIn("challenge/1-basic-election", done.stdout)
         self.assertIn("A basic election", done.stdout)
         self.refused(run("list", RAFTLAB_SCENARIOS=str(self.folder)), "there are no scenarios")
-
-    def test_the_demo_plays_the_challenge(self):
-        done = run("demo", "--width", 80)
-        self.assertEqual(done.returncode, 0)
-        self.assertIn("3 scenarios: all as expected", done.stdout)
 
 
 class Endings(Cli):

@@ -43,7 +43,8 @@ def needs(program):
 def setUpModule():
     """Makes the package, once for all tests, and unpacks it."""
     scratch = pathlib.Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
-    output("cpack", "--config", BUILD / "CPackConfig.cmake", "-G", "DEB", "-B", scratch)
+    Package.packing = output("sh", "-c", 'cpack --config "$0" -G DEB -B "$1" 2>&1',
+                             BUILD / "CPackConfig.cmake", scratch)
     [Package.file] = scratch.glob("*.deb")
     Package.root = scratch / "root"
     output("dpkg-deb", "--extract", Package.file, Package.root)
@@ -122,6 +123,60 @@ class Program(Package):
                               capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 1)
         self.assertIn("you may not write to /dev/null/x.", " ".join(done.stderr.split()))
+
+
+class Lab(Package):
+    WARNING = "The lab is not built"
+
+    def setUp(self):
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.is_built = (BUILD / "share" / "raftlab" / "lab" / "core.wasm").exists()
+
+    def attempt(self, *command):
+        return subprocess.run(command, capture_output=True, text=True, check=False, cwd="/",
+                              env=self.environment)
+
+    def moved_installation(self):
+        done = self.attempt("cmake", "--install", BUILD, "--prefix", self.scratch / "first")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(self.WARNING in done.stderr, not self.is_built)
+        return (self.scratch / "first").rename(self.scratch / "moved here")
+
+    def test_the_package_and_a_moved_installation_have_it(self):
+        if not self.is_built:
+            self.skipTest("the lab is not built")
+        page = self.scratch / "lab.html"
+        output(BUILD / "raftlab", "lab", "--html", page, env=self.environment)
+        expected = page.read_bytes()
+        for program in (self.program, self.moved_installation() / "bin" / "raftlab"):
+            page.unlink()
+            output(program, "lab", "--html", page, cwd="/", env=self.environment)
+            self.assertTrue(page.read_bytes() == expected, program)
+
+    def test_without_it_the_program_names_its_own_folder_and_what_to_do(self):
+        prefix = self.moved_installation()
+        folder = prefix / "share" / "raftlab" / "lab"
+        for remove in (lambda: (folder / "worker.js").unlink(missing_ok=True),
+                       lambda: shutil.rmtree(folder, ignore_errors=True)):
+            remove()
+            done = self.attempt(prefix / "bin" / "raftlab", "lab", "--html", self.scratch / "a")
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(f"without the lab: {folder} is missing", done.stderr)
+            self.assertIn("./dev lab", done.stderr)
+
+    def test_whoever_installs_or_packs_without_it_is_warned(self):
+        self.assertEqual(self.WARNING in self.packing, not self.is_built)
+        done = self.attempt("cmake", f"-Dlab={self.scratch}", "-P",
+                            ROOT / "cmake" / "lab-is-built.cmake")
+        self.assertEqual(done.returncode, 0)
+        self.assertIn(self.WARNING, done.stderr)
+
+    def test_the_demo_suggests_it_and_the_tutorial_of_this_installation(self):
+        self.assertIn("\n  raftlab lab\n", output("raftlab", "demo", env=self.environment))
+        prefix = self.moved_installation()
+        told = output(prefix / "bin" / "raftlab", "demo", env=self.environment)
+        self.assertIn(f"\n  '{prefix}/bin/raftlab' lab\n", told)
+        self.assertIn(f" {prefix}/share/doc/raftlab/docs/tutorial.md\n", told)
 
 
 @needs("git")

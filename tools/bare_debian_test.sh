@@ -45,6 +45,13 @@ for folder in / /usr/share /tmp; do
   says "3 scenarios: all as expected" raftlab demo
   says "^challenge/1-basic-election " raftlab list
   says "raftlab run my.yaml" man raftlab
+  says "^  raftlab lab$" raftlab demo
+  says " /usr/share/doc/raftlab/docs/tutorial.md$" raftlab demo
+  if [ -e "$build/share/raftlab/lab/core.wasm" ]; then
+    says "KB; open it in a browser" raftlab lab
+  else
+    says "without the lab: /usr/share/raftlab/lab is missing" ! raftlab lab
+  fi
   says "^raftlab [0-9]" raftlab --version
 done
 quietly inside "$root" apt-get -q -y purge raftlab

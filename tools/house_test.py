@@ -101,6 +101,11 @@ class Raftlab(Checkout):
         moved = self.root.rename(self.place / "elsewhere")
         self.assertEqual(run(moved / "raftlab").stdout, "three\n")
 
+    def test_the_program_is_called_by_a_name_that_works_where_it_was_typed(self):
+        self.write("src/main.cpp", "#include <cstdio>\nint main(int, char** v) { puts(v[0]); }\n")
+        for command in (["./raftlab"], ["bash", "raftlab"]):
+            self.assertEqual(run(*command, cwd=self.root).stdout, "./raftlab\n")
+
     def test_a_program_with_a_planted_mistake_hunts_and_runs(self):
         self.write("dev", '#!/bin/sh\n[ "$*" = "mutants --build slip" ] && echo /bin/echo\n')
         for command in ("hunt", "run"):

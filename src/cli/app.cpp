@@ -19,12 +19,6 @@ int say(const std::string& text) {
   return exitHolds;
 }
 
-int demo(const Options& options) {
-  Options all = options;
-  all.files = {(shippedScenarios() / "challenge").string()};
-  return run(all);
-}
-
 // Prints a scenario's file, to read it or to begin a new one.
 int show(const Options& options) {
   if (options.files.size() != 1) return refuse("show needs one name from `raftlab list`");
@@ -174,6 +168,7 @@ int runProgram(int argc, char** argv, const sim::Rules* rules) {
   options.width = terminalWidth(80);
   options.colour = wantsColour(stdout);
   options.run.rules = rules;
+  if (argc > 0) options.invoked = argv[0];
   if (rules) options.program = printable(std::filesystem::path(argv[0]).filename().string());
   CLI::App app("Raftlab: watch a Raft cluster at work, break it, and see what holds.", "raftlab");
   app.set_version_flag("--version", version);

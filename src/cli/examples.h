@@ -38,7 +38,8 @@ inline constexpr const char* demoExamples = R"(
   raftlab demo                              the story in colours, if the terminal has them
   raftlab demo | less                       a page at a time
   raftlab demo --details                    every message
-  raftlab demo --html demo.html             watch it in a browser)";
+  raftlab demo --html demo.html             watch it in a browser
+  raftlab run challenge                     the same runs in full, with their expectations)";
 
 inline constexpr const char* labExamples = R"(
   raftlab lab                               an election, to begin with

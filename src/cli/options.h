@@ -54,6 +54,9 @@ struct Options {
   std::string csv = {};      // a file for all samples; empty: none
   std::string svg = {};      // a file for the picture; empty: none
 
+  bool abridged = false;  // stories leave out what is as expected, and what earlier ones have told
+  std::string invoked = "raftlab";  // the program, as the user has called it
+
   Style style() const { return {colour}; }
   // Escapes characters that could harm a terminal. With `ascii`, also replaces our signs.
   std::string shown(std::string_view text) const {
@@ -65,6 +68,8 @@ struct Options {
 
 // Plays scenarios: as stories, JSON lines, a page, a diagram, or over many seeds.
 int run(const Options& options);
+// Plays the scenarios of challenge/ for a learner.
+int demo(const Options& options);
 // Writes a page that runs these scenarios, and all that ship, in a browser.
 int lab(const Options& options);
 // Explains why a condition holds at a moment of a run, or why it does not. The files are a

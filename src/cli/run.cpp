@@ -18,12 +18,13 @@ std::string titleOf(const Loaded& loaded) {
 
 // `explained` are the notions that earlier stories have explained. Adds to them.
 Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& explained) {
+  const bool sequel = options.abridged && explained != 0;
   const std::string& about = loaded.scenario.about;
   print(options.style().bold(options.shown(titleOf(loaded))) + "\n");
-  if (!about.empty()) {
+  if (!about.empty() && !options.abridged) {
     print("\n" + wrapped(options.shown(about), std::min(options.width, 100u)));
   }
-  print("\n");
+  if (!sequel) print("\n");
   std::string page;
   trace::Story story({.names = trace::Names(loaded.scenario.names),
                       .servers = loaded.scenario.world.servers,
@@ -31,7 +32,9 @@ Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& 
                       .colour = options.colour,
                       .ascii = options.ascii,
                       .details = options.details,
-                      .explained = explained},
+                      .explained = explained,
+                      .checks = !options.abridged,
+                      .sequel = sequel},
                      page);
   Run run(loaded.scenario, options.run);
   const Outcome out = play(run, &story, [&] {
@@ -40,7 +43,10 @@ Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& 
   });
   story.finish();
   explained = story.explained();
-  print(page + "\n" + failureText(loaded, out, options) + verdict(out, options));
+  print(page);
+  if (!options.abridged || !out.result.passed() || !out.complete) {
+    print("\n" + failureText(loaded, out, options) + verdict(out, options));
+  }
   return out;
 }
 
@@ -79,7 +85,8 @@ int playAll(const std::vector<Loaded>& scenarios, const Options& options) {
       outcome = play(run);
       print(failureText(loaded, outcome, options) + loaded.path + ": " + verdict(outcome, options));
     } else {
-      if (played != 0) print("\n" + style.faint(std::string(options.width, '-')) + "\n\n");
+      const std::string rule = style.faint(std::string(options.width, '-'));
+      if (played != 0) print(options.abridged ? "\n" : "\n" + rule + "\n\n");
       outcome = tellStory(loaded, options, explained);
     }
     ++played;
@@ -137,7 +144,7 @@ int writePage(const std::vector<Loaded>& scenarios, const Options& options) {
   int code = exitHolds;
   for (const Loaded& loaded : scenarios) {
     Run run(loaded.scenario, options.run);
-    page::Recording recording(run);
+    page::Recording recording(run, /*checks=*/!options.abridged);
     const Outcome outcome = play(run, &recording, [&] {
       recording.advanced();
       return recording.facts() <= mostFacts;

@@ -81,9 +81,10 @@ Json all(const std::vector<scenario::Failure>& failures) {
 
 }  // namespace
 
-Recording::Recording(const scenario::Run& run)
+Recording::Recording(const scenario::Run& run, bool checks)
     : run_(run),
       names_(run.names()),
+      checks_(checks),
       story_({.names = run.names(),
               .servers = run.world().size(),
               .legend = false,
@@ -94,7 +95,8 @@ Recording::Recording(const scenario::Run& run)
                       sentences_.back()["explanations"] = told.explanations;
                     }
                     if (told.alarm) sentences_.back()["alarm"] = true;
-                  }},
+                  },
+              .checks = checks},
              page_),
       servers_(run.world().size() + std::size_t{1}) {}
 
@@ -121,7 +123,8 @@ void Recording::told(const Fact& fact) {
   }
   const auto* started = fact.as<trace::Started>();
   const auto rank = std::ranges::find(noted, trace::kindName(fact)) - std::begin(noted);
-  if (rank < std::ssize(noted) && (!commit || isFirst) && (!started || started->again)) {
+  const bool isTold = checks_ || !trace::isCheck(fact);
+  if (isTold && rank < std::ssize(noted) && (!commit || isFirst) && (!started || started->again)) {
     notes_.push_back({place, rank});
   }
   noteMessage(fact, place);

@@ -23,8 +23,8 @@ namespace raft::page {
 // Pass it all facts of a run from the start, and call advanced() after each Run::advance().
 class Recording : public trace::FactSink {
  public:
-  // `run` must outlive it.
-  explicit Recording(const scenario::Run& run);
+  // `run` must outlive it. `checks` is that of trace::StoryOptions: it leaves out no fact.
+  explicit Recording(const scenario::Run& run, bool checks = true);
   Recording(const Recording&) = delete;
   Recording& operator=(const Recording&) = delete;
 
@@ -71,6 +71,7 @@ class Recording : public trace::FactSink {
 
   const scenario::Run& run_;
   trace::Names names_;
+  bool checks_;
   std::string page_;  // the text of the story
   trace::Story story_;
   std::vector<Known> servers_;  // [0]: the network

@@ -27,9 +27,12 @@ bool isRedirection(const Fact& fact, const std::vector<std::vector<Fact>>& group
 }  // namespace
 
 Story::Story(StoryOptions options, std::string& out)
-    : options_(std::move(options)), out_(out), page_(options_), lanes_(options_.servers) {}
+    : options_(std::move(options)), out_(out), page_(options_), lanes_(options_.servers) {
+  if (options_.sequel) opening_.emplace();
+}
 
 void Story::told(const Fact& fact) {
+  if (!options_.checks && isCheck(fact)) return;
   const Fact* last = groups_.empty() ? nullptr : &groups_.back().front();
   if (last && last->time != fact.time) {
     endInstant();
@@ -41,6 +44,7 @@ void Story::told(const Fact& fact) {
 
 void Story::finish() {
   endInstant();
+  endOpening();
   tellRepeated();
   tellQuiet();
 }
@@ -189,13 +193,28 @@ bool Story::waitsForDisk(const Group& group) const {
 }
 
 void Story::tellGroup(const Group& group) {
+  if (opening_ && !opening_->add(group, options_.explained)) endOpening();
   for (const Fact& fact : group) see(fact);
+  if (opening_) return;
   if (options_.details) details(group, true);
   if (options_.details ? !group.front().is<MessageLost>() : !repeats(group)) {
     Line line = lineOf(group);
     if (!line.text.empty()) hold(std::move(line));
   }
   if (options_.details) details(group, false);
+}
+
+// One line stands for all that was left out, heartbeats included.
+void Story::endOpening() {
+  if (!opening_) return;
+  const std::string summary = opening_->summary(lanes_, options_.names);
+  opening_.reset();
+  quiet_.clear();
+  if (summary.empty()) return;
+  begin();
+  page_.row(out_, "⋮", lanes_, ServerSet::firstServers(options_.servers), summary,
+            Page::Tone::Plain);
+  lastLanes_ = lanes_;
 }
 
 Story::Line Story::lineOf(const Group& group) {
@@ -250,8 +269,12 @@ void Story::details(const Group& group, bool before) {
   }
 }
 
-void Story::write(Line& line) {
+void Story::begin() {
   if (!std::exchange(begun_, true) && options_.legend) page_.legend(out_);
+}
+
+void Story::write(Line& line) {
+  begin();
   const std::string time = lastTime_ == line.time ? "" : text(line.time);
   lastTime_ = line.time;
   line.lanes.resize(std::max<std::uint64_t>(line.lanes.size(), options_.servers));

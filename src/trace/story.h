@@ -22,6 +22,7 @@
 
 #include "trace/fact.h"
 #include "trace/notation.h"
+#include "trace/opening.h"
 #include "trace/story_page.h"
 #include "trace/teller.h"
 
@@ -47,6 +48,10 @@ struct StoryOptions {
   Notions explained = 0;     // already explained: explained() of the previous story
   bool legend = true;        // begin with the names and the meaning of the signs
   std::function<void(const Told&)> listener = {};  // also gets each sentence
+  bool checks = true;  // tell expectations that hold, and the names that a scenario gives servers
+  // For readers of the previous story: leave out the meaning of the signs, and begin with the first
+  // event that is new to them, below a line with the state at that moment.
+  bool sequel = false;
 };
 
 class Story : public FactSink {
@@ -100,6 +105,8 @@ class Story : public FactSink {
 
   void endInstant();
   void tellGroup(const Group& group);
+  void endOpening();
+  void begin();
   bool waitsForDisk(const Group& group) const;
   bool repeats(const Group& group);
   void see(const Fact& fact);
@@ -140,6 +147,7 @@ class Story : public FactSink {
   std::vector<Line> latest_;       // the latest lines, which may be repeated
   std::vector<Repeated> repeated_;
   std::set<std::tuple<std::uint32_t, std::uint32_t, std::uint64_t, std::string>> once_;
+  std::optional<Opening> opening_;  // of a sequel, while it lasts
 };
 
 }  // namespace raft::trace

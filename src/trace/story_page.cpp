@@ -62,11 +62,12 @@ std::string Page::lane(const Lane& lane, bool acting) const {
 }
 
 void Page::legend(std::string& out) const {
-  const std::string signs =
+  std::string signs =
       options_.ascii ? "F follower   C candidate   L leader   x down   = paused   F2: in term 2"
                      : "○ follower   ◐ candidate   ● leader   ✗ down   Ⅱ paused   ○2: in term 2";
   if (!hasLanes_) return;
-  out += coloured("2", std::string(2, ' ') + signs) + "\n\n";
+  if (2 + columns(signs) > width_) signs.replace(signs.find("down   ") + 4, 1, "\n");
+  if (!options_.sequel) out += coloured("2", std::string(2, ' ') + signs) + "\n\n";
   std::string head = padded("       time", timeWidth + 2);
   for (std::uint32_t i = 1; i <= options_.servers; ++i) {
     head += padded(text::shortened(plain(options_.names.of(ServerId(i))), laneWidth_ - 1, "."),

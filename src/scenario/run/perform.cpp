@@ -4,6 +4,7 @@
 #include "scenario/language/parse.h"
 #include "scenario/language/print.h"
 #include "scenario/run/run.h"
+#include "trace/opening.h"
 
 namespace raft::scenario {
 
@@ -328,7 +329,7 @@ struct Run::Doing {
   // From now on, `name` means these servers. The story says so, because later sentences use it.
   void bind(const std::string& name, const ServerSet& servers) {
     run.bindings_[name] = servers;
-    tell("The scenario calls % '%'", servers, name);
+    tell("%% '%'", trace::namingRemark, servers, name);
   }
   void operator()(const Expect& action) { run.expect(action); }
   void operator()(const AskWhy& question) { run.answer(question); }
