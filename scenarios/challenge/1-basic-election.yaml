@@ -48,8 +48,6 @@ steps:
 
 never:
   - B or C is candidate
-  # Task: Let B or C lead instead of A.
-  # Hint: Crash A before its election timeout elapses. The others wait a little longer than A.
   - B or C is leader
 
 expect:

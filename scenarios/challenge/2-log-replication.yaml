@@ -42,8 +42,6 @@ steps:
 
 never:
   - B or C is candidate
-  # Task: Send the cluster a second command, and see it committed.
-  # Hint: Give A a command after 34 ms. A round trip later, a majority has it.
   - entry 2 is committed
 
 expect:

@@ -46,9 +46,6 @@ steps:
     within: 500 ms
 
 never:
-  # Task: Save SetX=11, so that it is committed.
-  # Hint: Two of three are enough. Let A reach B again before B or C starts an election, and leave C
-  # alone.
   - SetX=11 is committed
 
 expect:
