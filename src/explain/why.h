@@ -4,6 +4,8 @@
 // false, such as a missing leader when there is one, the answer says so. Requires that the view has
 // the servers of the question.
 #pragma once
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +15,13 @@
 #include "trace/phrase.h"
 
 namespace raft::explain {
+
+// What happens next in the elections if nothing intervenes.
+struct Forecast {
+  ServerId server;
+  Time time;
+  bool isElected = false;  // otherwise its election timeout elapses, and it may start elections
+};
 
 // The world at one moment. All vectors are by server: [0] is server 1.
 struct View {
@@ -32,6 +41,12 @@ struct View {
 
   const Journal* journal = nullptr;  // the requests of operators
   const Log* committed = nullptr;    // all entries that any server ever knew as committed
+
+  // Each of these may stay empty. The answers then leave out what depends on it.
+  std::vector<const Log*> disks = {};  // the durable logs
+  std::vector<Index> applied = {};     // by the state machines, which may be slow
+  // Timers alone do not tell the future: a message in flight may restart one.
+  std::function<std::optional<Forecast>()> forecast = {};
 
   const Server& operator[](ServerId id) const {
     RAFT_ASSERT(all().contains(id), "the view has the server");
@@ -69,7 +84,12 @@ Answer whyNoLeader(const View& view);
 // The server whose log counts: the leader, or the running server with the most up-to-date log
 // (§5.4.1).
 ServerId authority(const View& view);
-// `index` is in the log of that server. If the entry is committed, tells who knows and holds it.
+// The configuration in use: the leader's or, without a leader, that of the running server with the
+// most up-to-date log. Needs only the servers of the view, and which of them run.
+Configuration configurationOf(const View& view);
+// Which voters hold the entry, and why no more do, or whether it is committed.
+Answer whyHeld(const View& view, Index index, Term term);
+// `index` is in the log of the authority. If the entry is committed, tells who knows and holds it.
 Answer whyNotCommitted(const View& view, Index index);
 // For the entry with that index and term, in any log.
 Answer whyNotCommitted(const View& view, Index index, Term term);

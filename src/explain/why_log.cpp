@@ -15,9 +15,15 @@ struct Place {
   Term term;
 };
 
+// A server that is down has only its disk. A snapshot stands for committed entries alone.
+bool holds(const View& view, ServerId id, Place entry) {
+  const bool onDisk = !view.up.contains(id) && !view.disks.empty();
+  const Log& log = onDisk ? *view.disks[id.value - 1] : view[id].log;
+  return (entry.index < log.baseIndex() ? *view.committed : log).matches(entry.index, entry.term);
+}
+
 ServerSet holders(const View& view, Place entry) {
-  return those(votersOf(view),
-               [&](ServerId id) { return view[id].log.matches(entry.index, entry.term); });
+  return those(votersOf(view), [&](ServerId id) { return holds(view, id, entry); });
 }
 
 // Even if no running server knows that any more.
@@ -179,6 +185,29 @@ Answer whyNotCommitted(const View& view, Index index, Term term) {
   }
   return answer.say(
       "% does not have it, and entries flow only from the leader to the others (§5.4.1).", who);
+}
+
+Answer whyHeld(const View& view, Index index, Term term) {
+  Sentences answer(view);
+  const Place entry{index, term};
+  const ServerSet have = holders(view, entry);
+  sayWhoHolds("Entry " + entryText(index, term), have, answer);
+  if (isCommitted(view, index) && view.committed->matches(index, term)) {
+    return answer.say("It is committed.");
+  }
+  if (isMajority(have, configurationOf(view))) {
+    return answer.say(
+        "It is not committed: that takes a leader that knows of a majority for it, or for a later "
+        "entry, and created that entry in its current term (§5.4.2).");
+  }
+  const Server* leader = leaderOf(view);
+  if (!leader) return answer.say("There is no leader to send it to the others (§5.3).");
+  if (!holds(view, leader->id, entry)) {
+    return answer.say("Leader % does not have it, and sends only its own entries (§5.3).",
+                      leader->id);
+  }
+  sayWhatHinders(*leader, entry, answer);
+  return answer;
 }
 
 Answer whyNotApplied(const View& view, ServerId id, Index index) {

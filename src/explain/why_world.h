@@ -5,10 +5,7 @@
 namespace raft::explain {
 
 inline ServerSet running(const View& view) { return view.up - view.paused; }
-// The configuration in use: the leader's or, without a leader, that of the running server with the
-// most up-to-date log.
-Configuration configurationOf(const View& view);
-// Its voters.
+// The voters of the configuration in use.
 ServerSet votersOf(const View& view);
 // The running voters of its own configuration that can exchange messages with `id`, itself
 // included. Empty if it does not run.

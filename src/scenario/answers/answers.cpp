@@ -119,6 +119,14 @@ struct Instead {
       return say("% has voted for % in term %", id, server.votedFor, server.currentTerm);
     });
   }
+  std::string operator()(const MajorityHas&) const { return reachedBy({}, Stage::InLog); }
+  std::string operator()(const InSameTerm& c) const {
+    std::string out;
+    for (const auto& [term, servers] : byTerm(spokenOf(c.who, scene), scene)) {
+      out += say("%% {is|are} in term %", out.empty() ? "" : "; ", servers, term);
+    }
+    return out;
+  }
   std::string operator()(const CarriedOut& c) const { return reachedBy(c.who, Stage::Applied); }
   std::string operator()(const ValueIs& c) const {
     return each(spokenOf(c.who, scene), "\n", [&](ServerId id) {
@@ -201,7 +209,10 @@ explain::View viewOf(const Scene& scene) {
   view.up = those(all, [&](ServerId id) { return world.isUp(id); });
   view.paused = those(all, [&](ServerId id) { return world.isPaused(id); });
   view.badDisks = those(all, [&](ServerId id) { return world.diskFaults(id).any(); });
+  view.forecast = [&world] { return forecastOf(world); };
   for (ServerId id : all) {
+    view.disks.push_back(&world.disk(id).log);
+    view.applied.push_back(world.machine(id).lastApplied());
     view.servers.push_back(&world.server(id));
     view.due.push_back(world.deadline(id));
     view.clocks.push_back(world.clock(id));

@@ -249,6 +249,13 @@ struct Holds {
     const Log first = scene.logOf(*meant.begin());
     return those(meant, [&](ServerId id) { return scene.logOf(id) != first; }).empty();
   }
+  Truth is(const MajorityHas& c) const {
+    return widestSpread(c.thing, scene).value_or(Spread()).isOnMajority;
+  }
+  Truth is(const InSameTerm& c) const {
+    const std::size_t terms = byTerm(serversOf(c.who, scene), scene).size();
+    return terms == 0 ? Truth() : Truth(terms == 1);
+  }
   Truth is(const ReadReturned& c) const {
     const std::optional<trace::ReadDeed>& last = world.lastRead();
     if (!last) return {};

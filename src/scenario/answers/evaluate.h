@@ -41,7 +41,8 @@ class Happenings final : public trace::Observer {
   // All entries that any server has ever known as committed.
   const Log& committed() const { return committed_; }
   // The server's log with the entries that its snapshot replaced.
-  Log wholeLog(const Server& server) const;
+  Log wholeLog(const Server& server) const { return wholeLog(server.log); }
+  Log wholeLog(const Log& log) const;
 
   bool wantsFacts() const override { return events_; }
   void started(Time, const Server&, bool again) override;
@@ -133,6 +134,20 @@ Compared compare(const EntriesAre& list, ServerId server, const Scene& scene);
 std::vector<Index> placesCarriedOut(const EntryPattern& command, ServerId server,
                                     const Scene& scene);
 
+// Of the entries that fit the pattern, one that a majority has, or else the one that most servers
+// have. A server that is down has what is on its disk.
+struct Spread {
+  Index index;
+  Term term;
+  bool isOnMajority = false;
+};
+std::optional<Spread> widestSpread(const EntryPattern& thing, const Scene& scene);
+// The servers by their currentTerm.
+std::map<Term, ServerSet> byTerm(const ServerSet& servers, const Scene& scene);
+// The next election timeout or new leader, from a copy of the world that runs on. Nothing if
+// neither comes soon.
+std::optional<explain::Forecast> forecastOf(const sim::World& world);
+
 bool holds(const Condition& condition, const Scene& scene);
 // Whether steps have already given all names in the condition.
 bool namesAreGiven(const Condition& condition, const Scene& scene);
@@ -156,6 +171,7 @@ bool writesKey(const Command& command, std::string_view key);
 struct Explanation {
   bool holds;
   explain::Answer answer;
+  std::string verdict = {};  // what is so, as a clause: "entry 2 is not committed"
 };
 Explanation explain(const Condition& condition, const Scene& scene);
 

@@ -329,6 +329,15 @@ struct Explain {
         first(c.who, [&](ServerId id) { return differ(id, one); });
     return other ? explain::whyLogsDiffer(view, one, *other) : Answer();
   }
+  Answer operator()(const MajorityHas& c) const {
+    const std::optional<Spread> widest = widestSpread(c.thing, scene);
+    return widest ? explain::whyHeld(view, widest->index, widest->term) : inNoLog(c.thing);
+  }
+  Answer operator()(const InSameTerm& c) const {
+    const std::map<Term, ServerSet> terms = byTerm(spokenOf(c.who, scene), scene);
+    if (so) return {};
+    return explain::whyInTerm(view, *terms.begin()->second.begin());
+  }
   Answer operator()(const HasSnapshot& c) const { return ask(explain::whySnapshot, one(c)); }
 
   Answer operator()(const ValueIs& c) const {

@@ -124,6 +124,12 @@ struct ReachedIndex {  // committed: {A: 3}
 struct LogsAgree {
   Who who;
 };
+struct MajorityHas {  // "a majority has SetX=10": the same entry, on voters that are up or down
+  EntryPattern thing;
+};
+struct InSameTerm {
+  Who who;
+};
 struct HasSnapshot {
   Who who;
   std::optional<Index> lastIncluded = {};  // any
@@ -184,10 +190,11 @@ struct Happens {
 };
 
 struct AnyCondition {
-  using Kinds = std::variant<LeaderExists, LeaderIs, HasRole, HasState, Standing, ChangeUnderWay,
-                             RequestIs, InTerm, VotedFor, Follows, EntriesAre, HasThing, CarriedOut,
-                             ReachedIndex, LogsAgree, HasSnapshot, ValueIs, ClientIsDone,
-                             ReadReturned, EntryCommits, TermChanges, NewLeaderExists, Happens>;
+  using Kinds =
+      std::variant<LeaderExists, LeaderIs, HasRole, HasState, Standing, ChangeUnderWay, RequestIs,
+                   InTerm, VotedFor, Follows, EntriesAre, HasThing, CarriedOut, ReachedIndex,
+                   LogsAgree, HasSnapshot, ValueIs, ClientIsDone, ReadReturned, EntryCommits,
+                   TermChanges, NewLeaderExists, Happens, MajorityHas, InSameTerm>;
 };
 
 struct Condition {

@@ -13,9 +13,10 @@ class ConditionPhrase : public Phrase {
 
   ParsedSentence condition() {
     What what = wholePhrase();
-    for (const auto kind : {&ConditionPhrase::progressOfCommand, &ConditionPhrase::aboutClient,
-                            &ConditionPhrase::aboutRead, &ConditionPhrase::aboutRequest,
-                            &ConditionPhrase::aboutValue, &ConditionPhrase::aboutServers}) {
+    for (const auto kind : {&ConditionPhrase::aboutMajority, &ConditionPhrase::progressOfCommand,
+                            &ConditionPhrase::aboutClient, &ConditionPhrase::aboutRead,
+                            &ConditionPhrase::aboutRequest, &ConditionPhrase::aboutValue,
+                            &ConditionPhrase::aboutServers}) {
       if (!what && wrong_.empty()) what = (this->*kind)();
     }
     if (!atEnd()) fail("expected nothing after '{}', not {}", before(), next());
@@ -44,6 +45,16 @@ class ConditionPhrase : public Phrase {
     negated_ = acceptAny({"do not agree", "are not the same"});
     if (negated_ || acceptAny({"agree", "are the same"})) return LogsAgree{std::move(whose)};
     return fail("expected 'agree' or 'do not agree' after the servers, not {}", next());
+  }
+
+  What aboutMajority() {  // "a majority has SetX=10"
+    const bool none = accept("no majority");
+    if (!none && !acceptAny({"a majority", "the majority"})) return std::nullopt;
+    negated_ = none || acceptAny({"does not have", "do not have", "has no", "has not"});
+    if ((negated_ && !none) || acceptAny({"has", "have"})) {
+      return MajorityHas{entryOrCommand(takeRest())};
+    }
+    return fail("expected 'has' and an entry or a command after 'a majority', not {}", next());
   }
 
   What progressOfCommand() {  // "SetX=10 is committed on A"
@@ -180,6 +191,11 @@ class ConditionPhrase : public Phrase {
   What being(Who who) {
     negated_ = accept("not");
     if (accept("in term")) return InTerm{std::move(who), term()};
+    if (accept("in the same term")) {
+      const bool isNamed = who.each == Who::Each::All && who.targets[0].kind == Target::Kind::Named;
+      if (plural(who) || isNamed) return InSameTerm{std::move(who)};
+      return fail("'{}' compares servers: expected several, such as 'A and B' or 'all'", text());
+    }
     if (const auto* state = word(vocabulary::states)) return HasState{std::move(who), state->means};
     const std::size_t before = position();
     const bool no = accept("no");  // "A is no member"

@@ -256,6 +256,10 @@ class Sentences {
   auto operator()(const LogsAgree& c) const {
     return filled("the logs of {} {}agree", text(c.who), negated_ ? "do not " : "");
   }
+  auto operator()(const MajorityHas& c) const {
+    return filled("{} majority has {}", negated_ ? "no" : "a", inSentence(c.thing));
+  }
+  auto operator()(const InSameTerm& c) const { return is(c.who) + "in the same term"; }
   auto operator()(const HasSnapshot& c) const {
     return has(c.who) + (negated_ ? "no snapshot" : "a snapshot") +
            (c.lastIncluded ? filled(" up to entry {}", *c.lastIncluded) : "");

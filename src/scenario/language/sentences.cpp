@@ -38,7 +38,10 @@ const std::vector<Synonyms> synonyms = {
     {"are", {"have been", "were"}},
     {"not committed", {"uncommitted"}},
     {"not applied", {"unapplied"}},
-    {"committed", {"durable", "replicated", "stored"}},
+    {"stored", {"durable", "replicated"}},
+    {"a majority",
+     {"a quorum", "most servers", "a majority of servers", "a majority of the servers"}},
+    {"are in the same term", {"have the same term", "agree on the term"}},
     {"in progress", {"underway", "under way"}},
     {"membership change", {"configuration change", "change of members"}},
     {"no membership change is", {"no change is"}},
@@ -64,15 +67,17 @@ const std::vector<Synonyms> synonyms = {
     {"down", {"offline", "dead"}},
     {"running", {"unpaused"}},
     {"crashes", {"dies"}},
-    {"has", {"contains"}},
+    {"has", {"contains", "holds", "stores", "has stored"}},
     {"is", {"equals", "="}},
 };
 
 // Words of conditions that are in no table of vocabulary.h.
 constexpr std::string_view otherWords =
     "a agree all an and answered anybody anything applied are change client committed do done down "
-    "entry everywhere follow for from have in logs membership new no no-op nobody not nothing of "
-    "on one or paused progress read returned running same server snapshot somebody term the there "
+    "entry everywhere follow for from have in logs majority membership new no no-op nobody not "
+    "nothing of "
+    "on one or paused progress read returned running same server snapshot somebody stored term the "
+    "there "
     "to up voted";
 
 // Words without much meaning. They may be missing or redundant.
@@ -100,10 +105,25 @@ std::string withoutSynonyms(std::string_view text) {
   return std::string(trimmed(out));
 }
 
-// "a majority has entry 1" and "A has committed entry 1" as sentences about the entry.
+// "SetX=1 is stored on A" as a sentence about A. To be stored is not to be committed (§5.4.2).
+std::string aboutTheHolders(std::string_view text) {
+  for (Tokens in(text); !in.atEnd(); in.take()) {
+    const std::string_view what = in.before();
+    if (!in.accept("is")) continue;
+    const bool denied = in.accept("not");
+    const bool stored = in.accept("stored");
+    const bool named = in.acceptAny({"on", "to", "by"});
+    if (!named && !stored) return {};
+    const std::string_view who = named ? in.rest() : in.accept("everywhere") ? "all" : "a majority";
+    const bool several = who == "all" || who.contains(" and ");
+    return filled("{} {} {}{}", who, several ? "have" : "has", denied ? "no " : "", what);
+  }
+  return {};
+}
+
+// "A has committed entry 1" as a sentence about the entry.
 std::string aboutTheEntry(std::string_view text) {
   Tokens in(text);
-  if (in.accept("a majority has")) return filled("{} is committed", in.rest());
   for (; !in.atEnd(); in.take()) {
     const std::string_view who = in.before();
     const bool denied = in.acceptAny({"has not", "have not"});
@@ -205,8 +225,12 @@ class Nearest {
   // The right sentence with the fewest changes, or an empty one.
   Words rightFormOf(const Words& said) const {
     const std::string plain = withoutSynonyms(joined(corrected(said)));
-    const Words forms[] = {said, wordsOf(plain), wordsOf(aboutTheEntry(plain)),
-                           wordsOf("there is " + plain), wordsOf("there are " + plain)};
+    const Words forms[] = {said,
+                           wordsOf(plain),
+                           wordsOf(aboutTheEntry(plain)),
+                           wordsOf(aboutTheHolders(plain)),
+                           wordsOf("there is " + plain),
+                           wordsOf("there are " + plain)};
     for (const Words& each : forms) {
       if (isRight(each)) return each;
     }

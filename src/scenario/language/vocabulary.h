@@ -38,6 +38,7 @@ inline const std::vector<WholePhrase>& wholePhrases() {
       {logs,
        {"the logs agree", "all logs agree", "the logs are the same", "all logs are the same"}},
       {logs, {"the logs do not agree", "the logs are not the same"}, true},
+      {InSameTerm{everybody}, {"not all are in the same term"}, true},
       {EntryCommits{}, {"an entry commits", "anything commits", "something commits"}},
       {EntryCommits{}, {"no entry commits", "nothing commits"}, true},
       {TermChanges{}, {"a term changes", "the term changes"}},
