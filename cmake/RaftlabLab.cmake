@@ -112,7 +112,9 @@ list(REMOVE_ITEM clang ${CMAKE_CXX_COMPILER_LAUNCHER})
 add_custom_command(
   OUTPUT "${folder}/core.wasm"
   COMMAND "${CMAKE_COMMAND}" -E make_directory "${folder}"
-  COMMAND ${clang} -mexec-model=reactor -Wl,--strip-all ${linked} -o "${objects}/core.wasm"
+  # The usual stack of 64 KiB is too small for the deepest YAML that the terminal reads.
+  COMMAND ${clang} -mexec-model=reactor -Wl,--strip-all,-z,stack-size=1048576 ${linked} -o
+          "${objects}/core.wasm"
   COMMAND wasm-opt -Os "${objects}/core.wasm" -o "${folder}/core.wasm"
   DEPENDS ${linked}
   COMMENT "Linking the core of the lab"

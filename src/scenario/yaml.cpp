@@ -1,15 +1,96 @@
 #include "scenario/yaml.h"
 
+#include <charconv>
 #include <sstream>
+#include <string_view>
 
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include "history/text.h"
+
 namespace raft::scenario {
 namespace {
 
 using Style = YAML::EmitterStyle::value;
+
+// yaml-cpp misreads some characters. So it gets a mask for each, a byte that UTF-8 never contains.
+// One byte stands for one byte, so all places stay the same.
+constexpr std::string_view misread("?\0\x04\\", 4);
+constexpr std::string_view masks = "\xf5\xf6\xf7\xf8";
+constexpr char notUtf8 = '\xf9';
+
+// Requires one of `misread`.
+char maskOf(char c) { return masks[misread.find(c)]; }
+
+// The character of two escapes such as "\ud83d\ude00", if the text begins with them. JSON writes
+// characters above U+FFFF so.
+std::optional<std::uint32_t> surrogatePair(std::string_view text, char backslash) {
+  const auto half = [&](std::size_t at) {
+    std::uint32_t code = 0;
+    if (text[at] == backslash && text[at + 1] == 'u') {
+      std::from_chars(text.data() + at + 2, text.data() + at + 6, code, 16);
+    }
+    return code;
+  };
+  if (text.size() < 12 || half(0) >> 10 != 0xd800 >> 10 || half(6) >> 10 != 0xdc00 >> 10) return {};
+  return 0x10000 + ((half(0) - 0xd800) << 10) + (half(6) - 0xdc00);
+}
+
+// Whether a '?' between these texts can begin a key. yaml-cpp ends a word in brackets at every '?'.
+bool beginsKey(std::string_view before, std::string_view after) {
+  if (after.empty() || !std::string_view(" \t\r\n").contains(after[0])) return false;
+  const std::size_t last = before.find_last_not_of(" \t");
+  if (last == before.npos || std::string_view("\n[{,").contains(before[last])) return true;
+  return last + 1 < before.size() && std::string_view("-:?").contains(before[last]);
+}
+
+std::string masked(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    if (surrogatePair(text, '\\')) {
+      for (const char c : text.substr(0, 12)) out += c == '\\' ? maskOf(c) : c;
+      text.remove_prefix(12);
+    } else if (text.starts_with("\\\\")) {  // the second one begins no escape
+      out += "\\\\";
+      text.remove_prefix(2);
+    } else if (const auto [bytes, code] = text::takeCharacter(text); code == '\r') {
+      out += text.starts_with('\n') ? '\r' : '\n';
+    } else if (code == '\0' || code == '\x04' || (code == '?' && !beginsKey(out, text))) {
+      out += maskOf(bytes[0]);
+    } else {
+      out += code == text::Character::invalid ? std::string_view(&notUtf8, 1) : bytes;
+    }
+  }
+  return out;
+}
+
+std::string unmasked(std::string_view text, bool hasEscapes) {
+  std::string out;
+  while (!text.empty()) {
+    if (const auto code = surrogatePair(text, maskOf('\\')); code && hasEscapes) {
+      out += static_cast<char>(0xf0 | *code >> 18);
+      for (const int shift : {12, 6, 0}) out += static_cast<char>(0x80 | (*code >> shift & 0x3f));
+      text.remove_prefix(12);
+      continue;
+    }
+    const std::string_view bytes = text::takeCharacter(text).bytes;
+    // For the escapes \_ and \N, yaml-cpp writes only the second byte of the character.
+    if (bytes == "\xa0" || bytes == "\x85") out += '\xc2';
+    const std::size_t mask = masks.find(bytes);
+    out += mask == masks.npos ? bytes : misread.substr(mask, 1);
+  }
+  return out;
+}
+
+// The text as yaml-cpp gets it.
+std::string inputOf(std::string_view text) {
+  // UTF-16 and UTF-32, which yaml-cpp converts itself.
+  const std::string_view start = text.substr(0, 2);
+  if (start == "\xff\xfe" || start == "\xfe\xff" || start.contains('\0')) return std::string(text);
+  return masked(text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0));
+}
 
 Position positionOf(const YAML::Mark& mark) {
   if (mark.is_null()) return {};
@@ -21,8 +102,9 @@ struct Handler : YAML::EventHandler {
   using Kind = YamlTree::Event::Kind;
 
   YamlTree& tree;
+  std::string_view input;
 
-  explicit Handler(YamlTree& its) : tree(its) {}
+  Handler(YamlTree& its, std::string_view text) : tree(its), input(text) {}
   void take(Kind kind, const YAML::Mark& mark, const std::string& tag = {},
             YAML::anchor_t anchor = 0, const std::string& text = {}) {
     tree.take({kind, positionOf(mark), text, tag, anchor != 0});
@@ -35,7 +117,9 @@ struct Handler : YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override { take(Kind::Alias, mark); }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& text) override {
-    take(Kind::Scalar, mark, tag, anchor, text);
+    const auto begin = static_cast<std::size_t>(mark.pos);
+    const bool hasEscapes = begin < input.size() && input[begin] == '"';
+    take(Kind::Scalar, mark, tag, anchor, unmasked(text, hasEscapes));
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        Style) override {
@@ -54,8 +138,9 @@ struct Handler : YAML::EventHandler {
 ParsedYaml parseYaml(const std::string& text) {
   YamlTree tree;
   try {
-    Handler handler(tree);
-    std::istringstream in(text);
+    const std::string input = inputOf(text);
+    Handler handler(tree, input);
+    std::istringstream in(input);
     YAML::Parser parser(in);
     parser.HandleNextDocument(handler);
     tree.take({Handler::Kind::Next});

@@ -15,10 +15,12 @@ using Reached = YamlTree::Reached;
 class Lines {
  public:
   explicit Lines(std::string_view text) {
+    if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // a byte order mark
     while (!text.empty()) {
-      const std::size_t end = std::min(text.find('\n'), text.size());
+      const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
       lines_.push_back(text.substr(0, end));
-      text.remove_prefix(std::min(end + 1, text.size()));
+      text.remove_prefix(end);
+      text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(1, text.size()));
     }
   }
 
@@ -66,6 +68,11 @@ class Lines {
 // Whether the text begins with one of these characters.
 bool begins(std::string_view text, std::string_view with) {
   return !text.empty() && with.find(text[0]) != with.npos;
+}
+
+// YAML's words for an empty value.
+bool isNull(std::string_view word) {
+  return word == "~" || word == "null" || word == "Null" || word == "NULL";
 }
 
 // The first word of a line: "crash" in "  crash: leader".
@@ -199,6 +206,22 @@ std::optional<Mistake> ofOtherBracket(const Lines& lines, Position at) {
   return std::nullopt;
 }
 
+// A mistake that the parser's message explains without the text around it.
+Mistake ofMessage(const Mistake& stop) {
+  const Position at = stop.at;
+  const std::string& message = stop.message;
+  if (message.starts_with("invalid unicode")) {
+    return {at, "this escape is no character of Unicode: expected the character itself"};
+  }
+  if (message.starts_with("unknown escape character") ||
+      message.starts_with("bad character found")) {
+    return {at,
+            "in double quotes a '\\' begins a special character, and this is not one: expected "
+            "'\\\\', or single quotes around the text"};
+  }
+  return {at, "this is not YAML: " + message};
+}
+
 // `stop` has the parser's own message.
 Mistake yamlMistake(const std::string& text, const Mistake& stop, const Reached& reached) {
   const Position at = stop.at;
@@ -206,6 +229,9 @@ Mistake yamlMistake(const std::string& text, const Mistake& stop, const Reached&
   const std::string_view line = lines.line(at.line);
   const std::string_view indent = line.substr(0, lines.indentOf(at.line));
   const auto says = [&](std::string_view words) { return stop.message.starts_with(words); };
+  if (says("bad file") && !reached.open.empty()) {
+    return {reached.open.back().at, "lists and mappings are nested too deeply: expected fewer"};
+  }
   if (indent.find('\t') != indent.npos || says("illegal tab")) {
     return {at, "this line is indented with a tab: expected blanks"};
   }
@@ -240,12 +266,7 @@ Mistake yamlMistake(const std::string& text, const Mistake& stop, const Reached&
     return {begin, "a text that begins with " + quoted(value.substr(0, 1)) +
                        " needs quotes: expected " + inQuotes(value)};
   }
-  if (says("unknown escape character")) {
-    return {at,
-            "in double quotes a '\\' begins a special character, and this is not one: expected "
-            "'\\\\', or single quotes around the text"};
-  }
-  return {at, "this is not YAML: " + stop.message};
+  return ofMessage(stop);
 }
 
 }  // namespace
@@ -273,9 +294,9 @@ void YamlTree::take(const Event& event) {
       [[fallthrough]];
     case Event::Kind::Nothing: return add({.at = at});
     case Event::Kind::Scalar:
+      if (!raft::text::isUtf8(text)) refuse(at, "this text is not UTF-8: save the file as UTF-8");
       if (isQuoted) document.reached.lastQuoted = at;
-      // yaml-cpp distinguishes `~` from an empty value. They mean the same.
-      if (!isQuoted && (text == "~" || text == "null")) return add({.at = at});
+      if (!isQuoted && isNull(text)) return add({.at = at});
       return add({.kind = Value::Kind::Scalar, .at = at, .text = text, .quoted = isQuoted});
     case Event::Kind::Sequence: open.push_back({.kind = Value::Kind::Sequence, .at = at}); break;
     case Event::Kind::Mapping: open.push_back({.kind = Value::Kind::Mapping, .at = at}); break;

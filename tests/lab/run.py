@@ -2,7 +2,7 @@
 
 usage: run.py BUILD RAFTLAB TEST
 
-BUILD is the folder of the build, RAFTLAB the program in it. Two tests need node alone. All others
+BUILD is the folder of the build, RAFTLAB the program in it. Some tests need node alone. All others
 open the lab in a browser, so they run as those of the page do (tests/page/run.py).
 Exit code 77: something that the test needs is missing, and the last line says what.
 """
@@ -26,7 +26,7 @@ NEEDED = {
 }
 
 PARTS = ("core.wasm", "page.js", "worker.js", "start.js", "hashes")
-NODE_ALONE = ("core.test.mjs", "write.test.mjs")
+NODE_ALONE = ("core.test.mjs", "write.test.mjs", "yaml.test.mjs")
 CODEMIRROR = "codemirror.test.mjs"
 
 

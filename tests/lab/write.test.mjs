@@ -29,6 +29,9 @@ for (const [name, text, step, expected] of [
     { time: 4000, acted: [0] }, `steps:\n${added(4)}  - at: 5 ms\n    expect: A is up\n`],
   ["steps at the edge", "steps:\n- at: 5 ms\n  note: a\n", { time: 6000, acted: [5000] },
     "steps:\n- at: 5 ms\n  note: a\n- at: 6 ms\n  crash: B\n"],
+  ["a block without a line feed gets none", "steps:\n  - note: |\n      a",
+    { time: 1000, acted: [0] }, `steps:\n  - note: |-\n      a\n${added(1)}`],
+  ["a key in quotes", `"steps":\n${begin}`, { time: 1000 }, `"steps":\n${added(1)}${begin}`],
   ["a run that ends soon ends later", `${begin}until: 70 ms\n`, { time: 60_000 },
     `${begin}until: 1060 ms\n\nsteps:\n${added(60)}`],
 ]) {
@@ -51,4 +54,11 @@ test("a new outcome of a message replaces its old one", async () => {
 
 test("steps in one line have no place for another", async () => {
   assert.equal(await write("steps: [{at: 5 ms, note: a}]\n", { time: 1000 }), null);
+});
+
+test("a text that a new line would change or break has no place for a step", async () => {
+  for (const text of ["steps: [crash: A]\n", "about: |+\n  a\n", "  servers: 3\n",
+    "servers: 3\n...\n", "until: |\n  1 ms\nservers: 3\n"]) {
+    assert.equal(await write(text, { time: 1000 }), null, text);
+  }
 });

@@ -1,8 +1,10 @@
 // The events of a YAML parser, for src/scenario/yaml.h. So the core, not the parser, decides
 // what a scenario may contain.
-import { Composer, isAlias, isScalar, isSeq, type Node, Parser } from "yaml";
-import { failureOf } from "./failure";
+import { isAlias, isScalar, isSeq, type Node } from "yaml";
+import { deepest, documentsOf, isEmpty, normalized } from "./documents";
+import { failureOf, type Said } from "./failure";
 import { placesOf } from "./places";
+import { textOf } from "./scalars";
 
 export type Event =
   [what: string, line: number, column: number, text: string, tag: string, isAnchored: boolean];
@@ -10,39 +12,41 @@ export type Event =
 const event = (what: string, [line, column]: [number, number] = [0, 0], text = "", tag = "",
   isAnchored = false): Event => [what, line, column, text, tag, isAnchored];
 
-export function eventsOf(text: string): Event[] {
-  const options = { schema: "failsafe", strict: true, uniqueKeys: false };
-  const documents = [...new Composer(options).compose(new Parser().parse(text))];
+export function eventsOf(given: string): Event[] {
+  const text = normalized(given);
+  const documents = documentsOf(text);
   const place = placesOf(text);
   const events: Event[] = [];
   const anchors = new Set<string>();
 
-  // Reports a node up to `end`, where the parser gives up. Returns the place of the first alias
-  // without an anchor before that.
-  function tell(node: Node, end: number): number | null {
+  // Reports a node up to `end`, where the parser gives up. Returns the first mistake before that:
+  // an alias without an anchor, or a node that is too deep.
+  function tell(node: Node, end: number, depth = 0): Said | null {
     const [start, stop] = node.range;
     if (start >= end) return null;
-    const properties = /(?:[&!]\S*\s+)+$/.exec(text.slice(0, start))?.[0].length ?? 0;
-    const at = place(start - (node.anchor || node.tag ? properties : 0));
-    const rest: [string, boolean] = [node.tag ?? "", Boolean(node.anchor)];
+    if (depth >= deepest) return { at: start, said: "bad file" };
+    const properties = (node.anchor || node.tag) && /(?:[&!]\S*\s+)+$/.exec(text.slice(0, start));
+    const at = place(start - (properties ? properties[0].length : 0));
+    const isUntagged = properties && properties[0].trim() === "!";  // `yaml` fills in a tag
+    const rest: [string, boolean] = [isUntagged ? "!" : node.tag ?? "", Boolean(node.anchor)];
     if (node.anchor) anchors.add(node.anchor);
     if (isAlias(node)) {
-      if (!anchors.has(node.source)) return start;
+      if (!anchors.has(node.source)) return { at: start, said: "the referenced anchor" };
       events.push(event("alias", at));
     } else if (isScalar(node)) {
       if (stop > end) return null;
-      const isPlain = node.type === "PLAIN";
-      if (isPlain && node.source === "") events.push(event("nothing", at, "", ...rest));
+      if (isEmpty(node)) events.push(event("nothing", at, "", ...rest));
       else {
-        const tag = rest[0] || (isPlain ? "" : "!");
-        events.push(event("scalar", at, String(node.value), tag, rest[1]));
+        const tag = rest[0] || (node.type === "PLAIN" ? "" : "!");
+        events.push(event("scalar", at, textOf(node, text), tag, rest[1]));
       }
     } else {
       events.push(event(isSeq(node) ? "sequence" : "mapping", at, "", ...rest));
       const items = isSeq(node) ? node.items : node.items.flatMap(({ key, value }) => [key, value]);
-      for (const item of items) {
-        const lost = item ? tell(item, end) : void events.push(event("nothing", at));
-        if (typeof lost === "number") return lost;
+      for (const [i, item] of items.entries()) {
+        if (!item && items[i - 1]!.range[1] < end) events.push(event("nothing", at));
+        const lost = item && tell(item, end, depth + 1);
+        if (lost) return lost;
       }
       if (stop < end) events.push(event("end"));
     }
@@ -55,7 +59,7 @@ export function eventsOf(text: string): Event[] {
   if (first.contents) {
     events.push(event("begin", place(first.contents.range[0])));
     const lost = tell(first.contents, failure && !failure.isNext ? failure.until : Infinity);
-    if (lost !== null) return [...events, event("fail", place(lost), "the referenced anchor")];
+    if (lost) return [...events, event("fail", place(lost.at), lost.said)];
   }
   if (failure) {
     if (failure.isNext) events.push(event("next"), event("begin", place(failure.at)));

@@ -12,10 +12,9 @@ export interface Failure {
   isNext?: boolean;
 }
 
-/** For the first error that yaml-cpp also reports. */
+/** For the first error. */
 export function failureOf({ errors, contents }: Document, text: string): Failure | null {
-  const first = errors.filter(({ message }) => !message.startsWith("Implicit map keys need"))
-    .sort((a, b) => a.pos[0] - b.pos[0])[0];
+  const first = [...errors].sort((a, b) => a.pos[0] - b.pos[0])[0];
   if (!first) return null;
   const failure = { ...translated(first, text), until: first.pos[0] };
   const columnOf = (at: number): number => at - text.lastIndexOf("\n", at - 1);
@@ -24,31 +23,34 @@ export function failureOf({ errors, contents }: Document, text: string): Failure
   return isOutside ? { ...failure, isNext: true } : failure;
 }
 
-type Said = Pick<Failure, "at" | "said">;
+export type Said = Pick<Failure, "at" | "said">;
 
 function translated({ code, message, pos: [at] }: YAMLError, text: string): Said {
+  const colon = found(/:(?=\s|$)/, text, at);
+  const word = found(/\S/, text, at);
+  if (code === "BLOCK_IN_FLOW" || /flow sequence pairs/.test(message)) {
+    return { at: colon, said: "end of map flow" };
+  }
+  if (/^(Flow \w+ .*end with|Missing ,)/.test(message)) {
+    return { at: found(/[^\s,]/, text, at), said: "end of map flow" };
+  }
   switch (code) {
     case "BLOCK_AS_IMPLICIT_KEY":
-    case "BLOCK_IN_FLOW":
-    case "MULTILINE_IMPLICIT_KEY":
-      return { at: found(/:(?=\s|$)/, text, at), said: "illegal map value" };
-    case "BAD_INDENT": {
-      const flow = /^Flow (\w+)/.exec(message);
-      const what = flow ? `${flow[1]} flow` : /sequence/.test(message) ? "sequence" : "map";
-      return { at: found(/\S/, text, at), said: `end of ${what} not found` };
-    }
-    case "MISSING_CHAR":
-      return /quote/.test(message) ? endOfQuote(text, at) : { at, said: message };
+      return text[word] === "-" && /^A block sequence/.test(message)
+        ? { at: word, said: "end of map" } : { at: colon, said: "illegal map value" };
+    case "MULTILINE_IMPLICIT_KEY": return { at: colon, said: "illegal map value" };
+    case "BAD_INDENT": return { at: word, said: "end of map" };
     case "BAD_SCALAR_START": return { at, said: "unknown token" };
     case "BAD_DQ_ESCAPE": return { at: at + 2, said: "unknown escape character" };
-    case "TAB_AS_INDENT": return { at, said: "illegal tab when looking for indentation" };
-    default:
-      if (/flow-(seq|map)-end/.test(message)) return { at, said: "illegal flow end" };
-      if (/^Not a YAML token/.test(message)) {
-        return { at, said: "unexpected character in block scalar" };
-      }
-      return { at, said: message };
   }
+  if (/^Implicit map keys/.test(message)) return afterWord(text, at);
+  if (/^Missing closing/.test(message)) return { at, said: "illegal EOF" };
+  if (/flow-(seq|map)-end/.test(message)) return { at, said: "illegal flow end" };
+  if (/^(Not a YAML token|Block scalar header)/.test(message)) {
+    return { at, said: "unexpected character in block scalar" };
+  }
+  if (/without - indicator|at node end/.test(message)) return { at: word, said: "end of map" };
+  return { at, said: message };
 }
 
 function found(what: RegExp, text: string, from: number): number {
@@ -56,9 +58,9 @@ function found(what: RegExp, text: string, from: number): number {
   return offset < 0 ? text.length : from + offset;
 }
 
-// In yaml-cpp, a text in quotes ends at the next quote, whatever the indentation in between.
-function endOfQuote(text: string, at: number): Said {
-  const quote = text.indexOf('"', at);
-  return quote < 0 ? { at: text.length, said: "illegal EOF in scalar" }
-    : { at: quote + 1, said: "end of map not found" };
+// A word without a colon among keys. yaml-cpp reads on, unless a remark or a quote ends the word.
+function afterWord(text: string, at: number): Said {
+  const colon = found(/:(?=\s|$)|#|["']/, text, at);
+  return text[colon] === ":" ? { at: colon, said: "illegal map value" }
+    : { at, said: "end of map" };
 }

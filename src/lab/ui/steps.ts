@@ -1,6 +1,8 @@
 // Writes a new step into the text of a scenario, at its time. Everything else stays unchanged,
 // except for two times: a step `after` the new one counts from there, and the run ends later.
-import { Composer, isScalar, isSeq, type Node, Parser, type YAMLMap } from "yaml";
+import { isMap, isScalar, isSeq, type Node, type Pair, type Scalar } from "yaml";
+import { documentsOf, isEmpty, normalized } from "./documents";
+import { isBlock, textOf } from "./scalars";
 
 export interface Step {
   /** Microseconds. It acts after all steps that have acted by then. */
@@ -40,41 +42,60 @@ function timeIn(node: Node | null): number | null {
 
 const written = (time: number): string => `${time / 1000} ms`;
 
-const isMap = (node: Node | null | undefined): node is YAMLMap =>
-  !!node && "items" in node && !isSeq(node);
-
 /** null if the map does not have the key. */
-function valueOf(map: Node | null, key: string): { key: Node; value: Node | null } | null {
+function valueOf(map: Node | null, key: string): Pair | null {
   if (!isMap(map)) return null;
   return map.items.find((pair) => isScalar(pair.key) && pair.key.value === key) ?? null;
 }
 
-/** null if the steps are not on separate lines. */
-export function write(text: string, step: Step): Written | null {
-  const options = { schema: "failsafe", strict: true, uniqueKeys: false };
-  const [document] = [...new Composer(options).compose(new Parser().parse(text))];
-  const root = document?.contents ?? null;
-  const isBlock = (node: Node): boolean => !/[[{]/.test(text.charAt(node.range[0]));
-  const isEmpty = root === null || (isScalar(root) && root.source === "");
-  if (!isEmpty && !(isMap(root) && isBlock(root))) return null;
+function scalarsIn(node: Node | null): Scalar[] {
+  if (!node || isEmpty(node)) return [];
+  if (isScalar(node)) return [node];
+  if (isSeq(node)) return node.items.flatMap(scalarsIn);
+  return isMap(node) ? node.items.flatMap(({ key, value }) => [key, value].flatMap(scalarsIn)) : [];
+}
+
+/** The keys and values of a text, except those between two offsets. null if it has a mistake. */
+function wordsOf(text: string, from = 0, to = 0): string | null {
+  const [first, second] = documentsOf(text);
+  if (second || first?.errors.length) return null;
+  const outside = scalarsIn(first?.contents ?? null)
+    .filter(({ range: [start] }) => start < from || start >= to);
+  return JSON.stringify(outside.map((each) => textOf(each, text)));
+}
+
+// A block at the end of a text may have no line feed. With `|-` it gets none when a line follows.
+function sealed(text: string): string {
+  const last = scalarsIn(documentsOf(text)[0]?.contents ?? null).at(-1);
+  if (!last || !isBlock(last) || textOf(last, text).endsWith("\n")) return text;
+  const header = last.range[0] + 1;
+  return text.slice(0, header) + text.slice(header).replace(/^[-+]?(\d?)[-+]?/, "$1-");
+}
+
+/** null if the steps are not on separate lines, or if a new line would change another value. */
+export function write(given: string, step: Step): Written | null {
+  const whole = normalized(given);
+  const text = whole.endsWith("\n") ? whole : sealed(whole);
+  const root = documentsOf(text)[0]?.contents ?? null;
+  if (root && !isEmpty(root) && (!isMap(root) || root.flow)) return null;
   const until = valueOf(root, "until")?.value ?? null;
   const end = timeIn(until);
   const later: Edit[] = !until || end === null || end >= step.time + rest ? []
     : [{ from: until.range[0], to: until.range[1], text: written(step.time + rest) }];
   const steps = valueOf(root, "steps");
-  if (!steps) return begun(text, step, later, true);
+  if (!steps) return begun(text, step, later, null);
   const { value } = steps;
-  if (!value || (isScalar(value) && value.source === "")) return begun(text, step, later, false);
-  if (!isSeq(value) || !isBlock(value)) return null;
+  if (!value) return null;
+  if (isEmpty(value)) return begun(text, step, later, steps.key);
+  if (!isSeq(value) || value.flow) return null;
   return among(text, value.items, steps.key, step, later);
 }
 
 // Writes the first step.
-function begun(text: string, step: Step, later: Edit[], isNew: boolean): Written {
-  const key = /^steps\s*:.*$/m.exec(text);
-  const at = isNew || !key ? text.length : lineEnd(text, key.index);
+function begun(text: string, step: Step, later: Edit[], key: Node | null): Written | null {
+  const at = key ? lineEnd(text, key.range[1]) : text.length;
   const gap = at === 0 || text.charAt(at - 1) === "\n" ? "" : "\n";
-  const head = isNew ? `${gap}${text === "" ? "" : "\n"}steps:\n` : gap;
+  const head = key ? gap : `${gap}${text === "" ? "" : "\n"}steps:\n`;
   return edited(text, at, head, stepText(step, "  ", " "), later);
 }
 
@@ -118,13 +139,16 @@ const settles = (step: string): string =>
 
 function edited(
   text: string, at: number, glue: string, added: string, later: Edit[], old = "",
-): Written {
-  const edits = [...later, { from: at, to: at + old.length, text: glue + added }]
-    .sort((a, b) => b.from - a.from);
+): Written | null {
+  const applied = (edits: Edit[]): string => edits.sort((a, b) => b.from - a.from)
+    .reduce((all, each) => all.slice(0, each.from) + each.text + all.slice(each.to), text);
+  const edit = { from: at, to: at + old.length, text: glue + added };
+  const result = applied([...later, edit]);
+  const kept = wordsOf(applied([edit]), at, at + edit.text.length);
+  if (kept !== wordsOf(text, at, edit.to) || wordsOf(result) === null) return null;
   const before = text.slice(0, at) + glue;
   return {
-    text: edits.reduce((all, each) =>
-      all.slice(0, each.from) + each.text + all.slice(each.to), text),
+    text: result,
     line: before.split("\n").length, lines: added.split("\n").length - 1,
     gone: Math.max(0, old.split("\n").length - 1),
   };

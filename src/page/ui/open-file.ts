@@ -27,7 +27,8 @@ export async function openedFrom(file: File): Promise<Opened> {
     throw new Unreadable(`${name} holds the facts of a run, not its scenario. ` +
       "Open the scenario, or the replay's page.");
   }
-  if (file.size > most.scenario || /[\0\uFFFD]/.test(text)) {
+  // As in the terminal, only a remark may have bytes that are not UTF-8.
+  if (file.size > most.scenario || /\0|^[^#\n]*\uFFFD/m.test(text)) {
     throw new Unreadable(`${name} is not a scenario: expected YAML or a replay's page.`);
   }
   return { scenario: { path: name, text } };
