@@ -154,7 +154,7 @@ test("a message is moved along its way", async () => {
   const at = (share) => middle(b).map((from, i) => from + (middle(a)[i] - from) * share);
   const cursor = () => page.evaluate(() => document.querySelector(".near").getAttribute("d") ||
     document.querySelector(".rg").style.cursor);
-  let share = 0.3;  // of the way between the servers; there is a link everywhere
+  let share = 0.15;  // of the way between the servers; there is a link everywhere
   do {
     await page.mouse.move(...at(share += 0.02));
     await drawn(page);
