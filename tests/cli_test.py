@@ -41,6 +41,20 @@ class Story(Cli):
         self.assertIn("  why: ", done.stdout)
         self.assertIn("✗ 1 of 1 expectation failed (", done.stdout)
 
+    def test_one_line_says_whether_the_task_is_solved(self):
+        lesson = ("task: {text: Stop C., goal: C is down, allowed: [crash, propose]}\n"
+                  "steps:\n  - at: 12.5 ms\n")
+        for action, line in (
+                ("crash: C", "task: solved at 12.5 ms"), ("crash: B", "task: not solved"),
+                ("pause: C", "task: not solved: `pause` in line 4 is not allowed; "
+                             "expected crash or propose")):
+            path = self.file("lesson.yaml", f"{lesson}    {action}\n")
+            for flags, prefix in (((), ""), (("--quiet",), f"{path}: ")):
+                done = run("run", path, *flags)
+                self.assertEqual(done.returncode, 0, done.stderr)
+                self.assertIn(prefix + line, done.stdout.splitlines())
+        self.assertNotIn("task:", run("run", ELECTION).stdout)
+
     def test_quiet_tells_the_outcome_alone(self):
         self.assertEqual(len(run("run", ELECTION, "-q").stdout.splitlines()), 1)
 

@@ -62,7 +62,8 @@ def main():
                  "measure: {downtime: {from: leader crashes}}", "steps: [{every: 0 s}]",
                  "network: {bandwidth: 10}", "network: {latency: {mean: 5 ms}}",
                  "measure: {x: {count: mesages}}", "measure: {x: {count: messages, of: requests}}",
-                 "measure: {x: {count: messages, for: 1 s}}"):
+                 "measure: {x: {count: messages, for: 1 s}}", "task: {text: Elect C.}",
+                 "task: {text: Elect C., goal: C is leader, allowed: [crahs]}"):
         if validator.is_valid(yaml.load(text, Loader)):
             wrong += 1
             print(f"the schema accepts {text!r}")

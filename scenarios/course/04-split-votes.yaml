@@ -1,10 +1,10 @@
 title: "4. A split vote"
 about: |
-  A and B start an election at the same moment. C hears from A first, D from B, and a server votes
-  once in a term. So A and B have two votes each. A majority of four servers is three, and nobody
-  leads.
+  The timers of A and B are about to run out at the same moment. C will hear from A first, D from B,
+  and a server votes once in a term.
 
-  Look at the votes beside A and B, and at the timers: one of the two tries again first.
+  So A and B will have two votes each. A majority of four servers is three, and nobody will lead
+  term 1.
 servers: [A, B, C, D]
 no-op: off
 first election timeout: {A and B: 100 ms, others: 1 s}
@@ -12,10 +12,14 @@ network:
   latency: 2 ms
   links: {A -> D: 6 ms, B -> C: 6 ms}
 
-never:
-  # Task: Let the first election have a winner.
-  # Hint: C and D vote for the first candidate that they hear from. Stop one of the two candidates
-  # before 100 ms, or cut its link to D or C.
-  - there is a leader
+task:
+  text: Let the first election, that of term 1, have a winner.
+  goal: somebody is leader in term 1
+  allowed: [crash, restart, pause, resume, partition, cut, heal, message]
+  hint: Crash A or B before their timers run out. The other one then gets the votes of C and D.
+  closing: >-
+    One candidate got three of the four votes, so no other could get a majority. Without your help,
+    Raft ends a split vote by chance: timeouts are random, so one server usually tries again first.
+  opens: 50 ms
 
-until: 240 ms
+until: 2 s

@@ -1,10 +1,10 @@
 title: "5. A follower catches up"
 about: |
-  C crashes, and A and B go on without it: two of three are a majority. Four commands are committed
-  that C has never heard of.
+  C is down, and A and B have gone on without it: two of three are a majority. They have committed
+  four commands that C has never heard of.
 
-  Look at the logs. The marks below C's log show what A knows about C: matchIndex, up to where the
-  two logs are equal, and nextIndex, the entry that A sends next.
+  The marks below C's log show what A knows: matchIndex, up to where the two logs are equal, and
+  nextIndex, the entry that A sends next.
 servers: [A, B, C]
 no-op: off
 first election timeout: {A: 10 ms}
@@ -18,9 +18,14 @@ steps:
   - at: 120 ms
     propose: [SetX=3, SetX=4]
 
-never:
-  # Task: Let C apply all four commands.
-  # Hint: Restart C at any time after 120 ms. Its log is on its disk, and A sends what is missing.
-  - entry 4 is applied on C
+task:
+  text: Let C apply all four commands.
+  goal: SetX=4 is applied on C
+  allowed: [crash, restart, propose]
+  hint: Restart C. The leader sends it what is missing.
+  closing: >-
+    The leader kept trying to reach C, and sent it the entries that it lacked. C applied them in the
+    order of the log, so it went through the same states as the others.
+  opens: 200 ms
 
-until: 800 ms
+until: 2 s

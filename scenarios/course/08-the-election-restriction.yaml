@@ -1,10 +1,10 @@
 title: "8. Who may lead"
 about: |
-  The link between A and C is cut, and C misses two committed commands. Then A crashes, and C is the
-  first to start an election. B refuses its vote, because B's log is more up-to-date. So a server that
-  lacks a committed entry never leads.
+  The link between A and C is cut, and C has missed two committed commands. Then A crashed, and C
+  was the first to start an election.
 
-  Look at the logs of B and C, and at the refusal that B sends.
+  B has just refused its vote, because B's log is more up-to-date. C will try again, and B's own
+  timer runs out much later.
 servers: [A, B, C]
 no-op: off
 first election timeout: {A: 10 ms}
@@ -19,9 +19,14 @@ steps:
   - at: 200 ms
     crash: A
 
-never:
-  # Task: Elect C.
-  # Hint: Mend the link before A crashes. A then sends C what it has missed.
-  - C is leader
+task:
+  text: Elect C.
+  goal: C is leader
+  allowed: [crash, restart, cut, heal, propose, time out]
+  hint: Play until B leads and has sent C both entries. Then click C and choose Time out now.
+  closing: >-
+    C won only after it had received both committed entries. A majority has each committed entry and
+    refuses a candidate whose log is less up-to-date, so every leader has them all.
+  opens: 280 ms
 
-until: 1 s
+until: 3 s

@@ -1,13 +1,11 @@
 title: "9. Figure 7: different logs"
 about: |
-  Crashes have left seven different logs, those of Figure 7 in the paper. L becomes leader of term 8.
-  It finds the last entry in which a follower's log is equal to its own, and sends its entries from
-  there. Some followers lack entries, others have entries that L has never seen.
+  Crashes have left seven different logs, those of Figure 7 in the paper. Some servers lack entries
+  of L, and others have entries that L has never seen.
 
-  Look at C and D. They refuse to vote for L, since their logs are more up-to-date, and lose their
-  last entries all the same.
+  L is about to win term 8, and will make every log equal to its own. C and D will refuse their
+  votes, and still lose their last entries.
 servers: [L, A, B, C, D, E, F]
-no-op: off
 first election timeout: {L: 50 ms, D: 300 ms, others: 2 s}
 election timeout: 1..2 s
 network: 2 ms
@@ -20,13 +18,14 @@ start:
   E: {term: 7, log: [1, 1, 1, 4, 4, 4, 4]}
   F: {term: 7, log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]}
 
-steps:
-  - at: 600 ms
-    propose: SetX=8
+task:
+  text: Give all seven servers the two entries of term 7 that only D has.
+  goal: L, A, B, C, D, E and F have entry 12 of term 7
+  allowed: [crash, restart, pause, resume, partition, cut, heal]
+  hint: D must lead, and its timer is the next after L's. Crash L now, and restart it when D leads.
+  closing: >-
+    Entries flow only from a leader to its followers, so D had to lead. The two entries were not
+    committed: whether such entries survive depends on who is elected.
+  opens: 10 ms
 
-never:
-  # Task: Give all servers the two entries of term 7 that only D has.
-  # Hint: D must lead. It is the next to start an election if L crashes before 50 ms.
-  - A has entry 12 of term 7
-
-until: 900 ms
+until: 2 s

@@ -1,11 +1,10 @@
 title: "11. Figure 8: why it waits"
 about: |
-  This is Figure 8 of the paper. S1 leads term 4. SetX=2, an entry of term 2, is on three of five
-  servers. If S1 committed it now, a client would be told that it is safe. But S1 crashes, and S5 is
-  elected, whose last entry is from term 3. S5 replaces SetX=2 on every server.
+  This is (c) in Figure 8 of the paper. S1 leads term 4. SetX=2, an entry of term 2, is on three of
+  five servers, and S1 does not commit it.
 
-  So a leader does not count copies of old entries. Look at index 2 in all logs, before and after S5
-  leads term 5.
+  S1 is about to crash. S5, whose last entry is from term 3, will restart, win an election, and
+  replace SetX=2 on the running servers.
 servers: [S1, S2, S3, S4, S5]
 no-op: off
 first election timeout: {S1: 10 ms, others: 10 s}
@@ -25,13 +24,15 @@ steps:
   - at: 100 ms
     crash: S1
     restart: S5
-  - at: 400 ms
-    propose: {command: SetX=5, to: S5}
 
-never:
-  # Task: Save SetX=2, so that it is committed.
-  # Hint: S1 needs an entry of its own term on a majority. Give it a command before it crashes at
-  # 100 ms. Then S5 can no longer win, and this is (e) in the figure.
-  - SetX=2 is committed
+task:
+  text: Save SetX=2, so that it is committed.
+  goal: SetX=2 is committed
+  allowed: [crash, restart, cut, heal, propose]
+  hint: S1 needs an entry of its own term on a majority. Send it a command before it crashes.
+  closing: >-
+    An entry of the leader's own term reached a majority, and that committed SetX=2 before it, as in
+    (e) of the figure. That majority now refuses every candidate that lacks SetX=2.
+  opens: 30 ms
 
-until: 600 ms
+until: 1500 ms

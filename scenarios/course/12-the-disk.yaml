@@ -1,24 +1,30 @@
 title: "12. What a crash leaves"
 about: |
   A server that crashes keeps its term, its vote and its log, as far as they are on its disk. Here a
-  write takes 20 ms. So a follower acknowledges an entry 20 ms after it has received it.
+  write takes 100 ms.
 
-  Look at the small disk in each entry. It is hollow while the entry is being written.
+  All three servers have just appended SetX=1. The small disk in the entry is hollow while it is
+  being written. Nobody acknowledges the entry before that is done.
 servers: [A, B, C]
 no-op: off
 first election timeout: {A: 10 ms}
-election timeout: 300..400 ms
-disk latency: 20 ms
+election timeout: 600..800 ms
+disk latency: 100 ms
 network: 2 ms
 
 steps:
-  - at: 100 ms
+  - at: 300 ms
     propose: SetX=1
-    name: {writer: A}
 
-never:
-  # Task: Make A forget SetX=1.
-  # Hint: Crash A before its disk has the entry, and B and C before theirs have it. Then restart them.
-  - writer has no SetX=1
+task:
+  text: Make the cluster forget SetX=1, so that all three servers are up and none has it.
+  goal: ["A, B and C are up", nobody has SetX=1]
+  after: somebody has SetX=1
+  allowed: [crash, restart, propose]
+  hint: Crash all three servers while their disks are still writing. Then restart them.
+  closing: >-
+    A crash took SetX=1 from servers that had it only in memory. It was never committed, so no
+    client was told that it was done: that is why a server acknowledges only what is on its disk.
+  opens: 305 ms
 
-until: 1 s
+until: 2500 ms

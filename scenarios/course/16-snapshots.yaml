@@ -1,16 +1,16 @@
 title: "16. A log that does not grow for ever"
 about: |
-  After every five entries, a server saves its state as a snapshot and discards the entries that led
-  to it. C was away for a moment and missed a few entries. A still has them and sends them.
+  A client sends one command after another. After every five entries, a server saves its state as a
+  snapshot, the wide block at the beginning of its log, and discards older entries.
 
-  Look at the wide block at the beginning of each log: that is the snapshot.
+  C was down for a moment and missed a few entries. A still had them and sent them.
 servers: [A, B, C]
 first election timeout: {A: 10 ms}
 network: 2 ms
 snapshot after: 5
 entries kept: 5
 clients:
-  - {start: 50 ms, interval: 20 ms, requests: 25}
+  - {start: 50 ms, interval: 20 ms}
 
 steps:
   - at: 100 ms
@@ -18,9 +18,14 @@ steps:
   - at: 140 ms
     restart: C
 
-never:
-  # Task: Make A send C its snapshot.
-  # Hint: Keep C away until A has discarded entries that C needs: crash it again for 300 ms.
-  - C installs a snapshot
+task:
+  text: Make the leader send C its snapshot.
+  goal: C installs a snapshot
+  allowed: [crash, restart, partition, cut, heal, propose]
+  hint: Crash C, and play until A's log no longer has the entry that C needs next. Then restart C.
+  closing: >-
+    The leader had discarded entries that C needed, so it sent its snapshot instead. C took its
+    state from the snapshot, and needs only the entries after it.
+  opens: 300 ms
 
-until: 1500 ms
+until: 3 s

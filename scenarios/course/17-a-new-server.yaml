@@ -1,15 +1,15 @@
 title: "17. A new server"
 about: |
-  D is new and shall become a member. Its log is empty, so A first sends it all entries, and D does
-  not vote yet. But A cannot reach D. After half a second, A gives up, and the three members stay as
-  they were.
+  D is new, and A has been asked to make it a voter. D's log is empty, so A first sends it all
+  entries, and D does not vote yet.
 
-  Look at the members, which the tab Servers shows.
+  But A cannot reach D. After two seconds A will give up, and the three voters will stay as they
+  are.
 servers: [A, B, C, D]
 members: [A, B, C]
 first election timeout: {A: 10 ms}
 network: 2 ms
-catch-up: {patience: 500 ms}
+catch-up: {patience: 2 s}
 
 steps:
   - at: 50 ms
@@ -18,9 +18,15 @@ steps:
   - at: 100 ms
     members: {add: D}
 
-never:
-  # Task: Make D a voter.
-  # Hint: Heal the network before A gives up.
-  - D is a voter
+task:
+  text: Make D a voter.
+  goal: D is a voter
+  allowed: [partition, cut, heal, propose, members]
+  hint: Connect D again before A gives up.
+  closing: >-
+    D caught up without a vote, and then the leader committed a configuration in which D votes. A
+    voter with an empty log would have raised the majority to three without helping to reach it.
+  opens: 150 ms
+  shows: [logs, servers]
 
-until: 1 s
+until: 3 s

@@ -1,12 +1,11 @@
 title: "19. Figure 8 without its rule"
 # Mutant: commit-of-earlier-term
 about: |
-  Lesson 11 showed why a leader does not count copies of old entries. In the lab, this lesson runs on
-  a Raft without this rule.
+  In the lab, this lesson runs on a Raft without the rule of lesson 11. S1 leads term 4 and has
+  committed SetX=2, an entry of term 2, because three of five servers have it.
 
-  S1 leads term 4. Soon SetX=2, an entry of term 2, is on three of five servers. S1 commits it, and a
-  client is told that it is safe. The lab reports the broken rule, although nothing is lost yet. But
-  S5 is down, and its last entry is from term 3. So the others would still vote for it.
+  Nothing is lost yet. But S5, which is down, has an entry of term 3, so the others would still vote
+  for it.
 servers: [S1, S2, S3, S4, S5]
 no-op: off
 first election timeout: {S1: 10 ms, others: 10 s}
@@ -23,11 +22,16 @@ steps:
   - at: 1 ms
     crash: S5
     cut: S1 <-> S4
-  - each time: SetX=2 is committed
-    never:
-      # Task: Make S5 the leader after SetX=2 is committed.
-      # Hint: Crash S1 after 16 ms, and restart S5. Then S5 replaces SetX=2, or never agrees with
-      # those that have applied it. The page names the property that is violated.
-      - S5 is leader
 
-until: 600 ms
+task:
+  text: Make S5 the leader, although it lacks the committed SetX=2.
+  goal: [S5 is leader, S5 has no SetX=2]
+  after: SetX=2 is committed
+  allowed: [crash, restart, cut, heal, propose]
+  hint: Crash S1 first, so that it cannot send SetX=2 to S5. Then restart S5.
+  closing: >-
+    S5 leads without an entry that was committed, which violates Leader Completeness. That is why a
+    real leader counts copies only of entries of its own term.
+  opens: 30 ms
+
+until: 1500 ms

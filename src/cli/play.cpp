@@ -106,6 +106,16 @@ std::string verdict(const Outcome& outcome, const Options& options) {
   return out + style.faint(rest) + "\n";
 }
 
+std::string taskText(const Loaded& loaded, const Outcome& outcome, const std::string& prefix) {
+  if (!loaded.scenario.task) return {};
+  const scenario::Result& result = outcome.result;
+  if (result.solved) return prefix + "task: solved at " + trace::text(*result.solved) + "\n";
+  if (!result.forbidden) return prefix + "task: not solved\n";
+  return fmt::format("{}task: not solved: `{}` in line {} is not allowed; expected {}\n", prefix,
+                     result.forbidden->key, result.forbidden->at.line,
+                     scenario::orList(loaded.scenario.task->allowed));
+}
+
 std::string failureText(const Loaded& loaded, const Outcome& outcome, const Options& options) {
   const std::uint32_t width = std::max(options.width, 60u);
   std::string out;

@@ -24,6 +24,8 @@ Outcome play(
 
 // The last line about a run: whether all was as expected.
 std::string verdict(const Outcome& outcome, const Options& options);
+// A line that begins with `prefix` and says whether the task is solved. Empty without a task.
+std::string taskText(const Loaded& loaded, const Outcome& outcome, const std::string& prefix = {});
 // The failures of a run, as lines: the place, the expectation, the actual state and the reason.
 std::string failureText(const Loaded& loaded, const Outcome& outcome, const Options& options);
 

@@ -45,9 +45,16 @@ Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& 
   explained = story.explained();
   print(page);
   if (!options.abridged || !out.result.passed() || !out.complete) {
-    print("\n" + failureText(loaded, out, options) + verdict(out, options));
+    print("\n" + failureText(loaded, out, options) + taskText(loaded, out) + verdict(out, options));
   }
   return out;
+}
+
+// The outcome without the story.
+std::string inShort(const Loaded& loaded, const Outcome& outcome, const Options& options) {
+  const std::string prefix = loaded.path + ": ";
+  return failureText(loaded, outcome, options) + taskText(loaded, outcome, prefix) + prefix +
+         verdict(outcome, options);
 }
 
 Outcome tellJson(const Loaded& loaded, const Options& options) {
@@ -83,7 +90,7 @@ int playAll(const std::vector<Loaded>& scenarios, const Options& options) {
     } else if (options.quiet) {
       Run run(loaded.scenario, options.run);
       outcome = play(run);
-      print(failureText(loaded, outcome, options) + loaded.path + ": " + verdict(outcome, options));
+      print(inShort(loaded, outcome, options));
     } else {
       const std::string rule = style.faint(std::string(options.width, '-'));
       if (played != 0) print(options.abridged ? "\n" : "\n" + rule + "\n\n");
@@ -158,8 +165,7 @@ int writePage(const std::vector<Loaded>& scenarios, const Options& options) {
     if (!outcome.complete) return exitInterrupted;
     runs.push_back(recording.finish(loaded.path, loaded.text));
     if (!outcome.result.passed()) code = exitFails;
-    outcomes +=
-        failureText(loaded, outcome, options) + loaded.path + ": " + verdict(outcome, options);
+    outcomes += inShort(loaded, outcome, options);
   }
   const std::string page = page::htmlOf(titleOf(scenarios[0]) + " · Raftlab", runs);
   if (!writeFile(options.html, page, "--html: ")) return exitBadInput;

@@ -94,6 +94,7 @@ Scenario Futures::scenarioOf(std::size_t moment, std::uint64_t future) {
   // They may name what a step that is left out does.
   out.always.clear();
   out.measures.clear();
+  out.task.reset();
   return out;
 }
 

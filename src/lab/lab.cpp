@@ -30,9 +30,7 @@ Json listOf(const std::vector<scenario::Mistake>& mistakes) {
 }
 
 scenario::Read read(const File& file) {
-  scenario::ParsedYaml parsed = file.tree.finish(file.text);
-  if (!parsed.root) return {.mistakes = std::move(parsed.mistakes)};
-  return scenario::readScenario(*parsed.root);
+  return scenario::readParsed(file.tree.finish(file.text), file.text);
 }
 
 constexpr std::size_t mostMeasurements = 16;  // that are kept in memory

@@ -5,6 +5,7 @@
 #include "check/violation.h"
 #include "explain/why.h"
 #include "kv/request.h"
+#include "scenario/language/task.h"
 #include "scenario/store/store.h"
 #include "trace/json.h"
 #include "trace/sentence.h"
@@ -77,6 +78,22 @@ Json all(const std::vector<scenario::Failure>& failures) {
                    {"why", failure.why}});
   }
   return out;
+}
+
+Json taskOf(const scenario::Task& task, const scenario::Result& result) {
+  const auto timeOf = [](std::optional<Time> time) { return time ? Json(time->count()) : Json(); };
+  Json forbidden;
+  if (result.forbidden) {
+    forbidden = {{"line", result.forbidden->at.line}, {"action", result.forbidden->key}};
+  }
+  return {{"text", task.text},
+          {"hint", task.hint},
+          {"closing", task.closing},
+          {"opens", timeOf(task.opens)},
+          {"shows", task.shows},
+          {"allowed", task.allowed.empty() ? Json() : Json(allowedKinds(task))},
+          {"solved", timeOf(result.solved)},
+          {"forbidden", forbidden}};
 }
 
 }  // namespace
@@ -326,26 +343,27 @@ std::string Recording::part(std::string_view path, std::string_view text) {
     servers.push_back(names_.of(id));
     timeouts.push_back({settings.electionTimeoutMin.count(), settings.electionTimeoutMax.count()});
   }
-  const Json out = {{"title", scenario.title.empty() ? std::string(path) : scenario.title},
-                    {"about", scenario.about},
-                    {"path", path},
-                    {"seed", trace::text(result.seed)},  // JavaScript's numbers have 53 bits
-                    {"end", result.end.count()},
-                    {"digest", std::to_string(digest_)},
-                    {"servers", servers},
-                    {"electionTimeouts", timeouts},
-                    {"scenario", text},
-                    {"properties", properties()},
-                    {"deeds", take(deeds_)},
-                    {"sentences", take(sentences_)},
-                    {"marks", take(marks_)},
-                    {"notes", take(notes_)},
-                    {"changes", takeChanges()},
-                    {"flights", take(flights_)},
-                    {"steps", take(steps_)},
-                    {"failures", all(result.failures)},
-                    {"texts", take(texts_)},
-                    {"answers", take(answers_)}};
+  Json out = {{"title", scenario.title.empty() ? std::string(path) : scenario.title},
+              {"about", scenario.about},
+              {"path", path},
+              {"seed", trace::text(result.seed)},  // JavaScript's numbers have 53 bits
+              {"end", result.end.count()},
+              {"digest", std::to_string(digest_)},
+              {"servers", servers},
+              {"electionTimeouts", timeouts},
+              {"scenario", text},
+              {"properties", properties()},
+              {"deeds", take(deeds_)},
+              {"sentences", take(sentences_)},
+              {"marks", take(marks_)},
+              {"notes", take(notes_)},
+              {"changes", takeChanges()},
+              {"flights", take(flights_)},
+              {"steps", take(steps_)},
+              {"failures", all(result.failures)},
+              {"texts", take(texts_)},
+              {"answers", take(answers_)}};
+  if (scenario.task) out["task"] = taskOf(*scenario.task, result);
   std::string json = out.dump(-1, ' ', false, Json::error_handler_t::replace);
   json.pop_back();
   return json + ",\"facts\":[" + std::exchange(facts_, "") + "]}";

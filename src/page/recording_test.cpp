@@ -186,6 +186,24 @@ TEST(Recording, OfEqualRunsIsTheSameToTheByte) {
   EXPECT_EQ(htmlOf("A run", {once}), htmlOf("A run", {once}));
 }
 
+TEST(Recording, HasTheTaskAndWhetherItIsSolved) {
+  const auto runOf = [](const std::string& text) {
+    return Json::parse(witness(scenarioOf(text), {}, nowhere).text);
+  };
+  const std::string steps = "steps:\n  - {at: 20 ms, crash: C}\n";
+  EXPECT_FALSE(runOf(steps).contains("task"));
+  EXPECT_EQ(runOf(steps + "task: {text: Stop C., goal: C is down}")["task"], Json::parse(R"({
+    "text": "Stop C.", "hint": "", "closing": "", "opens": null, "shows": ["logs"],
+    "allowed": null, "solved": 20000, "forbidden": null})"));
+  const std::string strict =
+      "task: {text: Stop C., goal: C is down, allowed: [cut, heal], hint: H, closing: C, "
+      "opens: 5 ms, shows: servers}";
+  EXPECT_EQ(runOf(steps + strict)["task"], Json::parse(R"({
+    "text": "Stop C.", "hint": "H", "closing": "C", "opens": 5000, "shows": ["servers"],
+    "allowed": ["cut", "cut one way", "mend", "heal"], "solved": null,
+    "forbidden": {"line": 2, "action": "crash"}})"));
+}
+
 TEST(Html, KeepsWhatARunSaysOutOfItsMarkup) {
   const Witnessed run = witness(scenarioOf(strange), {}, nowhere);
   const std::string html = htmlOf("</title><script>alert(1)</script>", {run.text});

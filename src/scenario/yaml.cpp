@@ -152,9 +152,7 @@ ParsedYaml parseYaml(const std::string& text) {
 }
 
 Read readYaml(const std::string& text, Contradictions contradictions) {
-  ParsedYaml parsed = parseYaml(text);
-  if (!parsed.root) return {.mistakes = std::move(parsed.mistakes)};
-  return readScenario(*parsed.root, contradictions);
+  return readParsed(parseYaml(text), text, contradictions);
 }
 
 }  // namespace raft::scenario

@@ -22,7 +22,11 @@ struct ParsedYaml {
 
 ParsedYaml parseYaml(const std::string& text);
 
-// parseYaml() and readScenario(), with the mistakes of both.
+// readScenario() for the tree of `text`, with the warnings about its comments.
+Read readParsed(ParsedYaml parsed, const std::string& text,
+                Contradictions = Contradictions::AreMistakes);
+
+// parseYaml() and readParsed(), with the mistakes of both.
 Read readYaml(const std::string& text, Contradictions = Contradictions::AreMistakes);
 
 // Turns the events of a parser into a tree, or into the mistakes of the text.

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "scenario/language/task.h"
 #include "scenario/language/words.h"
 #include "scenario/yaml.h"
 
@@ -356,6 +357,15 @@ ParsedYaml YamlTree::finish(const std::string& text) const {
   }
   ParsedYaml out{.mistakes = mistakes.sorted()};
   if (out.mistakes.empty()) out.root = first_.root;
+  return out;
+}
+
+Read readParsed(ParsedYaml parsed, const std::string& text, Contradictions contradictions) {
+  if (!parsed.root) return {.mistakes = std::move(parsed.mistakes)};
+  Read out = readScenario(*parsed.root, contradictions);
+  if (!out.scenario) return out;
+  std::ranges::move(ignoredTasks(text, *parsed.root, *out.scenario),
+                    std::back_inserter(out.scenario->warnings));
   return out;
 }
 

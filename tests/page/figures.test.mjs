@@ -32,7 +32,7 @@ test("Figure 7 is whole", async () => {
     D: "1 1 1 4 4 5 5 6 6 6 7 7", E: "1 1 1 4 4 4 4", F: "1 1 1 2 2 2 3 3 3 3 3",
   };
   const page = await open(file, { hash: "#fact=1" });
-  await goTo(page, runs, 0, until(55));
+  await goTo(page, runs, 0, until(53));
   assert.deepEqual(await seen(page, ".id"), figure);
   await isAccessible(page, "Figure 7");
   for (const size of sizes) {

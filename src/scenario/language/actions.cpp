@@ -203,7 +203,7 @@ std::vector<ActionField> allActions() {
       action("expect", &Expect::conditions, conditions(Moment::One)),
       action("why", &AskWhy::conditions, conditions(Moment::Any)),
       action("always", &Watch::conditions, conditions(Moment::Any), &Watch::never, false),
-      action("never", &Watch::conditions, conditions(Moment::Any), &Watch::never, true),
+      action("never", &Watch::conditions, forbiddenConditions(), &Watch::never, true),
   };
 }
 

@@ -198,12 +198,12 @@ Form<check::Property> property() {
 
 // Conditions that must hold at all times, or at the end. `kind` is Expect or Watch.
 template <class Kind>
-Field<Scenario> expectation(std::string_view key, Moment moment,
+Field<Scenario> expectation(std::string_view key, const Form<std::vector<Condition>>& form,
                             std::vector<Action> Scenario::*place, Kind kind) {
   return {key,
           [=](Reading& in, const Value& value, Scenario& out) {
             Kind is = kind;
-            is.conditions = conditions(moment).read(in, value);
+            is.conditions = form.read(in, value);
             (out.*place).push_back({.at = value.at, .what = std::move(is)});
           },
           [=](const Scenario& scenario, const ServerNames& names) {
@@ -232,12 +232,14 @@ std::vector<Field<Scenario>> allFields() {
       {"sessions", sessions,
        numberUpTo(1'000'000, "how many sessions there may be", "room for 1 to 1000000 sessions")},
       steps(),
-      expectation("always", Moment::Any, &Scenario::always, Watch{}),
-      expectation("never", Moment::Any, &Scenario::always, Watch{.never = true, .conditions = {}}),
-      expectation("expect", Moment::End, &Scenario::atEnd, Expect{}),
+      expectation("always", conditions(Moment::Any), &Scenario::always, Watch{}),
+      expectation("never", forbiddenConditions(), &Scenario::always,
+                  Watch{.never = true, .conditions = {}}),
+      expectation("expect", conditions(Moment::End), &Scenario::atEnd, Expect{}),
       {"violates", &Scenario::violates, oneOrMore(property())},
       {"until", &Scenario::until, positive(moment())},
       {"measure", &Scenario::measures, measures()},
+      {"task", &Scenario::task, task()},
   };
   std::ranges::copy(more, std::back_inserter(out));
   return out;

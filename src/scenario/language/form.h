@@ -204,6 +204,10 @@ Form<std::vector<Measure>> measures();
 enum class Moment : std::uint8_t { Any, One, End };
 Form<std::vector<Condition>> conditions(Moment moment);
 
+// A lesson's task, and the conditions of `never`, which may be meant as one (task.cpp).
+Form<Task> task();
+Form<std::vector<Condition>> forbiddenConditions();
+
 // Settings of links (links.cpp).
 enum class When : std::uint8_t { BeforeTheRun, InTheRun };
 Form<NetworkPatch> network(When when);

@@ -198,7 +198,10 @@ class ConditionReader {
   ConditionReader(Reading& in, Moment moment) : in_(in), moment_(moment) {}
 
   std::vector<Condition> all(const Value& value) && {
-    in_.eachItem(value, "a condition", [&](const Value& one) { read(one); });
+    // A list may stand in a list, where the advice on "A is up and B is down" puts it.
+    in_.eachItem(value, "a condition", [&](const Value& some) {
+      in_.eachItem(some, "a condition", [&](const Value& one) { read(one); });
+    });
     return std::move(out_);
   }
 

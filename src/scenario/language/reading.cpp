@@ -18,6 +18,7 @@ constexpr KnownMapping mappings[] = {
     {"a client", "to a client, under `clients`", "interval timeout requests session commands keys"},
     {"a server's start", "to a server, under `start`", "term votedFor"},
     {"a measurement", "to a measurement, under `measure`", "from"},
+    {"a task", "under `task`", "text goal allowed hint closing opens shows"},
     {"a partition", "under `partition`", "groups bridge"},
     {"a membership change", "to a step, under `members`", "add learner remove"},
 };

@@ -188,6 +188,24 @@ struct Measure {
 // The unit of its results: "ms", or what it counts.
 std::string_view unitOf(Measure::What what);
 
+// What a lesson asks of its learner, who solves it by adding steps.
+struct Task {
+  std::string text = {};
+  std::vector<Condition> goal = {};       // all must hold at the same moment,
+  std::vector<Condition> after = {};      // once all of these have held
+  std::vector<std::string> allowed = {};  // kinds of action, as in the file; empty: all
+  std::string hint = {};
+  std::string closing = {};                   // explains the result
+  std::optional<Time> opens = {};             // the moment that the lab shows first
+  std::vector<std::string> shows = {"logs"};  // the panels beside the ring
+};
+
+// An action of a step that the task does not allow.
+struct ForbiddenAction {
+  Position at = {};
+  std::string key = {};  // "crash"
+};
+
 // The settings of a client, with its requests.
 struct ClientSettings : sim::ClientSettings, StoreRequests {
   bool operator==(const ClientSettings&) const = default;
@@ -218,6 +236,7 @@ struct Scenario {
   std::vector<Measure> measures = {};
   Warnings warnings = {};
   check::Judges judges = {};  // of a hunt, not in the file
+  std::optional<Task> task = {};
 };
 
 // What servers are called that have no names: A, B, C …; of more than 26: s1, s2, s3 …

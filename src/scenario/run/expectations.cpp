@@ -86,6 +86,7 @@ void Run::lookAround() {
   if (!measured_.empty()) lookAtMeasures();
   if (!repetitions_.empty()) lookAtRepetitions();
   if (!watches_.empty()) lookAtWatches();
+  if (followsTask()) lookAtTask();
   if (options_.rules && !further_ && checkers_.judges.properties) {
     if (std::optional<sim::Broken> broken = options_.rules->broken(world_)) {
       further_ = {.property = check::Property::Own,

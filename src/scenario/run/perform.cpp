@@ -286,6 +286,7 @@ struct Run::Doing {
       if (!setLinks(links, {}, action.up)) {
         return refuse("% is %", text, action.up ? "not cut" : "cut already");
       }
+      run.lookAtCut(at);
     }
   }
   void operator()(const ChangeNetwork& action) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "scenario/language/task.h"
 #include "scenario/language/words.h"
 
 namespace raft::scenario {
@@ -48,6 +49,7 @@ bool namesEvents(const Scenario& scenario) {
     });
   };
   return anyIn(scenario.always) ||
+         (scenario.task && (any(scenario.task->goal) || any(scenario.task->after))) ||
          std::ranges::any_of(
              scenario.measures,
              [&](const Measure& each) { return any(each.from) || any(each.until); }) ||
@@ -79,6 +81,7 @@ Run::Run(const Scenario& scenario, const RunOptions& options)
       happenings_(namesEvents(scenario) || (options.followed && isEvent(*options.followed))),
       tally_(scenario.measures) {
   for (const Measure& each : scenario.measures) measured_.push_back({.of = each});
+  result_.forbidden = firstForbidden(scenario);
   drawFrom(seed_);
   checkers_.judges = options.judges;
   if (options.judges.specification) checkers_.conformance.emplace(world_.size());
@@ -102,8 +105,10 @@ void Run::setUp() {
   act(Step{}, {.what = ChangeNetwork{{.links = scenario_->links}}});
   narrator_ = narrator;
   baseline_ = baselineOf(world_, happenings_);
+  taskSince_ = baseline_;
   for (const Action& action : scenario_->always) act(Step{}, action);
   lookAtMeasures();
+  if (followsTask()) lookAtTask();
   noteViolations();  // of the first logs
 }
 
@@ -171,7 +176,8 @@ void Run::advance(trace::Narrator* narrator) {
 void Run::advanceByStep(trace::Narrator* narrator) {
   const Step* step = next_ == scenario_->steps.size() ? nullptr : &scenario_->steps[next_];
   const bool looks = !watches_.empty() || !repetitions_.empty() || !measured_.empty() ||
-                     options_.rules || (step && (step->repeats() || !step->when.empty()));
+                     followsTask() || options_.rules ||
+                     (step && (step->repeats() || !step->when.empty()));
   if (setUp_ && !broken_ && !looks) {
     narrator_ = narrator;
     const Time end = std::min(step ? timeOf(*step) : ownEnd(), fixedEnd());

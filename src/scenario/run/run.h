@@ -56,6 +56,9 @@ struct Result {
   std::uint64_t events = 0;
   std::uint64_t seed = 0;
   Time end = Time(0);
+  // Of the scenario's task. With a forbidden action, it is not solved.
+  std::optional<Time> solved = {};
+  std::optional<ForbiddenAction> forbidden = {};
 
   bool passed() const { return failures.empty() && violations.empty(); }
 };
@@ -201,6 +204,11 @@ class Run : private trace::Observers<Run> {
   Time answersEnd() const;   // and until then for the answers to requests
   std::pair<Time, Time> spanOf(const Measured&) const;
 
+  // goal.cpp
+  bool followsTask() const;
+  void lookAtTask();
+  void lookAtCut(Position at);
+
   const Scenario* scenario_;
   RunOptions options_;
   std::uint64_t seed_;
@@ -237,6 +245,8 @@ class Run : private trace::Observers<Run> {
   std::optional<Time> measuresEnded_ = {};  // see endMeasures()
   Tally tally_;
   Result result_ = {};
+  bool goalCounts_ = false;  // the task's `after` has held
+  Baseline taskSince_ = {};  // then; before that, at the start
 };
 
 }  // namespace raft::scenario

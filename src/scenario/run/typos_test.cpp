@@ -62,7 +62,7 @@ class Words {
     for (std::size_t i = 0; i < value.items.size(); ++i) {
       const bool mapping = value.isMapping();
       const std::string below = mapping ? value.keys[i].text : key;
-      if (below == "title" || below == "about" || below == "note") continue;
+      if (isAmong("title about note text hint closing", below)) continue;
       if (mapping) add(value.keys[i].at, below, key);
       add(value.items[i], below);
     }
