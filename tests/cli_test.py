@@ -169,14 +169,19 @@ class Why(Cli):
         done = run("why", path, "--at", "5ms", "there is a leader")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertTrue(done.stdout.startswith(
-            'At 5 ms, "there is a leader" does not hold:\n  No leader yet: the next election '
-            'timeout, that of A, elapses at'),
+            'At 5 ms, "there is a leader" does not hold:\n  No leader yet: no server asks'),
             done.stdout)
         for words in (["A is leader"], ["A", "is", "leader"]):
             done = run("why", path, *words)
             self.assertTrue(done.stdout.startswith(
                 'At 1.1 s, "A is leader" holds:\n  A leads term 1: a majority voted for it'),
                 done.stdout)
+
+    def test_a_question_is_answered_with_what_is_so(self):
+        path = self.file("my.yaml", FAILS)
+        for time, head in (("5ms", "At 5 ms, A is not leader:"), ("1s", "At 1 s, A is leader:")):
+            done = run("why", path, "--at", time, "Why is A not leader?")
+            self.assertTrue(done.stdout.startswith(head), done.stdout)
 
     def test_what_cannot_be_answered_is_refused(self):
         path = self.file("my.yaml", FAILS)

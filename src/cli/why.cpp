@@ -17,9 +17,9 @@ int why(const Options& options) {
   if (scenarios.empty()) return exitBadInput;
   printError(scenarios[0].warnings);
   const scenario::Scenario& scenario = scenarios[0].scenario;
-  const scenario::Parsed<scenario::Condition> condition =
-      scenario::parseCondition(fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " ")),
-                               scenario::castOf(scenario));
+  const std::string asked = fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
+  const scenario::Cast cast = scenario::castOf(scenario);
+  const scenario::Parsed<scenario::Condition> condition = scenario::parseQuestion(asked, cast);
   if (!condition.value) return refuse("{}", condition.wrong);
 
   scenario::RunOptions settings = options.run;
@@ -32,9 +32,13 @@ int why(const Options& options) {
   }
   if (interrupted()) return exitInterrupted;
   const scenario::Explanation is = run.why(*condition.value);
+  // "Does not hold" would be a double negation for "Why is A not leader?".
+  const std::string head =
+      scenario::isQuestion(asked, cast)
+          ? is.verdict
+          : fmt::format("\"{}\" {}", condition.value->text, is.holds ? "holds" : "does not hold");
   print(options.style().bold(
-      options.shown(fmt::format("At {}, \"{}\" {}:\n", scenario::durationText(run.world().now()),
-                                condition.value->text, is.holds ? "holds" : "does not hold"))));
+      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(run.world().now()), head))));
   for (const std::string& sentence : is.answer) {
     print(wrapped(options.shown(sentence), std::max(options.width, 60u), 2));
   }

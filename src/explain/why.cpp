@@ -1,4 +1,4 @@
-// Why there is a leader or none, and how a server came to its role, its vote and its term.
+// How a server came to its role, its vote and its term.
 #include <algorithm>
 
 #include "explain/why_world.h"
@@ -9,26 +9,6 @@ namespace raft::explain {
 using namespace trace;
 
 namespace {
-
-// Whether it asks for pre-votes.
-bool canvasses(const Server& server) {
-  const Follower* follower = server.as<Follower>();
-  return follower && follower->beyond.canvass;
-}
-
-// The state of the election of a candidate, or of a follower that asks for pre-votes.
-void sayCandidacy(const Server& server, Sentences& answer) {
-  if (const Candidate* candidate = server.as<Candidate>()) {
-    const ServerSet& votes = candidate->votesGranted;
-    answer.say("% is a candidate in term % with the votes of %: % (§5.2).", server.id,
-               server.currentTerm, votes, shareAndMajority(votes, server.configuration));
-  } else if (canvasses(server)) {
-    const ServerSet& votes = server.as<Follower>()->beyond.canvass->granted;
-    answer.say("% asks who would vote for it in term %: so far % would, % (thesis §9.6).",
-               server.id, server.currentTerm + 1, votes,
-               shareAndMajority(votes, server.configuration));
-  }
-}
 
 // A server that has just heard from its leader votes for no other server.
 void sayContentment(const Server& server, Sentences& answer) {
@@ -44,88 +24,101 @@ void sayContentment(const Server& server, Sentences& answer) {
                  : "refuses pre-votes to others (thesis §9.6).");
 }
 
-// The server whose election timeout elapses next.
-std::optional<ServerId> nextToStand(const View& view) {
-  std::optional<ServerId> next;
-  for (ServerId id : running(view)) {
-    if (view[id].isLeader() || !view[id].mayStand()) continue;
-    if (!next || view.due[id.value - 1] < view.due[next->value - 1]) next = id;
-  }
-  return next;
-}
-
-// A leader is possible. Tells the state of the elections.
-void sayHowElectionsStand(Sentences& answer) {
+// The leader that it follows, or does not know of.
+void sayWhoLeads(const Server& server, Sentences& answer) {
   const View& view = answer.view;
-  const ServerSet up = running(view);
-  const ServerSet asking = those(up, [&](ServerId id) { return canvasses(view[id]); });
-  for (ServerId id : up - asking) sayCandidacy(view[id], answer);
-  for (ServerId id : asking) sayCandidacy(view[id], answer);
-  Term highest;
-  for (ServerId id : up) highest = std::max(highest, view[id].currentTerm);
-  std::string votes;
-  ServerSet votedFor;
-  for (ServerId id : up) {
-    const Server& server = view[id];
-    if (server.currentTerm != highest || !server.votedFor) continue;
-    votes += (votes.empty() ? "" : ", ") + view.phrase("% for %", id, server.votedFor);
-    votedFor.insert(*server.votedFor);
+  const Server* leader = leaderOf(view);
+  const std::optional<ServerId> its = server.leader();
+  const bool follows = leader && its == leader->id && leader->currentTerm == server.currentTerm;
+  if (leader && !follows && leader->currentTerm >= server.currentTerm) {
+    const std::string silence = whyNoTalk(view, leader->id, server.id);
+    answer.say("% leads term %, but % does not know that% (§5.2).", leader->id, leader->currentTerm,
+               server.id, silence.empty() ? "" : ": " + silence);
   }
-  if (votedFor.size() > 1) answer.say("The votes of term % are split: %.", highest, votes);
-  if (const std::optional<ServerId> next = nextToStand(view)) {
-    answer.say("The next election timeout, that of %, elapses at %.", next,
-               view.due[next->value - 1]);
-  }
+  if (!its) return;
+  const bool leads = view[*its].isLeader() && view[*its].currentTerm == server.currentTerm;
+  answer.say("% follows %, the leader of term %% (§5.2).", server.id, its, server.currentTerm,
+             !view.up.contains(*its)      ? ", which is down"
+             : view.paused.contains(*its) ? ", which is paused"
+             : !leads                     ? ", which has lost that role"
+                                          : "");
 }
 
-// No server reaches a majority: too few run, or too few reach each other.
-void sayHowFewMeet(Sentences& answer) {
+// Whether its links or its log keep it from winning. If so, tells it.
+bool sayWhatItLacks(const Server& server, Sentences& answer) {
   const View& view = answer.view;
-  const Configuration needed = configurationOf(view);
-  const ServerSet up = running(view) & votersOf(view);
-  ServerSet largest;
-  for (ServerId id : up) {
-    const ServerSet with = company(view, id);
-    if (with.size() > largest.size()) largest = with;
+  if (isMajority(company(view, server.id), server.configuration)) {
+    return sayOldLog(server.id, answer);
   }
-  if (up.empty()) {
-    answer.say("No leader: no server runs.");
-  } else if (!isMajority(up, needed)) {
-    answer.say("No leader: only % {runs|run}, % (§5.2).", up, shareAndMajority(up, needed));
-  } else if (largest.size() == 1) {
-    answer.say("No leader: no two servers reach each other (§5.2).");
-  } else {
-    answer.say("No leader: at most % reach each other, % (§5.2).", largest,
-               shareAndMajority(largest, needed));
-  }
+  answer.say("% % (§5.2).", server.id, reachOf(view, server.id));
+  return true;
 }
 
-// The part in elections of a server that may start one and does not lead.
-void sayWhatItDoes(const Server& server, Sentences& answer) {
-  const Follower* follower = server.as<Follower>();
-  if (follower && follower->leaderId) {
-    answer.say("% follows %, the leader of term % (§5.2).", server.id, follower->leaderId,
-               server.currentTerm);
-  } else if (!follower || canvasses(server)) {
-    sayCandidacy(server, answer);
-  } else {
-    answer.say("% is a follower and starts an election when its timeout elapses, at % (§5.2).",
-               server.id, answer.view.due[server.id.value - 1]);
-  }
-}
-
-void sayWhoRefuses(const Server& server, Sentences& answer) {
+// Requires a server that runs and may start elections, and no leader.
+void sayWhyItHasNotWon(const Server& server, Sentences& answer) {
   const View& view = answer.view;
-  const ServerSet with = company(view, server.id);
-  const ServerSet willing = wouldVote(view, server.id);
-  if (!isMajority(with, server.configuration)) {
-    answer.say("It % (§5.2).", reachOf(view, server.id));
-  } else if (!isMajority(willing, server.configuration)) {
-    answer.say("% would refuse to vote for it, because its log is less up-to-date (§5.4.1).",
-               with - willing);
+  if (electable(view).empty() || !sayWhatItLacks(server, answer)) {
+    answer.append(whyNoLeader(view));
+    return sayWhoLeads(server, answer);
   }
-  for (ServerId id : with) {
+  sayCandidacy(server, answer);
+  sayWhoLeads(server, answer);
+  sayWhatComesNext(answer);
+  sayWhoIsMissing(answer);
+}
+
+// The same while another server leads.
+void sayWhyAnotherLeads(const Server& server, Sentences& answer) {
+  const View& view = answer.view;
+  sayWhoLeads(server, answer);
+  sayWhatItLacks(server, answer);
+  sayCandidacy(server, answer);
+  if (server.is<Follower>() && !server.leader() && !canvasses(server)) {
+    answer.say(
+        "% is a follower. Its election timer is set to %, and a heartbeat restarts it (§5.2).",
+        server.id, view.due[server.id.value - 1]);
+  }
+  for (ServerId id : company(view, server.id)) {
     if (id != server.id && server.leader() != view[id].leader()) sayContentment(view[id], answer);
+  }
+}
+
+// Whether it starts no election. Tells why, and if it is no member.
+bool sayWhyItStandsAside(const Server& server, Sentences& answer) {
+  const View& view = answer.view;
+  const ServerId id = server.id;
+  if (!server.settings.beyond.canLead) {
+    answer.say("% is set not to lead, so it starts no election.", id);
+    return true;
+  }
+  const std::string outside = whyNoMember(view, id);
+  if (!outside.empty()) answer.push_back(outside);
+  if (!server.mayStand()) {
+    answer.say("% % (thesis §4.2.1).", id,
+               configurationOf(view).isVoter(id)
+                   ? "does not know yet that it is a voter, so it starts no election"
+                   : "has no vote and never starts an election");
+    return true;
+  }
+  if (!outside.empty() && server.configuration.isVoter(id)) {
+    answer.say("% does not know that it was removed, and starts elections.", id);
+  } else if (!outside.empty()) {
+    answer.say("% starts elections until it knows that this is committed (thesis §4.2.2).", id);
+  }
+  if (view.paused.contains(id)) answer.say("% is paused.", id);
+  return view.paused.contains(id);
+}
+
+// Why the voter has not answered a candidate with its vote, if nothing else says why.
+void sayWhyNotYet(const Server& voter, const Server& candidate, Sentences& answer) {
+  if (!candidate.configuration.isVoter(voter.id)) {
+    answer.say("% is no voter for %, which therefore does not ask it (§6).", voter.id,
+               candidate.id);
+  } else if (candidate.as<Candidate>()->votesResponded.contains(voter.id)) {
+    answer.say("% has answered already, and % does not ask it again in term % (§5.2).", voter.id,
+               candidate.id, candidate.currentTerm);
+  } else {
+    answer.say("% would vote for % if its request arrived now (§5.2).", voter.id, candidate.id);
   }
 }
 
@@ -141,57 +134,18 @@ void sayPriority(const Server& server, Sentences& answer) {
   const std::string what =
       its.transfer && its.transfer->to == server.id ? "is transferring leadership to it"
       : !silence.empty()                            ? "cannot transfer leadership: " + silence
+      : its.changing ? "transfers no leadership during a membership change"
       : known && known->matchIndex < leader->commitIndex
-          ? view.phrase("will transfer leadership once % has all committed entries", server.id)
+          ? view.phrase("transfers leadership only once % has all committed entries", server.id)
       : wait > Duration(0)
-          ? view.phrase("has failed to transfer leadership and tries again in % at the earliest",
+          ? view.phrase("has failed to transfer leadership and waits at least % more by its clock",
                         wait)
-          : view.phrase("will transfer leadership once % could win an election", server.id);
+          : view.phrase("transfers leadership only once % could win an election", server.id);
   answer.say("Leader % has the lower priority, % < %, and % (thesis §3.10).", leader->id,
              leader->settings.beyond.priority, server.settings.beyond.priority, what);
 }
 
 }  // namespace
-
-Answer whyNoLeader(const View& view) {
-  Sentences answer(view);
-  if (const Server* leader = leaderOf(view)) {
-    const ServerId id = leader->id;
-    const Term term = leader->currentTerm;
-    const ServerSet with = company(view, id);
-    if (isMajority(with, leader->configuration)) return answer.say("% leads term %.", id, term);
-    const ServerSet others = with - ServerSet{id};
-    answer.say("% leads term % but cannot commit: % it has % (§5.3).", id, term,
-               others.empty() ? "alone" : "with " + view.names.of(others),
-               shareAndMajority(with, leader->configuration));
-    sayWhoIsMissing(answer);
-    return answer;
-  }
-  answer.append(whyElectionsFail(view));
-  const ServerSet up = running(view);
-  const ServerSet able = electable(view);
-  const ServerSet inCompany =
-      those(up, [&](ServerId id) { return isMajority(company(view, id), view[id].configuration); });
-  const ServerSet asking =
-      those(up, [&](ServerId id) { return view[id].is<Candidate>() || canvasses(view[id]); });
-  const std::optional<ServerId> next = nextToStand(view);
-  const bool possible = answer.empty() && !able.empty();
-  const bool waits = possible && asking.empty() && next && able.contains(*next);
-  if (waits) {
-    answer.say("No leader yet: the next election timeout, that of %, elapses at % (§5.2).", next,
-               view.due[next->value - 1]);
-  } else if (possible) {
-    answer.say("No leader yet, but % could win an election (§5.2).", able);
-  } else if (answer.empty() && !inCompany.empty()) {
-    answer.say("No leader: no server reaches a majority that would vote for it (§5.4.1).");
-  } else if (answer.empty()) {
-    sayHowFewMeet(answer);
-  }
-  if (possible) answer.append(whyElectionsRepeat(view));
-  if (!waits && !inCompany.empty()) sayHowElectionsStand(answer);
-  sayWhoIsMissing(answer);
-  return answer;
-}
 
 Answer whyNoVote(const View& view, ServerId voter, ServerId candidate) {
   Sentences answer(view);
@@ -201,16 +155,19 @@ Answer whyNoVote(const View& view, ServerId voter, ServerId candidate) {
   if (v.currentTerm == c.currentTerm && v.votedFor == candidate) {
     return answer.say("% has voted for % in term %.", voter, whom(candidate), v.currentTerm);
   }
+  for (ServerId id : {voter, candidate}) {
+    if (!view.up.contains(id)) return answer.say("% is down.", id);
+  }
   if (!c.is<Candidate>()) {
-    answer.say("% is a % in term % and asks for no votes.", candidate, nameOf(roleOf(c)),
-               c.currentTerm);
+    answer.say("% is a % in term % and asks for %.", candidate, nameOf(roleOf(c)), c.currentTerm,
+               canvasses(c) ? "pre-votes only" : "no votes");
   }
   if (voter == candidate) return answer;
   const std::string silence = whyNoTalk(view, candidate, voter);
   if (!silence.empty()) answer.say("They cannot reach each other: %.", silence);
   if (v.currentTerm > c.currentTerm) {
-    answer.say("% is in term % and ignores the older term % (§5.1).", voter, v.currentTerm,
-               c.currentTerm);
+    answer.say("% is in term % and refuses requests of the older term % (§5.1).", voter,
+               v.currentTerm, c.currentTerm);
   } else if (v.currentTerm == c.currentTerm && v.votedFor) {
     answer.say("% has already voted for % in term % (§5.2).", voter, whom(*v.votedFor),
                v.currentTerm);
@@ -221,9 +178,7 @@ Answer whyNoVote(const View& view, ServerId voter, ServerId candidate) {
                             view.names.of(candidate), placeIn(c.log, c.log.lastIndex())));
   }
   sayContentment(v, answer);
-  if (answer.empty()) {
-    answer.say("% has not been asked yet and would vote for % (§5.2).", voter, candidate);
-  }
+  if (answer.empty()) sayWhyNotYet(v, c, answer);
   return answer;
 }
 
@@ -233,33 +188,22 @@ Answer whyRole(const View& view, ServerId server) {
   if (!view.up.contains(server)) return answer.say("% is down.", server);
   if (s.isLeader()) {
     answer.say("% leads term %: a majority voted for it (§5.2). % still {knows|know} that.", server,
-               s.currentTerm, those(view.all(), [&](ServerId id) {
+               s.currentTerm, those(view.up, [&](ServerId id) {
                  return view[id].currentTerm == s.currentTerm && view[id].votedFor == server;
                }));
+    if (view.paused.contains(server)) answer.say("It is paused.");
     const Server* newest = leaderOf(view);
     if (!newest || newest->currentTerm <= s.currentTerm) return answer;
     return answer.say("It does not know yet that % leads the newer term % (§5.1).", newest->id,
                       newest->currentTerm);
   }
-  if (!s.settings.beyond.canLead) {
-    return answer.say("% is set not to lead, so it starts no election.", server);
-  }
-  const std::string outside = whyNoMember(view, server);
-  if (!outside.empty()) answer.push_back(outside);
-  if (!s.mayStand()) {
-    return answer.say("% has no vote and never starts an election (thesis §4.2.1).", server);
-  }
-  if (!outside.empty()) {
-    answer.say("% does not know that it was removed, and starts elections in vain.", server);
-  }
-  if (view.paused.contains(server)) answer.say("% is paused.", server);
+  if (sayWhyItStandsAside(s, answer)) return answer;
   if (view.badDisks.contains(server)) {
     answer.say(
         "%'s disk stalls or fails: it asks for votes only once its own vote is durable (§5.2).",
         server);
   }
-  sayWhatItDoes(s, answer);
-  sayWhoRefuses(s, answer);
+  leaderOf(view) ? sayWhyAnotherLeads(s, answer) : sayWhyItHasNotWon(s, answer);
   sayPriority(s, answer);
   return answer;
 }
@@ -277,9 +221,15 @@ Answer whyInTerm(const View& view, ServerId server) {
                           : "learned from a message or its disk (§5.1)");
   const Term newest =
       (*std::ranges::max_element(view.servers, {}, &Server::currentTerm))->currentTerm;
-  if (newest > s.currentTerm) {
-    answer.say("There is a newer term %, but no message of it has reached % (§5.1).", newest,
-               server);
+  if (!running(view).contains(server)) {
+    answer.say("It is %.", view.up.contains(server) ? "paused" : "down");
+  } else if (newest > s.currentTerm && s.settings.beyond.leaderStickiness) {
+    answer.say(
+        "There is a newer term %, but % adopts none from a RequestVote while it hears a "
+        "leader, and has learned it in no other way (thesis §4.2.3).",
+        newest, server);
+  } else if (newest > s.currentTerm) {
+    answer.say("There is a newer term %, but % has not learned of it (§5.1).", newest, server);
   }
   if (const std::string outside = whyNoMember(view, server); !outside.empty()) {
     answer.push_back(outside);

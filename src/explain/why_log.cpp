@@ -1,5 +1,4 @@
-// Why an entry is not committed or not applied, why two logs differ, where a snapshot ends, and why
-// a read waits (thesis §6.4).
+// Why an entry is not committed or not applied, and why two logs differ.
 #include "explain/why_world.h"
 #include "raft/quorum.h"
 
@@ -36,7 +35,7 @@ std::string whatItSends(const View& view, const Server& leader, ServerId to, Ind
   const Progress& p = leader.as<Leader>()->of(to);
   const SettingsExtensions& its = leader.settings.beyond;
   if (its.maxMessagesInFlight <= 1 || !p.beyond.waiting || index < p.nextIndex) {
-    return view.phrase("% is sending it (§5.3)", leader.id);
+    return view.phrase("% is bringing it up to date (§5.3)", leader.id);
   }
   if (!p.beyond.window) {
     return view.phrase("% is searching where the logs match, one message at a time (§5.3)",
@@ -56,10 +55,13 @@ void sayWhatHinders(const Server& leader, Place entry, Sentences& answer) {
     const Log& log = view[i].log;
     if (!silence.empty()) {
       answer.say("% lacks it: %.", i, silence);
+    } else if (view[i].currentTerm > leader.currentTerm) {
+      answer.say("% lacks it, and refuses %'s entries because it is in the newer term % (§5.1).", i,
+                 leader.id, view[i].currentTerm);
     } else if (sayForgotten(i, answer)) {
       continue;
     } else if (log.lastIndex() >= entry.index) {
-      answer.say("% has % in its place, which the leader will overwrite (§5.3).", i,
+      answer.say("% has % in its place, which the leader has not overwritten yet (§5.3).", i,
                  placeIn(log, entry.index));
     } else {
       answer.say("%'s log ends at index %; %.", i, log.lastIndex(),
@@ -92,28 +94,80 @@ void sayWhatLeaderKnows(const Server& leader, Place entry, Sentences& answer) {
     answer.say("It should be committed: this is a mistake in the protocol's code.");
     return;
   }
-  if (isMajority(known, leader.configuration)) {
-    answer.say(
-        "It is from term %, and a leader counts copies only of entries from its current term, here "
-        "% (§5.4.2).",
-        entry.term, leader.currentTerm);
-    answer.say("The first entry of term % that a majority holds will commit it, too.",
-               leader.currentTerm);
-    return;
-  }
+  sayWhoseDiskHinders(entry, answer);
   if (!unheard.empty()) {
-    answer.say("Leader % has not heard yet that % {holds|hold} it (§5.3).", leader.id, unheard);
+    answer.say("Leader % has not heard yet that % {holds|hold} entry % (§5.3).", leader.id, unheard,
+               entryText(entry.index, entry.term));
   }
-  if (!answer.view.badDisks.empty()) return sayWhoseDiskHinders(entry, answer);
-  if (known.contains(leader.id)) return;
+  for (ServerId id : unheard) {
+    const std::string silence = whyNoTalk(answer.view, leader.id, id);
+    if (!silence.empty()) answer.say("It gets no answer from %: %.", id, silence);
+  }
+  if (known.contains(leader.id) || !leader.configuration.isVoter(leader.id)) return;
   answer.say("Leader % does not count itself before the entry is on its disk (thesis §10.2.1).",
              leader.id);
+}
+
+// A majority has the entry. The leader commits it with the first one of its own term.
+void sayWhatLeaderAwaits(const Server& leader, Place entry, Sentences& answer) {
+  Place own{entry.index, leader.currentTerm};
+  while (own.index <= leader.log.lastIndex() && leader.log.term(own.index) != own.term) ++own.index;
+  if (entry.term != own.term) {
+    answer.say(
+        "Entry % is from term %, and a leader counts copies only of entries from its current term, "
+        "here % (§5.4.2).",
+        entryText(entry.index, entry.term), entry.term, own.term);
+  }
+  if (own.index > leader.log.lastIndex()) {
+    answer.say("Leader % has no such entry yet. Committing one also commits all before it.",
+               leader.id);
+  } else if (isMajority(holders(answer.view, own), leader.configuration)) {
+    sayWhatLeaderKnows(leader, own, answer);
+  } else {
+    answer.say("No majority has % yet. Committing that also commits all before it.",
+               entryText(own.index, own.term));
+  }
+}
+
+bool hasLostADisk(const View& view) {
+  return !those(view.all(), [&](ServerId id) {
+            return view.journal->of(id).lostDisk.has_value();
+          }).empty();
 }
 
 // "Entry 1^1 is on A and B, 2 of 5 servers; a majority is 3 (§5.3)."
 void sayWhoHolds(const std::string& what, const ServerSet& have, Sentences& answer) {
   answer.say("% is on %, % (§5.3).", what, have,
              shareAndMajority(have, configurationOf(answer.view)));
+}
+
+// The leader knows that the entry is committed, and the server does not.
+Answer whyNotLearned(const View& view, const Server& leader, ServerId id, Index index) {
+  Sentences answer(view);
+  const Server& server = view[id];
+  const Log& log = leader.log;
+  const std::string silence = id == leader.id ? "" : whyNoTalk(view, leader.id, id);
+  if (!silence.empty()) {
+    return answer.say("It is committed, but % does not learn that from leader %: %.", id, leader.id,
+                      silence);
+  }
+  if (server.currentTerm > leader.currentTerm) {
+    return answer.say("It is committed, but % is in the newer term % and refuses leader % (§5.1).",
+                      id, server.currentTerm, leader.id);
+  }
+  if (sayForgotten(id, answer)) return answer;
+  if (server.log.lastIndex() < log.baseIndex()) {
+    return answer.say(
+        "%'s log ends at index %, and the leader's begins after %: % needs the leader's snapshot, "
+        "which arrives in chunks (§7).",
+        id, server.log.lastIndex(), entryText(log.baseIndex(), log.baseTerm()), id);
+  }
+  if (index >= log.baseIndex() && !server.log.matches(index, log.term(index))) {
+    return answer.say("% does not have % yet (§5.3).", id, placeIn(log, index));
+  }
+  return answer.say(
+      "% has %, but has yet to learn from an AppendEntries that it is committed (§5.3).", id,
+      placeIn(log, index));
 }
 
 }  // namespace
@@ -132,7 +186,7 @@ Answer whyNotCommitted(const View& view, Index index) {
     const bool lost = !isMajority(have, configurationOf(view));
     // While the members change, the majority that committed it may be one of other voters.
     if (!lost || source.configurationIndex <= source.commitIndex) {
-      sayWhoHolds(lost ? "Servers have lost it: it" : "It", have, answer);
+      sayWhoHolds(lost && hasLostADisk(view) ? "Servers have lost it: it" : "It", have, answer);
     }
     if (!leader || leader->commitIndex >= index || !have.contains(leader->id)) return answer;
     return answer.say(
@@ -147,12 +201,18 @@ Answer whyNotCommitted(const View& view, Index index) {
   }
   const Place entry{index, source.log.term(index)};  // snapshots only replace committed entries
   const ServerSet have = holders(view, entry);
-  sayWhoHolds("Entry " + placeIn(source.log, index), have, answer);
-  if (!leader) return answer.say("Only a leader commits (§5.3).").append(whyNoLeader(view));
+  const std::string what = "Entry " + placeIn(source.log, index);
+  if (!leader) {
+    answer.say("Only a leader commits, and there is none (§5.3).");
+    sayWhoHolds(what, have, answer);
+    return answer.append(whyNoLeader(view));
+  }
   if (isMajority(have, leader->configuration)) {
-    sayWhatLeaderKnows(*leader, entry, answer);
+    sayWhatLeaderAwaits(*leader, entry, answer);
+    sayWhoHolds(what, have, answer);
     return answer;
   }
+  sayWhoHolds(what, have, answer);
   sayWhatHinders(*leader, entry, answer);
   sayWhoseDiskHinders(entry, answer);
   if (entry.term == leader->currentTerm) return answer;
@@ -164,15 +224,23 @@ Answer whyNotCommitted(const View& view, Index index) {
 
 Answer whyNotCommitted(const View& view, Index index, Term term) {
   const Server& source = view[authority(view)];
-  if (source.log.matches(index, term)) return whyNotCommitted(view, index);
+  const bool isReplaced = isCommitted(view, index) && !view.committed->matches(index, term);
+  if (!isReplaced && (isCommitted(view, index) || source.log.matches(index, term))) {
+    return whyNotCommitted(view, index);
+  }
   const ServerSet have = those(view.all(), [&](ServerId id) {
-    return view[id].log.matches(index, term) && index <= view[id].log.lastIndex();
+    return holds(view, id, {index, term});
   });
   std::string what = entryText(index, term);
-  if (!have.empty() && index > view[*have.begin()].log.baseIndex()) {
-    what = entriesInFull(index, view[*have.begin()].log.between(index, index));
+  const Log& log = view[have.empty() ? source.id : *have.begin()].log;
+  if (index > log.baseIndex() && log.matches(index, term)) {
+    what = entriesInFull(index, log.between(index, index));
   }
   Sentences answer(view);
+  if (isReplaced) {
+    return answer.say("Entry % can never be committed: % is committed in its place (§5.4.3).", what,
+                      placeIn(*view.committed, index));
+  }
   sayWhoHolds("Entry " + what, have, answer);
   for (ServerId id : have& running(view)) {
     const Server& server = view[id];
@@ -213,16 +281,27 @@ Answer whyHeld(const View& view, Index index, Term term) {
 Answer whyNotApplied(const View& view, ServerId id, Index index) {
   Sentences answer(view);
   const Server& server = view[id];
+  const Server* leader = leaderOf(view);
   if (server.lastApplied >= index && index > Index{0}) {
+    if (view.up.contains(id) && finishedBy(view, id) < index) {
+      return answer.say("%'s state machine is slow and has not finished index % yet.", id, index);
+    }
     return answer.say("% has applied index %.", id, index);
   }
-  if (const std::string outside = whyNoMember(view, id); !outside.empty()) return {outside};
+  const std::string outside = whyNoMember(view, id);
+  if (!outside.empty() && &server != leader) return {outside};
   if (!isCommitted(view, index)) return whyNotCommitted(view, index);
   const std::string what = placeIn(*view.committed, index);
-  const Server* leader = leaderOf(view);
+  if (!running(view).contains(id)) {
+    return answer.say("Entry % is committed, but %.", what, whyNoTalk(view, id, id));
+  }
   if (!leader) {
     answer.say("Entry % is committed, but there is no leader to tell % (§5.3).", what, id);
     return answer.append(whyNoLeader(view));
+  }
+  if (!holds(view, leader->id, {index, view.committed->term(index)})) {
+    return answer.say("Entry % is committed, but % leads the older term % and lacks it (§5.4).",
+                      what, leader->id, leader->currentTerm);
   }
   if (leader->commitIndex < index) {
     return answer.say(
@@ -230,25 +309,7 @@ Answer whyNotApplied(const View& view, ServerId id, Index index) {
         "own term (§5.4.2).",
         what, leader->id);
   }
-  const Log& log = leader->log;
-  const std::string silence = id == leader->id ? "" : whyNoTalk(view, leader->id, id);
-  if (!silence.empty()) {
-    return answer.say("It is committed, but % does not learn that from leader %: %.", id,
-                      leader->id, silence);
-  }
-  if (sayForgotten(id, answer)) return answer;
-  if (server.log.lastIndex() < log.baseIndex()) {
-    return answer.say(
-        "%'s log ends at index %, and the leader's begins after %: % needs the leader's snapshot, "
-        "which arrives in chunks (§7).",
-        id, server.log.lastIndex(), entryText(log.baseIndex(), log.baseTerm()), id);
-  }
-  if (index >= log.baseIndex() && !server.log.matches(index, log.term(index))) {
-    return answer.say("% does not have % yet (§5.3).", id, placeIn(log, index));
-  }
-  return answer.say(
-      "% has % and will learn from the leader's next AppendEntries that it is committed (§5.3).",
-      id, placeIn(log, index));
+  return whyNotLearned(view, *leader, id, index);
 }
 
 Answer whyLogsDiffer(const View& view, ServerId one, ServerId other) {
@@ -292,64 +353,6 @@ Answer whyLogsDiffer(const View& view, ServerId one, ServerId other) {
       sayForgotten(id, answer);
     }
   }
-  return answer;
-}
-
-Answer whySnapshot(const View& view, ServerId id) {
-  Sentences answer(view);
-  const Server& server = view[id];
-  const Index base = server.log.baseIndex();
-  const bool has = server.snapshot.exists();
-  if (has) {
-    answer.say("%'s snapshot covers all entries up to % (§7).", id,
-               entryText(base, server.log.baseTerm()));
-  } else {
-    answer.say("% has no snapshot.", id);
-  }
-  if (const auto& receiving = server.receiving) {
-    answer.say("It is receiving one up to % and has % byte{|s} of it (§7).",
-               entryText(receiving->lastIncludedIndex, receiving->lastIncludedTerm),
-               receiving->size);
-  }
-  const std::uint64_t applied = server.lastApplied.value - base.value;
-  const std::uint64_t after = server.settings.beyond.compactAfter;
-  answer.say("% has applied % entr{y|ies}%; % (§7).", id, applied, has ? " since" : "",
-             applied == 0 ? "so there is nothing to take a snapshot of"
-             : after == 0 ? "it takes a snapshot only on request"
-                          : "it takes a snapshot after " + text(after));
-  return answer;
-}
-
-Answer whyReadWaits(const View& view, ServerId id) {
-  Sentences answer(view);
-  const Server& server = view[id];
-  if (!view.up.contains(id)) return answer.say("% is down.", id);
-  if (view.paused.contains(id)) return answer.say("% is paused.", id);
-  if (!server.isLeader()) {
-    return answer.say("% does not lead, and only a leader answers a read.", id);
-  }
-  if (server.log.term(server.commitIndex) != server.currentTerm) {
-    answer.say(
-        "Leader % has committed no entry of its term % yet, so it does not know what is "
-        "committed (thesis §6.4).",
-        id, server.currentTerm);
-    if (server.log.lastTerm() == server.currentTerm) {
-      return answer.append(whyNotCommitted(view, server.log.lastIndex()));
-    }
-    return answer.say(
-        "Its log has no such entry before the next command, because % appends no no-op "
-        "when it is elected (§8).",
-        id);
-  }
-  if (isMajority(company(view, id), server.configuration)) {
-    return answer.say(
-        "Leader % waits until a majority has answered its heartbeats, to be certain "
-        "that it still leads (thesis §6.4).",
-        id);
-  }
-  answer.say("Leader % needs answers to its heartbeats from a majority, but % (thesis §6.4).", id,
-             reachOf(view, id));
-  sayWhoIsMissing(answer);
   return answer;
 }
 

@@ -9,6 +9,10 @@ std::string whyNoMember(const View& view, ServerId id) {
   const Configuration now = configurationOf(view);
   if (now.contains(id)) return {};
   const Server* leader = leaderOf(view);
+  if (leader && leader->id == id) {
+    return view.phrase("% is no longer a member: it leads only to commit % (thesis §4.2.2).", id,
+                       now);
+  }
   // Whether it was a member in the leader's log, or in its own.
   bool was = false;
   for (const Server* server : {&view[id], leader ? leader : &view[id]}) {
@@ -104,7 +108,7 @@ Answer whyChangeNotComplete(const View& view) {
         newcomer.id, leader.catchUp->round, server->as<Leader>()->of(newcomer.id).matchIndex,
         leader.catchUp->goal);
     const std::string silence = whyNoTalk(view, id, newcomer.id);
-    if (!silence.empty()) answer.push_back(silence + ".");
+    if (!silence.empty()) answer.say("It cannot catch up: %.", silence);
   }
   return answer;
 }
@@ -120,8 +124,7 @@ Answer whyNoVoter(const View& view, ServerId server) {
       last && (last->wish.voters.contains(server) || last->wish.removed.contains(server));
   const char* is = leader->configuration.contains(server) ? "a learner" : "not a member";
   if (asked) return answer.say("% is %.", server, is).append(whyChange(view));
-  return answer.say("% is %: nobody has asked leader % to make it a voter.", server, is,
-                    leader->id);
+  return answer.say("% is %, and leader % is not making it a voter.", server, is, leader->id);
 }
 
 }  // namespace raft::explain

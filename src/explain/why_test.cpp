@@ -105,17 +105,22 @@ TEST(Why, NoLeaderBecauseVotesAreSplit) {
                                   .retryDeadline = milliseconds(150)};
   }
   const Answer answer = whyNoLeader(world.view());
-  EXPECT_THAT(answer, testing::Contains("The votes of term 1 are split: A for A, B for B."));
-  EXPECT_THAT(answer,
-              testing::Contains("The next election timeout, that of C, elapses at 100 ms."));
+  EXPECT_EQ(answer[0], "No leader yet: the votes of term 1 are split: A for A, B for B (§5.2).");
 }
+
+const std::string waiting =
+    "No leader yet: no server asks for votes before its election timeout (§5.2).";
 
 TEST(Why, NoLeaderYet) {
   World world({});
+  View view = world.view();
+  EXPECT_THAT(whyNoLeader(view), ElementsAre(waiting));
+  view.forecast = [] { return Forecast{.server = 3, .time = milliseconds(100)}; };
   EXPECT_THAT(
-      whyNoLeader(world.view()),
+      whyNoLeader(view),
       ElementsAre(
-          "No leader yet: the next election timeout, that of A, elapses at 100 ms (§5.2)."));
+          waiting,
+          "If nothing intervenes, the next election timeout, that of C, elapses at 100 ms."));
 }
 
 TEST(Why, LeadersChangeBecauseHeartbeatsAreRarerThanTimeouts) {
@@ -136,10 +141,7 @@ TEST(Why, NoLeaderBecauseMessagesTakeLongerThanTimeouts) {
   EXPECT_THAT(answer, testing::Contains("An election takes at least 120 ms for messages, and an "
                                         "election timeout is 100 ms."));
   view.latency.assign(5, std::vector<Duration>(5, milliseconds(20)));
-  EXPECT_THAT(
-      whyNoLeader(view),
-      testing::Contains(
-          "No leader yet: the next election timeout, that of A, elapses at 100 ms (§5.2)."));
+  EXPECT_THAT(whyNoLeader(view), ElementsAre(waiting));
 }
 
 TEST(Why, ALeaderThatCanCommitNothing) {
@@ -160,7 +162,7 @@ TEST(Why, NotCommittedBecauseTooFewHoldIt) {
   EXPECT_THAT(
       whyNotCommitted(world.view(), 1),
       ElementsAre("Entry 1^1 is on A and B, 2 of 5 servers; a majority is 3 (§5.3).",
-                  "C's log ends at index 0; A is sending it (§5.3).",
+                  "C's log ends at index 0; A is bringing it up to date (§5.3).",
                   "D lacks it: the links between A and D are down.", "E lacks it: E is down."));
 }
 
@@ -169,11 +171,12 @@ TEST(Why, NotCommittedBecauseOfAnEarlierTerm) {
   World world({log, log, log}, 4);
   Leader& leader = world.lead(1);
   leader.of(2).matchIndex = leader.of(3).matchIndex = 2;
-  EXPECT_THAT(whyNotCommitted(world.view(), 2),
-              ElementsAre("Entry 2^2 is on A, B and C, 3 of 5 servers, a majority (§5.3).",
-                          "It is from term 2, and a leader counts copies only of entries from its "
-                          "current term, here 4 (§5.4.2).",
-                          "The first entry of term 4 that a majority holds will commit it, too."));
+  EXPECT_THAT(
+      whyNotCommitted(world.view(), 2),
+      ElementsAre("Entry 2^2 is from term 2, and a leader counts copies only of entries from its "
+                  "current term, here 4 (§5.4.2).",
+                  "Leader A has no such entry yet. Committing one also commits all before it.",
+                  "Entry 2^2 is on A, B and C, 3 of 5 servers, a majority (§5.3)."));
 }
 
 TEST(Why, NotCommittedBecauseTheLeaderDoesNotKnow) {
@@ -181,8 +184,8 @@ TEST(Why, NotCommittedBecauseTheLeaderDoesNotKnow) {
   World world({log, log, log});
   world.lead(1).of(2).matchIndex = 1;
   EXPECT_THAT(whyNotCommitted(world.view(), 1),
-              ElementsAre("Entry 1^1 is on A, B and C, 3 of 5 servers, a majority (§5.3).",
-                          "Leader A has not heard yet that C holds it (§5.3)."));
+              ElementsAre("Leader A has not heard yet that C holds entry 1^1 (§5.3).",
+                          "Entry 1^1 is on A, B and C, 3 of 5 servers, a majority (§5.3)."));
 }
 
 TEST(Why, NotCommittedBecauseThereIsNoSuchEntry) {
@@ -274,7 +277,7 @@ TEST(Why, InTerm) {
               ElementsAre("C is in term 1, in which it has voted for A (§5.2)."));
   EXPECT_THAT(whyInTerm(world.view(), 4),
               ElementsAre("D is in term 0, because it has heard of no election yet (§5.1).",
-                          "There is a newer term 1, but no message of it has reached D (§5.1)."));
+                          "There is a newer term 1, but D has not learned of it (§5.1)."));
 }
 
 TEST(Why, LogsDiffer) {
@@ -295,9 +298,10 @@ TEST(Why, NotApplied) {
   world.lead(1);
   world.of(1).commitIndex = world.of(1).lastApplied = 1;
   EXPECT_THAT(whyNotApplied(world.view(), 1, 1), ElementsAre("A has applied index 1."));
-  EXPECT_THAT(whyNotApplied(world.view(), 2, 1),
-              ElementsAre("B has 1^1 and will learn from the leader's next AppendEntries that it "
-                          "is committed (§5.3)."));
+  EXPECT_THAT(
+      whyNotApplied(world.view(), 2, 1),
+      ElementsAre(
+          "B has 1^1, but has yet to learn from an AppendEntries that it is committed (§5.3)."));
   EXPECT_THAT(whyNotApplied(world.view(), 3, 1), ElementsAre("C does not have 1^1 yet (§5.3)."));
   world.up.erase(1);
   EXPECT_THAT(

@@ -191,7 +191,8 @@ std::string whyNoTalk(const View& view, ServerId from, ServerId to) {
 Answer whyElectionsFail(const View& view) {
   const std::vector<ElectionTime> elections = electionTimes(view);
   const auto isSlow = [&](const ElectionTime& its) {
-    return its.sum() >= view[its.candidate].settings.electionTimeoutMax;
+    const bool isClockSlow = view.clocks[its.candidate.value - 1] < view.now;  // it waits longer
+    return !isClockSlow && its.sum() >= view[its.candidate].settings.electionTimeoutMax;
   };
   const ServerSet slowDisks = those(electable(view), [&](ServerId id) {
     const Duration bound = view[id].settings.beyond.writeTimeout;

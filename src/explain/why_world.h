@@ -16,6 +16,10 @@ ServerSet wouldVote(const View& view, ServerId id);
 ServerSet electable(const View& view);
 // The running leader with the highest term. Null if there is none.
 const Server* leaderOf(const View& view);
+// The last entry that its state machine has finished.
+inline Index finishedBy(const View& view, ServerId id) {
+  return view.applied.empty() ? view[id].lastApplied : view.applied[id.value - 1];
+}
 // The leader's record of a member. Null if it is not one, or if there is no leader.
 const Progress* progressOf(const View& view, ServerId id);
 
@@ -28,6 +32,14 @@ std::string shareAndMajority(const ServerSet& servers, const Configuration& conf
 std::string reachOf(const View& view, ServerId id);
 // Adds "C and D are down" or "E is paused". Adds nothing if all servers run.
 void sayWhoIsMissing(Sentences& answer);
+// Whether it asks for pre-votes, to start an election of its own.
+bool canvasses(const Server& server);
+// The state of the election of a candidate, or of a follower that asks for pre-votes.
+void sayCandidacy(const Server& server, Sentences& answer);
+// Whether `id` reaches a majority, but its log is too old for them (§5.4.1). If so, tells it.
+bool sayOldLog(ServerId id, Sentences& answer);
+// The next election timeout or leader, if the view has a forecast.
+void sayWhatComesNext(Sentences& answer);
 // Whether `id` has lost entries that it has acknowledged to the leader. If so, tells it.
 bool sayForgotten(ServerId id, Sentences& answer);
 // "C is down", "A's messages to C are cut off" … Empty if the two can communicate.

@@ -93,7 +93,7 @@ std::string Lab::run(std::uint32_t facts) {
 std::string Lab::why(std::uint32_t place, std::string_view question) const {
   RAFT_ASSERT(playing_, "a scenario is loaded");
   const scenario::Parsed<scenario::Condition> condition =
-      scenario::parseCondition(question, scenario::castOf(playing_->scenario));
+      scenario::parseQuestion(question, scenario::castOf(playing_->scenario));
   if (!condition.value) return textOf({{"wrong", condition.wrong}});
   const std::vector<Playing::Moment>& moments = playing_->moments;
   const auto there = std::ranges::upper_bound(moments, place, {}, &Playing::Moment::facts);
@@ -103,6 +103,7 @@ std::string Lab::why(std::uint32_t place, std::string_view question) const {
   return textOf({{"condition", condition.value->text},
                  {"time", run.world().now().count()},
                  {"holds", is.holds},
+                 {"verdict", is.verdict},
                  {"answer", is.answer}});
 }
 

@@ -273,14 +273,9 @@ void Recording::noteAnswers() {
   const auto ask = [&](const std::string& question, const explain::Answer& answer) {
     if (!answer.empty()) all.push_back({textOf(question), textOf(answer)});
   };
-  std::optional<ServerId> leader;
+  const std::optional<ServerId> leader = run_.world().leader();
   Index committed = 0;
-  for (ServerId id : view.up) {
-    const Server& server = run_.world().server(id);
-    const bool newer = !leader || run_.world().server(*leader).currentTerm < server.currentTerm;
-    if (server.is<Leader>() && newer) leader = id;
-    committed = std::max(committed, server.commitIndex);
-  }
+  for (ServerId id : view.up) committed = std::max(committed, view[id].commitIndex);
   if (!leader) ask("Why is there no leader?", explain::whyNoLeader(view));
   if (leader && run_.world().server(*leader).log.lastIndex() > committed) {
     const Index next = committed + 1;
@@ -290,14 +285,18 @@ void Recording::noteAnswers() {
             : "Why is " + entry + " not committed?",
         explain::whyNotCommitted(view, next));
   }
-  if (leader && run_.world().server(*leader).as<Leader>()->beyond.changing) {
+  // A new leader may not know yet that the change is complete.
+  const auto& change = view.journal->change();
+  const bool isComplete = change && change->state == explain::RequestState::Complete;
+  if (leader && view[*leader].as<Leader>()->beyond.changing && !isComplete) {
     ask("Why is the membership change not complete?", explain::whyChangeNotComplete(view));
   }
   if (leader) ask("Why does " + names_.of(*leader) + " lead?", explain::whyRole(view, *leader));
   for (ServerId id : view.up) {
-    if (leader && id != *leader && run_.world().server(id).leader() != leader) {
-      ask("Why is " + names_.of(id) + " not leader?", explain::whyRole(view, id));
-    }
+    if (!leader || view[id].leader() == leader) continue;
+    ask(view[id].isLeader() ? "Why does " + names_.of(id) + " lead?"
+                            : "Why is " + names_.of(id) + " not leader?",
+        explain::whyRole(view, id));
   }
   if (answered_ == all) return;
   answers_.push_back({count_ == 0 ? 0 : count_ - 1, all});

@@ -31,7 +31,7 @@ test("three actions lead to the reason why entry 3 is not committed", async () =
   const why = page.getByRole("region", { name: "Why" });
   await why.getByRole("button", { name: "Why is entry 3 not committed?" }).click();
   await why.getByRole("heading", { name: "Why is entry 3 not committed?" }).waitFor();
-  await why.getByText("At 114 ms, this does not hold.").waitFor();
+  await why.getByText("At 114 ms, entry 3 is not committed.").waitFor();
   await why.getByText(/Entry 3\^1.* is on A, 1 of 3 servers; a majority is 2/).waitFor();
   await page.close();
 });
@@ -43,9 +43,39 @@ test("the answer to a written condition changes with the moment", async () => {
   const why = page.getByRole("region", { name: "Why" });
   await why.getByRole("combobox").fill("SetX=1 is committed");
   await page.keyboard.press("Enter");
-  await why.getByText("At 114 ms, this holds.").waitFor();
+  await why.getByText("At 114 ms, SetX=1 is committed.").waitFor();
   await page.getByRole("button", { name: "To the start" }).click();
-  await why.getByText("At 0 ms, this does not hold.").waitFor();
+  await why.getByText("At 0 ms, SetX=1 is not committed.").waitFor();
+  await page.close();
+});
+
+test("each question that the page offers can be typed", async () => {
+  const page = await open(file);
+  await page.keyboard.press("End");
+  await page.keyboard.press("2");
+  await page.keyboard.press("w");
+  const why = page.getByRole("region", { name: "Why" });
+  await why.getByRole("button", { name: "Why has B voted for A?" }).waitFor();
+  for (const question of await why.locator(".ask, .q1").allInnerTexts()) {
+    await why.getByRole("combobox").fill(question);
+    await page.keyboard.press("Enter");
+    await why.locator(".own").getByRole("heading", { name: question }).waitFor();
+  }
+  await page.close();
+});
+
+test("a question does not keep a premise that has become false", async () => {
+  const page = await open(file);
+  await page.keyboard.press("End");
+  await page.keyboard.press("1");
+  await page.keyboard.press("w");
+  await page.getByRole("button", { name: "To the start" }).click();
+  const why = page.getByRole("region", { name: "Why" });
+  await why.getByRole("button", { name: "Why is A not leader?" }).click();
+  await why.getByRole("heading", { name: "Why is A not leader?" }).waitFor();
+  await page.getByRole("button", { name: "To the end" }).click();
+  await why.getByRole("heading", { name: "Why does A lead?" }).waitFor();
+  assert.doesNotMatch(await why.innerText(), /A not leader/);
   await page.close();
 });
 

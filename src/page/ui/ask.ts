@@ -52,7 +52,7 @@ export function asking(ask: Ask, changed: () => void): Asking {
     const { time, holds, verdict, answer: sentences } = reply;
     answer.replaceChildren(
       el("h3", { className: "q1" }, headings?.[holds ? "holds" : "fails"] ?? question),
-      el("p", {}, `At ${clock(time)}, ${verdict ?? `this ${holds ? "holds" : "does not hold"}`}.`),
+      el("p", {}, `At ${clock(time)}, ${verdict}.`),
       ...sentences.map((each) => el("p", { className: "small" }, ...prose(each))));
   }
 

@@ -4,6 +4,7 @@
 
 #include "kv/request.h"
 #include "scenario/answers/evaluate.h"
+#include "scenario/language/print.h"
 #include "scenario/language/vocabulary.h"
 #include "scenario/store/store.h"
 #include "trace/state.h"
@@ -192,6 +193,37 @@ bool denies(const Condition& condition) {
   return condition.negated != nobody;
 }
 
+// The sentence with a "not" more or less. With several servers, neither of the two may hold.
+Condition opposite(Condition condition) {
+  using Count = LeaderExists::Count;
+  using Outcome = ReadReturned::Outcome;
+  auto* leaders = condition.what.as<LeaderExists>();
+  auto* read = condition.what.as<ReadReturned>();
+  const bool isNobody = denies(condition) != condition.negated;
+  if (leaders && leaders->count != Count::Several) {
+    leaders->count = leaders->count == Count::None ? Count::Some : Count::None;
+  } else if (read && read->outcome != Outcome::Value) {
+    read->outcome = read->outcome == Outcome::Answered ? Outcome::Unanswered : Outcome::Answered;
+  } else if (isNobody) {
+    condition.what.visit([](auto& c) {
+      if constexpr (requires { c.who.each; }) c.who.each = Who::Each::Any;
+    });
+  } else if (!condition.what.is<LeaderIs, EntriesAre, ReachedIndex>()) {  // no words deny these
+    condition.negated = !condition.negated;
+  }
+  return condition;
+}
+
+std::string verdictOn(const Condition& condition, const Scene& scene) {
+  ServerNames names;
+  for (ServerId id : scene.all()) names.push_back(scene.names.of(id));
+  for (const Condition& each : {condition, opposite(condition)}) {
+    if (!holds(each, scene)) continue;
+    return textOf(each, names) + (each.what.is<VotedFor>() ? " in its current term" : "");
+  }
+  return scene.say("\"%\" does not hold", textOf(condition, names));
+}
+
 }  // namespace
 
 std::string insteadOf(const Condition& condition, const Scene& scene) {
@@ -279,8 +311,7 @@ explain::Answer whyIs(bool holds, const Condition& condition, const Scene& scene
   const bool so = holds != denies(condition);
   // These hold for no other reason than the state.
   const bool isPlain =
-      condition.what
-          .is<CarriedOut, ClientIsDone, EntriesAre, Follows, LogsAgree, ReachedIndex, VotedFor>();
+      condition.what.is<CarriedOut, ClientIsDone, EntriesAre, LogsAgree, ReachedIndex>();
   explain::Answer out;
   if (!so || !isPlain) out = explainAs(so, condition.what, scene);
   if (!holds && serversOf(Target{}, scene).empty() && !condition.what.is<HasState>()) {
@@ -304,7 +335,7 @@ explain::Answer whyDenied(const Condition& condition, const Scene& scene, bool n
 
 Explanation explain(const Condition& condition, const Scene& scene) {
   const bool holds = scenario::holds(condition, scene);
-  Explanation out{holds, whyIs(holds, condition, scene)};
+  Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene)};
   if (!out.answer.empty()) return out;
   const std::string state = insteadOf(condition, scene);
   for (const auto line : std::views::split(state, '\n')) {

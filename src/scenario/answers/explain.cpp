@@ -1,5 +1,6 @@
 // Why a condition holds, or why it does not.
 #include <algorithm>
+#include <functional>
 
 #include "scenario/answers/evaluate.h"
 
@@ -16,6 +17,11 @@ struct Place {
   // "2^1 (SetX=2)"
   std::string text() const { return trace::entriesInFull(index, Entries{entry}); }
 };
+
+std::optional<Place> placeOf(const EntryPattern& thing, const Log& log) {
+  const std::optional<Index> index = indexOf(thing, log, log.lastIndex());
+  return index ? std::optional(Place{*index, log[*index]}) : std::nullopt;
+}
 
 // Chooses the question for explain/why.h, by kind of condition.
 struct Explain {
@@ -63,10 +69,8 @@ struct Explain {
     const std::optional<ServerId> id = first(c.who, [&](ServerId each) { return !leads(each); });
     const std::optional<ServerId> leader = world.leader();
     if (!leader) {
-      // A server that is not a member cannot be elected, whatever the others do.
-      const bool outside =
-          id && c.who.each == Who::Each::All && !explain::whyNoMember(view, *id).empty();
-      return outside ? explain::whyRole(view, *id) : explain::whyNoLeader(view);
+      const bool isOne = id && spokenOf(c.who, scene).size() == 1;
+      return isOne ? explain::whyRole(view, *id) : explain::whyNoLeader(view);
     }
     const ServerSet others = spokenOf(c.who, scene) - ServerSet{*leader};
     if (others.size() > 1 && (others - followersOf(*leader, scene)).empty()) {
@@ -99,12 +103,22 @@ struct Explain {
   }
   Answer operator()(const VotedFor& c) const {
     const std::optional<ServerId> voter = one(c);
+    if (so && voter && c.candidate) return whyVoted(of(*voter));
+    if (so) return {};
     ServerSet candidates;
     if (c.candidate) candidates = serversOf(*c.candidate, scene);
     if (!c.candidate && voter) candidates = {*of(*voter).votedFor};
     if (candidates.empty()) return {};
     return explain::whyNoVote(view, voter.value_or(*spokenOf(c.who, scene).begin()),
                               *candidates.begin());
+  }
+  Answer whyVoted(const Server& voter) const {
+    return explain::Sentences(view).say(
+        "% has voted for % in term %: %.", voter.id, voter.votedFor, voter.currentTerm,
+        voter.votedFor == voter.id
+            ? "a candidate votes for itself (§5.2)"
+            : "a server votes for the first candidate that asks it with a log "
+              "at least as up-to-date as its own (§5.2, §5.4.1)");
   }
   Answer operator()(const InTerm& c) const { return ask(explain::whyInTerm, one(c)); }
   Answer operator()(const TermChanges&) const {
@@ -217,7 +231,9 @@ struct Explain {
     }
     return std::nullopt;
   }
+  // A committed entry comes first: the log that counts may be an old one.
   std::optional<Place> search(const EntryPattern& thing) const {
+    if (const std::optional<Place> place = placeOf(thing, *view.committed)) return place;
     return search([&](const Log& log) { return indexOf(thing, log, log.lastIndex()); });
   }
   bool differ(ServerId a, ServerId b) const { return scene.logOf(a) != scene.logOf(b); }
@@ -253,13 +269,12 @@ struct Explain {
 
   Answer operator()(const HasThing& c) const {
     if (!so && c.stage != Stage::InLog) return notReached(c.who, c.stage, c.thing);
+    const auto lacks = [&](ServerId id) { return !placeOf(c.thing, scene.logOf(id)); };
     const std::optional<Place> place = search(c.thing);
     if (!place) return inNoLog(c.thing);
     if (so && c.stage != Stage::InLog) return explain::whyNotCommitted(view, place->index);
-    if (so) return originOf(*place);
-    const auto lacks = [&](ServerId id) {
-      return !indexOf(c.thing, scene.logOf(id), of(id).log.lastIndex());
-    };
+    const std::optional<ServerId> holder = first(c.who, std::not_fn(lacks));
+    if (so) return originOf(holder ? *placeOf(c.thing, scene.logOf(*holder)) : *place);
     const std::optional<ServerId> any = first(c.who, lacks);
     const std::string outside = any ? explain::whyNoMember(view, *any) : "";
     if (!outside.empty()) return {outside};

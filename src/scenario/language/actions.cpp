@@ -201,7 +201,7 @@ std::vector<ActionField> allActions() {
       action("note", &Note::text, remark),
       action("name", name()),
       action("expect", &Expect::conditions, conditions(Moment::One)),
-      action("why", &AskWhy::conditions, conditions(Moment::Any)),
+      action("why", &AskWhy::conditions, conditions(Moment::Asked)),
       action("always", &Watch::conditions, conditions(Moment::Any), &Watch::never, false),
       action("never", &Watch::conditions, forbiddenConditions(), &Watch::never, true),
   };

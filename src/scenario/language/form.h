@@ -201,7 +201,7 @@ Form<std::vector<ClientSettings>> clients();
 Form<std::vector<Measure>> measures();
 
 // At which moments conditions are tested (read_conditions.cpp).
-enum class Moment : std::uint8_t { Any, One, End };
+enum class Moment : std::uint8_t { Any, One, End, Asked };  // Asked: any, and may be a question
 Form<std::vector<Condition>> conditions(Moment moment);
 
 // A lesson's task, and the conditions of `never`, which may be meant as one (task.cpp).

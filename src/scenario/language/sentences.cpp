@@ -75,10 +75,8 @@ const std::vector<Synonyms> synonyms = {
 constexpr std::string_view otherWords =
     "a agree all an and answered anybody anything applied are change client committed do done down "
     "entry everywhere follow for from have in logs majority membership new no no-op nobody not "
-    "nothing of "
-    "on one or paused progress read returned running same server snapshot somebody stored term the "
-    "there "
-    "to up voted";
+    "nothing of on one or paused progress read returned running same server snapshot somebody "
+    "stored term the there to up voted";
 
 // Words without much meaning. They may be missing or redundant.
 constexpr std::string_view small[] = {"a",   "the", "an",   "is",    "of",   "in", "to",
@@ -103,22 +101,6 @@ std::string withoutSynonyms(std::string_view text) {
     }
   }
   return std::string(trimmed(out));
-}
-
-// "SetX=1 is stored on A" as a sentence about A. To be stored is not to be committed (§5.4.2).
-std::string aboutTheHolders(std::string_view text) {
-  for (Tokens in(text); !in.atEnd(); in.take()) {
-    const std::string_view what = in.before();
-    if (!in.accept("is")) continue;
-    const bool denied = in.accept("not");
-    const bool stored = in.accept("stored");
-    const bool named = in.acceptAny({"on", "to", "by"});
-    if (!named && !stored) return {};
-    const std::string_view who = named ? in.rest() : in.accept("everywhere") ? "all" : "a majority";
-    const bool several = who == "all" || who.contains(" and ");
-    return filled("{} {} {}{}", who, several ? "have" : "has", denied ? "no " : "", what);
-  }
-  return {};
 }
 
 // "A has committed entry 1" as a sentence about the entry.
@@ -298,6 +280,21 @@ bool isElectionSafety(std::string_view text) {
 }
 
 }  // namespace
+
+std::string aboutTheHolders(std::string_view text) {
+  for (Tokens in(text); !in.atEnd(); in.take()) {
+    const std::string_view what = in.before();
+    if (!in.accept("is")) continue;
+    const bool denied = in.accept("not");
+    const bool stored = in.accept("stored");
+    const bool named = in.acceptAny({"on", "to", "by"});
+    if (!named && !stored) return {};
+    const std::string_view who = named ? in.rest() : in.accept("everywhere") ? "all" : "a majority";
+    const bool several = who == "all" || who.contains(" and ");
+    return filled("{} {} {}{}", who, several ? "have" : "has", denied ? "no " : "", what);
+  }
+  return {};
+}
 
 Parsed<Condition> parseCondition(std::string_view text, const Cast& cast) {
   const ParsedSentence out = parseSentence(text, cast);

@@ -100,10 +100,10 @@ steps:
     expect: SetX=1 is committed
 )"),
       "SetX=1 is committed | A has committed nothing\nB has committed nothing\nC has committed "
-      "nothing\nEntry 1^1 is on A, B and C, 3 of 3 servers, a majority (§5.3).\nLeader A has not "
-      "heard yet that B and C hold it (§5.3).\nB's disk stalls or fails, so B has the entry only "
-      "in memory and does not count (thesis §10.2.1).\nC's disk stalls or fails, so C has the "
-      "entry only in memory and does not count (thesis §10.2.1).\n");
+      "nothing\nB's disk stalls or fails, so B has the entry only in memory and does not count "
+      "(thesis §10.2.1).\nC's disk stalls or fails, so C has the entry only in memory and does not "
+      "count (thesis §10.2.1).\nLeader A has not heard yet that B and C hold entry 1^1 "
+      "(§5.3).\nEntry 1^1 is on A, B and C, 3 of 3 servers, a majority (§5.3).\n");
 }
 
 TEST(Disks, WhatCannotBeDoneFailsTheRun) {

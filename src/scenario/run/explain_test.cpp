@@ -111,9 +111,9 @@ TEST(Explain, ACommandIsCarriedOutMoreOftenThanItShould) {
 
 TEST(Explain, WhatIsCommittedAndNotKnownEverywhere) {
   const std::string at = stepAt("40 ms");
-  expectTold(at, "SetX=1 is committed on B", {"B has committed nothing\nB has 1^1 and will learn"});
+  expectTold(at, "SetX=1 is committed on B", {"B has committed nothing\nB has 1^1, but has yet"});
   expectTold(at, "{applied: [SetX=1, SetX=9]}", {"SetX=9 is in no log now."});
-  expectTold(at, "{applied: {B: [SetX=1]}}", {"B has applied nothing\nB has 1^1 and will learn"});
+  expectTold(at, "{applied: {B: [SetX=1]}}", {"B has applied nothing\nB has 1^1, but has yet"});
   expectTold(at, "SetX=1 is not committed", {"Entry 1^1 is committed, and A knows it."});
   const std::string alone = stepAt("40 ms", "crash: A");
   expectTold(alone, "entry 1 is applied on B",
@@ -220,9 +220,9 @@ TEST(Explain, ATermIsExplainedByHowAServerCameByIt) {
              {"\nB is in term 1, the term of its leader A (§5.1)."});
   expectTold(stepAt("31 ms"), "A is in term 7",
              {"\nA is in term 1, because it started an election"});
-  expectTold(cluster, "A is in term 2",
-             {"\nA is in term 1, because",
-              "\nThere is a newer term 2, but no message of it has reached A"});
+  expectTold(
+      cluster, "A is in term 2",
+      {"\nA is in term 1, because", "\nThere is a newer term 2, but A has not learned of it"});
 }
 
 TEST(Explain, WhatShouldNeverHaveBeenIsExplained) {
