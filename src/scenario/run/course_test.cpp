@@ -52,10 +52,10 @@ const std::filesystem::path folder = RAFTLAB_SCENARIOS_DIR "/course";
 // The lesson with these steps among its own, in order of time.
 Scenario with(const std::string& name, const std::string& steps) {
   std::ifstream in(folder / (name + ".yaml"));
-  Value file = parseYaml({std::istreambuf_iterator<char>(in), {}}).root.value();
+  Value file = parseYaml({std::istreambuf_iterator<char>(in), {}}).root.value_or(Value());
   const Value* own = file.find("steps");
   Value all = own ? *own : Value{.kind = Value::Kind::Sequence};
-  const Value added = parseYaml("[" + steps + "]").root.value();
+  const Value added = parseYaml("[" + steps + "]").root.value_or(Value());
   const auto timeOf = [](const Value& step) { return parseDuration(step.find("at")->text).value; };
   for (const Value& step : added.items) {
     EXPECT_TRUE(timeOf(step) >= parseDuration(file.find("task")->find("opens")->text).value)
@@ -126,8 +126,8 @@ TEST(Course, TheRuleOfFigure8MakesTheLastLessonUnsolvable) {
   Scenario wrong = with(last.name, last.wrong);
   EXPECT_EQ(solvedOf20(right), 0);
   // Nothing but the commit is missing.
-  right.task.value().after.clear();
-  wrong.task.value().after.clear();
+  if (right.task) right.task->after.clear();
+  if (wrong.task) wrong.task->after.clear();
   EXPECT_EQ(solvedOf20(right), 20);
   EXPECT_EQ(solvedOf20(wrong), 0);
 }

@@ -7,6 +7,7 @@ namespace raft::scenario {
 bool Run::followsTask() const { return scenario_->task && !result_.solved && !result_.forbidden; }
 
 void Run::lookAtTask() {
+  if (!scenario_->task) return;
   const Task& task = *scenario_->task;
   if (!goalCounts_ && allHold(task.after, taskSince_)) {
     goalCounts_ = true;

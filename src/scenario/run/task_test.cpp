@@ -91,7 +91,7 @@ task:
 )");
   Scenario again = read(textOf(scenario));
   EXPECT_TRUE(again == scenario) << textOf(scenario);
-  again.task.value().opens.reset();
+  if (again.task) again.task->opens.reset();
   EXPECT_FALSE(again == scenario);
 }
 
