@@ -73,7 +73,8 @@ test("a question does not keep a premise that has become false", async () => {
   const why = page.getByRole("region", { name: "Why" });
   await why.getByRole("button", { name: "Why is A not leader?" }).click();
   await why.getByRole("heading", { name: "Why is A not leader?" }).waitFor();
-  await page.getByRole("button", { name: "To the end" }).click();
+  await page.getByRole("button", { name: "To the start" }).focus();
+  await page.keyboard.press("End");
   await why.getByRole("heading", { name: "Why does A lead?" }).waitFor();
   assert.doesNotMatch(await why.innerText(), /A not leader/);
   await page.close();

@@ -28,7 +28,8 @@ export function questionsAt(moment: Moment): Question[] {
   const fits = ({ question }: Question): boolean => isPremiseTrue(question, moment);
   // Facts of other servers may stand between a change and the answers that know of it.
   const follows = known < answers.length && facts[answers[known]![0]]?.time === time;
-  return recorded(follows && !recorded(known - 1).every(fits) ? known : known - 1).filter(fits);
+  const isStale = known === 0 || !recorded(known - 1).every(fits);
+  return recorded(follows && isStale ? known : known - 1).filter(fits);
 }
 
 // For the questions of Recording::noteAnswers.
