@@ -100,7 +100,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   const save = exportMenu(control, around.finish);
   const circle = ring(control, tools?.ring, tools?.buttons);
   const waiting = queues(tools && ((flight, box) => tools.openMessage(flight, box)));
-  const entries = logs();
+  const entries = logs((server, index) => reasons.askAboutEntry(moment!, server, index));
   const areas: Record<string, Part> = {
     ring: circle, queues: waiting, why: reasons, logs: entries, dock: details,
   };
@@ -211,6 +211,8 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
       { keys: ["Home", "End"], shown: ["Home", "End"], does: "to the start, to the end",
         act: (key) => (key === "Home" ? player.goTo(0) : player.goToEnd()) },
       { keys: ["w"], shown: ["W"], does: "ask why", act: () => reasons.open(!reasons.isOpen) },
+      { keys: [], shown: ["Enter"], does: "on the logs: choose an entry, and ask about it",
+        act: () => undefined },
       { keys: servers, shown: servers.length > 1 ? ["1", `… ${servers.length}`] : ["1"],
         does: "select a server; again: deselect it", act: select },
       { keys: ["/"], shown: ["/"], does: "search the facts", act: () => {
