@@ -1,5 +1,6 @@
 #include "scenario/yaml.h"
 
+#include <algorithm>
 #include <charconv>
 #include <sstream>
 #include <string_view>
@@ -84,12 +85,25 @@ std::string unmasked(std::string_view text, bool hasEscapes) {
   return out;
 }
 
+// yaml-cpp refuses tabs on an empty line, and before a remark. YAML allows them.
+std::string withoutIdleTabs(std::string text) {
+  for (std::size_t line = 0; line < text.size();) {
+    const std::size_t end = std::min(text.find_first_not_of(" \t", line), text.size());
+    const bool isEmpty = end == text.size() || text[end] == '\n' || text[end] == '\r';
+    if (isEmpty || (text[line] == '\t' && text[end] == '#')) {
+      text.replace(line, end - line, end - line, ' ');
+    }
+    line = std::min(text.find('\n', end), text.size()) + 1;
+  }
+  return text;
+}
+
 // The text as yaml-cpp gets it.
 std::string inputOf(std::string_view text) {
   // UTF-16 and UTF-32, which yaml-cpp converts itself.
   const std::string_view start = text.substr(0, 2);
   if (start == "\xff\xfe" || start == "\xfe\xff" || start.contains('\0')) return std::string(text);
-  return masked(text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0));
+  return withoutIdleTabs(masked(text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0)));
 }
 
 Position positionOf(const YAML::Mark& mark) {

@@ -22,7 +22,7 @@ for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entrie
     assert.equal(await nowOf(page), opens);
 
     await make(page, wrong);
-    await page.keyboard.press("End");
+    await page.getByRole("slider").press("End");
     await lesson.getByText("the task is not solved").waitFor();
     await lesson.getByRole("button", { name: "Try again" }).click();
     await page.locator(".futures").waitFor({ state: "hidden" });
@@ -53,10 +53,11 @@ test("a task is solved when the learner sees the result, not at the click", asyn
   await lesson.getByText("Watch what follows.").waitFor();
   assert.equal(await solved(page).count(), 0);
   assert.ok(await lesson.locator("details p").isVisible(), "the hint stays open");
-  for (let presses = 0; await solved(page).count() === 0; ++presses) {
-    assert.ok(presses < 8, "a few sentences lead to the result");
+  for (const told = []; await solved(page).count() === 0;) {
+    assert.ok(told.length < 8, `a few sentences lead to the result, not ${told.join(" | ")}`);
     await page.keyboard.press("ArrowRight");
     await drawn(page);
+    told.push(await page.locator(".say .words > p").innerText());
   }
   await lesson.getByRole("button", { name: "Next lesson" }).click();
   await lesson.getByText("Lesson 2 of").waitFor();

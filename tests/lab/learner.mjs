@@ -30,7 +30,8 @@ async function act(page, move) {
   if (move.startsWith("key ")) return page.keyboard.press(move.slice(4));
   const [what, item] = move.split(": ");
   if (!what.includes("–")) return choose(page, what, item);
-  await page.getByRole("button", { name: `Link ${what}` }).press("Enter");
+  const link = await page.getByRole("button", { name: `Link ${what}` }).boundingBox();
+  await page.mouse.click(link.x + link.width / 2, link.y + link.height / 2);
   return page.getByRole("menuitem", { name: item }).click();
 }
 

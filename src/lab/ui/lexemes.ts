@@ -13,9 +13,13 @@ export class Lexemes extends Lexer {
   /** The last lexeme, except for blanks and remarks. */
   private last = "";
   private hasVersion = false;
+  private readonly text: string;
 
-  constructor(private readonly text: string) {
+  constructor(text: string) {
     super();
+    // As in the terminal, tabs on an empty line and before a remark are blanks.
+    this.text = text.replace(/(?<=^|\n)(?:[ \t]+(?=\n|$)|\t[ \t]*(?=#))/g,
+      (blanks) => " ".repeat(blanks.length));
   }
 
   /** Each lexeme has the length of the text that it stands for. */
@@ -69,7 +73,7 @@ export class Lexemes extends Lexer {
       const isKey = /.:$/.test(lexeme) && this.match(/[\]}]/y, end) !== "";  // {a:}
       return isKey ? [lexeme.slice(0, -1), ":"] : [lexeme];
     }
-    // Even an empty line or a remark must not have a tab where the scalar would be indented.
+    // A line must not have a tab where the scalar would be indented.
     const isBlock = this.text[this.at - 1] === "\n" && /^( |\n|$)/.test(lexeme);
     const from = isBlock ? this.at - 1 : this.at;
     const lines = this.text.slice(from, end) + this.match(/[ \t\n]*/y, end);
