@@ -8,6 +8,7 @@ about: |
 servers: [A, B, C]
 no-op: off
 first election timeout: {A: 10 ms}
+election timeout: {B: 150..200 ms, others: 240..300 ms}  # apart, so that no vote is split
 network: 2 ms
 
 task:
