@@ -58,6 +58,7 @@ enter(async (stage) => {
     findings = findingsOf(run).length;
     const { place: chosen, around } = library.around(run);
     if (!spot && !stage.shown) return;  // the person has gone to the start
+    if (spot) say("");  // a message is about the scenario before
     const before = spot ? null : stage.shown;
     const { playing, speed, isAtEnd } = before?.player ?? {};
     const at = { ...(spot ?? before!.spot()), run: chosen };

@@ -151,7 +151,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     details.element.hidden = isFirst || !panels.has("dock");
     entries.element.hidden = !panels.has("logs");
     told.element.hidden = isFirst || banner.isHere;
-    banner.evidence.hidden = !banner.isHere || reasons.isOpen;
+    banner.evidence.hidden = !banner.isHere || reasons.isOpen || panels.isCalm;
     waiting.element.hidden = isFirst || banner.isHere || reasons.isOpen || !panels.has("messages");
     if (lesson) lesson.element.hidden = reasons.isOpen;
   }
