@@ -14,7 +14,9 @@ const file = await writeLab("disks/lost-disk");
 async function curveOf(page, property) {
   await page.keyboard.press("End");
   await drawn(page);
-  await page.getByRole("button", { name: new RegExp(`^${property}`) }).click();
+  await page.locator(".holds [aria-haspopup=dialog]:visible").click();
+  await page.getByRole("listitem").filter({ hasText: property })
+    .getByRole("button", { name: /^violated at/ }).click();
   await page.getByRole("button", { name: "When did it become inevitable?" }).click();
   // Hundreds of runs take a while on a busy machine.
   await page.getByText(/% of the futures have been played/)
@@ -41,7 +43,7 @@ test("the curve rises where the mistake was made", async () => {
   const page = await open(file);
   const facts = (await factsOf(page)).map((line) => JSON.parse(line));
   const lost = facts.find(({ kind }) => kind === "diskLost").time / 1000;
-  const slider = await curveOf(page, "LeaderCompleteness");
+  const slider = await curveOf(page, "Leader completeness");
   await page.locator(".rise", { hasText: /loses its disk/ }).waitFor();
   const shares = [...await sharesOf(page, slider)];
   assert.equal(shares.length, 20);
@@ -53,7 +55,7 @@ test("the curve rises where the mistake was made", async () => {
 
 test("a future can be opened, and is the same in the terminal", async () => {
   const page = await open(file);
-  const slider = await curveOf(page, "LeaderCompleteness");
+  const slider = await curveOf(page, "Leader completeness");
   for (const [name, fails] of [["Open one that fails", true], ["One that holds", false]]) {
     await slider.press(fails ? "End" : "Home");
     await page.getByRole("button", { name }).click();
@@ -86,7 +88,7 @@ test("a person can act while the futures are played", async () => {
 for (const width of [1440, 375]) {
   test(`the page is accessible, ${width} pixels wide`, async () => {
     const page = await open(file, { viewport: { width, height: 800 } });
-    await curveOf(page, "LeaderCompleteness");
+    await curveOf(page, "Leader completeness");
     await isAccessible(page);
     await page.close();
   });

@@ -165,7 +165,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   }
 
   function goTo({ place, server, tab }: Spot): void {
-    const opens = run.task?.opens ?? null;
+    const opens = (lesson && run.task?.opens) ?? null;
     if (place === null && opens !== null) return player.goToTime(opens);
     if (place === null) return player.pauseBefore(beginning(player));
     isFirst = false;
