@@ -27,6 +27,10 @@ raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} to
 raftlab_script_test(
   NAME house/lint SLOW
   COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+if(TEST house/lint)
+  # It keeps all processors busy for minutes: beside it, other tests would run out of time.
+  set_tests_properties(house/lint PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
+endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
