@@ -164,6 +164,9 @@ add_custom_target(
   lab_with_codemirror
   COMMAND "${CMAKE_COMMAND}" -E copy "${folder}/core.wasm" "${tested}"
   COMMAND "${CMAKE_COMMAND}" -E copy $<TARGET_FILE:raftlab> "${codemirror}"
+  # The program knows its installation by the scenarios.
+  COMMAND "${CMAKE_COMMAND}" -E create_symlink "${PROJECT_SOURCE_DIR}/scenarios"
+          "${codemirror}/share/raftlab/scenarios"
   DEPENDS "${folder}/core.wasm" "${tested}/page.js"
   VERBATIM)
 add_custom_target(codemirror DEPENDS "${packages}")
