@@ -46,7 +46,7 @@ class Shrinker {
   void singleMessages() {
     constexpr std::ptrdiff_t handful = 5;
     constexpr std::size_t most = 500;  // more steps take too much time and memory
-    if (!speaksOfTheNetwork(best_.scenario)) return;
+    if (options_.run || !speaksOfTheNetwork(best_.scenario)) return;
     const Shrunk before = best_;
     const Scenario single = withSingleMessages(best_.scenario, best_.finding.time);
     if (single.steps.size() > most || !takeFirst({single})) return;
@@ -68,10 +68,11 @@ class Shrinker {
   // decides, not the clock.
   bool takeFirst(std::size_t count, auto candidate) {
     if (count == 0 || spent()) return false;
-    if (!rerun_ && count > few) rerun_.emplace(best_.scenario);
+    if (!rerun_ && !options_.run && count > few) rerun_.emplace(best_.scenario);
     std::optional<Shrunk> shorter;
     const auto isOver = [&] { return shorter || spent(); };
     const auto work = [&](std::uint64_t i) {
+      if (options_.run) return options_.run(candidate(i));
       return rerun_ ? rerun_->run(candidate(i)) : run(candidate(i));
     };
     const auto take = [&](std::uint64_t i, const RunOutcome& outcome) {

@@ -15,6 +15,8 @@ struct ShrinkOptions {
   std::uint64_t runs = 20'000;      // at most
   std::uint32_t threads = 1;        // the result does not depend on them
   std::function<bool()> stop = {};  // called regularly; true: return the shortest so far
+  // Plays a candidate from its start, for servers that are not ours. Absent: hunt::run().
+  std::function<RunOutcome(const Scenario&)> run = {};
 };
 
 struct Shrunk {

@@ -9,6 +9,7 @@ void World::crash(ServerId id, Observer& observer, std::optional<std::uint64_t> 
   Host& host = hostFor(id, observer);
   RAFT_ASSERT(host.state != Host::State::Crashed, "what crashes was up");
   host.crash(now_, whole);
+  if (foreign_) foreign_->stop(now_, id, whole);
   turnOff(host);
   for (Client& client : clients_) {
     if (client.server == id) client.accepted.reset();
@@ -36,6 +37,7 @@ void World::restart(ServerId id, Observer& observer) {
   armTimer(host, now_);
   armDisk(host);
   observer.started(now_, host.server, true);
+  startForeign(host, observer);
 }
 
 void World::pause(ServerId id, Observer& observer) {

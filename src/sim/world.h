@@ -12,6 +12,7 @@
 #include "raft/server.h"
 #include "sim/client.h"
 #include "sim/event_queue.h"
+#include "sim/foreign.h"
 #include "sim/host.h"
 #include "sim/network.h"
 #include "trace/observer.h"
@@ -45,6 +46,7 @@ struct WorldSettings {
   Link link = {};  // of every link; change single ones with setLink
   std::vector<ClientSettings> clients = {};
   AnyStateMachine machine = {};  // of each server, before the first entry
+  Foreign* foreign = nullptr;    // takes the steps instead of our core; must outlive the world
 };
 
 class World {
@@ -67,7 +69,7 @@ class World {
   // Its own clock.
   Time clock(ServerId id) const { return clockOf(host(id)); }
   // Its deadline, converted from its own clock.
-  Time deadline(ServerId id) const { return host(id).clock.when(host(id).server.deadline()); }
+  Time deadline(ServerId id) const { return deadlineOf(host(id)); }
   // For a crashed server, the first state.
   const AnyStateMachine& machine(ServerId id) const { return host(id).machine; }
   const Network& network() const { return network_; }
@@ -168,6 +170,9 @@ class World {
   const Host& host(ServerId id) const;
   Host& hostFor(ServerId id, Observer&);  // of an action; first tells of the start, if it is new
   Time clockOf(const Host& host) const { return host.clock.read(now_); }
+  Time deadlineOf(const Host& host) const {
+    return foreign_ ? foreign_->deadline(host.server.id) : host.clock.when(host.server.deadline());
+  }
   Moment at(Time time) { return {.time = time, .sequence = ++sequence_}; }
   void tellStart(Observer&);
   void drawFrom(std::uint64_t seed);
@@ -180,6 +185,7 @@ class World {
   void tellWritten(Host&, Observer&);
   void tellWorks(Host&, bool faulty, Observer&);
   void stepServer(Host&, const Input&, Observer&);
+  void startForeign(Host&, Observer&);
   void handInSnapshot(Host&, const Compact& snapshot, Observer&);
   void perform(Host&, Observer&);
   void transmit(Envelope&&, Observer&);
@@ -220,6 +226,7 @@ class World {
   MessageQueue messages_;
   Alarms alarms_;
   Scratch scratch_;
+  Foreign* foreign_ = nullptr;
 };
 
 }  // namespace raft::sim

@@ -80,7 +80,7 @@ struct Run::Doing {
                             : world.isPaused(id) ? StateWord::Paused
                                                  : StateWord::Running;
     if (const char* why = contradiction(verb, state)) return why;
-    if (action.whole && !world.isWriting(id)) return "writes nothing now";
+    if (action.whole && !run.options_.foreign && !world.isWriting(id)) return "writes nothing now";
     const Server& server = world.server(id);
     if (verb == TimeOut && server.isLeader()) return "leads and has no election timeout";
     if (verb == TimeOut && !server.mayStand()) return "starts no elections";

@@ -10,9 +10,11 @@ namespace raft::scenario {
 namespace {
 
 sim::WorldSettings settingsOf(const Scenario& scenario, std::uint64_t seed,
-                              const sim::Rules* rules) {
+                              const RunOptions& options) {
+  const sim::Rules* rules = options.rules;
   sim::WorldSettings settings = scenario.world;
   settings.seed = seed;
+  settings.foreign = options.foreign;
   settings.machine = rules ? rules->machine() : Store(scenario.sessions);
   for (const ClientSettings& client : scenario.clients) {
     sim::ClientSettings& its = settings.clients.emplace_back(client);
@@ -76,7 +78,7 @@ Run::Run(const Scenario& scenario, const RunOptions& options)
       options_(options),
       seed_(options.seed.value_or(scenario.world.seed)),
       names_(scenario.names),
-      world_(settingsOf(scenario, seed_, options.rules)),
+      world_(settingsOf(scenario, seed_, options)),
       checkers_(progressSettings(scenario.world)),
       happenings_(namesEvents(scenario) || (options.followed && isEvent(*options.followed))),
       tally_(scenario.measures) {

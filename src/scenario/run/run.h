@@ -29,6 +29,8 @@ struct RunOptions {
   const Condition* followed = nullptr;  // a condition for a later call of why()
   RunLimits limits = {};
   bool endsWithMeasures = false;  // the caller stops as soon as isMeasuring() is false
+  // Servers instead of ours, which judge themselves. Requires a scenario without conditions.
+  sim::Foreign* foreign = nullptr;
 };
 
 // The result of a Measure in one run.
@@ -98,6 +100,8 @@ class Run : private trace::Observers<Run> {
 
   // Continues with `scenario`. Requires that it equals the old one up to the next step.
   void goOnWith(const Scenario& scenario) { scenario_ = &scenario; }
+  // Hands a message to its receiver now, past the network.
+  void deliver(const Envelope& message) { world_.give(message.to, message, *this); }
   // The number of completed steps, which is the place of the next one.
   std::size_t stepsDone() const { return next_; }
 
@@ -125,6 +129,7 @@ class Run : private trace::Observers<Run> {
   // The run observes its world for the checkers, and for others if they are needed.
   friend trace::Observers<Run>;
   static void each(auto& run, auto visit) {
+    if (run.options_.foreign) return visit(*run.options_.foreign);
     visit(run.checkers_);
     visit(run.histories_);
     visit(run.journal_);
