@@ -85,13 +85,16 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES fmt nlohmann_json)
   raftlab_floor(page INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES nlohmann_json ZLIB)
+  raftlab_floor(grade INSTALL COLD AS_ONE 6
+                LINKS page hunt scenario sim check history linear explain trace kv raft
+                PACKAGES fmt nlohmann_json)
   include(RaftlabPage)
   include(RaftlabLab)
   if(RAFTLAB_BUILD_LAB)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD AS_ONE 8 HEADERS app.h
-                LINKS page hunt measure scenario sim check history linear explain trace kv raft
+                LINKS grade page hunt measure scenario sim check history linear explain trace kv raft
                 PACKAGES CLI11 fmt)
   include(RaftlabCommit)
 endif()

@@ -22,8 +22,10 @@ BELOW: dict[str, tuple[str, ...]] = {
     "hunt": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
     "measure": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
     "page": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "cli": ("page", "hunt", "measure", "scenario", "sim", "check", "history", "linear", "explain",
-            "trace", "kv", "raft"),
+    "grade": ("page", "hunt", "scenario", "sim", "check", "history", "linear", "explain", "trace",
+              "text", "kv", "raft"),
+    "cli": ("grade", "page", "hunt", "measure", "scenario", "sim", "check", "history", "linear",
+            "explain", "trace", "kv", "raft"),
     "lab": ("page", "measure", "scenario", "sim", "check", "history", "linear", "explain", "trace",
             "kv", "raft"),
 }

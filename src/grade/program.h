@@ -1,0 +1,73 @@
+// The program that is graded, and its processes. Nothing else in grade/ touches a pipe or a clock.
+#pragma once
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "grade/protocol.h"
+
+namespace raft::grade {
+
+// Why a step has no answer.
+struct Trouble {
+  enum class Kind : std::uint8_t {
+    CannotStart,  // the system cannot run the command, or it ends before its first `done`
+    Broke,        // it ended, wrote a wrong line or too much, or never said `done`
+    Interrupted,  // by the user
+  };
+  Kind kind = Kind::Broke;
+  std::string sentence = {};  // without its subject and full stop: "ended with exit code 1"
+  std::vector<std::string> lastWords = {};  // its last lines of standard error
+};
+
+// One server's process. Its destructor ends the process, and all that this has started.
+class Process {
+ public:
+  virtual ~Process() = default;
+  // Writes `line` and reads up to `done`. Returns in bounded time, whatever the program does. After
+  // a trouble, `answer` has the lines before it, and the process takes no further step.
+  virtual std::optional<Trouble> step(std::string_view line, std::uint32_t servers,
+                                      Answer& answer) = 0;
+};
+
+// A new, empty folder, which is removed with all its contents. Throws std::system_error.
+class Folder {
+ public:
+  Folder();
+  ~Folder();
+  Folder(const Folder&) = delete;
+  Folder& operator=(const Folder&) = delete;
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;
+};
+
+// Several threads may use it at once. It must outlive its processes.
+class Program {
+ public:
+  // `stop` is called while a step waits; true interrupts it.
+  Program(std::vector<std::string> command, std::function<bool()> stop);
+  ~Program();
+  Program(const Program&) = delete;
+  Program& operator=(const Program&) = delete;
+
+  // One that was given back, or a new one. If none can start, its first step tells.
+  std::unique_ptr<Process> take();
+  // Requires a process that is `reusable`, and has had no trouble.
+  void giveBack(std::unique_ptr<Process> process);
+
+ private:
+  std::vector<std::string> command_;
+  std::function<bool()> stop_;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<Process>> idle_;
+};
+
+}  // namespace raft::grade

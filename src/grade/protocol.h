@@ -1,0 +1,107 @@
+// The lines between the grader and a program (docs/grading-protocol.md), as values.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "raft/fact.h"
+#include "raft/types.h"
+
+namespace raft::grade {
+
+// "n1".
+std::string nameOf(ServerId server);
+
+// The grader's lines, each with its line break. `now` is in milliseconds.
+
+using Store = std::map<std::string, std::string>;  // each value is JSON, as the program wrote it
+
+struct Init {
+  ServerId server;
+  std::uint32_t servers = 0;
+  std::uint32_t seed = 0;
+  std::int64_t electionMin = 0;
+  std::int64_t electionMax = 0;
+  std::int64_t heartbeat = 0;
+  std::string directory = {};
+};
+std::string initLine(std::int64_t now, const Init& init, const Store& stored);
+std::string messageLine(std::int64_t now, ServerId from, std::string_view body);
+std::string timeLine(std::int64_t now);
+std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command);
+
+// The program's lines.
+
+using Terms = std::vector<std::uint64_t>;  // of a log's entries; [0] is that of entry 1
+
+// What a server tells of itself. An absent member is not told.
+struct State {
+  std::optional<RoleName> role = {};  // a pre-candidate is a follower
+  std::optional<std::uint64_t> term = {};
+  std::optional<ServerId> votedFor = {};  // 0: nobody
+  std::shared_ptr<const Terms> log = {};
+  std::optional<std::uint64_t> committed = {};
+};
+
+struct Ready {
+  std::optional<Duration> longestTimeout = {};
+  bool paperMessages = false;
+  bool reusable = false;
+  bool orderedLinks = false;
+};
+
+// A body that names one of Figure 2's four messages in its `type`.
+struct Rpc {
+  enum class Kind : std::uint8_t { RequestVote, VoteResponse, AppendEntries, AppendResponse };
+  Kind kind = Kind::RequestVote;
+  // Why it lacks the paper's form: "has no `prevLogTerm`". Empty if it has it; only then do the
+  // other members count.
+  std::string flaw = {};
+  std::uint64_t term = 0;
+  std::uint64_t logIndex = 0;  // lastLogIndex or prevLogIndex
+  std::uint64_t logTerm = 0;   // lastLogTerm or prevLogTerm
+  Terms entries = {};
+  std::uint64_t leaderCommit = 0;
+  bool yes = false;  // voteGranted or success
+  std::optional<std::uint64_t> matchIndex = {};
+};
+
+struct SendLine {
+  ServerId to;
+  std::string body = {};  // JSON, as the program wrote it
+  std::optional<Rpc> rpc = {};
+};
+struct StoreLine {
+  Store set = {};
+};
+struct AppliedLine {
+  std::int64_t index = 0;
+  std::string command = {};
+};
+struct ReplyLine {
+  std::uint64_t id = 0;
+};
+using Line = std::variant<SendLine, StoreLine, AppliedLine, ReplyLine>;
+
+// All that a program writes in one step.
+struct Answer {
+  std::vector<Line> lines = {};  // without an `applied` whose command is no string
+  std::optional<Ready> ready = {};
+  std::optional<double> wake = {};  // finite
+  State state = {};                 // only the keys of this `done`
+  std::string text = {};            // its lines of the protocol, as it wrote them
+  // The author's own lines, from both streams. They may contain any bytes; long ones are cut.
+  std::vector<std::string> printed = {};
+  bool done = false;
+};
+
+// Adds a line of a program, without its line break, to `answer`. Returns what is wrong with it, as
+// a sentence without its subject: "sent a message to 'n7', which is none of …". Empty if nothing is.
+std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer);
+
+}  // namespace raft::grade
