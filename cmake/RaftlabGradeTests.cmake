@@ -1,0 +1,4 @@
+# The tests of `raftlab grade` that are scripts (see RaftlabScriptTests.cmake).
+if(NOT TARGET raftlab)
+  return()
+endif()
