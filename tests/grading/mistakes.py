@@ -184,6 +184,11 @@ def source_with(changes):
     return source
 
 
+def run_with(changes):
+    sys.path.insert(0, str(KIT))
+    exec(compile(source_with(changes), "the changed reference", "exec"), {"__name__": "__main__"})
+
+
 def main():
     parser = argparse.ArgumentParser(description="The reference Raft with one known mistake.")
     parser.add_argument("number", nargs="?", choices=[*MISTAKES, "none"])
@@ -195,10 +200,7 @@ def main():
             print(f"{number:4}{it.what:50}{', '.join(it.rules):24}{it.section}")
         return
     changes = () if arguments.number == "none" else MISTAKES[arguments.number].changes
-    source = source_with(changes + LEVELS[arguments.level])
-    sys.path.insert(0, str(KIT))
-    name = f"reference.py with mistake {arguments.number}"
-    exec(compile(source, name, "exec"), {"__name__": "__main__"})
+    run_with(changes + LEVELS[arguments.level])
 
 
 if __name__ == "__main__":
