@@ -95,7 +95,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD AS_ONE 8 HEADERS app.h
                 LINKS grade page hunt measure scenario sim check history linear explain trace kv raft
-                PACKAGES CLI11 fmt)
+                PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
 endif()
 include(RaftlabServer)

@@ -149,8 +149,10 @@ function(raftlab_floor name)
     # Where the program looks for what ships: an installed one has such a folder, too. So no program
     # and no library contains the place of the sources.
     file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/share/raftlab")
-    file(CREATE_LINK "${PROJECT_SOURCE_DIR}/scenarios"
-         "${PROJECT_BINARY_DIR}/share/raftlab/scenarios" SYMBOLIC)
+    foreach(shipped IN ITEMS scenarios grading)
+      file(CREATE_LINK "${PROJECT_SOURCE_DIR}/${shipped}"
+           "${PROJECT_BINARY_DIR}/share/raftlab/${shipped}" SYMBOLIC)
+    endforeach()
     add_executable(${floor_PROGRAM} ${main})
     target_link_libraries(${floor_PROGRAM} PRIVATE ${library})
     raftlab_warnings(${floor_PROGRAM})

@@ -77,7 +77,8 @@ install(FILES "${help}/raftlab.zsh"
         DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions RENAME _raftlab)
 install(FILES "${help}/raftlab.fish"
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-install(DIRECTORY scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab)
+install(DIRECTORY scenarios grading DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab
+        PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE)
 # As in the sources, so that links from page to page lead somewhere.
 install(FILES README.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md
         DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -264,7 +264,7 @@ class Flags(Cli):
         self.refused(run("x.yaml"), "raftlab run x.yaml")
         self.refused(run("frobnicate"),
                      "expected one of: run, why, check, demo, list, show, lab, measure, hunt, "
-                     "report, serve, cluster, admin, inspect, recover, torment or help")
+                     "report, grade, serve, cluster, admin, inspect, recover, torment or help")
 
     def test_help_and_version(self):
         for arguments in ((), ("--help",), ("help",)):

@@ -49,8 +49,9 @@ int list(const Options&) {
 }
 
 const std::map<std::string, int (*)(const Options&)> commands = {
-    {"run", run}, {"demo", demo},   {"list", list},       {"show", show}, {"lab", lab},
-    {"why", why}, {"check", check}, {"measure", measure}, {"hunt", hunt}, {"report", report}};
+    {"run", run},   {"demo", demo},     {"list", list},   {"show", show},
+    {"lab", lab},   {"why", why},       {"check", check}, {"measure", measure},
+    {"hunt", hunt}, {"report", report}, {"grade", grade}};
 
 // For words that `app` or its subcommand does not accept. `command` is the name of the subcommand.
 std::string leftOver(const CLI::App& app, const std::string& command) {
@@ -83,6 +84,12 @@ std::string contradiction(const CLI::App& app) {
   if (app.get_name() == "run") {
     groups.push_back({"--seeds", "--html", "--mermaid", "--shiviz", "--svg", "--details"});
     groups.push_back({"--json", "--html", "--mermaid", "--shiviz", "--svg", "--details"});
+  }
+  if (app.get_name() == "grade") {
+    for (const char* flag : {"--topic", "--seeds"}) groups.push_back({"--new", "--replay", flag});
+    for (const char* flag : {"--html", "--junit", "--json", "--election-timeout"}) {
+      groups.push_back({"--new", flag});
+    }
   }
   for (std::vector<std::string>& group : groups) {
     std::erase_if(group, [&](const std::string& flag) {
@@ -118,6 +125,41 @@ std::string whatIsWrong(const CLI::App& app) {
     if (const std::string wrong = contradiction(*each); !wrong.empty()) return wrong;
   }
   return app.remaining_size() != 0 ? leftOver(app, "raftlab") : "";
+}
+
+// Moves the program and its arguments from the words of `raftlab grade` to `program`, so that the
+// library never reads them. Returns a message for a mistake, or an empty one.
+std::string takeProgram(const CLI::App& grade, std::vector<std::string>& words,
+                        std::vector<std::string>& program) {
+  const auto flagOf = [&](const std::string& word) {
+    return word.starts_with("--") ? grade.get_option_no_throw(word.substr(0, word.find('=')))
+                                  : nullptr;
+  };
+  const auto dashes = std::ranges::find(words, "--");
+  auto first = words.begin() + 1;
+  bool allKnown = true;  // otherwise, whatIsWrong() reports the flag
+  while (first != dashes && first->starts_with('-')) {
+    const CLI::Option* flag = flagOf(*first);
+    allKnown = allKnown && flag;
+    const bool takesNext = flag && flag->get_items_expected_max() > 0 && !first->contains('=');
+    if (++first != dashes && takesNext) ++first;
+  }
+  const std::string form = "expected raftlab grade FLAGS -- PROGRAM ARGUMENTS";
+  if (dashes != words.end()) {
+    if (first != dashes && allKnown) {
+      return fmt::format("{} is no flag, but stands before --: {}", scenario::quoted(*first), form);
+    }
+    program.assign(dashes + 1, words.end());
+  } else {
+    const auto late = std::find_if(first, words.end(), flagOf);
+    if (late != words.end() && allKnown) {
+      return fmt::format("{} may be meant for the grader or for {}: {}", scenario::quoted(*late),
+                         scenario::quoted(*first), form);
+    }
+    program.assign(first, words.end());
+  }
+  words.erase(first, words.end());
+  return {};
 }
 
 // For an exception of the library.
@@ -163,7 +205,7 @@ int help(const CLI::App& app, const std::vector<std::string>& words) {
 }  // namespace
 
 int runProgram(int argc, char** argv, const sim::Rules* rules) {
-  const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+  std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
   if (const std::optional<int> failure = passToServer(words)) return *failure;
   catchSignals();
   catchLackOfMemory();
@@ -183,6 +225,11 @@ int runProgram(int argc, char** argv, const sim::Rules* rules) {
     const std::string wrong = unknownSubcommand(app, words[0]);
     if (!wrong.empty()) return refuse("{}", wrong);
     if (words[0] == "help") return help(app, {words.begin() + 1, words.end()});
+  }
+  if (!words.empty() && words[0] == "grade") {
+    const std::string wrong = takeProgram(*app.get_subcommand("grade"), words, options.command);
+    if (!wrong.empty()) return refuse("{}", printable(wrong));
+    argc = static_cast<int>(words.size()) + 1;
   }
   try {
     app.parse(argc, argv);

@@ -14,6 +14,7 @@ namespace {
 std::string valuesOf(const CLI::App& command, const CLI::Option& option) {
   const std::string type = option.get_type_name();
   if (type == "DIR") return ":directory\n";
+  if (type == "PROGRAM" || option.check_lname("replay")) return ":file\n";
   if (!type.starts_with("FILE")) return fmt::format("{}\n", fmt::join(wordsFor(option), "\n"));
   std::set<std::string> scenarios;
   if (command.get_name() != "check") {
@@ -41,6 +42,8 @@ std::string completions(const CLI::App& app, const std::vector<std::string>& wor
   for (const CLI::App* each : app.get_subcommands({})) {
     if (name != before.end() && each->get_name() == *name) command = each;
   }
+  // The words after `--` are those of another program.
+  if (command->get_name() == "grade" && std::ranges::count(before, "--") != 0) return ":file\n";
   const CLI::Option* flag = before.empty() ? nullptr : command->get_option_no_throw(before.back());
   if (flag && flag->nonpositional() && flag->get_items_expected_max() > 0) {
     return valuesOf(*command, *flag);

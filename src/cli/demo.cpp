@@ -17,14 +17,6 @@ constexpr const char* introduction =
     "failure of some. One server leads. If the others hear nothing from it for a random time, they "
     "elect a new one. (§ cites the Raft paper.)";
 
-// The word in a form that a shell reads as one.
-std::string forShell(const std::string& word) {
-  if (word.find_first_of(" \t\"'\\$`&|;<>()[]{}*?!#~") == std::string::npos) return word;
-  std::string out = "'";
-  for (const char each : word) out += each == '\'' ? "'\\''" : std::string(1, each);
-  return out + "'";
-}
-
 // The tutorial of this installation, or of the checkout that the scenarios belong to.
 std::string tutorial() {
   namespace fs = std::filesystem;
@@ -45,7 +37,7 @@ std::string nextSteps(const Options& options) {
       "  {0} run partitions/minority-leader\n"
       "  {0} why 3-leader-failure --at 250ms \"SetX=11 is committed\"\n"
       "Or follow the tutorial: {1}\n",
-      printable(forShell(options.invoked)), printable(tutorial()));
+      forShell({options.invoked}), printable(tutorial()));
 }
 
 }  // namespace

@@ -16,6 +16,7 @@ inline constexpr const char* examples = R"(
   raftlab why my.yaml "A is leader"         why a condition holds, or does not
   raftlab hunt --time 60s                   search random runs for violations, for a minute
   raftlab check my-history.edn              whether a history of clients is linearizable
+  raftlab grade -- python3 my_raft.py       test your own Raft, in any language
   raftlab cluster                           three real members, for Redis clients
 
 The first twenty minutes: docs/tutorial.md. How to write a scenario: docs/scenarios.md, a
@@ -87,6 +88,17 @@ inline constexpr const char* measureExamples = R"(
 
 More: docs/measure.md. Exit codes: 0 measured, 1 runs failed, 2 a bad file or flag, or a limit,
 130 interrupted.)";
+
+inline constexpr const char* gradeExamples = R"(
+  raftlab grade --new python                writes my_raft.py and raftlab.py
+  raftlab grade -- python3 my_raft.py       all tests, and one failure
+  raftlab grade --topic challenge --seeds 1..100 -- ./my-raft
+  raftlab grade --replay failure.yaml --html failure.html -- python3 my_raft.py
+  raftlab grade --junit results.xml -- node my_raft.js
+
+The grader starts the program once for each server, and writes a failure to failure.yaml. It is
+no sandbox: the program has your rights. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
+2 a bad file or flag, or a program that does not start, 3 inconclusive, 130 interrupted.)";
 
 // The program raftlab-server has the flags of the next six.
 inline constexpr const char* serveExamples = R"(

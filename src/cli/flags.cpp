@@ -3,6 +3,7 @@
 
 #include "cli/command_line.h"
 #include "cli/examples.h"
+#include "grade/grade.h"
 #include "scenario/language/words.h"
 
 namespace raft::cli {
@@ -30,6 +31,13 @@ const Choices<check::Judges> judges = {
     {"invariants", {.properties = false}},
     {"specification", {.properties = false, .invariants = false, .specification = true}}};
 const Choices<bool> failedCas = {{"ignored", false}, {"compared", true}};
+const Choices<std::string> languages = {{"python", "python"}, {"javascript", "javascript"}};
+
+Choices<std::string> gradeTopics() {
+  Choices<std::string> out;
+  for (const std::string& topic : grade::topics()) out.emplace_back(topic, topic);
+  return out;
+}
 
 template <class T>
 std::vector<std::string> wordsOf(const Choices<T>& choices) {
@@ -128,6 +136,19 @@ scenario::Parsed<std::uint64_t> parseMemory(const std::string& text) {
 scenario::Parsed<history::Form> parseInitial(const std::string& text) {
   return {history::parseValue(text),
           scenario::quoted(text) + " is not a value: expected, for example, 0, \"a\" or nil"};
+}
+
+// As in scenarios. Numbers without a unit are milliseconds, as in the grader's protocol.
+scenario::Parsed<scenario::DurationRange> parseElectionTimeout(const std::string& text) {
+  scenario::Parsed<scenario::DurationRange> range = scenario::parseRange(text);
+  if (!range.value && scenario::digits.contains(text.back())) {
+    range = scenario::parseRange(text + "ms");
+  }
+  if (range.value && (range.value->most < std::chrono::milliseconds(10) ||
+                      range.value->most > std::chrono::hours(1))) {
+    return Wrong("'{}' is no election timeout: expected a longest one of 10 ms to 60 min", text);
+  }
+  return range;
 }
 
 void addAscii(CLI::App& app, Options& options) {
@@ -266,6 +287,26 @@ void addMeasure(CLI::App& measure, Options& options) {
   addPage(measure, options);
 }
 
+void addGrade(CLI::App& grade, Options& options) {
+  // For the help alone: takeProgram() reads these words.
+  add(grade, "program", "PROGRAM", options.command, "After --: your program and its arguments");
+  addChoice(grade, "--new", "LANGUAGE", options.language, languages,
+            "Write a skeleton into this folder: python or javascript");
+  addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
+            "Run only these tests: challenge, paper, or the name of one");
+  const std::string seeds =
+      fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
+  addSeeds(grade, options, seeds.c_str());
+  add(grade, "--replay", "FILE.yaml", options.replay, "Repeat the failure in this file");
+  add<scenario::DurationRange>(
+      grade, "--election-timeout", "A..B", options.electionTimeout, parseElectionTimeout,
+      "Your program's own timeouts, such as 2000..4000ms (default: 150..300ms)");
+  add(grade, "--html", "OUT.html", options.html, "Write a page to watch the failure or the replay");
+  add(grade, "--junit", "OUT.xml", options.junit, "Write the results as JUnit XML, too");
+  grade.add_flag("--json", options.json, "Print the results as one JSON object");
+  addPage(grade, options);
+}
+
 }  // namespace
 
 void addSubcommands(CLI::App& app, Options& options) {
@@ -289,6 +330,7 @@ void addSubcommands(CLI::App& app, Options& options) {
       addLimits);
   add("hunt", "Search random runs for violations, and shrink them", huntExamples, addHunt);
   add("report", "Add up the records of hunts", reportExamples, addReport);
+  add("grade", "Test your own Raft, in any language", gradeExamples, addGrade);
   add("serve", "Run one member of a store for Redis clients", serveExamples);
   add("cluster", "Run a whole cluster on this machine, and tell its story", clusterExamples);
   add("admin", "Show or change the members of a running cluster, or back it up", adminExamples);
@@ -309,6 +351,8 @@ std::vector<std::string> wordsFor(const CLI::Option& option) {
   if (option.check_lname("model")) return wordsOf(models());
   if (option.check_lname("failed-cas")) return wordsOf(failedCas);
   if (option.check_lname("judge")) return wordsOf(judges);
+  if (option.check_lname("new")) return wordsOf(languages);
+  if (option.check_lname("topic")) return grade::topics();
   return {};
 }
 

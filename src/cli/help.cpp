@@ -74,6 +74,7 @@ std::string usage(const CLI::App& command) {
     if (!option->get_positional()) flags = " [" + italic("OPTIONS") + "]";
     if (!option->get_positional()) continue;
     const char* const more = option->get_expected_max() > 1 ? "..." : "";
+    if (option->get_type_name() == "PROGRAM") arguments += " [" + bold("--") + "]";
     arguments += " [" + italic(option->get_type_name()) + more + "]";
   }
   // The library does not parse the words after `help`.
@@ -114,6 +115,9 @@ The folder of the scenarios that ship, instead of the installed one
 .TP
 .B NO_COLOR
 If it is set and not empty, no colours
+.TP
+.B TMPDIR
+Where the servers of a program that is graded get their folders
 .SH FILES
 Below the folder that Raftlab is installed to, which is
 .I /usr
@@ -121,6 +125,9 @@ for Debian\(aqs package:
 .TP
 .I share/raftlab/scenarios
 The scenarios that ship
+.TP
+.I share/raftlab/grading
+The skeletons for your own Raft, and a reference
 .TP
 .I share/doc/raftlab
 The documents, those of

@@ -95,20 +95,6 @@ std::string whatIsNear(const std::string& argument) {
   return "; `raftlab list` shows the names";
 }
 
-// Each mistake with its line, up to a limit, then the number of the others.
-std::string textOf(const std::string& path, const std::string& text,
-                   const std::vector<scenario::Mistake>& mistakes) {
-  constexpr std::size_t most = 10;
-  std::string out;
-  for (std::size_t i = 0; i < std::min(mistakes.size(), most); ++i) {
-    const std::string line = lineOf(text, mistakes[i].at.line);
-    out += mistakeText(path, mistakes[i], line);
-  }
-  if (mistakes.size() <= most) return out;
-  return out + fmt::format("{}: and {}\n", printable(path),
-                           trace::counted(mistakes.size() - most, "more mistake"));
-}
-
 // Adds the files for one argument. Otherwise prints the reason and returns false.
 bool find(const std::string& argument, std::vector<std::string>& out) {
   if (argument.empty())
@@ -181,6 +167,19 @@ std::string mistakeText(const std::string& path, const scenario::Mistake& mistak
                            std::string(pad, ' '), style.bad("^"));
 }
 
+std::string mistakesText(const std::string& path, const std::string& text,
+                         const std::vector<scenario::Mistake>& mistakes) {
+  constexpr std::size_t most = 10;
+  std::string out;
+  for (std::size_t i = 0; i < std::min(mistakes.size(), most); ++i) {
+    const std::string line = lineOf(text, mistakes[i].at.line);
+    out += mistakeText(path, mistakes[i], line);
+  }
+  if (mistakes.size() <= most) return out;
+  return out + fmt::format("{}: and {}\n", printable(path),
+                           trace::counted(mistakes.size() - most, "more mistake"));
+}
+
 fs::path shippedFolder(const char* name) {
   const fs::path installed = fs::path(RAFTLAB_INSTALLED_SCENARIOS_DIR).parent_path();
   const fs::path below = "share/raftlab";
@@ -239,11 +238,11 @@ std::vector<Loaded> loadAll(const std::vector<std::string>& files) {
     const std::optional<std::string> text = readFile(path, mostOfAScenario);
     if (!text) continue;
     scenario::Read read = scenario::readYaml(*text);
-    printError(textOf(path, *text, read.mistakes));
+    printError(mistakesText(path, *text, read.mistakes));
     if (!read.scenario) continue;
     std::vector<scenario::Mistake> warnings = read.scenario->warnings;
     for (scenario::Mistake& each : warnings) each.message.insert(0, "warning: ");
-    std::string told = textOf(path, *text, warnings);
+    std::string told = mistakesText(path, *text, warnings);
     out.push_back({path, *text, std::move(*read.scenario), std::move(told)});
   }
   return out;

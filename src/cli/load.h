@@ -48,5 +48,8 @@ std::string lineOf(const std::string& text, std::uint32_t number);
 // `path:line:column: message`, then the line with a mark below it, unless it is long or empty.
 std::string mistakeText(const std::string& path, const scenario::Mistake& mistake,
                         std::string line);
+// Each mistake of a file with this text, up to a limit, then the number of the others.
+std::string mistakesText(const std::string& path, const std::string& text,
+                         const std::vector<scenario::Mistake>& mistakes);
 
 }  // namespace raft::cli

@@ -9,6 +9,7 @@
 
 #include "cli/terminal.h"
 #include "history/judgement.h"
+#include "scenario/language/words.h"
 #include "scenario/run/run.h"
 
 namespace raft::cli {
@@ -57,6 +58,13 @@ struct Options {
   bool abridged = false;  // stories leave out what is as expected, and what earlier ones have told
   std::string invoked = "raftlab";  // the program, as the user has called it
 
+  std::vector<std::string> command = {};  // the program to grade, and its arguments
+  std::string language = {};              // of a new program; empty: none is wanted
+  std::string topic = {};                 // one of grade::topics(); empty: all tests
+  std::string replay = {};                // the file of a failure; empty: the tests run
+  std::string junit = {};                 // a file for the results; empty: none
+  std::optional<scenario::DurationRange> electionTimeout = {};  // instead of the program's word
+
   Style style() const { return {colour}; }
   // Escapes characters that could harm a terminal. With `ascii`, also replaces our signs.
   std::string shown(std::string_view text) const {
@@ -84,6 +92,8 @@ int measure(const Options& options);
 int hunt(const Options& options);
 // Sums up the records of hunts.
 int report(const Options& options);
+// Tests a Raft in any language, or writes the skeleton of one.
+int grade(const Options& options);
 
 // "1..5000, 7001..8000". Joins adjacent ranges.
 std::string textOf(std::vector<Seeds> ranges);

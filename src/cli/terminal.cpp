@@ -22,6 +22,21 @@ bool writeAll(int file, std::string_view text) {
   return true;
 }
 
+std::string shellWord(const std::string& word, bool ascii) {
+  if (printable(word) != word || word.contains('\n') || (ascii && inAscii(word) != word)) {
+    std::string out = "$'";
+    for (const char& each : word) {
+      const bool isPlain = ' ' <= each && each <= '~' && each != '\'' && each != '\\';
+      out += isPlain ? std::string(1, each) : "\\x" + text::hex({&each, 1});
+    }
+    return out + "'";
+  }
+  if (!word.empty() && word.find_first_of(" \"'\\$`&|;<>()[]{}*?!#~^") == word.npos) return word;
+  std::string out = "'";
+  for (const char each : word) out += each == '\'' ? "'\\''" : std::string(1, each);
+  return out + "'";
+}
+
 }  // namespace
 
 std::uint32_t terminalWidth(std::uint32_t otherwise) {
@@ -47,6 +62,12 @@ void print(std::string_view text) {
 }
 
 void printError(std::string_view text) { writeAll(STDERR_FILENO, text); }
+
+std::string forShell(const std::vector<std::string>& words, bool ascii) {
+  std::string out;
+  for (const std::string& word : words) out += (out.empty() ? "" : " ") + shellWord(word, ascii);
+  return out;
+}
 
 std::optional<std::string> readFile(const std::string& path, std::size_t most) {
   history::Bytes bytes(path, interrupted);

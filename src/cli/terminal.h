@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -17,7 +18,7 @@ namespace raft::cli {
 inline constexpr int exitHolds = 0;          // all expectations hold
 inline constexpr int exitFails = 1;          // an expectation or a property fails
 inline constexpr int exitBadInput = 2;       // also a limit, and a lack of memory or of disk space
-inline constexpr int exitUnknown = 3;        // a history without a verdict
+inline constexpr int exitUnknown = 3;        // a history or a program without a verdict
 inline constexpr int exitInterrupted = 130;  // Ctrl-C, as in shells; also SIGTERM
 
 // The width of the terminal on standard output, or `otherwise` if that is not a terminal.
@@ -55,9 +56,16 @@ bool blame(std::string_view path, fmt::format_string<Args...> sentence, Args&&..
 // prints the reason, with `flag` before the file's name. Follows links, and keeps the mode and the
 // owner. Writes in place what a new file cannot replace, such as a device or a file with two names.
 bool writeFile(const std::string& path, std::string_view text, std::string_view flag = {});
+// Whether writeFile() is likely to succeed, for a check before long work. Changes no file. Prints
+// the reason as writeFile() does.
+bool canWrite(const std::string& path, std::string_view flag = {});
 // The content of a file; "-" is standard input. If it cannot be read or has more than `most` bytes,
 // prints the reason.
 std::optional<std::string> readFile(const std::string& path, std::size_t most = SIZE_MAX / 2);
+
+// The words as a line that a shell reads as these words, and that cannot harm a terminal. With
+// `ascii`, the line has no other characters.
+std::string forShell(const std::vector<std::string>& words, bool ascii = false);
 
 // A progress line on standard error, written at most five times a second.
 class Progress {

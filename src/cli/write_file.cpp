@@ -1,4 +1,4 @@
-// writeFile() of terminal.h.
+// writeFile() and canWrite() of terminal.h.
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
@@ -83,14 +83,37 @@ int writeTo(const std::string& path, std::string_view text) {
   return writeAndClose(open(path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC), text);
 }
 
-}  // namespace
+int tryWriting(const std::string& path) {
+  struct stat old {};
+  if (stat(path.c_str(), &old) == 0) {
+    if (S_ISDIR(old.st_mode)) return EISDIR;
+    return access(path.c_str(), W_OK) == 0 ? 0 : errno;
+  }
+  if (errno != ENOENT) return errno;
+  const std::filesystem::path target = targetOf(path);
+  const int file = open(target.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (file < 0) return errno;
+  close(file);
+  unlink(target.c_str());
+  return 0;
+}
 
-bool writeFile(const std::string& path, std::string_view text, std::string_view flag) {
-  const int error = writeTo(path, text);
+// Prints the error, if there is one.
+bool isWritten(int error, const std::string& path, std::string_view flag) {
   if (error == 0) return true;
   refuse("{}{} cannot be written: {}", flag, printable(path),
          std::generic_category().message(error));
   return false;
+}
+
+}  // namespace
+
+bool writeFile(const std::string& path, std::string_view text, std::string_view flag) {
+  return isWritten(writeTo(path, text), path, flag);
+}
+
+bool canWrite(const std::string& path, std::string_view flag) {
+  return isWritten(tryWriting(path), path, flag);
 }
 
 }  // namespace raft::cli

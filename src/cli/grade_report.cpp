@@ -1,0 +1,181 @@
+// The report of `raftlab grade` for a terminal.
+#include <algorithm>
+
+#include "cli/grading.h"
+#include "trace/notation.h"
+
+namespace raft::cli {
+namespace {
+
+using grade::TestResult;
+
+// A text that may contain any bytes, as one harmless line.
+std::string oneLine(std::string_view text, const Options& options) {
+  std::string spaced;
+  for (const char each : text) spaced += each == '\t' ? "    " : std::string(1, each);
+  return options.shown(trace::withoutControls(spaced));
+}
+
+// The lines of a text. The first begins with `head`, which takes `indent` columns.
+std::string hanging(const std::string& head, std::size_t indent, std::string_view text,
+                    const Options& options) {
+  constexpr std::size_t narrowestText = 20;
+  constexpr std::uint32_t widestText = 100;
+  const std::size_t width =
+      std::max<std::size_t>(std::min(options.width, widestText), indent + narrowestText);
+  std::string out;
+  for (const std::string& line :
+       text::linesOf(oneLine(text, options), static_cast<std::uint32_t>(width - indent))) {
+    out += (out.empty() ? head : std::string(indent, ' ')) + line + "\n";
+  }
+  return out;
+}
+
+std::string paragraph(std::string_view text, const Options& options) {
+  return hanging("", 0, text::trimmed(text), options);
+}
+
+std::string boldParagraph(std::string_view text, const Options& options) {
+  return options.style().bold(text::trimmed(paragraph(text, options))) + "\n";
+}
+
+std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome) {
+  return static_cast<std::uint64_t>(
+      std::ranges::count(report.tests, outcome, &TestResult::outcome));
+}
+
+std::string levelText(const grade::Report& report, const Options& options) {
+  const char* seen = report.level == 1   ? "commands"
+                     : report.level == 2 ? "commands and state"
+                                         : "commands, state and messages";
+  const Seeds seeds = seedsToGrade(options);
+  const std::string runs = !options.replay.empty()     ? "Replay of " + options.replay
+                           : seeds.first == seeds.last ? fmt::format("Seed {}", seeds.first)
+                                                       : "Seeds " + textOf({seeds});
+  return paragraph(
+      fmt::format("Level {}: the grader sees your program's {}. {}.", report.level, seen, runs),
+      options);
+}
+
+std::string inColourOf(grade::Outcome outcome, const std::string& text, const Style& style) {
+  if (outcome == grade::Outcome::Passed) return style.good(text);
+  if (outcome == grade::Outcome::Failed) return style.bad(text);
+  return outcome == grade::Outcome::Skipped ? style.faint(text) : style.bold(text);
+}
+
+// A table of the tests that have a result, by part.
+std::string testsText(const grade::Report& report, const Options& options) {
+  std::vector<TestResult> tests = report.tests;
+  std::erase_if(tests, [](const auto& test) { return test.outcome == grade::Outcome::NotRun; });
+  std::size_t words = 0;
+  std::size_t names = 0;
+  for (const TestResult& test : tests) {
+    words = std::max(words, outcomeWord(test.outcome).size());
+    names = std::max(names, test.name.size());
+  }
+  const std::size_t indent = words + names + 6;
+  std::string out;
+  std::string part;
+  for (const TestResult& test : tests) {
+    if (std::exchange(part, test.part) != test.part) {
+      out += options.style().bold("The " + oneLine(part, options)) + "\n";
+    }
+    const std::string word = fmt::format("{:{}}", outcomeWord(test.outcome), words);
+    const std::string head =
+        fmt::format("  {}  {:{}}  ", inColourOf(test.outcome, word, options.style()),
+                    oneLine(test.name, options), names);
+    out += hanging(head, indent, test.title.empty() ? test.name : test.title, options);
+    const std::string why = test.finding ? "Rule: " + test.finding->rule : test.note;
+    const bool isShownBelow = report.failure && report.failure->test == test.name;
+    if (!isShownBelow) out += hanging(std::string(indent, ' '), indent, why, options);
+  }
+  const std::uint64_t others = countOf(report, grade::Outcome::NotRun);
+  if (others == 0) return out;
+  return out + fmt::format("{} not run.\n", text::counted(others, "test was", "tests were"));
+}
+
+// "✗ 7 tests passed, 1 failed".
+std::string tallyText(const grade::Report& report, const Options& options) {
+  using enum grade::Outcome;
+  std::string out = text::counted(countOf(report, Passed), "test") + " passed";
+  for (const grade::Outcome outcome : {Failed, Inconclusive, Skipped}) {
+    const std::uint64_t count = countOf(report, outcome);
+    if (count != 0) out += fmt::format(", {} {}", count, outcomeWord(outcome));
+  }
+  const Style style = options.style();
+  switch (gradeOf(report)) {
+    case Grade::Passed: return style.good(options.shown("✓ " + out)) + "\n";
+    case Grade::Interrupted: return style.bold("Interrupted: " + out) + "\n";
+    case Grade::Inconclusive:
+      return style.bold("Inconclusive: " + out) + "\n" +
+             paragraph(
+                 "A test counts only if its fault takes effect. More seeds may help (--seeds).",
+                 options);
+    default: return style.bad(options.shown("✗ " + out)) + "\n";
+  }
+}
+
+std::string challengeText(const grade::Report& report, const Options& options) {
+  if (!report.solvesChallenge.value_or(false)) return {};
+  std::string out = "Your program solves the challenge.";
+  if (report.failure) out += " The challenge leaves out rules that Raft needs. Here is the first.";
+  return boldParagraph(out, options);
+}
+
+std::string eventsText(const std::vector<grade::Told>& events, const Options& options) {
+  std::size_t times = 0;
+  for (const grade::Told& each : events) times = std::max(times, trace::text(each.time).size());
+  std::string out;
+  for (const grade::Told& each : events) {
+    out += hanging(fmt::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
+                   each.sentence, options);
+  }
+  return out.empty() ? out : "\nThe last events:\n" + out;
+}
+
+}  // namespace
+
+std::string_view outcomeWord(grade::Outcome outcome) {
+  switch (outcome) {
+    case grade::Outcome::Passed: return "passed";
+    case grade::Outcome::Failed: return "failed";
+    case grade::Outcome::Inconclusive: return "inconclusive";
+    case grade::Outcome::Skipped: return "skipped";
+    case grade::Outcome::NotRun: break;
+  }
+  return "not run";
+}
+
+std::string findingText(const grade::Finding& finding, const Options& options) {
+  std::string out = boldParagraph(finding.sentence, options) + paragraph(finding.advice, options);
+  if (!finding.section.empty()) {
+    out += paragraph(fmt::format("Rule: {} ({})", finding.rule, finding.section), options);
+  }
+  if (!finding.lastWords.empty()) out += "\nIts last lines of standard error:\n";
+  for (const std::string& line : finding.lastWords) out += "  " + oneLine(line, options) + "\n";
+  return out;
+}
+
+std::string failureText(const Graded& graded, const Options& options) {
+  const grade::Failure& failure = *graded.report.failure;
+  std::string out = findingText(failure.record.finding.value_or(grade::Finding{}), options);
+  out += eventsText(graded.events, options) + "\n";
+  if (failure.scenario.empty() && options.replay.empty()) {
+    if (!graded.file.empty()) out += fmt::format("All lines of this run are in {}.\n", graded.file);
+    out += "To try the same seed again:\n";
+  } else {
+    out += "To repeat it:\n";
+  }
+  return out + "  " + graded.repeat + "\n";
+}
+
+std::string reportText(const Graded& graded, const Options& options) {
+  const grade::Report& report = graded.report;
+  std::string out = levelText(report, options) + "\n" + testsText(report, options) + "\n";
+  for (const std::string& note : report.notes) out += paragraph(note, options);
+  if (!report.notes.empty()) out += "\n";
+  out += tallyText(report, options) + challengeText(report, options);
+  return report.failure ? out + "\n" + failureText(graded, options) : out;
+}
+
+}  // namespace raft::cli

@@ -1,0 +1,174 @@
+// `raftlab grade`: grades a program or replays a failure, and writes what the flags ask for.
+#include "cli/grading.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+
+#include "cli/load.h"
+#include "history/cores.h"
+
+namespace raft::cli {
+namespace {
+
+constexpr std::size_t eventsOfAFailure = 10;
+
+grade::Options graderOptions(const Options& options, Progress& progress) {
+  const Seeds seeds = seedsToGrade(options);
+  grade::Options out = {.command = options.command,
+                        .topic = options.topic,
+                        .firstSeed = seeds.first,
+                        .lastSeed = seeds.last,
+                        .threads = history::cores(),
+                        .stop = interrupted};
+  if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
+  out.progress = [&progress](const std::string& doing, std::uint64_t done, std::uint64_t all) {
+    progress.say("{}: {} of {} runs", doing, done, all);
+  };
+  return out;
+}
+
+// Runs the tests, or plays `replayed`.
+grade::Replayed runGrader(const Options& options, const std::optional<std::string>& replayed) {
+  Progress progress;
+  const grade::Options grader = graderOptions(options, progress);
+  grade::Replayed out;
+  try {
+    if (replayed) return grade::replay(grader, *replayed);
+    out.report = grade::grade(grader);
+  } catch (const std::system_error& error) {
+    if (error.code() == std::errc::resource_unavailable_try_again) throw;  // catchLackOfMemory()
+    out.report.cannotStart = {
+        .rule = "protocol",
+        .sentence = fmt::format("The servers get no temporary folders: {}.", error.what()),
+        .advice = "Set TMPDIR to a folder that you may write to, on a disk that has room."};
+  }
+  return out;
+}
+
+// The command that grades the same program with these flags.
+std::string commandWith(std::vector<std::string> words, const Options& options) {
+  words.insert(words.begin(), {options.invoked, "grade"});
+  if (options.electionTimeout) {
+    std::string range = scenario::rangeText(*options.electionTimeout);
+    std::erase(range, ' ');
+    words.insert(words.end(), {"--election-timeout", range});
+  }
+  words.emplace_back("--");
+  words.insert(words.end(), options.command.begin(), options.command.end());
+  return forShell(words, options.ascii);
+}
+
+// Adds what belongs to the report's failure, and writes its file.
+void explainFailure(Graded& graded, const Options& options) {
+  const grade::Failure& failure = *graded.report.failure;
+  graded.events = grade::lastEvents(failure.record, eventsOfAFailure);
+  if (!options.replay.empty()) {
+    graded.file = options.replay;
+    graded.repeat = commandWith({"--replay", graded.file, "--html", "failure.html"}, options);
+    return;
+  }
+  const bool repeats = !failure.scenario.empty();
+  graded.file = repeats ? keepFailure(failure.scenario, ".yaml", options)
+                        : keepFailure(grade::transcriptOf(failure.record), ".txt", options);
+  if (graded.file.empty()) {
+    graded.report.notes.emplace_back("The failure cannot be written into the current folder.");
+  }
+  if (repeats && !graded.file.empty()) {
+    const std::string page = std::filesystem::path(graded.file).replace_extension(".html");
+    graded.repeat = commandWith({"--replay", graded.file, "--html", page}, options);
+  } else {
+    const std::string seed = std::to_string(failure.record.seed);
+    graded.repeat = commandWith({"--topic", failure.test, "--seeds", seed}, options);
+  }
+}
+
+// Writes the page of the failure, or else of `replayed`, and adds a note about it. Returns false if
+// the file cannot be written.
+bool writeGradedPage(grade::Report& report, const grade::Record& replayed, const std::string& text,
+                     const Options& options) {
+  const std::optional<grade::Failure>& failure = report.failure;
+  if (!failure && replayed.events.empty()) {
+    report.notes.push_back(
+        fmt::format("{} is not written: there is no failed run to show.", options.html));
+    return true;
+  }
+  const auto test = failure
+                        ? std::ranges::find(report.tests, failure->test, &grade::TestResult::name)
+                        : report.tests.begin();
+  const std::string title = test == report.tests.end() ? options.replay : test->title;
+  const std::string page = failure ? grade::pageOf(failure->record, title, failure->scenario)
+                                   : grade::pageOf(replayed, title, text);
+  if (!writeFile(options.html, page, "--html: ")) return false;
+  report.notes.push_back(fmt::format("To watch the run, open {} in a browser.", options.html));
+  return true;
+}
+
+int exitCodeOf(Grade grade) {
+  switch (grade) {
+    case Grade::Passed: return exitHolds;
+    case Grade::Failed: return exitFails;
+    case Grade::CannotStart: return exitBadInput;
+    case Grade::Inconclusive: return exitUnknown;
+    case Grade::Interrupted: break;
+  }
+  return exitInterrupted;
+}
+
+}  // namespace
+
+Grade gradeOf(const grade::Report& report) {
+  const auto has = [&](grade::Outcome outcome) {
+    return std::ranges::count(report.tests, outcome, &grade::TestResult::outcome) != 0;
+  };
+  if (report.interrupted) return Grade::Interrupted;
+  if (report.cannotStart) return Grade::CannotStart;
+  if (report.failure || has(grade::Outcome::Failed)) return Grade::Failed;
+  const bool isOpen = has(grade::Outcome::Inconclusive) || has(grade::Outcome::NotRun);
+  return isOpen ? Grade::Inconclusive : Grade::Passed;
+}
+
+Seeds seedsToGrade(const Options& options) {
+  return options.seeds.value_or(Seeds{1, grade::defaultSeeds});
+}
+
+int grade(const Options& options) {
+  if (!options.language.empty()) return writeSkeleton(options);
+  if (options.command.empty() || options.command[0].empty()) {
+    return refuse(
+        "grade needs a program, such as: raftlab grade -- python3 my_raft.py; to begin one: "
+        "raftlab grade --new python");
+  }
+  if (!outputsAreFree(options)) return exitBadInput;
+  std::optional<std::string> text;
+  if (!options.replay.empty()) {
+    text = readFile(options.replay, mostOfAScenario);
+    if (!text) return exitBadInput;
+  }
+  grade::Replayed ran = runGrader(options, text);
+  if (!ran.mistakes.empty()) {
+    printError(mistakesText(options.replay, text.value_or(""), ran.mistakes));
+    return exitBadInput;
+  }
+  // The files come first: a closed pipe ends the program when it prints.
+  Graded graded = {std::move(ran.report)};
+  grade::Report& report = graded.report;
+  if (report.failure) explainFailure(graded, options);
+  bool written = options.html.empty() || report.cannotStart ||
+                 writeGradedPage(report, ran.record, text.value_or(""), options);
+  if (!options.junit.empty()) {
+    written = writeFile(options.junit, gradedAsJunit(graded), "--junit: ") && written;
+  }
+  if (options.json) {
+    print(gradedAsJson(graded, options));
+  } else if (report.cannotStart) {
+    Options plain = options;
+    plain.colour = false;
+    printError("raftlab: nothing was graded.\n" + findingText(*report.cannotStart, plain));
+  } else {
+    print(reportText(graded, options));
+  }
+  return written ? exitCodeOf(gradeOf(report)) : exitBadInput;
+}
+
+}  // namespace raft::cli

@@ -1,0 +1,55 @@
+// The parts of `raftlab grade`: what it has found, and the forms in which it tells that.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/options.h"
+#include "grade/grade.h"
+#include "grade/story.h"
+
+namespace raft::cli {
+
+struct Graded {
+  grade::Report report = {};
+  // The next three belong to the report's failure, and are empty without one.
+  std::vector<grade::Told> events = {};
+  std::string file = {};    // its scenario or its transcript; empty if none could be written
+  std::string repeat = {};  // a command for a shell
+};
+
+enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
+
+// Skipped tests do not spoil a pass.
+Grade gradeOf(const grade::Report& report);
+// The seeds of each test.
+Seeds seedsToGrade(const Options& options);
+
+// grade_files.cpp
+
+// Writes the skeleton for Options::language into the current folder. Returns the exit code.
+int writeSkeleton(const Options& options);
+// Whether --html and --junit can be written without the loss of an input. Prints why not.
+bool outputsAreFree(const Options& options);
+// Writes "failure" + `ending` into the current folder, or "failure-2" and so on if that file is not
+// the grader's. Returns the name, or prints the reason and returns an empty one.
+std::string keepFailure(std::string text, std::string_view ending, const Options& options);
+
+// grade_report.cpp
+
+// "passed", "not run".
+std::string_view outcomeWord(grade::Outcome outcome);
+// The whole report for a terminal. Requires a program that has started.
+std::string reportText(const Graded& graded, const Options& options);
+// What the program did, the advice, the rule and the program's last words, as lines.
+std::string findingText(const grade::Finding& finding, const Options& options);
+// The same for the report's failure, which must be there, with its last events and its command.
+std::string failureText(const Graded& graded, const Options& options);
+
+// grade_formats.cpp (docs/grading.md). Both are valid, whatever bytes the program has written.
+
+std::string gradedAsJson(const Graded& graded, const Options& options);
+std::string gradedAsJunit(const Graded& graded);
+
+}  // namespace raft::cli

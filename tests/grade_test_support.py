@@ -1,0 +1,37 @@
+"""What the tests of `raftlab grade` share. Each is called with the path of raftlab first."""
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
+GRADING = ROOT / "grading"
+PATIENCE = 1200  # seconds; only a grader that hangs needs them
+
+
+def run(*arguments, folder, **environment):
+    """The finished process of `raftlab grade ARGUMENTS` in `folder`. Its output must be UTF-8."""
+    env = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", **environment}
+    return subprocess.run([PROGRAM, "grade", *map(str, arguments)], cwd=folder, env=env,
+                          stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8",
+                          timeout=PATIENCE, check=False)
+
+
+def grade(command, *flags, folder=None, **environment):
+    """The exit code and the parsed JSON of `raftlab grade --json FLAGS -- COMMAND`.
+
+    It runs in `folder`, or else in a temporary one: then the command needs absolute paths.
+    """
+    with tempfile.TemporaryDirectory() as scratch:
+        done = run("--json", *flags, "--", *command, folder=folder or scratch, **environment)
+    if not done.stdout:
+        raise AssertionError(f"no report, and exit code {done.returncode}: {done.stderr}")
+    return done.returncode, json.loads(done.stdout)
+
+
+def outcomes(report):
+    """The outcome of each test of a report, by its name."""
+    return {test["name"]: test["outcome"] for test in report["tests"]}
