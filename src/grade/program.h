@@ -1,5 +1,6 @@
 // The program that is graded, and its processes. Nothing else in grade/ touches a pipe or a clock.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -13,6 +14,24 @@
 #include "grade/protocol.h"
 
 namespace raft::grade {
+
+// How long a step may take. A busy machine brings only the last limit nearer.
+struct StepTimes {
+  std::chrono::milliseconds processor;  // of the process and all that it has started
+  std::chrono::milliseconds asleep;     // while none of these wants a processor
+  std::chrono::milliseconds wall = std::chrono::minutes(10);
+};
+
+struct StepLimits {
+  // `go run` and `cargo run` compile in a process's first step.
+  StepTimes first = {std::chrono::seconds(120), std::chrono::seconds(15)};
+  StepTimes later = {std::chrono::seconds(10), std::chrono::seconds(5)};
+  std::size_t lines = 100'000;  // of Answer::lines
+  std::size_t protocolBytes = std::size_t{64} << 20;
+  std::size_t bytes = std::size_t{256} << 20;  // with the author's own output
+};
+
+inline constexpr std::size_t mostLastWords = 20;
 
 // Why a step has no answer.
 struct Trouble {
@@ -53,7 +72,7 @@ class Folder {
 class Program {
  public:
   // `stop` is called while a step waits; true interrupts it.
-  Program(std::vector<std::string> command, std::function<bool()> stop);
+  Program(std::vector<std::string> command, std::function<bool()> stop, StepLimits limits = {});
   ~Program();
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
@@ -66,6 +85,7 @@ class Program {
  private:
   std::vector<std::string> command_;
   std::function<bool()> stop_;
+  StepLimits limits_;
   std::mutex mutex_;
   std::vector<std::unique_ptr<Process>> idle_;
 };

@@ -19,7 +19,8 @@ std::string nameOf(ServerId server);
 
 // The grader's lines, each with its line break. `now` is in milliseconds.
 
-using Store = std::map<std::string, std::string>;  // each value is JSON, as the program wrote it
+// Each key is a string of JSON without its quotes. Each value is JSON, as the program wrote it.
+using Store = std::map<std::string, std::string>;
 
 struct Init {
   ServerId server;
@@ -92,7 +93,7 @@ using Line = std::variant<SendLine, StoreLine, AppliedLine, ReplyLine>;
 struct Answer {
   std::vector<Line> lines = {};  // without an `applied` whose command is no string
   std::optional<Ready> ready = {};
-  std::optional<double> wake = {};  // finite
+  std::optional<double> wake = {};  // from 0 to 10^12
   State state = {};                 // only the keys of this `done`
   std::string text = {};            // its lines of the protocol, as it wrote them
   // The author's own lines, from both streams. They may contain any bytes; long ones are cut.
@@ -100,8 +101,14 @@ struct Answer {
   bool done = false;
 };
 
+inline constexpr std::size_t mostPrintedLines = 200;     // of one stream in one step
+inline constexpr std::size_t longestPrintedLine = 1000;  // in bytes
+
+// Adds a line of the author's within these limits, and marks what it leaves out.
+void keepPrinted(std::string_view line, std::vector<std::string>& printed);
+
 // Adds a line of a program, without its line break, to `answer`. Returns what is wrong with it, as
-// a sentence without its subject: "sent a message to 'n7', which is none of …". Empty if nothing is.
+// a sentence without its subject: "wrote a `send` whose `to` is …". Empty if nothing is.
 std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer);
 
 }  // namespace raft::grade

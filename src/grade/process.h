@@ -1,0 +1,16 @@
+// The steps of a real process.
+#pragma once
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "grade/program.h"
+
+namespace raft::grade {
+
+// If it cannot start, its first step tells. The arguments must outlive it.
+std::unique_ptr<Process> startProcess(const std::vector<std::string>& command,
+                                      const std::function<bool()>& stop, const StepLimits& limits);
+
+}  // namespace raft::grade
