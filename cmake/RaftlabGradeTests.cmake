@@ -2,3 +2,6 @@
 if(NOT TARGET raftlab)
   return()
 endif()
+
+raftlab_script_test(NAME grade/the_module_speaks_the_protocol
+                    COMMAND ${RAFTLAB_PYTHON} tests/grade_module_test.py)
