@@ -85,14 +85,14 @@ class StepWatch {
     return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(next_ - Clock::now()));
   }
 
-  Verdict look(const ProcessTree& tree) {
+  Verdict look(const ProcessTree& tree, bool mayWaitForUs) {
     // A look counts for one interval, however late it is: the grader too may have been stopped.
     waited_ += interval;
     if (const std::optional<ProcessTree::Usage> usage = tree.usage()) {
       const milliseconds used = usage->processor - lastUsed_.value_or(usage->processor);
       lastUsed_ = usage->processor;
       worked_ += used;
-      if (usage->asleep && used < interval / 2) slept_ += interval;
+      if (usage->asleep && used < interval / 2 && !mayWaitForUs) slept_ += interval;
     }
     next_ = Clock::now() + interval;
     if (worked_ >= limits_.processor) return Verdict::Busy;
@@ -232,7 +232,8 @@ class PipedProcess final : public Process {
     std::uint32_t servers;
     Answer& answer;
     StepWatch watch;
-    std::size_t bytes = 0;  // read from both streams
+    std::size_t bytes = 0;      // read from both streams
+    bool mayWaitForUs = false;  // the last wait found its output full, or room for more input
   };
 
   static Trouble broke(std::string sentence) { return {Trouble::Kind::Broke, std::move(sentence)}; }
@@ -265,8 +266,10 @@ class PipedProcess final : public Process {
         {step.unwritten.empty() ? -1 : step.tree.input(), POLLOUT, 0},
     }};
     poll(files.data(), files.size(), static_cast<int>(step.watch.untilNextLook().count()));
+    const std::size_t before = step.bytes;
     if (files[1].revents != 0) step.bytes += output_.fill(step.tree.output());
     if (files[2].revents != 0) step.bytes += errors_.fill(step.tree.errors());
+    step.mayWaitForUs = step.bytes - before >= 16'384 || files[3].revents != 0;
     return files[0].revents != 0 && files[1].revents == 0;
   }
 
@@ -315,7 +318,7 @@ class PipedProcess final : public Process {
 
   std::optional<Trouble> troubleOfTime(Step& step) const {
     if (stop_ && stop_()) return Trouble{Trouble::Kind::Interrupted, "was interrupted"};
-    const StepWatch::Verdict verdict = step.watch.look(step.tree);
+    const StepWatch::Verdict verdict = step.watch.look(step.tree, step.mayWaitForUs);
     if (verdict == StepWatch::Verdict::Patience) return std::nullopt;
     if (output_.isClosed()) return broke("closed its standard output, which the protocol needs");
     if (step.answer.done) {

@@ -150,6 +150,12 @@ void awaitEndOfCommand(pid_t command) {
   }
 }
 
+// In a container, /proc may show the numbers that processes have outside.
+bool isKeepersChild(pid_t process) {
+  siginfo_t ignored = {};
+  return waitid(P_PID, static_cast<id_t>(process), &ignored, WEXITED | WNOHANG | WNOWAIT) == 0;
+}
+
 // Returns whether the system let it kill a child.
 bool killKeepersChildren() {
   const Descriptor list(open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC));
@@ -158,7 +164,7 @@ bool killKeepersChildren() {
   bool killed = false;
   pid_t child = 0;
   for (const char c : std::string_view(text.data())) {
-    if (c == ' ' && child > 0 && kill(child, SIGKILL) == 0) killed = true;
+    if (c == ' ' && isKeepersChild(child) && kill(child, SIGKILL) == 0) killed = true;
     child = c == ' ' ? 0 : child * 10 + (c - '0');
   }
   return killed;
@@ -284,7 +290,7 @@ std::optional<ProcessTree::Usage> ProcessTree::usage() const {
   std::multimap<pid_t, ProcStat> byParent;
   std::vector<ProcStat> tree;
   for (const ProcStat& process : procStatsIn("/proc")) {
-    if (process.id == keeper_) tree.push_back(process);
+    if (process.id == keeper_ && process.parent == getpid()) tree.push_back(process);
     byParent.emplace(process.parent, process);
   }
   if (tree.empty()) return std::nullopt;

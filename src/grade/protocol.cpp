@@ -13,14 +13,16 @@
 namespace raft::grade {
 namespace {
 
-// "`term` is '-1'", or "`term` is missing".
-std::string keyAndValue(std::string_view key, JsonSlice value) {
-  return fmt::format("`{}` is {}", key, value.isMissing() ? "missing" : text::quoted(value.text()));
+// JSON needs no further quotes.
+std::string shownJson(JsonSlice value) {
+  if (value.isMissing()) return "missing";
+  const std::string quoted = text::quoted(value.text());
+  return quoted.substr(1, quoted.size() - 2);
 }
 
 std::string wrongValueIn(std::string_view where, std::string_view key, JsonSlice value,
                          std::string_view expected) {
-  return fmt::format("wrote a `{}` whose {}: expected {}", where, keyAndValue(key, value),
+  return fmt::format("wrote a `{}` whose `{}` is {}: expected {}", where, key, shownJson(value),
                      expected);
 }
 
@@ -133,9 +135,9 @@ class RpcReader {
   void expect(std::string_view key, bool holds, std::string_view expected) {
     if (holds || !rpc_.flaw.empty()) return;
     const JsonSlice value = body_[key];
-    rpc_.flaw = value.isMissing() ? fmt::format("has no `{}`", key)
-                                  : fmt::format("has {} as `{}` instead of {}",
-                                                text::quoted(value.text()), key, expected);
+    rpc_.flaw = value.isMissing()
+                    ? fmt::format("has no `{}`", key)
+                    : fmt::format("has {} as `{}` instead of {}", shownJson(value), key, expected);
   }
 
   std::uint64_t count(std::string_view key) {
