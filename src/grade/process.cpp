@@ -328,7 +328,7 @@ class PipedProcess final : public Process {
     if (verdict == StepWatch::Verdict::Busy) {
       return broke(
           fmt::format("computed for {} and wrote no `done`; look for a loop that does not "
-                      "end or that waits for a clock: time stands still in a step",
+                      "end or that waits for a clock: no time passes in a step",
                       limitInSeconds(limits.processor)));
     }
     const std::string what = verdict == StepWatch::Verdict::Asleep

@@ -305,7 +305,7 @@ std::optional<std::string> readTypedLine(const JsonMembers& line, std::uint32_t 
 
 std::string whyLineIsNoJson(std::string_view line, std::size_t place) {
   const std::string_view rest = line.substr(place);
-  std::string cause = fmt::format("at byte {} it goes on with {}", place + 1, text::quoted(rest));
+  std::string cause = fmt::format("at byte {} it continues with {}", place + 1, text::quoted(rest));
   if (rest.empty()) cause = "it ends too early; write each object on one line";
   if (rest.starts_with("{\"")) cause += "; end each object with a line break";
   for (const std::string_view word : {"NaN", "nan", "Inf", "inf", "+Inf"}) {

@@ -83,7 +83,7 @@ TEST(Protocol, CarriageReturnsUnknownKeysAndEscapesChangeNothing) {
 TEST(Protocol, ALineThatIsNoJsonIsQuotedWithItsCause) {
   EXPECT_EQ(
       complaintOfLine(R"({"type":done})"),
-      R"(wrote the line '{"type":done}', which is no JSON: at byte 9 it goes on with 'done}')");
+      R"(wrote the line '{"type":done}', which is no JSON: at byte 9 it continues with 'done}')");
   EXPECT_THAT(complaintOfLine(R"({"type":"done",)"), HasSubstr("each object on one line"));
   EXPECT_THAT(complaintOfLine(R"({"a":1}{"a":2})"), HasSubstr("with a line break"));
   for (const std::string word : {"NaN", "Infinity", "-Infinity", "inf"}) {
