@@ -49,6 +49,7 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
   std::error_code ignored;
   const bool isFile = std::filesystem::is_regular_file(name, ignored);
   const bool isPath = name.contains('/');
+  if (error == EACCES && !isPath) error = ENOENT;  // PATH may name a folder that we cannot read
   const std::string shown = text::quoted(name);
   std::string cause = fmt::format("{}: {}", shown, std::generic_category().message(error));
   if (error == ENOENT && isFile && isPath) {
@@ -62,7 +63,7 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
     cause = isPath ? "there is no file " + shown : "there is no program " + shown + " in PATH";
   } else if (error == EACCES && std::filesystem::is_directory(name, ignored)) {
     cause = shown + " is a folder; name the program in it";
-  } else if (error == EACCES) {
+  } else if (error == EACCES && isFile) {
     cause = shown + " is not executable; put its interpreter before it, or use chmod +x";
   } else if (error == ENOEXEC) {
     cause = shown + " is no program for this machine; put its interpreter before it, or begin it " +

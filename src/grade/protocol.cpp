@@ -196,7 +196,7 @@ std::string readSendLine(const JsonMembers& line, std::uint32_t servers, Answer&
 
 // One spelling for each key, and the program's own for one that is no Unicode.
 std::string storeKeyIn(JsonSlice key) {
-  const std::string characters = key.string();
+  std::string characters = key.string();
   const std::string_view written = key.text().substr(1, key.text().size() - 2);
   if (characters == written) return characters;
   const std::string spelled = text::inQuotes(characters);

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
+#include <memory>
 
 #include <nlohmann/json.hpp>
 
@@ -151,9 +152,10 @@ std::optional<double> JsonSlice::number() const {
 
 std::optional<std::int64_t> JsonSlice::whole() const {
   const std::string_view digits = withoutJsonQuotes(text_);
-  const char* const end = digits.data() + digits.size();
+  const char* const begin = std::to_address(digits.begin());
+  const char* const end = begin + digits.size();
   std::int64_t exact = 0;
-  const auto [stop, error] = std::from_chars(digits.data(), end, exact);
+  const auto [stop, error] = std::from_chars(begin, end, exact);
   if (error == std::errc() && stop == end) return exact;
   const std::optional<double> value = number();
   if (!value || std::floor(*value) != *value || std::abs(*value) >= 0x1p63) return std::nullopt;
