@@ -11,6 +11,8 @@ export interface Finding {
   meaning: string;
   /** Further lines that show the violation. */
   evidence: string[];
+  /** Of a foreign run: the sentences that lead to it. */
+  events: [place: number, time: number, sentence: string][];
   /** The name of the violated property, or empty. */
   property: string;
 }
@@ -27,7 +29,9 @@ export function findingsOf(run: Run): Finding[] {
       title: run.deeds[place] ?? fact.kind,
       reason: fact.reason ?? "",
       meaning: run.properties.find(({ name }) => name === property)?.meaning ?? "",
-      evidence: failure ? [...failure.instead.split("\n").slice(1), ...failure.why] : [],
+      evidence: failure ? [...failure.instead.split("\n").slice(1), ...failure.why]
+        : fact["evidence"] as string[] | undefined ?? [],
+      events: fact["events"] as Finding["events"] | undefined ?? [],
       property,
     };
   });

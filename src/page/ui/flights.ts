@@ -107,7 +107,7 @@ export class Flights {
       message: message!, from: from!, to: to!, sent: place, end: Infinity, sentAt: time,
       endAt: Infinity, dueAt: time + this.usual, lost: false, atReceiver: false,
       copy: kind === "messageDuplicated", isAnswer: message!.rpc.endsWith("Response"),
-      quiet: this.quiet.includes(message!),
+      quiet: message!.quiet ?? this.quiet.includes(message!),
     });
   }
 

@@ -2,8 +2,8 @@
 // is marked, and its old value stands before the new one.
 import { attribute, el, text } from "./dom";
 import type { Moment, Part } from "./moment";
-import { roleWord, serverIcon } from "./shapes";
-import type { ServerState } from "./run";
+import { roleWord, serverIcon, termWords } from "./shapes";
+import type { Foreign, ServerState } from "./run";
 
 /** Boxes side by side. Of more servers, the panel shows the selected one and the leader. */
 const most = 5;
@@ -20,7 +20,8 @@ interface Field {
 
 const sections: { title: string; fields: Field[] }[] = [
   { title: "Persistent", fields: [
-    { name: "currentTerm", key: "currentTerm", read: (state) => String(state.currentTerm) },
+    { name: "currentTerm", key: "currentTerm", read: (state) =>
+      state.currentTerm < 0 ? null : String(state.currentTerm) },
     { name: "votedFor", key: "votedFor", read: (state) => state.votedFor ?? "none" },
     { name: "log", key: "log", read: logText, gone: droppedEntries },
     { name: "snapshot", key: "snapshot", read: ({ snapshot }) =>
@@ -75,7 +76,8 @@ interface Box {
   show(state: ServerState, before: (string | null)[], changed: Set<string>): void;
 }
 
-function boxOf(name: string): Box {
+function boxOf(name: string, foreign?: Foreign): Box {
+  const isKnown = ({ key }: Field): boolean => foreign?.told.includes(key) ?? true;
   const icon = serverIcon(name, 28);
   const role = el("span", { className: "faint" });
   const rows = fields.map((field) => {
@@ -85,7 +87,7 @@ function boxOf(name: string): Box {
   });
   const groups = sections.map(({ title, fields: its }) => {
     const own = its.map((field) => rows[fields.indexOf(field)]!);
-    return el("div", {}, el("h3", {}, title),
+    return el("div", { hidden: !its.some(isKnown) }, el("h3", {}, title),
       el("dl", {}, ...own.flatMap(({ dt, dd }) => [dt, dd])));
   });
   const element = el("article", { className: "box", "aria-label": `State of ${name}` },
@@ -96,10 +98,10 @@ function boxOf(name: string): Box {
     element,
     show(state, before, changed) {
       icon.show(state);
-      text(role, `${roleWord(state)}, term ${state.currentTerm}`);
+      text(role, roleWord(state) + termWords(state.currentTerm, ", "));
       fields.forEach(({ key, read, gone }, i) => {
         const { dt, dd, old, now } = rows[i]!;
-        const value = read(state);
+        const value = isKnown(fields[i]!) ? read(state) : null;
         const was = before[i] ?? null;
         dt.hidden = dd.hidden = value === null;
         const isNew = changed.has(key) && was !== value;
@@ -136,7 +138,7 @@ export function inspector(): Part {
         moment.replay.seek(moment.place);
       }
       const shown = shownOf(moment).map((server) => {
-        if (!boxes.has(server)) boxes.set(server, boxOf(run!.servers[server]!));
+        if (!boxes.has(server)) boxes.set(server, boxOf(run!.servers[server]!, run!.foreign));
         const box = boxes.get(server)!;
         const patches = moment.changed.get(server + 1) ?? [];
         const changed = new Set(patches.flatMap((patch) => Object.keys(patch)));

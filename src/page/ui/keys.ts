@@ -39,7 +39,7 @@ const isPressed = (event: KeyboardEvent, focusIsSeen: boolean): boolean => {
 };
 
 /** Makes `keys` act until `stop` is aborted. */
-export function listen(keys: Key[], stop: AbortSignal): Help {
+export function listen(keys: Key[], stop: AbortSignal, isForeign = false): Help {
   const byKey = new Map(keys.flatMap((key) => key.keys.map((each) => [each, key] as const)));
   const on = el("input", { type: "checkbox", checked: true });
   const contents = el("div",
@@ -56,7 +56,7 @@ export function listen(keys: Key[], stop: AbortSignal): Help {
 
   // The signs are drawn only when somebody wants to see them.
   function help(): void {
-    if (!contents.querySelector(".signs")) contents.prepend(...signs());
+    if (!contents.querySelector(".signs")) contents.prepend(...signs(isForeign));
     element.showModal();
   }
 

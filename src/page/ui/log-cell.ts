@@ -2,7 +2,7 @@
 // gap. Below it stands the leader's knowledge of this server.
 import { el, svg } from "./dom";
 import { type LogLayout, namedCell, padding } from "./log-layout";
-import type { Entry } from "./run";
+import type { Entry, Foreign } from "./run";
 import { shortened, termClass } from "./shapes";
 import { textWidth } from "./text-width";
 
@@ -13,7 +13,8 @@ export interface CellView {
   snapshot: { last: number; term: number; cells: number } | null;
   committed: boolean;
   applied: boolean;
-  durable: boolean;
+  /** null: unknown. */
+  durable: boolean | null;
   /** By the newest step. */
   changed: boolean;
   deleted: Entry | null;
@@ -66,14 +67,20 @@ function contentOf(view: CellView, layout: LogLayout, asks: boolean): HTMLElemen
     el("span", { className: "id" }, `1…${snapshot.last}`),
     el("span", { className: "tx" }, "snapshot"), diskIcon(true));
   }
+  if (entry && entry.term < 0) return commandBox(view, entry.text ?? "");
   if (entry) return entryBox(view, entry, layout, asks);
-  if (deleted) {
+  if (deleted && deleted.term >= 0) {
     const { parts, fit } = labelOf(index, deleted, layout);
     return el("div", { className: `e ghost ${termClass(deleted.term)} ${fit}` }, ...parts,
       el("span", { className: "vh" }, ", deleted"));
   }
   return el("div", { className: view.elsewhere ? "slot" : "nil" });
 }
+
+// A command that a server without a log has applied.
+const commandBox = ({ changed }: CellView, command: string): HTMLElement =>
+  el("div", { className: `e c t0${changed ? " chg" : ""}`, title: command },
+    el("span", { className: "tx" }, command));
 
 const digit = 7.2;
 
@@ -106,11 +113,11 @@ function entryBox(view: CellView, entry: Entry, layout: LogLayout, asks: boolean
   const classes = ["e", termClass(entry.term), committed && "c", applied && "a", changed && "chg",
     entry.configures && "cfg", fit];
   const state = `, ${committed ? "committed" : "not committed"}${applied ? ", applied" : ""}` +
-    `${durable ? ", on disk" : ", being written"}${changed ? ", new" : ""}`;
+    (durable === null ? "" : durable ? ", on disk" : ", being written") + (changed ? ", new" : "");
   const name = `${index}^${entry.term} ${shortened(entry.text ?? "", 400)}`.trim();
   return el("div", { className: classes.filter(Boolean).join(" "), "data-index": index,
     title: `${name}${state}${asks ? ". Click to ask why." : ""}` },
-  ...parts, el("span", { className: "vh" }, state), diskIcon(durable));
+  ...parts, el("span", { className: "vh" }, state), durable !== null && diskIcon(durable));
 }
 
 function below({ index, entry, deleted, marks, leaderTerm }: CellView, { cell }: LogLayout):
@@ -133,10 +140,10 @@ function below({ index, entry, deleted, marks, leaderTerm }: CellView, { cell }:
 export const sampleEntry = (classes: string, words = ""): HTMLElement =>
   el("i", { className: `e t1 ${classes}` }, el("span", { className: "id" }, words));
 
-export function legend(): HTMLElement {
+export function legend(foreign?: Foreign): HTMLElement {
   const item = (...parts: (Node | string)[]): HTMLElement => el("span", {}, ...parts);
-  return el("div", { className: "leg" },
-    item(sampleEntry(""), "not committed"), item(sampleEntry("c"), "committed"),
-    item(sampleEntry("c a"), "applied"), item(diskIcon(true), "on disk"),
-    item("● match ▲ next"));
+  const items = [item(sampleEntry(""), "not committed"), item(sampleEntry("c"), "committed"),
+    item(sampleEntry("c a"), "applied"), item(diskIcon(true), "on disk"), item("● match ▲ next")];
+  return el("div", { className: "leg" }, ...(!foreign ? items
+    : foreign.indexes ? [item("by index")] : items.slice(0, 2)));
 }

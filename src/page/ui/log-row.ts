@@ -5,7 +5,7 @@ import { type CellView, logCell } from "./log-cell";
 import type { LogChange } from "./log-changes";
 import type { LogLayout } from "./log-layout";
 import type { ServerState } from "./run";
-import { roleWord, serverIcon, type ServerShape, shortened } from "./shapes";
+import { roleWord, serverIcon, type ServerShape, shortened, termWords } from "./shapes";
 
 export interface Sight {
   /** The first index in sight, and the last that any server has. */
@@ -52,7 +52,7 @@ export function logRow(layout: LogLayout, asks: boolean): LogRow {
       shape?.show(server);
       const word = server.running === "up" ? roleWord(server) : server.running;
       text(role, word);
-      text(term, word === "down" ? "" : `term ${server.currentTerm}`);
+      text(term, word === "down" ? "" : termWords(server.currentTerm));
       attribute(element, "class", selected ? "sel" : null);
       viewsOf(name, server, change, sight, layout).forEach((view, i) => columns[i]!.show(view));
       showMachine(machine, server, change, layout.lines);
@@ -73,13 +73,14 @@ function viewsOf(name: string, server: ServerState, change: LogChange | null, si
   return Array.from({ length: cells }, (_, i) => {
     const index = from + i;
     if (i > 0 && i < hidden) return null;
-    const entry = index >= first && index <= last ? server.log?.[index] ?? null : null;
+    const found = index >= first && index <= last ? server.log?.[index] ?? null : null;
+    const entry = found && (found.term >= 0 || found.text !== undefined) ? found : null;
     return {
       index, entry, marks: marksAt(i), leaderTerm: leader?.currentTerm ?? 0,
       snapshot: snapshot && hidden > 0 && i === 0 ? { last: snapshot.lastIncludedIndex,
         term: snapshot.lastIncludedTerm, cells: hidden } : null,
       committed: index <= server.commitIndex, applied: index <= server.lastApplied,
-      durable: index <= server.durableIndex,
+      durable: server.durableIndex === undefined ? null : index <= server.durableIndex,
       changed: change !== null && entry !== null &&
         (change.added.has(index) || (index >= change.committedFrom && index <= server.commitIndex)),
       deleted: change?.deleted.get(index) ?? null,
@@ -116,7 +117,8 @@ function showMachine(cell: HTMLElement, server: ServerState, change: LogChange |
   const others = all.filter((key) => !change?.keys.has(key)).reverse();
   const shown = [...changed, ...others].slice(0, most);
   const lines = shown.map((key) => {
-    const words = `${shortened(key, 120)} = ${shortened(server.machine![key]!, 160)}`;
+    const value = server.machine![key]!;
+    const words = shortened(key, 120) + (value === true ? "" : ` = ${shortened(value, 160)}`);
     return el("div", { className: changed.includes(key) ? "chg" : "", title: words }, words);
   });
   const more = all.length - shown.length;

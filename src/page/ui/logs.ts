@@ -8,10 +8,11 @@ import { changesOfLogs } from "./log-changes";
 import { headHeight, type LogLayout, logLayout, wantedHeight, wideHead } from "./log-layout";
 import { type LogRow, logRow } from "./log-row";
 import type { Moment, Part } from "./moment";
-import type { Entry, Run } from "./run";
+import type { Entry, Foreign, Run } from "./run";
 
 /** With `onEntry`, the reader can choose an entry to ask about it. */
-export function logs(onEntry?: OnEntry): Part {
+export function logs(onEntry?: OnEntry, foreign?: Foreign): Part {
+  const indexes = foreign?.indexes;
   const numbers = el("tr");
   const body = el("tbody");
   const table = el("table", { className: "log" },
@@ -21,9 +22,10 @@ export function logs(onEntry?: OnEntry): Part {
   const box = el("div", { className: "lt", role: "region", tabIndex: 0, "aria-label": "Logs" },
     room);
   const empty = el("p", { className: "small no" },
-    "No entries yet. A leader appends the first one.");
+    indexes ? "No command is applied." : "No entries yet. A leader appends the first one.");
   const element = el("section", { className: "panel logs", "aria-label": "Logs panel" },
-    el("div", { className: "ph" }, el("h2", {}, "Logs"), el("span", { className: "sp" }), legend()),
+    el("div", { className: "ph" }, el("h2", {}, indexes ? "Applied commands" : "Logs"),
+      el("span", { className: "sp" }), legend(foreign)),
     box, empty);
 
   let run: Run | null = null;
@@ -70,7 +72,7 @@ export function logs(onEntry?: OnEntry): Part {
     numbers.replaceChildren(heading("", shape.head, "server"),
       ...Array.from({ length: shape.cells }, () => heading("mono", shape.cell)));
     if (shape.machine > 0) {
-      const words = size.width < 480 ? "state" : "state machine";
+      const words = foreign ? "applied" : size.width < 480 ? "state" : "state machine";
       numbers.append(el("th", { scope: "col", className: "sm" }, words));
     }
     attribute(table, "class", ["log", shape.lines === 1 && "dense", shape.head < wideHead && "nar",
@@ -110,7 +112,9 @@ export function logs(onEntry?: OnEntry): Part {
       room.style.width = width;
       if (column === null) box.scrollLeft = newest * shape.cell;
     }
-    for (let i = 0; i < shape.cells; ++i) text(numbers.children[i + 1]!, from + i);
+    for (let i = 0; i < shape.cells; ++i) {
+      text(numbers.children[i + 1]!, indexes ? indexes[from + i - 1] ?? "" : from + i);
+    }
     const leader = leaderOf(servers);
     const order = servers.map((_, server) => server);
     if (leader !== null) order.unshift(...order.splice(leader, 1));

@@ -31,7 +31,7 @@ enter(async (stage) => {
     void packedLink({ path: run.path, text: run.scenario, seed: run.seed })
       .then((link) => { if (runs[chosen] === run) packed = link; });
     const around = { names, kind: "Replay", choose, say: (words: string) => stage.say(words),
-      buttons: [takeOver] };
+      buttons: run.foreign ? [] : [takeOver] };
     stage.show(run.title, () => showRun(run, spot, around));
   }
 

@@ -10,6 +10,7 @@ export type MessageKind =
   | "InstallSnapshot" | "snapshot received" | "TimeoutNow" | "ReadIndex" | "message";
 
 export function kindOf(message: Message): MessageKind {
+  if (message.body !== undefined) return "message";
   switch (message.rpc) {
     case "RequestVote": return "RequestVote";
     case "RequestVoteResponse": return message["voteGranted"] === true ? "vote" : "refused vote";

@@ -92,6 +92,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     openTab("futures");
   }));
   const lamps = holds(run, findings, control);
+  lamps.element.hidden = run.foreign !== undefined;
   const measures = around.measuring && isMeasured(run.scenario)
     ? new Measures(run.scenario, around.measuring) : null;
   const details = dock(control, tools?.edit, { Futures: since, Curves: measures });
@@ -100,7 +101,8 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   const save = exportMenu(control, around.finish);
   const circle = ring(control, tools?.ring, tools?.buttons);
   const waiting = queues(tools && ((flight, box) => tools.openMessage(flight, box)));
-  const entries = logs((server, index) => reasons.askAboutEntry(moment!, server, index));
+  const entries = run.foreign ? logs(undefined, run.foreign)
+    : logs((server, index) => reasons.askAboutEntry(moment!, server, index));
   const areas: Record<string, Part> = {
     ring: circle, queues: waiting, why: reasons, logs: entries, dock: details,
   };
@@ -119,7 +121,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     ...(tools ? [tools.popup.element] : [])]);
 
   const left = new AbortController();
-  const keys = listen([...keysOf(), ...(tools?.keys() ?? [])], left.signal);
+  const keys = listen([...keysOf(), ...(tools?.keys() ?? [])], left.signal, !!run.foreign);
   const top = header(run, { ...around, chosen: spot.run },
     { choose: around.choose, copyLink, help: keys.help, home: around.home,
       more: [...(around.buttons ?? []), save.element] });
@@ -165,6 +167,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   }
 
   function goTo({ place, server, tab }: Spot): void {
+    if (run.foreign) place ??= findings[0]?.place ?? 0;
     const opens = (lesson && run.task?.opens) ?? null;
     if (place === null && opens !== null) return player.goToTime(opens);
     if (place === null) return player.pauseBefore(beginning(player));
@@ -210,9 +213,10 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
         does: "previous fact, next fact", act: (key) => player.step(key === "ArrowLeft" ? -1 : 1) },
       { keys: ["Home", "End"], shown: ["Home", "End"], does: "to the start, to the end",
         act: (key) => (key === "Home" ? player.goTo(0) : player.goToEnd()) },
-      { keys: ["w"], shown: ["W"], does: "ask why", act: () => reasons.open(!reasons.isOpen) },
-      { keys: [], shown: ["Enter"], does: "on the logs: choose an entry, and ask about it",
-        act: () => undefined },
+      ...(run.foreign ? [] : [
+        { keys: ["w"], shown: ["W"], does: "ask why", act: () => reasons.open(!reasons.isOpen) },
+        { keys: [], shown: ["Enter"], does: "on the logs: choose an entry, and ask about it",
+          act: () => undefined }]),
       { keys: servers, shown: servers.length > 1 ? ["1", `… ${servers.length}`] : ["1"],
         does: "select a server; again: deselect it", act: select },
       { keys: ["/"], shown: ["/"], does: "search the facts", act: () => {

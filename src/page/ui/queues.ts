@@ -135,18 +135,21 @@ function lineFor(
       element,
       show(_, { servers, time, selected }) {
         icon.show(servers[server]!);
-        text(right, timerWords(servers[server]!, time));
+        const isUnknown = run.foreign && servers[server]!.running === "up";
+        text(right, isUnknown ? "" : timerWords(servers[server]!, time));
         attribute(element, "class", selected === server ? "server sel" : "server");
       },
     };
   }
-  const words = `${wordOf(flight.message)} from ${shortened(flight.message.from, 60)}`;
+  const { from, body } = flight.message;
+  const words = `${wordOf(flight.message)} from ${shortened(from, 60)}${body ? ` ${body}` : ""}`;
   const button = choose && el("button", { type: "button", className: "w", "aria-haspopup": "menu",
     on: { click: ({ currentTarget }) =>
       choose(flight, (currentTarget as HTMLElement).getBoundingClientRect()) } }, words);
   return {
     element: el("li", {},
-      messageIcon(flight.message), button ?? el("span", { className: "w" }, words), right),
+      messageIcon(flight.message),
+      button ?? el("span", { className: "w", ...(body && { title: body }) }, words), right),
     show(_, { time }) {
       text(right, time < flight.dueAt || flight.dueAt === flight.endAt
         ? duration(flight.dueAt - time) : "waits");

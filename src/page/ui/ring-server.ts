@@ -5,7 +5,7 @@ import { attribute, el, svg, text } from "./dom";
 import type { Layout, Spot } from "./ring-layout";
 import type { Box } from "./ring-room";
 import type { ServerState } from "./run";
-import { cross, roleWord, serverShape, shortened, termClass } from "./shapes";
+import { cross, roleWord, serverShape, shortened, termClass, termWords } from "./shapes";
 import { textWidth } from "./text-width";
 
 export interface RingServer {
@@ -63,7 +63,9 @@ export function ringServer(name: string, label: string, at: number, layout: Layo
 function described(name: string, server: ServerState, standing: Standing): string {
   const { last } = logRange(server);
   const votes = Object.entries(server.votes ?? {}).filter(([, vote]) => vote === "granted");
-  return `${name}, ${roleIn(server, standing)}, term ${server.currentTerm}, ` +
+  const who = `${name}, ${roleIn(server, standing)}`;
+  if (server.currentTerm < 0) return who;
+  return `${who}, ${termWords(server.currentTerm)}, ` +
     `${last} ${last === 1 ? "entry" : "entries"}, committed to ${server.commitIndex}` +
     (server.votes ? `, votes of ${votes.map(([voter]) => voter).join(", ")}` : "");
 }

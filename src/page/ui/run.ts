@@ -1,5 +1,5 @@
-// The data of a run in a page, as src/page/recording.h writes it. Times are microseconds of virtual
-// time. A place is an index into `facts`.
+// The data of a run in a page, as src/page/recording.h and src/grade/page.cpp write it. Times are
+// microseconds of virtual time. A place is an index into `facts`.
 
 /** A fact, as docs/trace.schema.json describes it. */
 export interface Fact {
@@ -19,10 +19,15 @@ export interface Message {
   rpc: string;
   term: number;
   entries?: Entry[];
+  /** Of a foreign message without the paper's form. `rpc` is then only its name. */
+  body?: string;
+  /** Of a foreign message: whether it tells nothing new. */
+  quiet?: boolean;
   [field: string]: unknown;
 }
 
 export interface Entry {
+  /** -1: it is an applied command (Foreign.indexes), or without `text` a gap between such. */
   term: number;
   /** For people: the command, "no-op", or the servers of a configuration. */
   text?: string;
@@ -32,13 +37,14 @@ export interface Entry {
 /** A server at one moment: the state of Figure 2 and of the simulator. */
 export interface ServerState {
   running: "up" | "paused" | "down";
-  role: "follower" | "preCandidate" | "candidate" | "leader";
+  /** A foreign server that does not tell them has the role "server" and the term -1. */
+  role: "follower" | "preCandidate" | "candidate" | "leader" | "server";
   currentTerm: number;
   votedFor?: string;
   commitIndex: number;
   lastApplied: number;
-  /** The log is on the disk up to here. */
-  durableIndex: number;
+  /** The log is on the disk up to here. Unknown of a foreign server. */
+  durableIndex?: number;
   configuration: string;
   snapshot?: { lastIncludedIndex: number; lastIncludedTerm: number };
   /** When its timer elapses, and when that was set. */
@@ -50,14 +56,16 @@ export interface ServerState {
   peers?: Record<string, { nextIndex: number; matchIndex: number }>;
   /** By index. */
   log?: Record<string, Entry>;
-  /** Keys and values of its state machine. */
-  machine?: Record<string, string>;
+  /** Keys and values of its state machine. A foreign one has only keys. */
+  machine?: Record<string, string | true>;
 }
 
 export interface Sentence {
   steps: number[];
   text: string;
   explanations?: string[];
+  /** What a foreign server has printed in its step. */
+  printed?: string[];
   alarm?: boolean;
 }
 
@@ -88,6 +96,13 @@ export interface Task {
   solved: number | null;
   /** An action of the scenario that the task does not allow. */
   forbidden: { line: number; action: string } | null;
+}
+
+/** A program that `raftlab grade` has run. The page knows only what it has told. */
+export interface Foreign {
+  told: (keyof ServerState)[];
+  /** If it tells no log, the logs hold its applied commands, and their columns these indexes. */
+  indexes?: string[];
 }
 
 export interface Run {
@@ -122,6 +137,7 @@ export interface Run {
   steps: [place: number, line: number][];
   failures: Failure[];
   task?: Task | undefined;
+  foreign?: Foreign;
   /** Steps that the page does not tell (expectations.ts). */
   untold?: Set<number>;
   /** Questions and answers. `answers` has the indices of those that make sense from a place on. */

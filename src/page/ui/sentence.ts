@@ -26,6 +26,7 @@ export function sentence(
   const who = el("span", { className: "who" });
   const words = el("p", {});
   const meaning = el("div", { className: "meaning", id: "meaning" });
+  const printed = el("div", { className: "meaning mono", hidden: true });
   const spoken = el("div", { className: "vh", "aria-live": "polite" });
   const explain = el("button", {
     className: "btn quiet", "aria-expanded": false, "aria-controls": "meaning",
@@ -34,7 +35,7 @@ export function sentence(
   const why = el("button", { className: "btn", on: { click: ask } },
     "Ask why ", el("kbd", {}, "W"));
   const element = el("section", { className: "say", "aria-label": "Sentence" },
-    who, el("div", { className: "words" }, words, meaning), spoken,
+    who, el("div", { className: "words" }, words, meaning, printed), spoken,
     el("div", { className: "act" }, explain, why, more));
 
   let isOpen = false;
@@ -65,6 +66,9 @@ export function sentence(
       const text = toldAt(moment);
       showServer(moment);
       why.hidden = !canAskAll && questionsAt(moment).length === 0;
+      const lines = moment.sentence?.printed ?? [];
+      printed.hidden = lines.length === 0;
+      printed.replaceChildren(...lines.map((line) => el("p", {}, line)));
       if (text !== shown) {
         shown = text;
         words.replaceChildren(...prose(text, true));

@@ -38,7 +38,11 @@ export function roleWord(server: ServerLook): string {
   return server.running === "paused" ? `${role}, paused` : role;
 }
 
-const outlines = { follower: 1.75, preCandidate: 2.75, candidate: 3.5, leader: 5 };
+/** "term 2" after `before`, or nothing for a server that does not tell its term. */
+export const termWords = (term: number, before = ""): string =>
+  (term < 0 ? "" : `${before}term ${term}`);
+
+const outlines = { server: 1.75, follower: 1.75, preCandidate: 2.75, candidate: 3.5, leader: 5 };
 
 // The circle, and for a leader the thin ring inside; small ones have finer lines.
 function outline(server: ServerLook, r: number): SVGElement[] {
@@ -136,7 +140,7 @@ export function serverShape(name: string, radius: number): ServerShape {
         label.style.strokeWidth = server.running === "down" ? "6px" : "0";
         parts.push(label);
       }
-      if (radius >= 20 && server.running !== "down") {
+      if (radius >= 20 && server.running !== "down" && server.currentTerm >= 0) {
         parts.push(termTag(server.currentTerm, radius));
       }
       const mark = tag(server.running, radius);

@@ -1,6 +1,6 @@
 // A stretch of a space-time diagram in words, for screen readers.
 import { countMessages } from "./diagram-messages";
-import { roleWord } from "./shapes";
+import { roleWord, termWords } from "./shapes";
 import type { Sight } from "./sight";
 import { clock } from "./time-bar";
 
@@ -10,7 +10,7 @@ export function summaryOf(sight: Sight, from: number, to: number): string {
     const roles = lanes.bands[server]!.filter((band) => band.from < to && band.until > from)
       .slice(0, 8)
       .map((band) => band.running === "down" ? "down"
-        : `${roleWord({ ...band, currentTerm: band.term })} in term ${band.term}`);
+        : roleWord({ ...band, currentTerm: band.term }) + termWords(band.term, " in "));
     return `${name}: ${roles.join(", then ")}.`;
   });
   const cuts = lanes.cuts.filter((cut) => cut.from < to && cut.until > from)

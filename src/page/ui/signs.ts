@@ -93,12 +93,17 @@ function entries(): Sign[] {
   ];
 }
 
-export function signs(): HTMLElement[] {
+/** The page of a foreign program has none of these. */
+const ours = ["Timer", "Votes", "PreVote", "InstallSnapshot", "TimeoutNow", "ReadIndex", "Applied",
+  "Configuration", "Snapshot", "Disk", "matchIndex", "nextIndex"];
+
+export function signs(isForeign: boolean): HTMLElement[] {
+  const isUsed = ([, name]: Sign): boolean => !isForeign || !ours.includes(name);
   const groups = { Servers: servers(), "Messages and links": messages(), Logs: entries() };
   return Object.entries(groups).flatMap(([title, group]) => [
     el("h3", {}, title),
-    el("ul", { className: "signs" }, ...group.map(([shapes, name, meaning]) => el("li", {},
-      el("div", { "aria-hidden": true }, ...shapes),
-      el("p", {}, el("b", {}, `${name}. `), meaning)))),
+    el("ul", { className: "signs" }, ...group.filter(isUsed).map(([shapes, name, meaning]) =>
+      el("li", {}, el("div", { "aria-hidden": true }, ...shapes),
+        el("p", {}, el("b", {}, `${name}. `), meaning)))),
   ]);
 }
