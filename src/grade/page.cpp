@@ -16,9 +16,9 @@ namespace raft::grade::story {
 namespace {
 
 // These bound the size of a page. It shows the end of a run that has more.
-constexpr std::size_t mostItems = 60'000;   // facts and entries
-constexpr std::size_t mostQuiet = 4'000;    // heartbeats and the like
-constexpr std::size_t mostPrinted = 10;     // lines of one step
+constexpr std::size_t mostItems = 60'000;  // facts and entries
+constexpr std::size_t mostQuiet = 4'000;   // heartbeats and the like
+constexpr std::size_t mostPrinted = 10;    // lines of one step
 constexpr std::size_t eventsOfFinding = 10;
 
 struct Look {
@@ -123,7 +123,8 @@ class RunWriter {
     if (!isShown(passage)) return 0;
     std::size_t items = passage.acts.size();
     for (const Act& act : passage.acts) {
-      const Rpc* rpc = act.message ? rpcOf(record_.lineOf(record_.messages[*act.message])) : nullptr;
+      const Rpc* rpc =
+          act.message ? rpcOf(record_.lineOf(record_.messages[*act.message])) : nullptr;
       if (rpc) items += rpc->entries.size();
     }
     const Step* step = std::get_if<Step>(&record_.events[passage.event].what);

@@ -30,9 +30,7 @@ Json logPatch(const State& before, const State& after) {
 }  // namespace
 
 PageServers::PageServers(const Record& record)
-    : record_(record),
-      servers_(record.servers),
-      groups_{ServerSet::firstServers(record.servers)} {
+    : record_(record), servers_(record.servers), groups_{ServerSet::firstServers(record.servers)} {
   std::set<std::int64_t> indexes;
   for (const Event& event : record.events) {
     const Step* step = std::get_if<Step>(&event.what);

@@ -97,7 +97,8 @@ void price(std::vector<Candidate>& all, const ServerSet& about) {
 // The step that broke the rule, the step that sent its message, and its last printed lines.
 void favourCulprit(std::vector<Candidate>& all, const Record& record, const Narration& narration) {
   if (!narration.culprit) return;
-  const std::optional<std::uint64_t> message = narration.passages[*narration.culprit].acts[0].message;
+  const std::optional<std::uint64_t> message =
+      narration.passages[*narration.culprit].acts[0].message;
   for (Candidate& each : all) {
     const bool isPrinted = each.kind == Kind::Printed;
     const std::size_t event = narration.passages[each.event.passage].event;

@@ -12,9 +12,9 @@ namespace raft::grade::story {
 
 namespace {
 
-constexpr std::uint32_t bodyColumns = 70;       // in the sentence of a step
+constexpr std::uint32_t bodyColumns = 70;        // in the sentence of a step
 constexpr std::uint32_t wholeBodyColumns = 200;  // in an act, and in the step with the finding
-constexpr std::size_t mostListed = 3;           // commands, keys or kinds of messages
+constexpr std::size_t mostListed = 3;            // commands, keys or kinds of messages
 
 std::string someOf(std::vector<std::string> words) {
   if (words.size() > mostListed + 1) {
@@ -101,10 +101,9 @@ class Narrator {
   explicit Narrator(const Record& record)
       : record_(record),
         culprit_(culpritOf(record)),
-        hasCrash_(std::ranges::any_of(record.events,
-                                      [](const Event& event) {
-                                        return std::holds_alternative<Crash>(event.what);
-                                      })),
+        hasCrash_(std::ranges::any_of(
+            record.events,
+            [](const Event& event) { return std::holds_alternative<Crash>(event.what); })),
         arrived_(record.messages.size()) {}
 
   Narration all() && {
@@ -132,7 +131,7 @@ class Narrator {
     const Step* last = std::exchange(lastSteps_[crash.server], nullptr);
     const bool isInside = last && last->counted;
     add(crash.server,
-        {Kind::Crashed, isInside ? "crashes inside that step: " + cutOf(*last) : "crashes"});
+        {Kind::Crashed, isInside ? "crashes inside a step: " + cutOf(*last) : "crashes"});
   }
   void tell(const Stop& stop) { add(stop.server, {Kind::Stopped, "is stopped"}); }
   void tell(const Resume& resume) { add(resume.server, {Kind::Resumed, "resumes"}); }
@@ -220,7 +219,7 @@ class Narrator {
     const bool isCopy = arrived_[step.message];
     const bool isLate = now() - message.sent > record_.timeout / 6;
     return {Kind::Received,
-            fmt::format("receives {}{} from {} {}{}", isCopy ? "a copy of " : "",
+            fmt::format("receives {}{} from {}{}{}", isCopy ? "a copy of " : "",
                         out_.labels[step.message].name, nameOf(message.from),
                         contentOf(record_.lineOf(message), columns),
                         isLate ? ", sent at " + timeText(message.sent) : ""),
@@ -266,7 +265,7 @@ class Narrator {
       out_.quiet[id] = isUsual && !changes;
       isNews = isNews || !isUsual;
       acts.push_back({Kind::Sent,
-                      fmt::format("sends {} to {}: {}", label.name, nameOf(line.to),
+                      fmt::format("sends {} to {}{}", label.name, nameOf(line.to),
                                   contentOf(line, wholeBodyColumns)),
                       id});
     }
@@ -284,7 +283,7 @@ class Narrator {
       parts.push_back(fmt::format("{} to {}", name, namesOf(to)));
     }
     if (inFull && step.sent.size() == 1) {
-      parts[0] += " " + contentOf(record_.lineOf(record_.messages[step.sent[0]]), bodyColumns);
+      parts[0] += contentOf(record_.lineOf(record_.messages[step.sent[0]]), bodyColumns);
     }
     return "sends " + someOf(parts);
   }

@@ -49,9 +49,9 @@ struct Act {
 };
 
 struct Passage {
-  std::size_t event = 0;  // its place in Record::events; of merged changes of links, the last
-  Time time = {};         // in whole milliseconds
-  ServerId server = 0;    // 0: the network, and the words of its act are whole
+  std::size_t event = 0;       // its place in Record::events; of merged changes of links, the last
+  Time time = {};              // in whole milliseconds
+  ServerId server = 0;         // 0: the network, and the words of its act are whole
   std::vector<Act> acts = {};  // of a step: its cause, its changes, its lines, what it printed
   Kind kind = Kind::Woken;     // of its most telling act
   std::string sentence = {};   // without what it printed
@@ -59,9 +59,9 @@ struct Passage {
 };
 
 struct Narration {
-  std::vector<Passage> passages;  // in order; none for a tick in which a server does nothing
-  std::vector<Label> labels;      // of each message
-  std::vector<bool> quiet;        // of each message: a heartbeat or the like
+  std::vector<Passage> passages;       // in order; none for a tick in which a server does nothing
+  std::vector<Label> labels;           // of each message
+  std::vector<bool> quiet;             // of each message: a heartbeat or the like
   std::optional<std::size_t> culprit;  // the passage of the step that ended with the finding
 };
 

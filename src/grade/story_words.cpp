@@ -147,7 +147,8 @@ Label labelOf(const SendLine& line) {
 
 std::string contentOf(const SendLine& line, std::uint32_t most) {
   const Rpc* rpc = rpcOf(line);
-  return rpc ? fmt::format("(term {}{})", rpc->term, rpcDetails(*rpc)) : excerpt(line.body, most);
+  return rpc ? fmt::format(" (term {}{})", rpc->term, rpcDetails(*rpc))
+             : ": " + excerpt(line.body, most);
 }
 
 std::string entriesAfter(const Terms& log, std::size_t skipped) {

@@ -30,7 +30,7 @@ struct Label {
   std::size_t shape = 0;
 };
 Label labelOf(const SendLine& line);
-// "(term 2, empty log)" for an Rpc; for others, at most `most` columns of the body.
+// " (term 2, empty log)" for an Rpc; for others, ": " and at most `most` columns of the body.
 std::string contentOf(const SendLine& line, std::uint32_t most);
 
 // "entries 3 to 4 of term 2", for those after the first `skipped`. Requires that there are some.

@@ -24,6 +24,7 @@ export function drawBands(sight: Sight, labels: Label[]): SVGElement[] {
     for (const [first, last] of terms(bands)) {
       const width = String(first.term).length * 8 + 12;
       const [from, until] = [xOf(sight, first.from), xOf(sight, last.until)];
+      if (first.term < 0) continue;
       if (until - from < width || until < sight.left || from > sight.right) continue;
       const element = termTag(first.term, width, Math.min(20, sight.lane - 3));
       labels.push({ element, from: from + width / 2 - 1, until: until - width / 2, y, width });
