@@ -116,7 +116,7 @@ Json PageServers::patchOf(Server& server) const {
               {"commitIndex", state.committed.value_or(0)},
               {"lastApplied", 0},
               {"configuration", "{}"}};
-  if (state.votedFor.value_or(0) != 0) now["votedFor"] = nameOf(*state.votedFor);
+  if (state.votedFor && *state.votedFor != 0) now["votedFor"] = nameOf(*state.votedFor);
   Json patch = page::patchOf(server.shown, now);
   if (Json log = logPatch(server.shownState, state); !log.empty()) patch["log"] = std::move(log);
   addApplied(server, patch);

@@ -279,6 +279,7 @@ class Narrator {
       receivers[out_.labels[id].name].insert(record_.messages[id].to);
     }
     std::vector<std::string> parts;
+    parts.reserve(receivers.size());
     for (const auto& [name, to] : receivers) {
       parts.push_back(fmt::format("{} to {}", name, namesOf(to)));
     }

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-namespace raft::grade::story {
+namespace raft::grade::story_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -210,4 +210,4 @@ TEST_F(Story, ALongRunMakesNoLongerPage) {
 }
 
 }  // namespace
-}  // namespace raft::grade::story
+}  // namespace raft::grade::story_test

@@ -190,7 +190,7 @@ std::string cutOf(const Step& step) {
   const std::size_t counted = std::min(step.counted.value_or(0), lines.size());
   if (lines.empty()) return "before its end";
   if (counted == 0) return "before its " + lineNames(lines);
-  const std::string after = "after its " + lineNames(lines.first(counted));
+  std::string after = "after its " + lineNames(lines.first(counted));
   if (counted == lines.size()) return after;
   const auto isLikeNext = [&](const Line& line) { return line.index() == lines[counted].index(); };
   const bool again = std::ranges::any_of(lines.first(counted), isLikeNext);
