@@ -1,0 +1,139 @@
+// The rules about what must happen: a leader, and progress. They hold only for a connected majority
+// on a good network, and allow far more time than a correct program needs.
+#include <algorithm>
+#include <map>
+
+#include "grade/diagnosis.h"
+#include "grade/trial.h"
+
+namespace raft::grade {
+namespace {
+
+// In election timeouts.
+constexpr std::int64_t timeToElect = 30;
+constexpr std::int64_t timeToStay = 10;
+constexpr std::int64_t timeToApply = 40;  // and one more for each earlier command
+
+}  // namespace
+
+ServerId Trial::demand(Demand demand) {
+  const ServerSet group = connectedMajority();
+  if (group.empty()) throw Over();
+  const Time begin = now_;
+  const std::size_t steps = script_.scenario.steps.size();
+  const std::uint64_t commands = record().commands.size();
+  std::optional<Finding> finding;
+  if (demand == Demand::Leader && tellsRoles()) {
+    finding = awaitLeader(group);
+  } else if (demand == Demand::StableLeader && tellsRoles()) {
+    finding = awaitStableLeader(group);
+  } else {
+    finding = awaitCommand(group, demand == Demand::Progress);
+  }
+  if (!finding) {
+    const bool hasApplied = record().commands.size() > commands && !leaderOf(group);
+    return hasApplied && group.contains(cluster_.firstToApply()) ? cluster_.firstToApply()
+                                                                 : likelyLeader(group);
+  }
+  cluster_.judgeBefore(Time::max());
+  endIfOver();
+  cluster_.fail(*std::move(finding));
+  // The demand replaces its offers: without some of them, a correct program might fail, too.
+  script_.scenario.steps.resize(steps);
+  script_.scenario.until = begin;
+  script_.demand = demand;
+  throw Over();
+}
+
+// Running servers with quick, faultless links among them, and none to another running server.
+ServerSet Trial::connectedMajority() const {
+  const sim::Network& network = run_.world().network();
+  const auto isGood = [&](ServerId from, ServerId to) {
+    const trace::Link& link = network.link(from, to);
+    return network.isUp(from, to) && link.lossPerMillion == 0 && link.duplicatePerMillion == 0 &&
+           link.latencyMax <= ms(5) && !link.bitsPerSecond;
+  };
+  const ServerSet up = running();
+  for (const ServerId first : up) {
+    const ServerSet group = those(up, [&](ServerId id) { return network.isUp(first, id); });
+    const ServerSet faulty = those(group, [&](ServerId from) {
+      return !those(up - ServerSet{from}, [&](ServerId to) {
+                return group.contains(to) ? !isGood(from, to)
+                                          : network.isUp(from, to) || network.isUp(to, from);
+              }).empty();
+    });
+    if (faulty.empty() && group.size() >= majority()) return group;
+  }
+  return {};
+}
+
+// Without roles: a leader sends more messages than any follower.
+ServerId Trial::likelyLeader(const ServerSet& group) const {
+  if (const std::optional<ServerId> leader = leaderOf(group)) return *leader;
+  std::map<ServerId, std::uint64_t> sent;
+  for (const ServerId id : group) sent[id] = 0;
+  const std::vector<Message>& messages = record().messages;
+  for (auto each = messages.rbegin(); each != messages.rend(); ++each) {
+    if (each->sent < now_ - ms(150)) break;
+    if (group.contains(each->from)) ++sent[each->from];
+  }
+  return std::ranges::max_element(sent, {}, [](const auto& each) { return each.second; })->first;
+}
+
+std::optional<Finding> Trial::awaitLeader(const ServerSet& group) {
+  const Time begin = now_;
+  const auto hasOneLeader = [&] {
+    const auto leads = [&](ServerId id) { return state(id).role == RoleName::Leader; };
+    return leaderOf(group) && those(group, leads).size() == 1;
+  };
+  if (until(timeouts(timeToElect), hasOneLeader)) return {};
+  return whyNoLeader({cluster_, group, begin, now_});
+}
+
+// An election may follow another at once. But when all have followed a leader for a whole timeout,
+// nothing is left that could depose it.
+std::optional<Finding> Trial::awaitStableLeader(const ServerSet& group) {
+  const Time begin = now_;
+  while (now_ - begin < timeouts(timeToElect)) {
+    if (std::optional<Finding> finding = awaitLeader(group)) return finding;
+    const ServerId leader = likelyLeader(group);
+    const std::optional<std::uint64_t> term = state(leader).term;
+    std::optional<Time> followed;
+    const auto isDeposed = [&] {
+      if (leaderOf(group) != leader || state(leader).term != term) return true;
+      const auto follows = [&](ServerId id) {
+        return term && state(id).term == term && state(id).role == RoleName::Follower;
+      };
+      if (!followed && those(group, follows).size() + 1 == group.size()) followed = now_;
+      return false;
+    };
+    if (!until(timeouts(timeToStay), isDeposed)) return {};
+    if (followed && now_ - *followed > timeouts(1) + ms(20)) break;
+  }
+  return whyNoLeader({cluster_, group, begin, now_});
+}
+
+// Offers again and again: without a no-op, a leader commits nothing old by itself, and some commit
+// or apply an entry only with the next one.
+std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhere) {
+  const Time begin = now_;
+  const std::uint64_t earlier = record().commands.size();
+  const Time end = begin + timeouts(timeToApply + static_cast<std::int64_t>(earlier));
+  const auto isDone = [&] {
+    const auto applied = [&](ServerId id) { return cluster_.newestApplied(id) > earlier; };
+    return those(group, applied).size() >= (everywhere ? group.size() : 1);
+  };
+  for (bool first = true; now_ < end; first = false) {
+    // A program whose roles are wrong still gets its commands.
+    if (tellsRoles()) until(timeouts(2), [&] { return leaderOf(group).has_value(); });
+    const std::optional<ServerId> leader = leaderOf(group);
+    const ServerSet asked = leader || first ? ServerSet{likelyLeader(group)} : group;
+    for (const ServerId id : asked) offer(id);
+    until(std::max(std::min(timeouts(1), end - now_), Duration(0)),
+          [&] { return isDone() || (leader && leaderOf(group) != leader); });
+    if (isDone()) return {};
+  }
+  return whyNoProgress({cluster_, group, begin, now_}, earlier);
+}
+
+}  // namespace raft::grade

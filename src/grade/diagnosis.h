@@ -1,0 +1,22 @@
+// Says what a cluster did instead of electing a leader, or of applying a command.
+#pragma once
+#include <cstdint>
+
+#include "grade/cluster.h"
+
+namespace raft::grade {
+
+// A connected majority that had a good network from `begin` to now.
+struct Stall {
+  const Cluster& cluster;
+  ServerSet group;
+  Time begin;
+  Time now;
+};
+
+// It has elected no leader, or has kept none.
+Finding whyNoLeader(const Stall& stall);
+// Not all have applied a command with a higher id than `earlier`.
+Finding whyNoProgress(const Stall& stall, std::uint64_t earlier);
+
+}  // namespace raft::grade

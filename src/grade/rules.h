@@ -1,0 +1,81 @@
+// The rules by which a program may fail (docs/grading-protocol.md).
+#pragma once
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "grade/record.h"
+
+namespace raft::grade {
+
+// What a program may lack, in the order in which its author should learn of it.
+enum class Stage : std::uint8_t {
+  Challenge,
+  LogCheck,
+  PreviousEntry,
+  Commit,
+  Storage,
+  Figure8,
+  Clients
+};
+
+struct Rule {
+  std::string_view name;
+  std::string_view section;
+  Stage stage = Stage::Challenge;
+  bool judgesChallenge = false;
+  bool isSymptom = false;  // almost any mistake may break it, so it says little of the cause
+};
+
+namespace rule {
+inline constexpr Rule protocol{"protocol", "", Stage::Challenge, true};
+inline constexpr Rule aLeader{"a leader", "§5.2", Stage::Challenge, true};
+inline constexpr Rule oneLeader{"one leader", "§5.2", Stage::Challenge, true};
+inline constexpr Rule oneVote{"one vote", "§5.2", Stage::Challenge, true};
+inline constexpr Rule elected{"elected", "§5.2", Stage::Challenge, true};
+inline constexpr Rule termsGrow{"terms grow", "§5.1", Stage::Challenge, true};
+inline constexpr Rule upToDate{"up to date", "§5.4.1", Stage::LogCheck};
+inline constexpr Rule oldTerm{"old term", "§5.1", Stage::PreviousEntry};
+inline constexpr Rule success{"success", "§5.3", Stage::PreviousEntry};
+inline constexpr Rule matching{"matching", "§5.3", Stage::PreviousEntry};
+inline constexpr Rule keeps{"keeps", "§5.3", Stage::PreviousEntry};
+inline constexpr Rule commit{"commit", "§5.3", Stage::Commit};
+inline constexpr Rule majority{"majority", "§5.3", Stage::Commit};
+inline constexpr Rule progress{"progress", "§5.3", Stage::Commit, true, true};
+inline constexpr Rule stored{"stored", "Figure 2", Stage::Storage};
+inline constexpr Rule storedFirst{"stored first", "Figure 2", Stage::Storage};
+inline constexpr Rule complete{"complete", "§5.4.1", Stage::Storage};
+inline constexpr Rule ownTerm{"own term", "§5.4.2", Stage::Figure8};
+inline constexpr Rule reply{"reply", "§8", Stage::Clients};
+inline constexpr Rule agreement{"agreement", "§5.4.3", Stage::Clients, false, true};
+inline constexpr Rule order{"order", "§5.3", Stage::Clients, false, true};
+
+inline constexpr std::array all = {protocol, aLeader,   oneLeader, oneVote,     elected,  termsGrow,
+                                   upToDate, oldTerm,   success,   matching,    keeps,    commit,
+                                   majority, progress,  stored,    storedFirst, complete, ownTerm,
+                                   reply,    agreement, order};
+
+// The same rule, for a case that another section explains.
+constexpr Rule in(std::string_view section, Rule rule) {
+  rule.section = section;
+  return rule;
+}
+// The same rule, for a case that the challenge forbids, too.
+constexpr Rule evenInChallenge(Rule rule) {
+  rule.judgesChallenge = true;
+  return rule;
+}
+}  // namespace rule
+
+inline Finding findingOf(const Rule& rule, Time time, const ServerSet& servers,
+                         std::string sentence, std::string advice) {
+  return {.rule = std::string(rule.name),
+          .section = std::string(rule.section),
+          .sentence = std::move(sentence),
+          .advice = std::move(advice),
+          .time = time,
+          .servers = servers};
+}
+
+}  // namespace raft::grade

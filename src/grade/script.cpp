@@ -1,0 +1,188 @@
+#include "grade/script.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "grade/record.h"
+#include "grade/words.h"
+#include "scenario/language/form.h"
+#include "scenario/language/print.h"
+#include "scenario/yaml.h"
+
+namespace raft::grade {
+namespace {
+
+using scenario::Mistakes;
+using scenario::Value;
+
+const std::vector<std::string> demandWords = {"a leader", "a stable leader", "a command",
+                                              "progress"};
+const std::vector<std::string> scriptKeys = {"title",   "about", "servers", "seed",
+                                             "network", "steps", "until",   "grader"};
+const std::vector<std::string> scriptStepKeys = {
+    "at",  "propose", "crash", "restart", "pause",   "resume", "partition",
+    "cut", "mend",    "heal",  "network", "message", "copies"};
+
+Value* memberOf(Value& mapping, std::string_view key) {
+  return const_cast<Value*>(mapping.find(key));
+}
+
+// Calls visit(key, value) for each member of each step.
+void eachOfSteps(Value& root, auto visit) {
+  Value* steps = memberOf(root, "steps");
+  if (!steps) return;
+  for (Value& step : steps->items) {
+    for (std::size_t i = 0; i < step.keys.size(); ++i) visit(step.keys[i], step.items[i]);
+  }
+}
+
+// The language counts the entries of a write where a program has the lines of a step.
+void countTornIn(Value& crash, std::string_view one, std::string_view many) {
+  Value* torn = memberOf(crash, "torn after");
+  if (!torn) return;
+  const auto count = text::parseCount(torn->text.substr(0, torn->text.find(' ')));
+  if (count) torn->text = text::counted(*count, one, many);
+}
+
+void refuseOtherKey(const scenario::Key& key, const std::vector<std::string>& known,
+                    Mistakes& mistakes) {
+  if (std::ranges::count(known, key.text) != 0) return;
+  mistakes.add(key.at, fmt::format("the grader cannot play {}{}", text::quoted(key.text),
+                                   text::suggestion(key.text, known, text::orList(known))));
+}
+
+void readGraderKey(const Value& grader, Script& script, Mistakes& mistakes) {
+  const auto choice = [&](const Value& value, const std::vector<std::string>& words) {
+    const auto found = std::ranges::find(words, value.text);
+    if (found == words.end()) mistakes.add(value.at, "expected " + text::orList(words));
+    return found - words.begin();
+  };
+  if (!grader.isMapping()) mistakes.add(grader.at, "expected such as {rules: paper}");
+  for (const scenario::Key& key : grader.keys) {
+    refuseOtherKey(key, {"test", "rules", "demands"}, mistakes);
+  }
+  if (const Value* test = grader.find("test")) script.test = test->text;
+  if (const Value* rules = grader.find("rules")) {
+    script.challenge = choice(*rules, {"challenge", "paper"}) == 0;
+  }
+  if (const Value* demand = grader.find("demands")) {
+    script.demand = static_cast<Demand>(choice(*demand, demandWords));
+  }
+}
+
+// Takes out of the tree what only the grader knows.
+void translateTree(Value& root, Script& script, Mistakes& mistakes) {
+  for (const scenario::Key& key : root.keys) refuseOtherKey(key, scriptKeys, mistakes);
+  eachOfSteps(root, [&](scenario::Key& key, Value& value) {
+    refuseOtherKey(key, scriptStepKeys, mistakes);
+    if (key.text == "copies") key.text = "note";
+    if (key.text == "crash") countTornIn(value, "entry", "entries");
+  });
+  const Value* grader = root.find("grader");
+  if (!grader) return;
+  readGraderKey(*grader, script, mistakes);
+  const auto place = grader - root.items.data();
+  root.keys.erase(root.keys.begin() + place);
+  root.items.erase(root.items.begin() + place);
+}
+
+void checkPlayable(const scenario::Scenario& scenario, Mistakes& mistakes) {
+  std::set<std::string> commands;
+  for (const scenario::Step& step : scenario.steps) {
+    if (!step.time || step.spread != Duration(0) || step.actions.size() != 1) {
+      mistakes.add(step.at, "expected one time and one action, such as {at: 1 s, crash: n1}");
+    }
+    for (const scenario::Action& action : step.actions) {
+      if (action.what.is<scenario::Note>() && !copiesIn(action)) {
+        mistakes.add(action.at, "expected who gets copies, such as n2 -> n1 or all -> n1");
+      }
+      const auto* proposal = action.what.as<scenario::Propose>();
+      if (!proposal) continue;
+      for (const std::string& command : proposal->commands) {
+        if (commands.insert(command).second) continue;
+        mistakes.add(action.at,
+                     text::quoted(command) + " is proposed twice: expected a new command");
+      }
+    }
+  }
+}
+
+void checkCluster(const scenario::Scenario& scenario, const Value& root, Mistakes& mistakes) {
+  const std::uint32_t count = scenario.world.servers;
+  if (count > mostServers ||
+      scenario.names != emptyScript("", false, count, 1, {}).scenario.names) {
+    const Value* servers = root.find("servers");
+    mistakes.add(servers ? servers->at : root.at,
+                 fmt::format("expected `servers: [n1, n2, n3]`, up to n{}", mostServers));
+  }
+  if (!scenario.until) mistakes.add(root.at, "expected the end of the run, such as `until: 2 s`");
+  if (scenario.until > Time(std::chrono::hours(24 * 30))) {
+    mistakes.add(root.find("until")->at, "expected an end within 30 days");
+  }
+}
+
+}  // namespace
+
+scenario::Note noteOf(const Copies& copies) {
+  return {
+      fmt::format("{} -> {}", copies.from == ServerId(0) ? "all" : nameOf(copies.from), copies.to)};
+}
+
+std::optional<Copies> copiesIn(const scenario::Action& action) {
+  const auto* note = action.what.as<scenario::Note>();
+  for (std::uint32_t from = 0; note && from <= mostServers; ++from) {
+    for (std::uint32_t to = 1; to <= mostServers; ++to) {
+      if (noteOf({to, from}).text == note->text) return Copies{to, from};
+    }
+  }
+  return {};
+}
+
+Script emptyScript(std::string test, bool challenge, std::uint32_t servers, std::uint64_t seed,
+                   Duration latency) {
+  Script script{.test = std::move(test), .challenge = challenge};
+  sim::WorldSettings& world = script.scenario.world;
+  scenario::setServers(world, servers);
+  for (std::uint32_t id = 1; id <= servers; ++id) script.scenario.names.push_back(nameOf(id));
+  world.seed = seed;
+  world.link.latencyMin = world.link.latencyMax = latency;
+  return script;
+}
+
+std::string textOf(const Script& script, const std::string& about) {
+  scenario::Scenario described = script.scenario;
+  described.about = about;
+  Value root = scenario::parseYaml(scenario::textOf(described)).root.value_or(Value());
+  eachOfSteps(root, [](scenario::Key& key, Value& value) {
+    if (key.text == "note") key.text = "copies";
+    if (key.text == "crash") countTornIn(value, "line", "lines");
+  });
+  Value grader{.kind = Value::Kind::Mapping};
+  addMember(grader, "test", scenario::scalar(script.test));
+  addMember(grader, "rules", scenario::scalar(script.challenge ? "challenge" : "paper"));
+  if (script.demand) {
+    addMember(grader, "demands",
+              scenario::scalar(demandWords[static_cast<std::size_t>(*script.demand)]));
+  }
+  addMember(root, "grader", std::move(grader));
+  return "# Written by raftlab grade.\n" + scenario::yamlText(root);
+}
+
+ReadScript readScript(const std::string& text) {
+  scenario::ParsedYaml parsed = scenario::parseYaml(text);
+  if (!parsed.root) return {.mistakes = parsed.mistakes};
+  Script script{.test = "replay"};
+  Mistakes mistakes;
+  translateTree(*parsed.root, script, mistakes);
+  if (!mistakes.empty()) return {.mistakes = mistakes.sorted()};
+  scenario::Read read = readScenario(*parsed.root, scenario::Contradictions::AreLeftToTheRun);
+  if (!read.scenario) return {.mistakes = read.mistakes};
+  checkCluster(*read.scenario, *parsed.root, mistakes);
+  checkPlayable(*read.scenario, mistakes);
+  if (!mistakes.empty()) return {.mistakes = mistakes.sorted()};
+  script.scenario = *std::move(read.scenario);
+  return {.script = std::move(script)};
+}
+
+}  // namespace raft::grade

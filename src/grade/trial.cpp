@@ -1,0 +1,208 @@
+#include "grade/trial.h"
+
+#include <algorithm>
+#include <set>
+
+#include "grade/words.h"
+
+namespace raft::grade {
+namespace {
+
+using ServerVerb = scenario::ServerAction::Verb;
+
+std::vector<scenario::Target> targetsOf(const ServerSet& servers) {
+  std::vector<scenario::Target> targets;
+  for (const ServerId server : servers) targets.push_back(scenario::serverAlone(server));
+  return targets;
+}
+
+Random streamFor(const Script& script, std::uint64_t purpose) {
+  return Random::stream(script.scenario.world.seed, hashOf(script.test), purpose);
+}
+
+}  // namespace
+
+Trial::Trial(Program& program, const Traits& traits, Script script)
+    : traits_(traits),
+      script_(std::move(script)),
+      chance_(streamFor(script_, 0)),
+      cluster_(program, traits, script_.scenario.world.servers, streamFor(script_, 1),
+               script_.challenge),
+      run_(script_.scenario, {.until = Time(std::chrono::hours(24 * 365)),
+                              .skipsImpossible = true,
+                              .judges = {.properties = false, .invariants = false},
+                              .limits = {.events = UINT64_MAX, .memory = UINT64_MAX},
+                              .foreign = &cluster_}) {}
+
+Played Trial::play(Program& program, const Traits& traits, Script script,
+                   const std::function<bool(Trial&)>& test) {
+  const std::optional<Demand> demand = std::exchange(script.demand, {});
+  const Time end = std::exchange(script.scenario.until, {}).value_or(Time());
+  Trial trial(program, traits, std::move(script));
+  bool tookEffect = false;
+  try {
+    trial.run_.advance();  // starts the servers
+    trial.performSteps();
+    trial.wait(std::max(end, trial.now_) - trial.now_);
+    if (demand) trial.demand(*demand);
+    tookEffect = !test || test(trial);
+  } catch (const Over&) {
+    tookEffect = trial.cluster_.isOver();
+  }
+  Played out{.script = trial.script_,
+             .record = trial.cluster_.finish(trial.now_),
+             .skipped = trial.run_.skipped(),
+             .tookEffect = tookEffect,
+             .trouble = trial.cluster_.trouble(),
+             .flaw = trial.cluster_.flaw()};
+  scenario::Scenario& scenario = out.script.scenario;
+  out.record.seed = scenario.world.seed;
+  if (!scenario.until) scenario.until = out.record.end;
+  std::erase_if(scenario.steps, [&](const auto& step) { return step.time > out.record.end; });
+  return out;
+}
+
+ServerSet Trial::running() const {
+  const sim::World& world = run_.world();
+  return those(all(), [&](ServerId id) { return world.isUp(id) && !world.isPaused(id); });
+}
+
+bool Trial::tellsRoles() const {
+  return !those(all(), [&](ServerId id) { return state(id).role.has_value(); }).empty();
+}
+
+std::optional<ServerId> Trial::leaderOf(const ServerSet& servers) const {
+  for (const ServerId id : servers) {
+    const auto isLater = [&](ServerId other) { return state(other).term > state(id).term; };
+    if (state(id).role == RoleName::Leader && those(servers, isLater).empty()) return id;
+  }
+  return {};
+}
+
+void Trial::endIfOver() {
+  if (cluster_.isOver()) throw Over();
+}
+
+bool Trial::until(Duration limit, const std::function<bool()>& holds) {
+  const Time end = now_ + limit;
+  while (true) {
+    while (run_.world().nextEvent() == now_ && !cluster_.isOver()) run_.advance();
+    endIfOver();
+    if (holds()) return true;
+    if (now_ == end) return false;
+    now_ = std::min(run_.world().nextEvent().value_or(end), end);
+    cluster_.judgeBefore(now_);
+  }
+}
+
+void Trial::wait(Duration span) {
+  until(span, [] { return false; });
+}
+
+void Trial::act(scenario::Action::What what) {
+  script_.scenario.steps.push_back({.time = now_, .actions = {{.what = std::move(what)}}});
+  performSteps();
+}
+
+void Trial::performSteps() {
+  const std::vector<scenario::Step>& steps = script_.scenario.steps;
+  while (run_.stepsDone() < steps.size()) {
+    const std::size_t next = run_.stepsDone();
+    while (run_.stepsDone() == next && !cluster_.isOver()) run_.advance();
+    now_ = run_.world().now();
+    endIfOver();
+    if (const std::optional<Copies> copies = copiesIn(steps[next].actions[0])) {
+      deliverCopies(*copies);
+    }
+  }
+}
+
+// Of equal messages only the first, and not all: a program may answer each with a long exchange.
+void Trial::deliverCopies(const Copies& copies) {
+  constexpr std::size_t most = 60;
+  std::set<std::pair<ServerId, std::string>> seen;
+  std::vector<Message> chosen;
+  if (!running().contains(copies.to)) return;
+  for (const Message& message : record().messages) {
+    const bool fits = message.to == copies.to && message.from != copies.to &&
+                      (copies.from == ServerId(0) || message.from == copies.from);
+    if (!fits || message.sent == now_ || !cluster_.hasLeft(message)) continue;
+    if (seen.emplace(message.from, record().lineOf(message).body).second) chosen.push_back(message);
+  }
+  if (chosen.size() > most) chosen.erase(chosen.begin() + most / 2, chosen.end() - most / 2);
+  for (const Message& message : chosen) {
+    cluster_.duplicated(now_, Cluster::envelopeOf(message));
+    run_.deliver(Cluster::envelopeOf(message));
+    ++copies_;
+  }
+  endIfOver();
+}
+
+bool Trial::giveCopies(const Copies& copies) {
+  const std::uint64_t before = copies_;
+  act(noteOf(copies));
+  return copies_ != before;
+}
+
+void Trial::offer(ServerId server, std::uint32_t commands) {
+  scenario::Propose proposal{.to = scenario::serverAlone(server)};
+  while (proposal.commands.size() < commands) {
+    std::string command = fmt::format("x={}", ++commands_);
+    if (std::ranges::count(record().commands, command) != 0) continue;  // by a replayed step
+    proposal.commands.push_back(std::move(command));
+  }
+  act(std::move(proposal));
+}
+
+void Trial::actOn(ServerVerb verb, const ServerSet& servers) {
+  if (!servers.empty()) act(scenario::ServerAction{.verb = verb, .targets = targetsOf(servers)});
+}
+
+void Trial::stop(const ServerSet& servers) { actOn(ServerVerb::Pause, servers & running()); }
+
+void Trial::resume(const ServerSet& servers) {
+  actOn(ServerVerb::Resume, those(servers, [&](ServerId id) { return run_.world().isPaused(id); }));
+}
+
+void Trial::crash(const ServerSet& servers) { actOn(ServerVerb::Crash, servers & running()); }
+
+void Trial::crashInStep(ServerId server, std::size_t lines) {
+  act(scenario::ServerAction{
+      .verb = ServerVerb::Crash, .targets = targetsOf({server}), .whole = lines});
+}
+
+void Trial::restart(const ServerSet& servers) {
+  actOn(ServerVerb::Restart, those(servers, [&](ServerId id) { return !run_.world().isUp(id); }));
+}
+
+void Trial::partition(const std::vector<ServerSet>& groups) {
+  scenario::Partition action;
+  ServerSet rest = all();
+  for (const ServerSet& group : groups) {
+    if (!group.empty()) action.groups.push_back(targetsOf(group));
+    rest = rest - group;
+  }
+  for (const ServerId server : rest) action.groups.push_back(targetsOf({server}));
+  if (action.groups.size() == 1) return heal();
+  act(std::move(action));
+}
+
+void Trial::cut(ServerId from, ServerId to) {
+  act(scenario::Cut{.arrows = {{targetsOf({from}), targetsOf({to})}}});
+}
+
+void Trial::heal() { act(scenario::Heal{}); }
+
+void Trial::changeLinks(const scenario::LinkPatch& patch) {
+  act(scenario::ChangeNetwork{{.all = patch}});
+}
+
+void Trial::mendLinks() {
+  const Duration latency = script_.scenario.world.link.latencyMax;
+  changeLinks({.latencyMin = latency,
+               .latencyMax = latency,
+               .lossPerMillion = 0,
+               .duplicatePerMillion = 0});
+}
+
+}  // namespace raft::grade
