@@ -144,7 +144,7 @@ class Raft(raftlab.Node):
     # Replication: the follower (§5.3)
 
     def on_append_entries(self, leader: str, request: Message) -> None:
-        response = {"type": "AppendEntriesResponse", "term": self.current_term}
+        response: Message = {"type": "AppendEntriesResponse", "term": self.current_term}
         refusal = {**response, "success": False, "logLength": len(self.log)}
         if request["term"] < self.current_term:
             self.send(leader, refusal)

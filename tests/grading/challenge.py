@@ -5,7 +5,7 @@ usage: challenge.py NAME [--level 1|2]
 
 The challenge has no log check in votes and no check of the previous entry. Its followers never
 commit, and nothing is stored. `literal`, `whole-log` and `polling` are three ways to write that.
-The stairs are the reference without those rules: each stair adds the rule that the one before lacks.
+The stairs are the reference without those rules. Each stair adds one of them.
 """
 
 import argparse

@@ -1,0 +1,123 @@
+"""The grader passes correct programs, and names the rule that a wrong one breaks.
+
+usage: grade_verdicts_test.py RAFTLAB [CLASS...]
+
+The programs are grading/python/reference.py and those in tests/grading/. With RAFTLAB_EFFORT=10000
+the reference runs on 200 seeds, and each variation on 50.
+"""
+import os
+import sys
+import tempfile
+import unittest
+
+from grade_test_support import GRADING, ROOT, grade, outcomes
+
+PROGRAMS = ROOT / "tests" / "grading"
+sys.path.insert(0, str(PROGRAMS))
+import challenge  # noqa: E402
+import mistakes  # noqa: E402
+import variations  # noqa: E402
+
+EFFORT = int(os.environ.get("RAFTLAB_EFFORT", "100"))
+REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
+SEEDS_AT_ONCE = 25  # so that no call comes near the patience of grade()
+
+
+def program(script, *arguments):
+    return [sys.executable, PROGRAMS / script, *arguments]
+
+
+def batches(seeds):
+    """The flags that together run the seeds from 1 to `seeds`."""
+    return [("--seeds", f"{first}..{min(seeds, first + SEEDS_AT_ONCE - 1)}")
+            for first in range(1, seeds + 1, SEEDS_AT_ONCE)]
+
+
+class Verdicts(unittest.TestCase):
+    def passes(self, command, *flags):
+        code, report = grade(command, *flags)
+        self.assertIsNone(report["failure"])
+        self.assertEqual((code, report["verdict"]), (0, "passed"), outcomes(report))
+        return report
+
+    def fails(self, rules, command, *flags, folder=None):
+        code, report = grade(command, *flags, folder=folder)
+        self.assertEqual((code, report["verdict"]), (1, "failed"), report["cannotStart"])
+        self.assertIn(report["failure"]["rule"], rules, report["failure"])
+        return report
+
+
+class Reference(Verdicts):
+    def test_it_passes_every_test_at_level_3(self):
+        for flags in [(), *batches(EFFORT // 50 if EFFORT > 100 else 0)]:
+            report = self.passes(REFERENCE, *flags)
+            self.assertEqual(set(outcomes(report).values()), {"passed"})
+            self.assertEqual((report["level"], report["solvesChallenge"]), (3, True))
+
+
+class Variations(Verdicts):
+    def test_each_passes_at_its_level(self):
+        for name, options in variations.VARIATIONS.items():
+            for flags in batches(max(2, EFFORT // 200)):
+                with self.subTest(name, flags=flags):
+                    report = self.passes(program("variations.py", name), *flags)
+                    self.assertEqual(report["level"], options.level())
+                    self.assertEqual("skipped" in outcomes(report).values(), options.ordered)
+
+
+class Mistakes(Verdicts):
+    def check(self, first, last):
+        for number, mistake in mistakes.MISTAKES.items():
+            if first <= int(number.rstrip("b")) <= last:
+                with self.subTest(f"{number}: {mistake.what}"):
+                    self.fails_and_replays(program("mistakes.py", number), mistake.rules)
+
+    def fails_and_replays(self, command, rules):
+        with tempfile.TemporaryDirectory() as folder:
+            failure = self.fails(rules, command, folder=folder)["failure"]
+            self.assertEqual(failure["file"], "failure.yaml")
+            self.fails([failure["rule"]], command, "--replay", failure["file"], folder=folder)
+
+    def test_elections(self):
+        self.check(1, 17)
+
+    def test_replication(self):
+        self.check(18, 31)
+
+    def test_storage_and_clients(self):
+        self.check(32, 35)
+
+    def test_the_table_has_all(self):
+        self.assertLessEqual({str(number) for number in range(1, 36)}, set(mistakes.MISTAKES))
+
+
+class Challenge(Verdicts):
+    def test_each_flavour_solves_it_and_is_told_the_log_check_in_votes(self):
+        for name in challenge.FLAVOURS:
+            with self.subTest(name):
+                report = self.fails(["up to date"], program("challenge.py", name))
+                self.assertTrue(report["solvesChallenge"])
+
+    def test_without_state_it_solves_the_challenge_and_no_more(self):
+        rules = ["agreement", "progress", "majority"]
+        report = self.fails(rules, program("challenge.py", "literal", "--level", "1"))
+        self.assertEqual((report["level"], report["solvesChallenge"]), (1, True))
+
+    def test_each_stair_is_told_the_next_rule(self):
+        for name, (lacks, rules, _) in challenge.STAIRS.items():
+            with self.subTest(f"{name} lacks {lacks}"):
+                report = self.fails(rules, program("challenge.py", name))
+                self.assertTrue(report["solvesChallenge"])
+
+
+class Quick(Verdicts):
+    """One pass and one failure, few enough steps for a build with sanitizers."""
+
+    def test_the_topic_challenge_passes_what_the_paper_fails(self):
+        command = program("challenge.py", "literal")
+        self.passes(command, "--topic", "challenge", "--seeds", "1..1")
+        self.fails(["up to date"], command, "--seeds", "1..1")
+
+
+if __name__ == "__main__":
+    unittest.main()
