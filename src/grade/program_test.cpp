@@ -80,9 +80,10 @@ TEST(Program, LongLinesPassInBothDirectionsAtOnce) {
 
 TEST(Program, ACommandThatCannotStartGetsAHint) {
   const Folder folder;
-  const auto file = [&](const std::string& name, const std::string& text, int mode) {
+  const auto file = [&](const std::string& name, const std::string& text, bool mayRun) {
     std::ofstream(folder.path() / name) << text;
-    std::filesystem::permissions(folder.path() / name, static_cast<std::filesystem::perms>(mode));
+    if (mayRun)
+      std::filesystem::permissions(folder.path() / name, std::filesystem::perms::owner_all);
     return (folder.path() / name).string();
   };
   const std::map<std::string, std::string> hints = {
@@ -90,21 +91,22 @@ TEST(Program, ACommandThatCannotStartGetsAHint) {
       {"./no-such-raft", "no file './no-such-raft'"},
       {"python3 raft.py", "without quotes"},
       {folder.path(), "is a folder"},
-      {file("plain", "", 0600), "chmod +x"},
-      {file("bare", "print()\n", 0700), "#!"},
-      {file("lost", "#!/no/such/python\n", 0700), "an interpreter that does not exist"}};
+      {file("plain", "", false), "chmod +x"},
+      {file("bare", "print()\n", true), "#!"},
+      {file("lost", "#!/no/such/python\n", true), "an interpreter that does not exist"}};
   for (const auto& [name, hint] : hints) {
     Program program({name}, {});
     Answer answer;
-    const Trouble trouble = program.take()->step(timeLine(0), 3, answer).value();
+    const Trouble trouble = program.take()->step(timeLine(0), 3, answer).value_or(Trouble{});
     EXPECT_EQ(trouble.kind, Trouble::Kind::CannotStart);
     EXPECT_THAT(trouble.sentence, HasSubstr(hint));
   }
 }
 
 TEST(Program, AnEndBeforeTheFirstDoneIsNoStart) {
-  const Trouble trouble =
-      ScriptedServer("seq 100 >&2; printf why >&2; exit 3").step(lineLongerThanAPipe()).value();
+  const Trouble trouble = ScriptedServer("seq 100 >&2; printf why >&2; exit 3")
+                              .step(lineLongerThanAPipe())
+                              .value_or(Trouble{});
   EXPECT_EQ(trouble.kind, Trouble::Kind::CannotStart);
   EXPECT_EQ(trouble.sentence, "ended with exit code 3 before its first `done`");
   EXPECT_EQ(trouble.lastWords.size(), mostLastWords);
@@ -114,7 +116,7 @@ TEST(Program, AnEndBeforeTheFirstDoneIsNoStart) {
 TEST(Program, ALaterEndKeepsTheLinesBeforeItAlthoughAChildHoldsThePipes) {
   ScriptedServer server(R"(sleep 600 & ok; echo '{"type":"reply","id":1}'; kill -KILL $$)");
   EXPECT_EQ(server.sentence(), "");
-  const Trouble trouble = server.step().value();
+  const Trouble trouble = server.step().value_or(Trouble{});
   EXPECT_EQ(trouble.kind, Trouble::Kind::Broke);
   EXPECT_THAT(trouble.sentence, StartsWith("was ended by signal SIGKILL"));
   EXPECT_EQ(server.answer.lines.size(), 1U);
@@ -125,7 +127,7 @@ TEST(Program, AnInitForgetsTheLastWordsOfAnEarlierRun) {
   ScriptedServer server("read l; echo old >&2; ok; read l; echo new >&2; ok; read l; exit 1");
   EXPECT_EQ(server.sentence(), "");
   EXPECT_EQ(server.sentence(initLine(0, {}, {})), "");
-  EXPECT_THAT(server.step().value().lastWords, ElementsAre("new"));
+  EXPECT_THAT(server.step().value_or(Trouble{}).lastWords, ElementsAre("new"));
 }
 
 TEST(Program, AWrongLineEndsTheStep) {
@@ -181,7 +183,8 @@ TEST(Program, TheFirstStepHasMoreTime) {
 TEST(Program, TheUserInterruptsAStep) {
   Program program(shellCommand("sleep 600"), [] { return true; });
   Answer answer;
-  EXPECT_EQ(program.take()->step(timeLine(0), 3, answer).value().kind, Trouble::Kind::Interrupted);
+  EXPECT_EQ(program.take()->step(timeLine(0), 3, answer).value_or(Trouble{}).kind,
+            Trouble::Kind::Interrupted);
 }
 
 // Prints the numbers of itself, a child, an orphan, and a grandchild in a session of its own.
@@ -224,7 +227,8 @@ TEST(Program, SeveralThreadsStartAndEndProcessesAtOnce) {
         Answer first;
         Answer second;
         EXPECT_FALSE(process->step(timeLine(0), 3, first));
-        EXPECT_EQ(process->step(timeLine(1), 3, second).value().sentence, "ended with exit code 7");
+        EXPECT_EQ(process->step(timeLine(1), 3, second).value_or(Trouble{}).sentence,
+                  "ended with exit code 7");
       }
     });
   }

@@ -40,6 +40,10 @@ SendLine sendOfBody(const std::string& body) {
       answerOfLine(R"({"type":"send", "body" : )" + body + R"( ,"to":"n3"})").lines.at(0));
 }
 
+Rpc rpcOfBody(const std::string& body) {
+  return sendOfBody(body).rpc.value_or(Rpc{.flaw = "is none of the four"});
+}
+
 TEST(Protocol, TheGradersLinesAreThoseOfTheManual) {
   const Init init = {2, 3, 8127, 150, 300, 50, "/a \"b\""};
   EXPECT_EQ(initLine(7, init, {{"log", "[1, 2]"}, {"term", "2"}}),
@@ -160,12 +164,12 @@ TEST(Protocol, AnyNumberIsAWake) {
 TEST(Protocol, ReadyTellsWhatTheProgramAssumes) {
   const Ready all = answerOfLine(R"({"type":"ready","election":[2,4.5],"messages":"paper",)"
                                  R"("reusable":true,"links":"ordered"})")
-                        .ready.value();
+                        .ready.value_or(Ready{});
   EXPECT_EQ(all.longestTimeout, Duration(4500));
   EXPECT_TRUE(all.paperMessages && all.reusable && all.orderedLinks);
   const Ready none =
       answerOfLine(R"({"type":"ready","messages":"own","reusable":false,"links":"unordered"})")
-          .ready.value();
+          .ready.value_or(all);
   EXPECT_FALSE(none.longestTimeout || none.paperMessages || none.reusable || none.orderedLinks);
 }
 
@@ -212,25 +216,22 @@ TEST(Protocol, AWrongValueIsNamedWithWhatIsExpected) {
 }
 
 TEST(Protocol, ThePapersMessagesAreRead) {
-  const Rpc vote = sendOfBody(R"({"type":"RequestVote","term":3,"candidateId":"n1",)"
-                              R"("lastLogIndex":5,"lastLogTerm":2})")
-                       .rpc.value();
+  const Rpc vote = rpcOfBody(R"({"type":"RequestVote","term":3,"candidateId":"n1",)"
+                             R"("lastLogIndex":5,"lastLogTerm":2})");
   EXPECT_EQ(std::tie(vote.flaw, vote.term, vote.logIndex, vote.logTerm),
             std::tuple("", 3U, 5U, 2U));
   const Rpc append =
-      sendOfBody(R"({"type":"AppendEntries","term":3,"leaderId":"n1","prevLogIndex":5,)"
-                 R"("prevLogTerm":2,"entries":[{"term":2},{"term":3}],"leaderCommit":4})")
-          .rpc.value();
+      rpcOfBody(R"({"type":"AppendEntries","term":3,"leaderId":"n1","prevLogIndex":5,)"
+                R"("prevLogTerm":2,"entries":[{"term":2},{"term":3}],"leaderCommit":4})");
   EXPECT_EQ(append.kind, Rpc::Kind::AppendEntries);
   EXPECT_EQ(std::tie(append.flaw, append.logIndex, append.logTerm, append.leaderCommit),
             std::tuple("", 5U, 2U, 4U));
   EXPECT_THAT(append.entries, ElementsAre(2, 3));
-  const Rpc yes =
-      sendOfBody(R"({"type":"RequestVoteResponse","term":3,"voteGranted":true})").rpc.value();
+  const Rpc yes = rpcOfBody(R"({"type":"RequestVoteResponse","term":3,"voteGranted":true})");
   EXPECT_TRUE(yes.kind == Rpc::Kind::VoteResponse && yes.yes && yes.flaw.empty());
   const std::string response = R"({"type":"AppendEntriesResponse","term":3,"success":)";
-  EXPECT_EQ(sendOfBody(response + R"(true,"matchIndex":7})").rpc.value().matchIndex, 7U);
-  const Rpc no = sendOfBody(response + R"(false,"matchIndex":-1})").rpc.value();
+  EXPECT_EQ(rpcOfBody(response + R"(true,"matchIndex":7})").matchIndex, 7U);
+  const Rpc no = rpcOfBody(response + R"(false,"matchIndex":-1})");
   EXPECT_TRUE(!no.yes && !no.matchIndex && no.flaw.empty());
   EXPECT_FALSE(sendOfBody(R"({"type":"PreVote"})").rpc);
   EXPECT_FALSE(sendOfBody(R"(["type","RequestVote"])").rpc);
@@ -247,7 +248,7 @@ TEST(Protocol, AMessageOfAnotherFormHasAFlawAndIsStillSent) {
        R"(has [["x",1]] as `entries` instead of a list of entries that have a `term`)"},
       {R"({"type":"RequestVoteResponse","term":1,"voteGranted":1})",
        "has 1 as `voteGranted` instead of true or false"}};
-  for (const auto& [body, flaw] : flaws) EXPECT_EQ(sendOfBody(body).rpc.value().flaw, flaw);
+  for (const auto& [body, flaw] : flaws) EXPECT_EQ(rpcOfBody(body).flaw, flaw);
 }
 
 // Writes each slice anew from its parts.
