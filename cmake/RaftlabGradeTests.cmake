@@ -5,3 +5,6 @@ endif()
 
 raftlab_script_test(NAME grade/the_module_speaks_the_protocol
                     COMMAND ${RAFTLAB_PYTHON} tests/grade_module_test.py)
+raftlab_script_test(
+  NAME grade/a_program_that_misbehaves_gets_one_sentence
+  COMMAND ${RAFTLAB_PYTHON} tests/grade_trouble_test.py $<TARGET_FILE:raftlab>)
