@@ -8,3 +8,5 @@ raftlab_script_test(NAME grade/the_module_speaks_the_protocol
 raftlab_script_test(
   NAME grade/a_program_that_misbehaves_gets_one_sentence
   COMMAND ${RAFTLAB_PYTHON} tests/grade_trouble_test.py $<TARGET_FILE:raftlab>)
+raftlab_script_test(NAME grade/the_command THREADS
+                    COMMAND ${RAFTLAB_PYTHON} tests/grade_test.py $<TARGET_FILE:raftlab>)

@@ -122,6 +122,24 @@ class Program(Package):
         self.assertIn("challenge/1-basic-election", self.run_program("list"))
         self.assertIn("3 scenarios: all as expected", self.run_program("demo"))
 
+    def test_it_begins_and_grades_a_raft_wherever_it_stands(self):
+        shipped = self.root / SHARE / "raftlab" / "grading"
+        self.assertEqual(list(shipped.rglob("__pycache__")), [])
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        there = {"cwd": folder, "env": {**self.environment, "PYTHONDONTWRITEBYTECODE": "1"}}
+        for language in ("javascript", "python"):
+            told = output("raftlab", "grade", "--new", language, **there)
+        self.assertEqual({each.name for each in folder.iterdir()},
+                         {"my_raft.js", "my_raft.py", "raftlab.py"})
+        self.assertTrue(told.endswith("\n  raftlab grade -- python3 my_raft.py\n"), told)
+        done = subprocess.run(told.splitlines()[-1].split(), capture_output=True, text=True,
+                              check=False, timeout=250, **there)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("Nobody became a candidate", done.stdout)
+        output("raftlab", "grade", "--replay", "failure.yaml", "--html", "failure.html",
+               "--", "python3", shipped / "python" / "reference.py", **there)
+        self.assertTrue((folder / "failure.html").is_file())
+
     @needs("cmake")
     def test_find_package_finds_its_libraries(self):
         with tempfile.TemporaryDirectory() as build:
@@ -293,6 +311,9 @@ class Completions(Package):
         ("raftlab show chal", {"challenge/1-basic-election"}, {"check"}),
         ("raftlab check --model ", {"auto", "kv"}, {"run"}),
         ("raftlab check --model=k", {"kv"}, {"auto"}),
+        ("raftlab grade --new ", {"python", "javascript"}, {"run"}),
+        ("raftlab grade --topic chal", {"challenge"}, {"challenge/1-basic-election"}),
+        ("raftlab grade -- python3 us", {"usr"}, {"run"}),
         ("raftlab help ", {"hunt"}, {"--json"}),
         ("raftlab hunt --out us", {"usr"}, {"run"}),
         ("raftlab hunt --out=us", {"usr"}, {"run"}),
