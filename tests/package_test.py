@@ -148,7 +148,6 @@ class Program(Package):
             output("cmake", "--build", build, "--target", "consumer")
             self.assertEqual(output(f"{build}/consumer"), "leads: yes\n")
 
-
     @needs("cmake")
     def test_a_prefix_that_cannot_be_written_to_is_refused_with_advice(self):
         done = subprocess.run(["cmake", "--install", BUILD, "--prefix", "/dev/null/x"],
