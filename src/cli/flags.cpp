@@ -138,15 +138,15 @@ scenario::Parsed<history::Form> parseInitial(const std::string& text) {
           scenario::quoted(text) + " is not a value: expected, for example, 0, \"a\" or nil"};
 }
 
-// As in scenarios. Numbers without a unit are milliseconds, as in the grader's protocol.
+// As in scenarios. The limits, and milliseconds for plain numbers, are those of the protocol.
 scenario::Parsed<scenario::DurationRange> parseElectionTimeout(const std::string& text) {
   scenario::Parsed<scenario::DurationRange> range = scenario::parseRange(text);
   if (!range.value && scenario::digits.contains(text.back())) {
     range = scenario::parseRange(text + "ms");
   }
-  if (range.value && (range.value->most < std::chrono::milliseconds(10) ||
-                      range.value->most > std::chrono::hours(1))) {
-    return Wrong("'{}' is no election timeout: expected a longest one of 10 ms to 60 min", text);
+  if (range.value && (range.value->most < std::chrono::milliseconds(1) ||
+                      range.value->most > std::chrono::minutes(10))) {
+    return Wrong("'{}' is no election timeout: expected a longest one of 1 ms to 10 min", text);
   }
   return range;
 }

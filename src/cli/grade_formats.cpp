@@ -41,8 +41,7 @@ Json findingAsJson(const grade::Finding& finding) {
       {"sentence", finding.sentence}, {"advice", finding.advice}, {"lastWords", finding.lastWords}};
 }
 
-Json failureAsJson(const Graded& graded) {
-  const grade::Failure& failure = *graded.report.failure;
+Json failureAsJson(const grade::Failure& failure, const Graded& graded) {
   const grade::Finding finding = failure.record.finding.value_or(grade::Finding{});
   Json out = {{"test", failure.test},
               {"seed", failure.record.seed},
@@ -96,7 +95,7 @@ JunitCase junitCaseOf(const grade::TestResult& test, const Graded& graded) {
       const grade::Finding finding = test.finding.value_or(grade::Finding{});
       const bool isShown = report.failure && report.failure->test == test.name;
       return {test.name, "failure", finding.sentence, finding.rule,
-              isShown ? failureText(graded, {}) : findingText(finding, {})};
+              isShown ? failureText(*report.failure, graded, {}) : findingText(finding, {})};
     }
     case grade::Outcome::NotRun: break;
   }
@@ -144,7 +143,7 @@ std::string gradedAsJson(const Graded& graded, const Options& options) {
       {"solvesChallenge", report.solvesChallenge ? Json(*report.solvesChallenge) : Json()},
       {"seeds", options.replay.empty() ? Json::array({seeds.first, seeds.last}) : Json()},
       {"tests", tests},
-      {"failure", report.failure ? failureAsJson(graded) : Json()},
+      {"failure", report.failure ? failureAsJson(*report.failure, graded) : Json()},
       {"cannotStart", report.cannotStart ? findingAsJson(*report.cannotStart) : Json()},
       {"notes", report.notes}};
   // In ASCII, so that no character of the program can command a terminal.

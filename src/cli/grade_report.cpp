@@ -156,8 +156,8 @@ std::string findingText(const grade::Finding& finding, const Options& options) {
   return out;
 }
 
-std::string failureText(const Graded& graded, const Options& options) {
-  const grade::Failure& failure = *graded.report.failure;
+std::string failureText(const grade::Failure& failure, const Graded& graded,
+                        const Options& options) {
   std::string out = findingText(failure.record.finding.value_or(grade::Finding{}), options);
   out += eventsText(graded.events, options) + "\n";
   if (failure.scenario.empty() && options.replay.empty()) {
@@ -175,7 +175,7 @@ std::string reportText(const Graded& graded, const Options& options) {
   for (const std::string& note : report.notes) out += paragraph(note, options);
   if (!report.notes.empty()) out += "\n";
   out += tallyText(report, options) + challengeText(report, options);
-  return report.failure ? out + "\n" + failureText(graded, options) : out;
+  return report.failure ? out + "\n" + failureText(*report.failure, graded, options) : out;
 }
 
 }  // namespace raft::cli

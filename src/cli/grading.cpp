@@ -60,8 +60,7 @@ std::string commandWith(std::vector<std::string> words, const Options& options) 
 }
 
 // Adds what belongs to the report's failure, and writes its file.
-void explainFailure(Graded& graded, const Options& options) {
-  const grade::Failure& failure = *graded.report.failure;
+void explainFailure(const grade::Failure& failure, Graded& graded, const Options& options) {
   graded.events = grade::lastEvents(failure.record, eventsOfAFailure);
   if (!options.replay.empty()) {
     graded.file = options.replay;
@@ -153,7 +152,7 @@ int grade(const Options& options) {
   // The files come first: a closed pipe ends the program when it prints.
   Graded graded = {std::move(ran.report)};
   grade::Report& report = graded.report;
-  if (report.failure) explainFailure(graded, options);
+  if (report.failure) explainFailure(*report.failure, graded, options);
   bool written = options.html.empty() || report.cannotStart ||
                  writeGradedPage(report, ran.record, text.value_or(""), options);
   if (!options.junit.empty()) {

@@ -44,8 +44,9 @@ std::string_view outcomeWord(grade::Outcome outcome);
 std::string reportText(const Graded& graded, const Options& options);
 // What the program did, the advice, the rule and the program's last words, as lines.
 std::string findingText(const grade::Finding& finding, const Options& options);
-// The same for the report's failure, which must be there, with its last events and its command.
-std::string failureText(const Graded& graded, const Options& options);
+// The same for the report's failure, with its last events and its command.
+std::string failureText(const grade::Failure& failure, const Graded& graded,
+                        const Options& options);
 
 // grade_formats.cpp (docs/grading.md). Both are valid, whatever bytes the program has written.
 
