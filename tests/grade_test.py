@@ -206,6 +206,25 @@ class Reports(Grading):
                          failure["repeat"], *(each["sentence"] for each in failure["events"])):
                 self.assertIn(words(part), words(told))
 
+    def test_a_skipped_test_spoils_no_pass(self):
+        program = self.idle("print(json.dumps({'type': 'ready', 'links': 'ordered'}))")
+        done = self.call("--topic", "disorder", "--junit", "results.xml", "--", *program)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        why = self.junit().find(".//skipped").get("message")
+        self.assertIn("ordered links", why)
+        self.assertRegex(words(done.stdout), f"skipped disorder .* {why}")
+
+    def test_an_inconclusive_test_is_never_a_pass(self):
+        (self.folder / "apart.yaml").write_text(
+            "servers: [n1, n2, n3]\nsteps: [{at: 1 ms, partition: n1 | n2 | n3}]\nuntil: 2 ms\n"
+            "grader: {demands: a leader}\n")
+        code, report = self.grade(self.idle(), "--replay", "apart.yaml", "--junit", "results.xml")
+        self.assertEqual((code, report["verdict"]), (3, "inconclusive"))
+        why = report["tests"][0]["note"]
+        self.assertEqual(self.junit().find(".//error").get("message"), why)
+        told = words(self.call("--replay", "apart.yaml", "--", *self.idle()).stdout)
+        self.assertIn(f"{why} Inconclusive: 0 tests passed, 1 inconclusive", told)
+
     def test_a_program_that_does_not_start_has_a_report_in_each_form(self):
         self.refused(self.call("--", "./absent"), "./absent")
         program = (sys.executable, "-c", "raise SystemExit('my last word')")

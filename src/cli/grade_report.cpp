@@ -85,9 +85,7 @@ std::string testsText(const grade::Report& report, const Options& options) {
         fmt::format("  {}  {:{}}  ", inColourOf(test.outcome, word, options.style()),
                     oneLine(test.name, options), names);
     out += hanging(head, indent, test.title.empty() ? test.name : test.title, options);
-    const std::string why = test.finding ? "Rule: " + test.finding->rule : test.note;
-    const bool isShownBelow = report.failure && report.failure->test == test.name;
-    if (!isShownBelow) out += hanging(std::string(indent, ' '), indent, why, options);
+    out += hanging(std::string(indent, ' '), indent, test.note, options);
   }
   const std::uint64_t others = countOf(report, grade::Outcome::NotRun);
   if (others == 0) return out;
@@ -106,11 +104,7 @@ std::string tallyText(const grade::Report& report, const Options& options) {
   switch (gradeOf(report)) {
     case Grade::Passed: return style.good(options.shown("✓ " + out)) + "\n";
     case Grade::Interrupted: return style.bold("Interrupted: " + out) + "\n";
-    case Grade::Inconclusive:
-      return style.bold("Inconclusive: " + out) + "\n" +
-             paragraph(
-                 "A test counts only if its fault takes effect. More seeds may help (--seeds).",
-                 options);
+    case Grade::Inconclusive: return style.bold("Inconclusive: " + out) + "\n";
     default: return style.bad(options.shown("✗ " + out)) + "\n";
   }
 }
