@@ -216,8 +216,8 @@ class Reports(Grading):
 
     def test_an_inconclusive_test_is_never_a_pass(self):
         (self.folder / "apart.yaml").write_text(
-            "servers: [n1, n2, n3]\nsteps: [{at: 1 ms, partition: n1 | n2 | n3}]\nuntil: 2 ms\n"
-            "grader: {demands: a leader}\n")
+            "servers: [n1, n2, n3]\nsteps: [{at: 1 ms, partition: [[n1], [n2], [n3]]}]\n"
+            "until: 2 ms\ngrader: {demands: a leader}\n")
         code, report = self.grade(self.idle(), "--replay", "apart.yaml", "--junit", "results.xml")
         self.assertEqual((code, report["verdict"]), (3, "inconclusive"))
         why = report["tests"][0]["note"]
