@@ -10,3 +10,5 @@ raftlab_script_test(
   COMMAND ${RAFTLAB_PYTHON} tests/grade_trouble_test.py $<TARGET_FILE:raftlab>)
 raftlab_script_test(NAME grade/the_command THREADS
                     COMMAND ${RAFTLAB_PYTHON} tests/grade_test.py $<TARGET_FILE:raftlab>)
+raftlab_script_test(NAME grade/the_skeletons_and_the_manual_work THREADS
+                    COMMAND ${RAFTLAB_PYTHON} tests/grade_kit_test.py $<TARGET_FILE:raftlab>)

@@ -1,5 +1,6 @@
 // A whole Raft for the JavaScript skeleton. tests/grade_kit_test.py appends this file to
 // grading/javascript/my_raft.js, where it fills in the four hooks.
+READY.messages = "paper";
 const blankStart = MyRaft.prototype.onStart;
 
 Object.assign(MyRaft.prototype, {
@@ -36,7 +37,9 @@ Object.assign(MyRaft.prototype, {
     this.voters = new Set([this.io.name]);
     this.save();
     const last = { lastLogIndex: this.log.length, lastLogTerm: this.termAt(this.log.length) };
-    for (const peer of this.io.peers) this.send(peer, "RequestVote", last);
+    for (const peer of this.io.peers) {
+      this.send(peer, "RequestVote", { candidateId: this.io.name, ...last });
+    }
   },
 
   broadcast() {
@@ -48,6 +51,7 @@ Object.assign(MyRaft.prototype, {
   replicate(peer) {
     const prevLogIndex = this.nextIndex[peer] - 1;
     this.send(peer, "AppendEntries", {
+      leaderId: this.io.name,
       prevLogIndex,
       prevLogTerm: this.termAt(prevLogIndex),
       entries: this.log.slice(prevLogIndex),
