@@ -349,9 +349,9 @@ std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view com
 }
 
 void keepPrinted(std::string_view line, std::vector<std::string>& printed) {
-  if (printed.size() > mostPrintedLines) return;
-  if (printed.size() == mostPrintedLines) line = "… and more lines";
   if (line.ends_with('\r')) line.remove_suffix(1);
+  if (line.empty() || printed.size() > mostPrintedLines) return;
+  if (printed.size() == mostPrintedLines) line = "… and more lines";
   std::size_t length = std::min(line.size(), longestPrintedLine);
   // Not in the middle of a character.
   for (int i = 0; i < 3 && length < line.size() && (line[length] & 0xc0) == 0x80; ++i) --length;

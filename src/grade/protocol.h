@@ -104,7 +104,7 @@ struct Answer {
 inline constexpr std::size_t mostPrintedLines = 200;     // of one stream in one step
 inline constexpr std::size_t longestPrintedLine = 1000;  // in bytes
 
-// Adds a line of the author's within these limits, and marks what it leaves out.
+// Adds a line of the author's within these limits, and marks what it cuts. Skips an empty one.
 void keepPrinted(std::string_view line, std::vector<std::string>& printed);
 
 // Adds a line of a program, without its line break, to `answer`. Returns what is wrong with it, as

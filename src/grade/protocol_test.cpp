@@ -59,9 +59,8 @@ TEST(Protocol, TheGradersLinesAreThoseOfTheManual) {
 }
 
 TEST(Protocol, OtherLinesAreTheAuthorsOwn) {
-  for (const std::string line :
-       {"", "hello", "{'type': 'done'}", R"( {"type":"done"})", "\xff\x1b[", R"({"level":"info"})",
-        R"({"type":7})", R"({"type":"log"})"}) {
+  for (const std::string line : {"hello", "{'type': 'done'}", R"( {"type":"done"})", "\xff\x1b[",
+                                 R"({"level":"info"})", R"({"type":7})", R"({"type":"log"})"}) {
     const Answer answer = answerOfLine(line);
     EXPECT_THAT(answer.printed, ElementsAre(line));
     EXPECT_TRUE(answer.text.empty() && !answer.done);
@@ -75,6 +74,7 @@ TEST(Protocol, OnlyAPartOfTheAuthorsOutputIsKept) {
   EXPECT_EQ(answer.printed.front(), start + "…");
   EXPECT_EQ(answer.printed.size(), mostPrintedLines + 1);
   EXPECT_EQ(answer.printed.back(), "… and more lines");
+  EXPECT_THAT(answerOfLine("\r").printed, IsEmpty());
 }
 
 TEST(Protocol, CarriageReturnsUnknownKeysAndEscapesChangeNothing) {
