@@ -184,7 +184,7 @@ class Layouts(unittest.TestCase):
                              ("log=[]", "log=[None, None]"), ("voted_for=None", "voted_for=2"),
                              ("role='leader'", "role='stopped'"), ("term=-1", ""),
                              ("log=[(1, None)]", ""), ("log=[None], commit_index=1", ""),
-                             ("log=[], commit_index=None", "")):
+                             ("log=[], commit_index=None", ""), ("log=[]", "snapshot_index=4")):
             with self.subTest(first=first, later=later):
                 talk = self.read(first, later)
                 self.assertEqual(talk.code, 1)

@@ -187,7 +187,8 @@ class _Server:
         self.run_hook(self.node.on_message, sender, body)
 
     def run_hook(self, hook: Callable[..., Any], *arguments: Any) -> None:
-        if hasattr(hook(*arguments), "__await__"):
+        result = hook(*arguments)
+        if hasattr(result, "__await__"):
             sys.exit(f"{hook.__name__}() is async. Derive your class from raftlab.AsyncNode.")
 
     def settle(self) -> float:
@@ -343,6 +344,9 @@ class _StateReader:
             state["votedFor"] = vote if vote in node._raftlab.nodes else None
         log = getattr(node, "log", None)
         if isinstance(log, (list, tuple)):
+            for cut in _values(node, "last_included_index", "lastIncludedIndex", "snapshot_index"):
+                if isinstance(cut, int) and cut > 0:
+                    _unreadable("a log after a snapshot at", cut, "the whole log")
             terms = [_term(entry) for entry in log]
             dummy = terms[:1] == [0]
             state["log"] = terms[dummy:]
