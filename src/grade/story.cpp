@@ -18,94 +18,121 @@ constexpr std::size_t leastFolded = 4;
 // A passage, or a line that was printed in it, that may be told.
 struct Candidate {
   KeyEvent event;
-  Kind kind;
+  const Act* act;  // its most telling one
   ServerId server;
-  double cost = 0;  // the cheapest are told
+  bool folded = false;  // it stands for many
+  double cost = 0;      // the cheapest are told
 };
 
 bool isFault(Kind kind) { return kind <= Kind::Resumed; }
 
-std::vector<Candidate> candidatesOf(const Narration& narration) {
+// What prompted the step that broke the rule: the step that sent its message or, if it was woken,
+// the last message to its server.
+std::optional<std::size_t> promptOf(const Record& record, const Narration& narration) {
+  if (!narration.culprit) return std::nullopt;
+  const Passage& culprit = narration.passages[*narration.culprit];
+  const Act& cause = culprit.acts[0];
+  for (std::size_t i = *narration.culprit; i-- > 0;) {
+    const Passage& passage = narration.passages[i];
+    if (cause.message && passage.event == record.messages[*cause.message].step) return i;
+    const bool isHeard = passage.server == culprit.server && passage.acts[0].kind == Kind::Received;
+    if (cause.kind == Kind::Woken && isHeard) return i;
+  }
+  return std::nullopt;
+}
+
+std::vector<Candidate> candidatesOf(const Narration& narration, std::optional<std::size_t> prompt) {
   std::vector<Candidate> all;
   for (std::size_t i = 0; i < narration.passages.size(); ++i) {
     const Passage& passage = narration.passages[i];
-    const auto add = [&](Kind kind, std::string sentence) {
-      all.push_back({{i, {passage.time, std::move(sentence)}}, kind, passage.server});
+    const auto add = [&](const Act& act, std::string sentence) {
+      all.push_back({{i, {passage.time, std::move(sentence)}}, &act, passage.server});
     };
     for (const Act& act : passage.acts) {
-      if (act.kind == Kind::Printed) add(act.kind, nameOf(passage.server) + " " + act.words);
+      if (act.kind == Kind::Printed) add(act, nameOf(passage.server) + " " + act.words);
     }
-    if (!passage.routine) add(passage.kind, passage.sentence);
+    const bool isBareStart = passage.kind == Kind::Started && i != narration.culprit;
+    if ((!passage.routine && !isBareStart) || i == prompt) {
+      add(*std::ranges::find(passage.acts, passage.kind, &Act::kind), passage.sentence);
+    }
     if (i == narration.culprit) break;
   }
   return all;
 }
 
-// The sentence without its numbers, but with the names of servers.
-std::string patternOf(std::string_view sentence) {
+// The words without their numbers, but with the names of servers.
+std::string patternOf(std::string_view words) {
   std::string out;
-  for (std::size_t i = 0; i < sentence.size(); ++i) {
-    const bool isDigit = sentence[i] >= '0' && sentence[i] <= '9';
-    if (!isDigit || (i > 0 && sentence[i - 1] == 'n')) out += sentence[i];
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const bool isDigit = words[i] >= '0' && words[i] <= '9';
+    if (!isDigit || (i > 0 && words[i - 1] == 'n')) out += words[i];
   }
   return out;
 }
 
-// Of events that recur between two faults and differ only in numbers, keeps the last.
-void fold(std::vector<Candidate>& all, std::optional<std::size_t> culprit) {
-  std::map<std::pair<std::size_t, std::string>, std::vector<Candidate*>> alike;
+// Of the events between two faults in which a server does the same but for numbers, keeps the last.
+void fold(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
+          std::optional<std::size_t> prompt) {
+  std::map<std::tuple<std::size_t, ServerId, std::string>, std::vector<Candidate*>> alike;
   std::size_t faults = 0;
   for (Candidate& each : all) {
-    if (isFault(each.kind)) ++faults;
+    if (isFault(each.act->kind)) ++faults;
     if (each.event.passage == culprit) continue;
-    alike[{faults, patternOf(each.event.told.sentence)}].push_back(&each);
+    alike[{faults, each.server, patternOf(each.act->words)}].push_back(&each);
   }
   for (const auto& [pattern, group] : alike) {
     if (group.size() < leastFolded) continue;
     Candidate* last = group.back();
+    last->folded = true;
     last->event.told.sentence += fmt::format(" ({} times like this since {})", group.size(),
                                              timeText(group.front()->event.told.time));
-    // To repeat itself may be all that is wrong with a program.
-    if (last->kind == Kind::Sent) last->kind = Kind::Command;
     for (Candidate* each : group) {
-      if (each != last) each->event.told.sentence.clear();
+      if (each != last && each->event.passage != prompt) each->act = nullptr;
     }
   }
-  std::erase_if(all, [](const Candidate& each) { return each.event.told.sentence.empty(); });
+  std::erase_if(all, [](const Candidate& each) { return each.act == nullptr; });
 }
 
 double weightOf(const Candidate& candidate, const ServerSet& about) {
-  const Kind kind = candidate.kind;
-  const double weight = kind <= Kind::Truncated ? 8 : kind <= Kind::Command ? 4 : 1;
+  const Kind kind = candidate.act->kind;
+  // To send the same again and again may be all that is wrong with a program.
+  const bool matters = kind <= Kind::Command || (kind == Kind::Sent && candidate.folded);
+  const double weight = kind <= Kind::Truncated ? 8 : matters ? 4 : 1;
   if (about.empty() || about.contains(candidate.server) || kind == Kind::Network) return weight;
-  return kind <= Kind::BecameLeader ? weight / 2 : weight / 6;
+  return kind <= Kind::Truncated || kind == Kind::Appended ? weight / 2 : weight / 6;
 }
 
 // The latest event of each kind and server explains most, and old events explain less. A crash has
 // the same sort as its restart, so that a story never tells of a fault without its end.
 void price(std::vector<Candidate>& all, const ServerSet& about) {
   std::map<std::pair<ServerId, Kind>, std::size_t> later;
-  double age = 4;
+  double age = 10;
   for (Candidate& each : std::views::reverse(all)) {
-    const Kind sort = isFault(each.kind) ? Kind::Network : each.kind;
+    const Kind sort = isFault(each.act->kind) ? Kind::Network : each.act->kind;
     const double weight = weightOf(each, about);
     each.cost = age * static_cast<double>(++later[{each.server, sort}]) / weight;
     if (weight >= 4) ++age;
   }
 }
 
-// The step that broke the rule, the step that sent its message, and its last printed lines.
-void favourCulprit(std::vector<Candidate>& all, const Record& record, const Narration& narration) {
-  if (!narration.culprit) return;
-  const std::optional<std::uint64_t> message =
-      narration.passages[*narration.culprit].acts[0].message;
-  for (Candidate& each : all) {
-    const bool isPrinted = each.kind == Kind::Printed;
-    const std::size_t event = narration.passages[each.event.passage].event;
-    if (each.event.passage == narration.culprit) {
-      each.cost = isPrinted ? 0 : -2;
-    } else if (message && event == record.messages[*message].step && !isPrinted) {
+// The step that broke the rule comes with its prompt and its printed lines, and a crash with the
+// step that it has cut.
+void favour(std::vector<Candidate>& all, const Record& record, const Narration& narration,
+            std::optional<std::size_t> prompt) {
+  std::map<ServerId, double> crashCosts;
+  for (Candidate& each : std::views::reverse(all)) {
+    const Event& event = record.events[narration.passages[each.event.passage].event];
+    const Step* step = std::get_if<Step>(&event.what);
+    if (each.act->kind == Kind::Printed) {
+      if (each.event.passage == narration.culprit) each.cost = 0;
+    } else if (each.event.passage == narration.culprit) {
+      each.cost = -2;
+    } else if (each.event.passage == prompt) {
       each.cost = -1;
+    } else if (each.act->kind == Kind::Crashed) {
+      crashCosts[each.server] = each.cost;
+    } else if (step && step->counted && crashCosts.contains(each.server)) {
+      each.cost = std::min(each.cost, crashCosts[each.server]);
     }
   }
 }
@@ -122,10 +149,11 @@ void appendLines(std::string& out, std::string_view head, std::string_view lines
 
 std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration,
                                 std::size_t count) {
-  std::vector<Candidate> all = candidatesOf(narration);
-  fold(all, narration.culprit);
+  const std::optional<std::size_t> prompt = promptOf(record, narration);
+  std::vector<Candidate> all = candidatesOf(narration, prompt);
+  fold(all, narration.culprit, prompt);
   price(all, record.finding ? record.finding->servers : ServerSet{});
-  favourCulprit(all, record, narration);
+  favour(all, record, narration, prompt);
   std::vector<Candidate*> cheapest;
   for (Candidate& each : std::views::reverse(all)) cheapest.push_back(&each);
   std::ranges::stable_sort(cheapest, {}, &Candidate::cost);
@@ -133,7 +161,7 @@ std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration
   std::size_t printed = 0;
   for (Candidate* each : cheapest) {
     if (chosen.size() == count) break;
-    if (each->kind != Kind::Printed || printed++ <= count / 4) chosen.push_back(each);
+    if (each->act->kind != Kind::Printed || printed++ <= count / 4) chosen.push_back(each);
   }
   std::ranges::sort(chosen);
   std::vector<KeyEvent> events;

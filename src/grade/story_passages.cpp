@@ -137,6 +137,7 @@ class Narrator {
   void tell(const Resume& resume) { add(resume.server, {Kind::Resumed, "resumes"}); }
 
   void tell(const MessageLost& lost) {
+    if (!hasLeft(lost.message)) return;
     const std::string_view why = lost.why == trace::Lost::LinkDown       ? ": the link is cut"
                                  : lost.why == trace::Lost::ReceiverDown ? ": the receiver is down"
                                                                          : "";
@@ -146,6 +147,7 @@ class Narrator {
   }
   // The arrival of the copy says that it is one.
   void tell(const MessageCopied& copied) {
+    if (!hasLeft(copied.message)) return;
     add(0, {Kind::Copied, "The network copies " + routeOf(copied.message), copied.message}, true);
   }
 
@@ -193,6 +195,17 @@ class Narrator {
       acts.push_back({Kind::Printed, "prints: " + excerpt(line, wholeBodyColumns)});
     }
     out_.passages.push_back(std::move(passage));
+  }
+
+  // A crash keeps the messages after its point from leaving.
+  bool hasLeft(std::uint64_t id) const {
+    const Message& message = record_.messages[id];
+    return message.line < countedLines(record_.stepOf(message)).size();
+  }
+  std::vector<std::uint64_t> sentBy(const Step& step) const {
+    std::vector<std::uint64_t> sent = step.sent;
+    std::erase_if(sent, [&](std::uint64_t id) { return !hasLeft(id); });
+    return sent;
   }
 
   std::string routeOf(std::uint64_t id) const {
@@ -253,7 +266,7 @@ class Narrator {
   // Returns whether one of them tells something new.
   bool addSends(const Step& step, bool changes, std::vector<Act>& acts) {
     bool isNews = false;
-    for (const std::uint64_t id : step.sent) {
+    for (const std::uint64_t id : sentBy(step)) {
       const SendLine& line = record_.lineOf(record_.messages[id]);
       const Label& label = out_.labels[id];
       bool isUsual = std::exchange(shapes_[{step.server, line.to}], label.shape) == label.shape;
@@ -273,9 +286,9 @@ class Narrator {
   }
 
   // "sends RequestVote to n2 and n3". The content of a single message is told if `inFull`.
-  std::string sendsOf(const Step& step, bool inFull) const {
+  std::string sendsOf(const std::vector<std::uint64_t>& sent, bool inFull) const {
     std::map<std::string_view, ServerSet> receivers;
-    for (const std::uint64_t id : step.sent) {
+    for (const std::uint64_t id : sent) {
       receivers[out_.labels[id].name].insert(record_.messages[id].to);
     }
     std::vector<std::string> parts;
@@ -283,8 +296,8 @@ class Narrator {
     for (const auto& [name, to] : receivers) {
       parts.push_back(fmt::format("{} to {}", name, namesOf(to)));
     }
-    if (inFull && step.sent.size() == 1) {
-      parts[0] += contentOf(record_.lineOf(record_.messages[step.sent[0]]), bodyColumns);
+    if (inFull && sent.size() == 1) {
+      parts[0] += contentOf(record_.lineOf(record_.messages[sent[0]]), bodyColumns);
     }
     return "sends " + someOf(parts);
   }
@@ -296,7 +309,8 @@ class Narrator {
       const bool isTold = act.kind != Kind::Stored || hasCrash_ || acts.size() == 2;
       if (act.kind != Kind::Sent && isTold) deeds.push_back(act.words);
     }
-    if (!step.sent.empty()) deeds.push_back(sendsOf(step, isCulprit || deeds.empty()));
+    const std::vector<std::uint64_t> sent = sentBy(step);
+    if (!sent.empty()) deeds.push_back(sendsOf(sent, isCulprit || deeds.empty()));
     if (!step.answer.done) deeds.emplace_back("does not finish this step");
     const std::string name = nameOf(step.server);
     if (step.cause == Step::Cause::Time && !deeds.empty() && !isCulprit && step.answer.done) {

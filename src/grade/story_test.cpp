@@ -109,8 +109,8 @@ TEST_F(Story, EndsWithTheStepThatBrokeTheRuleEvenIfItChangesNothing) {
   deliverLast({done()});
   add(MessageLost{0, trace::Lost::Chance});
   fail({2});
-  EXPECT_EQ(told(), Lines{"n2 receives a copy of a heartbeat from n1 (term 1, at the start of the "
-                          "log, leaderCommit 0), sent at 100 ms."});
+  EXPECT_EQ(told(), (Lines{"n1 sends a heartbeat to n2 (term 1).",
+                           "n2 receives a copy of a heartbeat from n1 (term 1), sent at 100 ms."}));
   EXPECT_EQ(lastEvents(record, 1).at(0).time, milliseconds(500));
 }
 
@@ -142,7 +142,9 @@ TEST_F(Story, PrefersTheServersOfTheFinding) {
 }
 
 TEST_F(Story, SaysWhereACrashCutsAStep) {
-  wake(2, {send(1, "1"), R"({"type":"store","set":{"term":3}})", done(R"("term":3)")}).counted = 1;
+  const std::string store = R"({"type":"store","set":{"term":3}})";
+  wake(2, {send(1, "1"), store, send(3, "1"), done(R"("term":3)")}).counted = 1;
+  add(MessageLost{1, trace::Lost::Chance});
   add(Crash{2});
   step(2, Step::Cause::Restart, {done(R"("role":"follower","term":2,"votedFor":null,"log":[])")});
   EXPECT_EQ(told(), (Lines{"n2 sends a message to n1: 1.",

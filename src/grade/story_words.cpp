@@ -32,6 +32,7 @@ std::string rpcDetails(const Rpc& rpc) {
   if (rpc.kind != Rpc::Kind::AppendEntries) {
     return rpc.matchIndex && rpc.yes ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
   }
+  if (rpc.entries.empty() && rpc.logIndex == 0 && rpc.leaderCommit == 0) return "";
   const std::string count =
       rpc.entries.empty() ? "" : text::counted(rpc.entries.size(), "entry", "entries") + " ";
   return fmt::format(", {}{}, leaderCommit {}", count,
@@ -195,7 +196,7 @@ std::string cutOf(const Step& step) {
   const auto isLikeNext = [&](const Line& line) { return line.index() == lines[counted].index(); };
   const bool again = std::ranges::any_of(lines.first(counted), isLikeNext);
   return after + (again ? ", before its next " : ", before its ") +
-         lineNames(lines.subspan(counted));
+         std::string(lineName(lines[counted]));
 }
 
 std::string linksSentence(std::span<const trace::LinkChanged> changes, std::uint32_t servers) {
