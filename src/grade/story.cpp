@@ -20,8 +20,8 @@ struct Candidate {
   KeyEvent event;
   const Act* act;  // its most telling one
   ServerId server;
-  bool folded = false;  // it stands for many
-  double cost = 0;      // the cheapest are told
+  std::size_t times = 1;  // it stands for so many
+  double cost = 0;        // the cheapest are told
 };
 
 bool isFault(Kind kind) { return kind <= Kind::Resumed; }
@@ -83,7 +83,7 @@ void fold(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
   for (const auto& [pattern, group] : alike) {
     if (group.size() < leastFolded) continue;
     Candidate* last = group.back();
-    last->folded = true;
+    last->times = group.size();
     last->event.told.sentence += fmt::format(" ({} times like this since {})", group.size(),
                                              timeText(group.front()->event.told.time));
     for (Candidate* each : group) {
@@ -96,7 +96,7 @@ void fold(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
 double weightOf(const Candidate& candidate, const ServerSet& about) {
   const Kind kind = candidate.act->kind;
   // To send the same again and again may be all that is wrong with a program.
-  const bool matters = kind <= Kind::Command || (kind == Kind::Sent && candidate.folded);
+  const bool matters = kind <= Kind::Command || (kind == Kind::Sent && candidate.times > 1);
   const double weight = kind <= Kind::Truncated ? 8 : matters ? 4 : 1;
   if (about.empty() || about.contains(candidate.server) || kind == Kind::Network) return weight;
   return kind <= Kind::Truncated || kind == Kind::Appended ? weight / 2 : weight / 6;
@@ -111,7 +111,7 @@ void price(std::vector<Candidate>& all, const ServerSet& about) {
     const Kind sort = isFault(each.act->kind) ? Kind::Network : each.act->kind;
     const double weight = weightOf(each, about);
     each.cost = age * static_cast<double>(++later[{each.server, sort}]) / weight;
-    if (weight >= 4) ++age;
+    if (weight >= 4) age += static_cast<double>(each.times);
   }
 }
 

@@ -109,8 +109,11 @@ TEST_F(Story, EndsWithTheStepThatBrokeTheRuleEvenIfItChangesNothing) {
   deliverLast({done()});
   add(MessageLost{0, trace::Lost::Chance});
   fail({2});
-  EXPECT_EQ(told(), (Lines{"n1 sends a heartbeat to n2 (term 1).",
-                           "n2 receives a copy of a heartbeat from n1 (term 1), sent at 100 ms."}));
+  EXPECT_EQ(
+      told(),
+      (Lines{
+          "n1 sends a heartbeat to n2 (term 1, prevLogIndex 0).",
+          "n2 receives a copy of a heartbeat from n1 (term 1, prevLogIndex 0), sent at 100 ms."}));
   EXPECT_EQ(lastEvents(record, 1).at(0).time, milliseconds(500));
 }
 

@@ -32,7 +32,7 @@ std::string rpcDetails(const Rpc& rpc) {
   if (rpc.kind != Rpc::Kind::AppendEntries) {
     return rpc.matchIndex && rpc.yes ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
   }
-  if (rpc.entries.empty() && rpc.logIndex == 0 && rpc.leaderCommit == 0) return "";
+  if (rpc.entries.empty() && rpc.logIndex == 0 && rpc.leaderCommit == 0) return ", prevLogIndex 0";
   const std::string count =
       rpc.entries.empty() ? "" : text::counted(rpc.entries.size(), "entry", "entries") + " ";
   return fmt::format(", {}{}, leaderCommit {}", count,
