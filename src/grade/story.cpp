@@ -97,9 +97,10 @@ double weightOf(const Candidate& candidate, const ServerSet& about) {
   const Kind kind = candidate.act->kind;
   // To send the same again and again may be all that is wrong with a program.
   const bool matters = kind <= Kind::Command || (kind == Kind::Sent && candidate.times > 1);
-  const double weight = kind <= Kind::Truncated ? 8 : matters ? 4 : 1;
+  const double weight = kind <= Kind::Committed ? 8 : matters ? 4 : 1;
   if (about.empty() || about.contains(candidate.server) || kind == Kind::Network) return weight;
-  return kind <= Kind::Truncated || kind == Kind::Appended ? weight / 2 : weight / 6;
+  if (kind == Kind::BecameLeader) return 4;
+  return kind <= Kind::Truncated || kind == Kind::Appended ? 2 : weight / 8;
 }
 
 // The latest event of each kind and server explains most, and old events explain less. A crash has

@@ -12,7 +12,7 @@ namespace raft::grade::story {
 
 namespace {
 
-constexpr std::uint32_t bodyColumns = 70;        // in the sentence of a step
+constexpr std::uint32_t bodyColumns = 90;        // in the sentence of a step
 constexpr std::uint32_t wholeBodyColumns = 200;  // in an act, and in the step with the finding
 constexpr std::size_t mostListed = 3;            // commands, keys or kinds of messages
 
@@ -53,7 +53,7 @@ void addRoleAndVote(const Step& step, std::vector<Act>& acts) {
     return;  // every candidate does
   } else if (newVote || newTerm) {
     // With an unchanged vote in a new term, the state does not show whether it voted again.
-    acts.push_back({Kind::Voted, (newVote ? "votes for " : "has its vote for ") +
+    acts.push_back({Kind::Voted, (newVote ? "votes for " : "still has a vote for ") +
                                      (vote == step.server ? "itself" : nameOf(vote)) +
                                      (newTerm || newRole ? "" : inTerm)});
   }
@@ -214,6 +214,10 @@ class Narrator {
                        nameOf(message.to));
   }
 
+  std::string contentOf(std::uint64_t id, std::uint32_t columns) const {
+    return story::contentOf(record_.lineOf(record_.messages[id]), out_.labels[id], columns);
+  }
+
   std::string commandOf(std::uint64_t id) const {
     const bool isKnown = id >= 1 && id <= record_.commands.size();
     return isKnown ? record_.commands[id - 1] : fmt::format("command {}", id);
@@ -234,7 +238,7 @@ class Narrator {
     return {Kind::Received,
             fmt::format("receives {}{} from {}{}{}", isCopy ? "a copy of " : "",
                         out_.labels[step.message].name, nameOf(message.from),
-                        contentOf(record_.lineOf(message), columns),
+                        contentOf(step.message, columns),
                         isLate ? ", sent at " + timeText(message.sent) : ""),
             step.message};
   }
@@ -279,7 +283,7 @@ class Narrator {
       isNews = isNews || !isUsual;
       acts.push_back({Kind::Sent,
                       fmt::format("sends {} to {}{}", label.name, nameOf(line.to),
-                                  contentOf(line, wholeBodyColumns)),
+                                  contentOf(id, wholeBodyColumns)),
                       id});
     }
     return isNews;
@@ -297,7 +301,7 @@ class Narrator {
       parts.push_back(fmt::format("{} to {}", name, namesOf(to)));
     }
     if (inFull && sent.size() == 1) {
-      parts[0] += contentOf(record_.lineOf(record_.messages[sent[0]]), bodyColumns);
+      parts[0] += contentOf(sent[0], bodyColumns);
     }
     return "sends " + someOf(parts);
   }

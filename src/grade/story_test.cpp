@@ -68,16 +68,18 @@ class Story : public testing::Test {
 };
 
 TEST_F(Story, TellsHowTheStateChanges) {
-  wake(1, {send(2, R"({"type":"ask"})"), done(R"("role":"candidate","term":1,"votedFor":"n1")")});
+  wake(1, {send(2, R"({"type":"ask", "log":[1,{"a":"\",:"}],"n":2})"),
+           done(R"("role":"candidate","term":1,"votedFor":"n1")")});
   deliverLast({done(R"("term":1,"votedFor":"n1","log":[1,1,1])")});
   wake(2, {done(R"("votedFor":null,"log":[1,2],"committed":2)")});
   wake(1, {done(R"("role":"leader")")});
-  EXPECT_EQ(told(), (Lines{"n1 becomes a candidate in term 1 and sends ask to n2.",
-                           R"(n2 receives ask from n1: {"type":"ask"}. It moves to term 1, )"
-                           "votes for n1 and appends entries 1 to 3 of term 1.",
-                           "n2 clears its vote, deletes entries 2 to 3 of term 1, appends entry 2 "
-                           "of term 2 and commits entries 1 to 2.",
-                           "n1 becomes leader in term 1."}));
+  EXPECT_EQ(told(),
+            (Lines{"n1 becomes a candidate in term 1 and sends ask to n2.",
+                   R"(n2 receives ask from n1 (log [1, {a \",:}], n 2). It moves to term 1, )"
+                   "votes for n1 and appends entries 1 to 3 of term 1.",
+                   "n2 clears its vote, deletes entries 2 to 3 of term 1, appends entry 2 "
+                   "of term 2 and commits entries 1 to 2.",
+                   "n1 becomes leader in term 1."}));
 }
 
 TEST_F(Story, TellsCommandsAndMessagesOfAProgramWithoutState) {
@@ -86,8 +88,8 @@ TEST_F(Story, TellsCommandsAndMessagesOfAProgramWithoutState) {
   deliverLast(
       {R"({"type":"applied","index":5,"command":"x=1"})", R"({"type":"reply","id":1})", done()});
   EXPECT_EQ(told(),
-            (Lines{"n1 is offered x=1. It sends a message to n2: [7].",
-                   "n2 receives a message from n1: [7]. It applies x=1 at index 5 and confirms "
+            (Lines{"n1 is offered x=1. It sends a message to n2 ([7]).",
+                   "n2 receives a message from n1 ([7]). It applies x=1 at index 5 and confirms "
                    "x=1."}));
 }
 
@@ -99,7 +101,7 @@ TEST_F(Story, LeavesOutTicksAndHeartbeats) {
     wake(1, {send(2, fmt::format(R"({{"type":"beat","number":{}}})", i)), done()});
     wake(2, {done()});
   }
-  EXPECT_EQ(told(), Lines{R"(n1 sends beat to n2: {"type":"beat","number":0}.)"});
+  EXPECT_EQ(told(), Lines{"n1 sends beat to n2 (number 0)."});
 }
 
 TEST_F(Story, EndsWithTheStepThatBrokeTheRuleEvenIfItChangesNothing) {
@@ -150,7 +152,7 @@ TEST_F(Story, SaysWhereACrashCutsAStep) {
   add(MessageLost{1, trace::Lost::Chance});
   add(Crash{2});
   step(2, Step::Cause::Restart, {done(R"("role":"follower","term":2,"votedFor":null,"log":[])")});
-  EXPECT_EQ(told(), (Lines{"n2 sends a message to n1: 1.",
+  EXPECT_EQ(told(), (Lines{"n2 sends a message to n1 (1).",
                            "n2 crashes inside a step: after its send, before its store.",
                            "n2 restarts as a follower in term 2 with no vote and an empty log."}));
 }

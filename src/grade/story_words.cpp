@@ -51,8 +51,46 @@ std::string withoutNumbers(std::string_view json) {
   return out;
 }
 
+constexpr const char* typeKeys[] = {"type", "Type", "kind", "Kind", "rpc", "method", "msg_type"};
+
+// The members of an object without their quotes: "term 1", "log [1, 2]". Its text may be cut.
+std::vector<std::string> membersOf(std::string_view object) {
+  std::vector<std::string> members(1);
+  bool inString = false;
+  int depth = 0;
+  for (std::size_t i = 1; i < object.size(); ++i) {
+    const char c = object[i];
+    if (c == '"') {
+      inString = !inString;
+    } else if (inString) {
+      members.back() += object.substr(i, c == '\\' ? 2 : 1);
+      if (c == '\\') ++i;
+    } else if (c == ',' && depth == 0) {
+      members.emplace_back();
+    } else if (c == ',' || c == ':') {
+      members.back() += c == ',' ? ", " : " ";
+    } else if (c != ' ') {
+      if (c == '{' || c == '[') ++depth;
+      if (c == '}' || c == ']') --depth;
+      if (depth >= 0) members.back() += c;
+    }
+  }
+  return members;
+}
+
+// The body without the `type` that names it.
+std::string bodyText(std::string_view body, std::string_view name, std::uint32_t most) {
+  if (!body.starts_with('{')) return excerpt(body, most);
+  std::string out;
+  for (const std::string& member : membersOf(body.substr(0, std::size_t{16} * most))) {
+    const auto names = [&](const char* key) { return member == fmt::format("{} {}", key, name); };
+    if (std::ranges::none_of(typeKeys, names)) out += (out.empty() ? "" : ", ") + member;
+  }
+  return excerpt(out, most);
+}
+
 std::string typeIn(const nlohmann::json& body) {
-  for (const char* key : {"type", "Type", "kind", "Kind", "rpc", "method", "msg_type", "op"}) {
+  for (const char* key : typeKeys) {
     const auto value = body.find(key);
     if (value != body.end() && value->is_string()) {
       return excerpt(value->get_ref<const std::string&>(), 32);
@@ -146,10 +184,11 @@ Label labelOf(const SendLine& line) {
   return {type.empty() ? "a message" : type, std::hash<std::string>{}(shape)};
 }
 
-std::string contentOf(const SendLine& line, std::uint32_t most) {
+std::string contentOf(const SendLine& line, const Label& label, std::uint32_t most) {
   const Rpc* rpc = rpcOf(line);
-  return rpc ? fmt::format(" (term {}{})", rpc->term, rpcDetails(*rpc))
-             : ": " + excerpt(line.body, most);
+  const std::string content = rpc ? fmt::format("term {}{}", rpc->term, rpcDetails(*rpc))
+                                  : bodyText(line.body, label.name, most);
+  return content.empty() ? "" : " (" + content + ")";
 }
 
 std::string entriesAfter(const Terms& log, std::size_t skipped) {

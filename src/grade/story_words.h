@@ -30,8 +30,8 @@ struct Label {
   std::size_t shape = 0;
 };
 Label labelOf(const SendLine& line);
-// " (term 2, empty log)" for an Rpc; for others, ": " and at most `most` columns of the body.
-std::string contentOf(const SendLine& line, std::uint32_t most);
+// " (term 2, empty log)" for an Rpc; for others, at most `most` columns of the body, or nothing.
+std::string contentOf(const SendLine& line, const Label& label, std::uint32_t most);
 
 // "entries 3 to 4 of term 2", for those after the first `skipped`. Requires that there are some.
 std::string entriesAfter(const Terms& log, std::size_t skipped);

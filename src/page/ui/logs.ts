@@ -22,7 +22,8 @@ export function logs(onEntry?: OnEntry, foreign?: Foreign): Part {
   const box = el("div", { className: "lt", role: "region", tabIndex: 0, "aria-label": "Logs" },
     room);
   const empty = el("p", { className: "small no" },
-    indexes ? "No command is applied." : "No entries yet. A leader appends the first one.");
+    indexes ? "No command is applied." : foreign ? "The logs are empty."
+      : "No entries yet. A leader appends the first one.");
   const element = el("section", { className: "panel logs", "aria-label": "Logs panel" },
     el("div", { className: "ph" }, el("h2", {}, indexes ? "Applied commands" : "Logs"),
       el("span", { className: "sp" }), legend(foreign)),
