@@ -12,3 +12,10 @@ raftlab_script_test(NAME grade/the_command THREADS
                     COMMAND ${RAFTLAB_PYTHON} tests/grade_test.py $<TARGET_FILE:raftlab>)
 raftlab_script_test(NAME grade/the_skeletons_and_the_manual_work THREADS
                     COMMAND ${RAFTLAB_PYTHON} tests/grade_kit_test.py $<TARGET_FILE:raftlab>)
+
+# Rafts of others. Under sanitizers, these would say no more than the tests above.
+if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+  set(peers ${RAFTLAB_PYTHON} tests/grade_peers_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME grade/etcd_passes SLOW COMMAND ${peers} Etcd)
+  raftlab_script_test(NAME grade/pysyncobj_forgets_its_vote SLOW COMMAND ${peers} PySyncObj)
+endif()
