@@ -19,3 +19,17 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_script_test(NAME grade/etcd_passes SLOW COMMAND ${peers} Etcd)
   raftlab_script_test(NAME grade/pysyncobj_forgets_its_vote SLOW COMMAND ${peers} PySyncObj)
 endif()
+
+# The verdicts on correct and on wrong programs. Under sanitizers, one quick case is enough.
+set(verdicts ${RAFTLAB_PYTHON} tests/grade_verdicts_test.py $<TARGET_FILE:raftlab>)
+raftlab_script_test(NAME grade/one_pass_and_one_failure COMMAND ${verdicts} Quick)
+if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+  raftlab_script_test(NAME grade/the_reference_passes COMMAND ${verdicts} Reference)
+  raftlab_script_test(NAME grade/each_legal_variation_passes SLOW COMMAND ${verdicts} Variations)
+  raftlab_script_test(NAME grade/the_challenge_is_told_its_next_rule SLOW
+                      COMMAND ${verdicts} Challenge)
+  foreach(subject IN ITEMS elections replication storage_and_clients)
+    raftlab_script_test(NAME grade/mistakes_in_${subject}_fail SLOW
+                        COMMAND ${verdicts} Mistakes.test_${subject})
+  endforeach()
+endif()

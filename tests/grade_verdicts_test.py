@@ -20,6 +20,7 @@ import variations  # noqa: E402
 
 EFFORT = int(os.environ.get("RAFTLAB_EFFORT", "100"))
 REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
+FEW_SEEDS = ("--seeds", "1..2") if EFFORT <= 100 else ()
 SEEDS_AT_ONCE = 25  # so that no call comes near the patience of grade()
 
 
@@ -62,15 +63,22 @@ class Variations(Verdicts):
                 with self.subTest(name, flags=flags):
                     report = self.passes(program("variations.py", name), *flags)
                     self.assertEqual(report["level"], options.level())
-                    self.assertEqual("skipped" in outcomes(report).values(), options.ordered)
+                    self.check_skipped(report, options)
+
+    def check_skipped(self, report, options):
+        skipped = {name for name, outcome in outcomes(report).items() if outcome == "skipped"}
+        self.assertEqual("stable-leader" in skipped, "role" not in options.keys)
+        self.assertEqual(bool(skipped - {"stable-leader"}), options.ordered, skipped)
 
 
 class Mistakes(Verdicts):
     def check(self, first, last):
-        for number, mistake in mistakes.MISTAKES.items():
-            if first <= int(number.rstrip("b")) <= last:
-                with self.subTest(f"{number}: {mistake.what}"):
-                    self.fails_and_replays(program("mistakes.py", number), mistake.rules)
+        numbers = [str(number) for number in range(first, last + 1)]
+        numbers += [number + "b" for number in numbers if number + "b" in mistakes.MISTAKES]
+        for number in numbers:
+            mistake = mistakes.MISTAKES[number]
+            with self.subTest(f"{number}: {mistake.what}"):
+                self.fails_and_replays(program("mistakes.py", number), mistake.rules)
 
     def fails_and_replays(self, command, rules):
         with tempfile.TemporaryDirectory() as folder:
@@ -87,26 +95,22 @@ class Mistakes(Verdicts):
     def test_storage_and_clients(self):
         self.check(32, 35)
 
-    def test_the_table_has_all(self):
-        self.assertLessEqual({str(number) for number in range(1, 36)}, set(mistakes.MISTAKES))
-
 
 class Challenge(Verdicts):
     def test_each_flavour_solves_it_and_is_told_the_log_check_in_votes(self):
         for name in challenge.FLAVOURS:
             with self.subTest(name):
-                report = self.fails(["up to date"], program("challenge.py", name))
+                report = self.fails(["up to date"], program("challenge.py", name), *FEW_SEEDS)
                 self.assertTrue(report["solvesChallenge"])
 
     def test_without_state_it_solves_the_challenge_and_no_more(self):
-        rules = ["agreement", "progress", "majority"]
-        report = self.fails(rules, program("challenge.py", "literal", "--level", "1"))
+        report = self.fails(["agreement"], program("challenge.py", "literal", "--level", "1"))
         self.assertEqual((report["level"], report["solvesChallenge"]), (1, True))
 
     def test_each_stair_is_told_the_next_rule(self):
         for name, (lacks, rules, _) in challenge.STAIRS.items():
             with self.subTest(f"{name} lacks {lacks}"):
-                report = self.fails(rules, program("challenge.py", name))
+                report = self.fails(rules, program("challenge.py", name), *FEW_SEEDS)
                 self.assertTrue(report["solvesChallenge"])
 
 

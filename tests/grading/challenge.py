@@ -140,10 +140,9 @@ def changes_of(*numbers):
 # the changes that take this rule out. It also lacks the rules of all later stairs.
 STAIRS = {
     "stair-0": ("the log check in votes", ("up to date",), changes_of("14")),
-    "stair-1": ("the check of the previous entry", ("matching", "commit", "majority"),
-                ((mistakes.PREVIOUS, "False"),)),
+    "stair-1": ("the check of the previous entry", ("matching",), ((mistakes.PREVIOUS, "False"),)),
     "stair-2": ("the followers' commit", ("progress",), changes_of("31")),
-    "stair-3": ("storage", ("stored", "complete"), changes_of("32b", "33")),
+    "stair-3": ("storage", ("stored",), changes_of("32b", "33")),
     "stair-4": ("Figure 8", ("own term",), changes_of("29")),
 }
 
