@@ -42,8 +42,8 @@ struct Elections {
       if (after.role == RoleName::Candidate) noteCandidate(time, step);
     }
     const ServerId vote = after.votedFor.value_or(0);
-    if (before.term < after.term && after.role == RoleName::Follower && vote != ServerId(0) &&
-        before.votedFor == vote && vote != sender) {
+    if (!keptVote && before.term < after.term && after.role == RoleName::Follower &&
+        vote != ServerId(0) && before.votedFor == vote && vote != sender) {
       keptVote = {step.server, before.term.value_or(0), term};
     }
     heard[{step.server, sender}] = time;

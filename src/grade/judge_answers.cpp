@@ -36,8 +36,11 @@ std::string Judge::flawOf(const Step& step, const SendLine& line) const {
   if (!rpc.flaw.empty()) return name + " " + rpc.flaw;
   if (rpc.kind == RpcKind::RequestVote) return {};
   if (rpc.kind == RpcKind::AppendEntries) {
-    // A step that ends a leadership may also have changed the log.
-    if (!step.after.log || step.after.term != rpc.term) return {};
+    // The first leader shows how the program numbers entries. A later misfit is a mistake.
+    const auto first = std::ranges::find_if(
+        terms_, [](const auto& each) { return each.second.leadersLog != nullptr; });
+    const bool isFirst = first != terms_.end() && first->first == rpc.term;
+    if (!isFirst || !step.after.log || step.after.term != rpc.term) return {};
     const Terms& log = *step.after.log;
     const bool fits = rpc.logIndex + rpc.entries.size() <= log.size() &&
                       (rpc.logIndex == 0 || log[rpc.logIndex - 1] == rpc.logTerm);

@@ -136,7 +136,7 @@ void Judge::checkLeader(const Step& step) {
   const ServerId other = std::exchange(terms_[term].leader, step.server);
   if (other == step.server) return;
   if (other != ServerId(0) && step.before.role == RoleName::Leader) {
-    return accuse(rule::oneLeader, {other, step.server},
+    return accuse(rule::in("§5.1", rule::oneLeader), {other, step.server},
                   fmt::format("{} and {} both lead term {}.", other, step.server, term),
                   "A server that sees a newer term becomes a follower.");
   }
@@ -159,7 +159,7 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
                                      votes.size() == 1 ? "vote" : "votes", namesOf(votes),
                                      votes.size(), record_.servers);
   if (step.before.role == RoleName::Leader) {
-    return accuse(rule::elected, votes, sentence,
+    return accuse(rule::in("§5.1", rule::elected), votes, sentence,
                   "A server that sees a newer term becomes a follower.");
   }
   if (const std::string late = lateMessage(step); !late.empty()) {

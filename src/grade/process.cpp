@@ -13,12 +13,11 @@
 #include <unistd.h>
 
 #include "grade/process_tree.h"
+#include "grade/process_watches.h"
 #include "text/text.h"
 
 namespace raft::grade {
 namespace {
-
-using std::chrono::milliseconds;
 
 std::string limitInSeconds(milliseconds time) {
   return fmt::format("{} s", static_cast<double>(time.count()) / 1000);
@@ -71,45 +70,6 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
   }
   return "cannot be started: " + cause;
 }
-
-// Measures a step that takes long. It looks at the processes now and then, so a quick step costs
-// nothing. Time in which they wait for a processor is neither work nor sleep.
-class StepWatch {
- public:
-  static constexpr milliseconds interval{200};
-  enum class Verdict : std::uint8_t { Patience, Busy, Asleep, Late };
-
-  explicit StepWatch(const StepTimes& limits) : limits_(limits) {}
-  const StepTimes& limits() const { return limits_; }
-
-  milliseconds untilNextLook() const {
-    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(next_ - Clock::now()));
-  }
-
-  Verdict look(const ProcessTree& tree, bool mayWaitForUs) {
-    // A look counts for one interval, however late it is: the grader too may have been stopped.
-    waited_ += interval;
-    if (const std::optional<ProcessTree::Usage> usage = tree.usage()) {
-      const milliseconds used = usage->processor - lastUsed_.value_or(usage->processor);
-      lastUsed_ = usage->processor;
-      worked_ += used;
-      if (usage->asleep && used < interval / 2 && !mayWaitForUs) slept_ += interval;
-    }
-    next_ = Clock::now() + interval;
-    if (worked_ >= limits_.processor) return Verdict::Busy;
-    if (slept_ >= limits_.asleep) return Verdict::Asleep;
-    return waited_ >= limits_.wall ? Verdict::Late : Verdict::Patience;
-  }
-
- private:
-  using Clock = std::chrono::steady_clock;
-  StepTimes limits_;
-  Clock::time_point next_ = Clock::now() + interval;
-  std::optional<milliseconds> lastUsed_;
-  milliseconds waited_{0};
-  milliseconds worked_{0};
-  milliseconds slept_{0};
-};
 
 // The lines that come through a pipe.
 class PipeLines {
@@ -200,8 +160,8 @@ class ErrorLines {
 class PipedProcess final : public Process {
  public:
   PipedProcess(const std::vector<std::string>& command, const std::function<bool()>& stop,
-               const StepLimits& limits)
-      : name_(command.empty() ? "" : command[0]), stop_(stop), limits_(limits) {
+               const StepLimits& limits, std::atomic<std::int64_t>& napped)
+      : name_(command.empty() ? "" : command[0]), stop_(stop), limits_(limits), naps_(napped) {
     try {
       tree_.emplace(command);
     } catch (const std::system_error& error) {
@@ -217,7 +177,12 @@ class PipedProcess final : public Process {
     Step step = {*tree_, line, servers, answer,
                  StepWatch(hasAnswered_ ? limits_.later : limits_.first)};
     answer.done = false;
-    trouble_ = exchange(step);
+    naps_.begin(!hasAnswered_);
+    trouble_ = stop_ && stop_() ? interruption() : exchange(step);
+    if (naps_.end() >= limits_.naps && !trouble_) {
+      trouble_ = broke("sleeps in its steps, for " + limitInSeconds(limits_.naps) +
+                       " so far; no time passes in a step: set a timer (`wake`) instead");
+    }
     errors_.endStep(step.tree.errors(), answer);
     hasAnswered_ = true;
     if (!trouble_) return std::nullopt;
@@ -239,6 +204,8 @@ class PipedProcess final : public Process {
 
   static Trouble broke(std::string sentence) { return {Trouble::Kind::Broke, std::move(sentence)}; }
 
+  static Trouble interruption() { return {Trouble::Kind::Interrupted, "was interrupted"}; }
+
   std::optional<Trouble> exchange(Step& step) {
     for (bool hasEnded = false;;) {
       if (!step.unwritten.empty()) {
@@ -252,6 +219,7 @@ class PipedProcess final : public Process {
       if (step.watch.untilNextLook() == milliseconds(0)) {
         if (std::optional<Trouble> trouble = troubleOfTime(step)) return trouble;
       }
+      naps_.look(step.tree);
       hasEnded = awaitBytes(step);
     }
   }
@@ -266,7 +234,8 @@ class PipedProcess final : public Process {
         {errors_.isClosed() ? -1 : step.tree.errors(), POLLIN, 0},
         {step.unwritten.empty() ? -1 : step.tree.input(), POLLOUT, 0},
     }};
-    poll(files.data(), files.size(), static_cast<int>(step.watch.untilNextLook().count()));
+    poll(files.data(), files.size(),
+         static_cast<int>(naps_.limitWait(step.watch.untilNextLook()).count()));
     const std::size_t before = step.bytes;
     if (files[1].revents != 0) step.bytes += output_.fill(step.tree.output());
     if (files[2].revents != 0) step.bytes += errors_.fill(step.tree.errors());
@@ -318,7 +287,7 @@ class PipedProcess final : public Process {
   }
 
   std::optional<Trouble> troubleOfTime(Step& step) const {
-    if (stop_ && stop_()) return Trouble{Trouble::Kind::Interrupted, "was interrupted"};
+    if (stop_ && stop_()) return interruption();
     const StepWatch::Verdict verdict = step.watch.look(step.tree, step.mayWaitForUs);
     if (verdict == StepWatch::Verdict::Patience) return std::nullopt;
     if (output_.isClosed()) return broke("closed its standard output, which the protocol needs");
@@ -353,6 +322,7 @@ class PipedProcess final : public Process {
   std::string name_;
   const std::function<bool()>& stop_;
   const StepLimits& limits_;
+  NapWatch naps_;
   std::optional<ProcessTree> tree_;  // absent after a trouble
   std::optional<Trouble> trouble_;
   PipeLines output_;
@@ -363,8 +333,9 @@ class PipedProcess final : public Process {
 }  // namespace
 
 std::unique_ptr<Process> startProcess(const std::vector<std::string>& command,
-                                      const std::function<bool()>& stop, const StepLimits& limits) {
-  return std::make_unique<PipedProcess>(command, stop, limits);
+                                      const std::function<bool()>& stop, const StepLimits& limits,
+                                      std::atomic<std::int64_t>& napped) {
+  return std::make_unique<PipedProcess>(command, stop, limits, napped);
 }
 
 }  // namespace raft::grade

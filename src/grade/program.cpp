@@ -58,7 +58,7 @@ std::unique_ptr<Process> Program::take() {
     idle_.pop_back();
     return process;
   }
-  return startProcess(command_, stop_, limits_);
+  return startProcess(command_, stop_, limits_, napped_);
 }
 
 void Program::giveBack(std::unique_ptr<Process> process) {

@@ -1,5 +1,6 @@
 // The program that is graded, and its processes. Nothing else in grade/ touches a pipe or a clock.
 #pragma once
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -26,6 +27,8 @@ struct StepLimits {
   // `go run` and `cargo run` compile in a process's first step.
   StepTimes first = {std::chrono::seconds(120), std::chrono::seconds(15)};
   StepTimes later = {std::chrono::seconds(10), std::chrono::seconds(5)};
+  // Of all steps in which the program's processes sleep. Each other step takes a little off.
+  std::chrono::milliseconds naps = std::chrono::seconds(10);
   std::size_t lines = 100'000;  // of Answer::lines
   std::size_t protocolBytes = std::size_t{64} << 20;
   std::size_t bytes = std::size_t{256} << 20;  // with the author's own output
@@ -71,7 +74,7 @@ class Folder {
 // Several threads may use it at once. It must outlive its processes.
 class Program {
  public:
-  // `stop` is called while a step waits; true interrupts it.
+  // `stop` is called before each step and while it waits; true interrupts it.
   Program(std::vector<std::string> command, std::function<bool()> stop, StepLimits limits = {});
   ~Program();
   Program(const Program&) = delete;
@@ -86,6 +89,7 @@ class Program {
   std::vector<std::string> command_;
   std::function<bool()> stop_;
   StepLimits limits_;
+  std::atomic<std::int64_t> napped_ = 0;  // in microseconds
   std::mutex mutex_;
   std::vector<std::unique_ptr<Process>> idle_;
 };

@@ -56,6 +56,13 @@ TEST(Program, AStepHasWhatCameBeforeItsDone) {
   EXPECT_EQ(server.answer.lines.size(), 1U);
 }
 
+TEST(Program, ManyShortSleepsAreATrouble) {
+  ScriptedServer server("while read -r l; do sleep 0.1; ok; done", {.naps = 300ms});
+  std::string sentence;
+  for (int i = 0; i < 1000 && sentence.empty(); ++i) sentence = server.sentence();
+  EXPECT_THAT(sentence, StartsWith("sleeps in its steps, for 0.3 s so far"));
+}
+
 TEST(Program, AProcessGetsPythonsSettingsAndNoFileOrSignalOfOurs) {
   const int ours = dup(STDOUT_FILENO);
   const auto before = std::signal(SIGTERM, SIG_IGN);

@@ -33,7 +33,7 @@ Script shrunk(Program& program, const Traits& traits, const Played& played,
   script.scenario = hunt::without(script.scenario, played.skipped);
   const std::uint64_t runs =
       std::min(mostShrinkingRuns, mostShrinkingSteps / (played.record.events.size() + 1));
-  if (played.trouble || runs == 0) return script;
+  if (runs == 0) return script;
   std::atomic<std::uint64_t> done = 0;
   const auto run = [&](const scenario::Scenario& candidate) -> hunt::RunOutcome {
     // Other links would make it another test, and fewer servers no cluster.
@@ -96,8 +96,10 @@ Failure failureOf(Program& program, const Traits& traits, const Played& played, 
     return asItIs;
   }
   if (!areAlike(played.record, Trial::play(program, traits, played.script).record)) return asItIs;
-  return fromFile(program, traits, shrunk(program, traits, played, options), finding)
-      .value_or(asItIs);
+  std::optional<Failure> failure =
+      fromFile(program, traits, shrunk(program, traits, played, options), finding);
+  if (!failure) failure = fromFile(program, traits, played.script, finding);
+  return failure.value_or(asItIs);
 }
 
 }  // namespace raft::grade

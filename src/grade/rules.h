@@ -48,8 +48,8 @@ inline constexpr Rule storedFirst{"stored first", "Figure 2", Stage::Storage};
 inline constexpr Rule complete{"complete", "§5.4.1", Stage::Storage};
 inline constexpr Rule ownTerm{"own term", "§5.4.2", Stage::Figure8};
 inline constexpr Rule reply{"reply", "§8", Stage::Clients};
-inline constexpr Rule agreement{"agreement", "§5.4.3", Stage::Clients, false, true};
-inline constexpr Rule order{"order", "§5.3", Stage::Clients, false, true};
+inline constexpr Rule agreement{"agreement", "§5.4.3", Stage::LogCheck, false, true};
+inline constexpr Rule order{"order", "§5.3", Stage::LogCheck, false, true};
 
 inline constexpr std::array all = {protocol, aLeader,   oneLeader, oneVote,     elected,  termsGrow,
                                    upToDate, oldTerm,   success,   matching,    keeps,    commit,

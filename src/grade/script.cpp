@@ -116,9 +116,10 @@ void checkCluster(const scenario::Scenario& scenario, const Value& root, Mistake
     mistakes.add(servers ? servers->at : root.at,
                  fmt::format("expected `servers: [n1, n2, n3]`, up to n{}", mostServers));
   }
-  if (!scenario.until) mistakes.add(root.at, "expected the end of the run, such as `until: 2 s`");
-  if (scenario.until > Time(std::chrono::hours(24 * 30))) {
-    mistakes.add(root.find("until")->at, "expected an end within 30 days");
+  const Time latest = std::chrono::hours(24 * 30);
+  const auto isLate = [&](const scenario::Step& step) { return step.time > latest; };
+  if (scenario.until > latest || std::ranges::any_of(scenario.steps, isLate)) {
+    mistakes.add(root.at, "the run is too long: expected an end within 30 days");
   }
 }
 
@@ -153,6 +154,7 @@ Script emptyScript(std::string test, bool challenge, std::uint32_t servers, std:
 std::string textOf(const Script& script, const std::string& about) {
   scenario::Scenario described = script.scenario;
   described.about = about;
+  if (described.until == Time()) described.until.reset();
   Value root = scenario::parseYaml(scenario::textOf(described)).root.value_or(Value());
   eachOfSteps(root, [](scenario::Key& key, Value& value) {
     if (key.text == "note") key.text = "copies";
@@ -182,6 +184,10 @@ ReadScript readScript(const std::string& text) {
   checkPlayable(*read.scenario, mistakes);
   if (!mistakes.empty()) return {.mistakes = mistakes.sorted()};
   script.scenario = *std::move(read.scenario);
+  const std::vector<scenario::Step>& steps = script.scenario.steps;
+  const Time last = steps.empty() ? Time() : steps.back().time.value_or(Time());
+  const Time end = script.demand ? last : last + scenario::untilAfterLastStep;
+  script.scenario.until = script.scenario.until.value_or(end);
   return {.script = std::move(script)};
 }
 
