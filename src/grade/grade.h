@@ -11,7 +11,7 @@
 
 namespace raft::grade {
 
-inline constexpr std::uint64_t defaultSeeds = 6;
+inline constexpr std::uint64_t defaultSeeds = 12;
 
 // The words for Options::topic: "challenge", "paper", then the name of each test.
 std::vector<std::string> topics();

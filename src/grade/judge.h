@@ -116,6 +116,7 @@ class Judge {
   void checkUpToDate(const Step& step, std::uint64_t term, ServerId candidate);
   void checkLeader(const Step& step);
   void checkElected(const Step& step, std::uint64_t term);
+  ServerSet votersOf(ServerId candidate, std::uint64_t term) const;
   bool mayHaveVoted(ServerId voter, ServerId candidate, std::uint64_t term) const;
 
   // judge_logs.cpp

@@ -31,6 +31,12 @@ void Judge::noteRoles(const Step& step) {
     if (before.role == RoleName::Leader) terms_[*before.term].mayBeLonger = true;
   }
   if (!after.term) return;
+  for (const State* state : {&before, &after}) {
+    const bool hidesRole = !after.role && state->term && state->votedFor == step.server;
+    if (hidesRole && isMajority(votersOf(step.server, *state->term))) {
+      terms_[*state->term].mayHaveLed.insert(step.server);
+    }
+  }
   if (after.role == RoleName::Leader) {
     TermFacts& term = terms_[*after.term];
     term.mayHaveLed.insert(step.server);
@@ -82,7 +88,8 @@ bool Judge::isNewVote(const Step& step, std::uint64_t term, ServerId candidate) 
 void Judge::checkSecondVote(const Step& step, const Vote& first, ServerId second) {
   const ServerId voter = step.server;
   const ServerSet servers = {voter, first.candidate, second};
-  if (first.candidate == voter && step.before.role == RoleName::Candidate) {
+  if (first.candidate == voter && step.before.role == RoleName::Candidate &&
+      step.before.votedFor != voter) {
     return accuse(
         rule::oneVote, servers,
         fmt::format("{} is a candidate in term {} and voted for {}.", voter, first.term, second),
@@ -151,9 +158,7 @@ void Judge::checkLeader(const Step& step) {
 
 void Judge::checkElected(const Step& step, std::uint64_t term) {
   const ServerId leader = step.server;
-  const ServerSet votes = those(everybody(), [&](ServerId voter) {
-    return voter == leader || mayHaveVoted(voter, leader, term);
-  });
+  const ServerSet votes = votersOf(leader, term);
   if (isMajority(votes)) return;
   std::string sentence = fmt::format("{} leads term {} with the {} of {}: {} of {}.", leader, term,
                                      votes.size() == 1 ? "vote" : "votes", namesOf(votes),
@@ -184,7 +189,13 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
          "in `votedFor`.");
 }
 
-// In a step of which the candidate can know.
+ServerSet Judge::votersOf(ServerId candidate, std::uint64_t term) const {
+  return those(everybody(), [&](ServerId voter) {
+    return voter == candidate || mayHaveVoted(voter, candidate, term);
+  });
+}
+
+// In a step of which the present one can know.
 bool Judge::mayHaveVoted(ServerId voter, ServerId candidate, std::uint64_t term) const {
   const std::size_t last = known()[voter];
   if (last != 0 && !stepAt(last).after.term) return true;

@@ -136,7 +136,6 @@ void Judge::checkCommit(const Step& step) {
                               step.server, index, log[index - 1], committed_[index - 1].term),
                   advice);
   }
-  // Some programs begin with entries that all have.
   const bool isNew = count > std::max(committed_.size(), perhapsCommitted_);
   if (isNew && step.cause != Step::Cause::Start) checkFirstCommit(step, count);
   while (committed_.size() < count) committed_.push_back({log[committed_.size()], step.after.term});
@@ -145,14 +144,17 @@ void Judge::checkCommit(const Step& step) {
 void Judge::checkFirstCommit(const Step& step, std::size_t count) {
   const Terms& log = *step.after.log;
   const std::uint64_t term = log[count - 1];
+  const ServerSet holders = knownHolders(step.server, count, term);
+  if (holders == everybody()) return;
+  // Some programs begin with entries that all have, and no leader has made.
   const Marks since = entries_[{count, term}].since;
-  if (those(everybody(), [&](ServerId id) { return since[id] == 0; }).empty()) return;
+  const auto has = [&](ServerId id) { return since[id] != 0; };
+  if (terms_[term].mayHaveLed.empty() && those(everybody(), has) == everybody()) return;
   for (std::size_t index = count; index <= log.size(); ++index) {
     const std::uint64_t its = log[index - 1];
     const bool isOwn = step.before.term.value_or(0) <= its;
     if (isOwn && isMajority(knownHolders(step.server, index, its))) return;
   }
-  const ServerSet holders = knownHolders(step.server, count, term);
   if (step.after.role == RoleName::Follower && step.before.role == RoleName::Follower) {
     return accuse(rule::commit, {},
                   fmt::format("{} committed entry {} of term {}, which no leader has committed.",

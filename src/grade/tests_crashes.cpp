@@ -56,9 +56,19 @@ void reboot(Trial& trial, const ServerSet& servers, Duration down) {
 
 bool testRestart(Trial& trial) {
   const ServerSet all = trial.all();
+  // If all forget their terms, the entry of a deposed leader looks newer than those that follow.
+  trial.partition({});
+  trial.wait(trial.timeouts(3));
+  trial.heal();
   replicate(trial);
-  replicate(trial);
+  const ServerId first = replicate(trial);
+  trial.partition({all - ServerSet{first}});
+  trial.offer(first);
   reboot(trial, all, trial.ms(50));
+  elect(trial, first, all - ServerSet{replicate(trial)}, 1);
+  replicate(trial);
+  trial.heal();
+
   ServerId leader = replicate(trial);
   trial.offer(leader, 2);
   trial.wait(trial.ms(static_cast<std::int64_t>(trial.chance().below(8))));

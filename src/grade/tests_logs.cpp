@@ -27,8 +27,11 @@ bool lags(const Trial& trial, ServerId server) {
 
 }  // namespace
 
+// One server has none of the entries, or only the first.
 bool testLogCheck(Trial& trial) {
-  const ServerId laggard = oneOf(trial, trial.all() - ServerSet{replicate(trial)});
+  const bool hasNone = trial.record().seed % 2 == 1;
+  const ServerId first = hasNone ? trial.demand(Demand::Leader) : replicate(trial);
+  const ServerId laggard = oneOf(trial, trial.all() - ServerSet{first});
   trial.partition({trial.all() - ServerSet{laggard}});
   replicate(trial);
   const ServerId leader = replicate(trial);
