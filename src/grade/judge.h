@@ -109,6 +109,7 @@ class Judge {
 
   // judge_elections.cpp
   void noteRoles(const Step& step);
+  void noteUnseenWin(ServerId candidate, std::uint64_t term);
   void checkTerm(const Step& step);
   void checkVote(const Step& step);
   bool isNewVote(const Step& step, std::uint64_t term, ServerId candidate);

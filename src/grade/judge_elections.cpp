@@ -27,15 +27,13 @@ void Judge::noteRoles(const Step& step) {
   }
   // Before it gave up its role, it may have won, or have made entries that it has deleted since.
   if (before.term && !staysInRole(step) && !step.sent.empty()) {
-    if (before.role == RoleName::Candidate) terms_[*before.term].mayHaveLed.insert(step.server);
+    if (before.role == RoleName::Candidate) noteUnseenWin(step.server, *before.term);
     if (before.role == RoleName::Leader) terms_[*before.term].mayBeLonger = true;
   }
   if (!after.term) return;
   for (const State* state : {&before, &after}) {
-    const bool hidesRole = !after.role && state->term && state->votedFor == step.server;
-    if (hidesRole && isMajority(votersOf(step.server, *state->term))) {
-      terms_[*state->term].mayHaveLed.insert(step.server);
-    }
+    const bool hidesRole = !after.role && state->votedFor == step.server;
+    if (hidesRole && state->term) noteUnseenWin(step.server, *state->term);
   }
   if (after.role == RoleName::Leader) {
     TermFacts& term = terms_[*after.term];
@@ -46,6 +44,13 @@ void Judge::noteRoles(const Step& step) {
   } else if (after.log && (after.role == RoleName::Candidate || after.votedFor == step.server)) {
     std::shared_ptr<const Terms>& best = terms_[*after.term].candidates[step.server];
     if (!best || isAhead(*after.log, *best)) best = after.log;
+  }
+}
+
+void Judge::noteUnseenWin(ServerId candidate, std::uint64_t term) {
+  ServerSet& mayHaveLed = terms_[term].mayHaveLed;
+  if (!mayHaveLed.contains(candidate) && isMajority(votersOf(candidate, term))) {
+    mayHaveLed.insert(candidate);
   }
 }
 
