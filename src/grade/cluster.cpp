@@ -39,15 +39,17 @@ void mirrorState(const State& state, Server& mirror) {
 
 }  // namespace
 
-Cluster::Cluster(Program& program, const Traits& traits, std::uint32_t servers, Random seeds,
-                 bool challenge)
+Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
     : program_(program),
       traits_(traits),
-      seeds_(seeds),
+      seeds_(streamOf(script, Script::Chance::Starts)),
       phase_(static_cast<std::int64_t>(seeds_.below(5))),
-      nodes_(servers),
-      record_{.servers = servers, .timeout = traits.timeout, .paperMessages = traits.paperMessages},
-      judge_(record_, challenge) {}
+      nodes_(script.scenario.world.servers),
+      record_{.servers = script.scenario.world.servers,
+              .seed = script.scenario.world.seed,
+              .timeout = traits.timeout,
+              .paperMessages = traits.paperMessages},
+      judge_(record_, script.challenge) {}
 
 Cluster::~Cluster() {
   for (Node& each : nodes_) release(each);

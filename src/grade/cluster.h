@@ -9,6 +9,7 @@
 #include "grade/judge.h"
 #include "grade/program.h"
 #include "grade/record.h"
+#include "grade/script.h"
 #include "sim/foreign.h"
 
 namespace raft::grade {
@@ -23,9 +24,8 @@ struct Traits {
 
 class Cluster final : public sim::Foreign {
  public:
-  // `seeds` gives those of the starts. With `challenge`, only the challenge's rules judge.
-  Cluster(Program& program, const Traits& traits, std::uint32_t servers, Random seeds,
-          bool challenge);
+  // For the servers, the seed and the rules of this script.
+  Cluster(Program& program, const Traits& traits, const Script& script);
   ~Cluster() override;
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;

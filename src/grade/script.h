@@ -32,7 +32,15 @@ struct Script {
   // Each step has a time and one action. `whole` of a crash counts the lines of a step.
   scenario::Scenario scenario = {};
   std::optional<Demand> demand = {};  // from the scenario's `until` on
+
+  enum class Chance : std::uint8_t { Test, Starts };  // the purposes of random numbers
 };
+
+// Each test draws other numbers from a seed.
+inline Random streamOf(const Script& script, Script::Chance purpose) {
+  return Random::stream(script.scenario.world.seed, hashOf(script.test),
+                        static_cast<std::uint64_t>(purpose));
+}
 
 // The servers n1, n2 …, on links that neither lose nor reorder.
 Script emptyScript(std::string test, bool challenge, std::uint32_t servers, std::uint64_t seed,

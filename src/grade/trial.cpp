@@ -16,18 +16,13 @@ std::vector<scenario::Target> targetsOf(const ServerSet& servers) {
   return targets;
 }
 
-Random streamFor(const Script& script, std::uint64_t purpose) {
-  return Random::stream(script.scenario.world.seed, hashOf(script.test), purpose);
-}
-
 }  // namespace
 
 Trial::Trial(Program& program, const Traits& traits, Script script)
     : traits_(traits),
       script_(std::move(script)),
-      chance_(streamFor(script_, 0)),
-      cluster_(program, traits, script_.scenario.world.servers, streamFor(script_, 1),
-               script_.challenge),
+      chance_(streamOf(script_, Script::Chance::Test)),
+      cluster_(program, traits, script_),
       run_(script_.scenario, {.until = Time(std::chrono::hours(24 * 365)),
                               .skipsImpossible = true,
                               .judges = {.properties = false, .invariants = false},
@@ -56,7 +51,6 @@ Played Trial::play(Program& program, const Traits& traits, Script script,
              .trouble = trial.cluster_.trouble(),
              .flaw = trial.cluster_.flaw()};
   scenario::Scenario& scenario = out.script.scenario;
-  out.record.seed = scenario.world.seed;
   if (!scenario.until) scenario.until = out.record.end;
   std::erase_if(scenario.steps, [&](const auto& step) { return step.time > out.record.end; });
   return out;
