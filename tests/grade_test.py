@@ -184,8 +184,9 @@ class Reports(Grading):
                          r"Raft needs\. Here is the first\. .* Rule: .* The last events: ")
 
     def test_all_forms_tell_the_same_failure(self):
-        done = self.call("--junit", "results.xml", "--", *self.idle())
-        code, report = self.grade(self.idle())
+        program = self.idle("event['now'] or print('hello')")
+        done = self.call("--junit", "results.xml", "--", *program)
+        code, report = self.grade(program)
         self.assertEqual((done.returncode, done.stderr, code), (1, "", 1))
         self.assertEqual((report["verdict"], report["level"], report["solvesChallenge"]),
                          ("failed", 2, False))
@@ -194,7 +195,7 @@ class Reports(Grading):
         self.assertEqual(outcomes(report)[failure["test"]], "failed")
         self.assertEqual(failure["repeat"],
                          f"{PROGRAM} grade --replay failure.yaml --html failure.html -- " +
-                         " ".join(map(str, self.idle())))
+                         " ".join(map(str, program)))
         self.assertLess(len(done.stdout.splitlines()), 30, done.stdout)
         self.assertNotIn("solves", done.stdout)
         root = self.junit()
