@@ -33,3 +33,6 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
                         COMMAND ${verdicts} Mistakes.test_${subject})
   endforeach()
 endif()
+
+raftlab_script_test(NAME grade/the_lines_are_those_of_the_manual
+                    COMMAND ${RAFTLAB_PYTHON} tests/grade_protocol_test.py $<TARGET_FILE:raftlab>)

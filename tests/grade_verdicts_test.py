@@ -78,11 +78,12 @@ class Mistakes(Verdicts):
         for number in numbers:
             mistake = mistakes.MISTAKES[number]
             with self.subTest(f"{number}: {mistake.what}"):
-                self.fails_and_replays(program("mistakes.py", number), mistake.rules)
+                self.fails_and_replays(program("mistakes.py", number), mistake)
 
-    def fails_and_replays(self, command, rules):
+    def fails_and_replays(self, command, mistake):
         with tempfile.TemporaryDirectory() as folder:
-            failure = self.fails(rules, command, folder=folder)["failure"]
+            failure = self.fails(mistake.rules, command, folder=folder)["failure"]
+            self.assertEqual(failure["section"].lstrip("§"), mistake.section)
             self.assertEqual(failure["file"], "failure.yaml")
             self.fails([failure["rule"]], command, "--replay", failure["file"], folder=folder)
 

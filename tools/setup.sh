@@ -48,9 +48,9 @@ test  python3-redis       module:redis             the Python module redis
 bench libbenchmark-dev    <benchmark/benchmark.h>  Google Benchmark
 peers libraft-dev         <raft.h>                 C-Raft (cowsql/raft)
 peers valgrind            valgrind                 Valgrind
-peers golang-go           go                       Go 1.19
-peers golang-etcd-server-dev /usr/share/gocode/src/go.etcd.io/etcd/raft the sources of etcd 3.4
-peers python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
+dev   golang-go           go                       Go 1.19
+dev   golang-etcd-server-dev /usr/share/gocode/src/go.etcd.io/etcd/raft the sources of etcd 3.4
+dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
 clang clang-19             clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19
 clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
