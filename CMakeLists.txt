@@ -94,7 +94,8 @@ if(RAFTLAB_BUILD_PROGRAM)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD AS_ONE 8 HEADERS app.h
-                LINKS grade page hunt measure scenario sim check history linear explain trace kv raft
+                LINKS grade page hunt measure scenario sim check history linear explain trace kv
+                      raft
                 PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
 endif()

@@ -31,7 +31,7 @@ for text in sys.stdin:
 PAGE = ROOT / "docs" / "grading-protocol.md"
 
 
-def spied(behaviour, steps="[]", until="100 ms", flags=()):
+def spied(behaviour, steps="[{at: 0 ms, heal: all}]", until="100 ms", flags=()):
     """The lines of the replayed run. `behaviour` is Python that the spy runs in each step."""
     with tempfile.TemporaryDirectory() as folder:
         notes = pathlib.Path(folder, "notes")

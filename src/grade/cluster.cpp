@@ -37,6 +37,13 @@ void mirrorState(const State& state, Server& mirror) {
                                                     : Role(Follower());
 }
 
+Record emptyRecord(const Script& script, const Traits& traits) {
+  return {.servers = script.scenario.world.servers,
+          .seed = script.scenario.world.seed,
+          .timeout = traits.timeout,
+          .paperMessages = traits.paperMessages};
+}
+
 }  // namespace
 
 Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
@@ -45,10 +52,7 @@ Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
       seeds_(streamOf(script, Script::Chance::Starts)),
       phase_(static_cast<std::int64_t>(seeds_.below(5))),
       nodes_(script.scenario.world.servers),
-      record_{.servers = script.scenario.world.servers,
-              .seed = script.scenario.world.seed,
-              .timeout = traits.timeout,
-              .paperMessages = traits.paperMessages},
+      record_(emptyRecord(script, traits)),
       judge_(record_, script.challenge) {}
 
 Cluster::~Cluster() {

@@ -1,4 +1,4 @@
-// Grades a Raft in any language (docs/grading.md): runs its tests, and finds the one failure to show.
+// Grades a Raft in any language (docs/grading.md): runs its tests, and finds a failure to show.
 #pragma once
 #include <cstdint>
 #include <functional>

@@ -26,7 +26,7 @@ void Judge::noteRoles(const Step& step) {
     member(step.server).turns.push_back(judged());
   }
   // Before it gave up its role, it may have won, or have made entries that it has deleted since.
-  if (before.term && !staysInRole(step) && !step.sent.empty()) {
+  if (before.term && !staysInRole(step)) {
     if (before.role == RoleName::Candidate) noteUnseenWin(step.server, *before.term);
     if (before.role == RoleName::Leader) terms_[*before.term].mayBeLonger = true;
   }
