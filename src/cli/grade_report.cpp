@@ -112,7 +112,9 @@ std::string tallyText(const grade::Report& report, const Options& options) {
 std::string challengeText(const grade::Report& report, const Options& options) {
   if (!report.solvesChallenge.value_or(false)) return {};
   std::string out = "Your program solves the challenge.";
-  if (report.failure) out += " The challenge leaves out rules that Raft needs. Here is the first.";
+  const bool breaksRule = report.failure && report.failure->record.finding &&
+                          !report.failure->record.finding->section.empty();
+  if (breaksRule) out += " The challenge leaves out rules that Raft needs. Here is the first.";
   return boldParagraph(out, options);
 }
 

@@ -25,7 +25,7 @@ Rank rankOf(const std::string& testName, const Finding& finding) {
   const Test* test = testNamed(testName);
   const Stage aim = test ? test->stage : Stage::Challenge;
   const Rule& broken = *std::ranges::find(rule::all, finding.rule, &Rule::name);
-  if (broken.name == rule::protocol.name) return {};
+  if (broken.name == rule::protocol.name) return {aim, true};
   if (broken.isSymptom) return {std::max(aim, broken.stage), true};
   // After a crash, a server that has stored too little may break any rule.
   if (aim == Stage::Storage && broken.stage < aim) return {aim, true};
@@ -55,14 +55,16 @@ const Played* Failures::first() const {
 }
 
 bool Failures::areFinal() const {
-  return std::ranges::any_of(
-      kinds_, [](const Kind& kind) { return kind.played.script.challenge || kind.played.trouble; });
+  return std::ranges::any_of(kinds_, [](const Kind& kind) {
+    return kind.played.script.challenge || kind.played.hasHung();
+  });
 }
 
 void addUsualCause(Failure& failure) {
   const Test* test = testNamed(failure.test);
   std::optional<Finding>& finding = failure.record.finding;
   if (!test || test->cause.empty() || !finding || !rankOf(failure.test, *finding).isSymptom) return;
+  if (finding->rule == rule::protocol.name) return;
   if (finding->rule == rule::progress.name && test->stage != Stage::Storage) return;
   finding->advice += fmt::format(" Often the cause is {}.", test->cause);
 }

@@ -107,7 +107,7 @@ class Grader {
       return false;
     }
     countRun(first, played);
-    failures_.add(played);
+    failures_.add(played);  // which is final: these runs have the challenge's rules
     return true;
   }
 

@@ -283,7 +283,7 @@ class PipedProcess final : public Process {
                                : fmt::format("ended with exit code {}", WEXITSTATUS(status));
     if (!hasAnswered_) sentence += " before its first `done`";
     if (status == 0) sentence += "; it must read and answer lines until its input ends";
-    return {hasAnswered_ ? Trouble::Kind::Broke : Trouble::Kind::CannotStart, sentence};
+    return {hasAnswered_ ? Trouble::Kind::Ended : Trouble::Kind::CannotStart, sentence};
   }
 
   std::optional<Trouble> troubleOfTime(Step& step) const {

@@ -40,7 +40,8 @@ inline constexpr std::size_t mostLastWords = 20;
 struct Trouble {
   enum class Kind : std::uint8_t {
     CannotStart,  // the system cannot run the command, or it ends before its first `done`
-    Broke,        // it ended, wrote a wrong line or too much, or never said `done`
+    Ended,        // later
+    Broke,        // it wrote a wrong line or too much, or never said `done`
     Interrupted,  // by the user
   };
   Kind kind = Kind::Broke;

@@ -124,7 +124,7 @@ TEST(Program, ALaterEndKeepsTheLinesBeforeItAlthoughAChildHoldsThePipes) {
   ScriptedServer server(R"(sleep 600 & ok; echo '{"type":"reply","id":1}'; kill -KILL $$)");
   EXPECT_EQ(server.sentence(), "");
   const Trouble trouble = server.step().value_or(Trouble{});
-  EXPECT_EQ(trouble.kind, Trouble::Kind::Broke);
+  EXPECT_EQ(trouble.kind, Trouble::Kind::Ended);
   EXPECT_THAT(trouble.sentence, StartsWith("was ended by signal SIGKILL"));
   EXPECT_EQ(server.answer.lines.size(), 1U);
   EXPECT_EQ(server.sentence(), trouble.sentence);

@@ -22,9 +22,10 @@ std::uint64_t digestOf(const Record& record) {
   return digest;
 }
 
-// Findings are of one kind if they give the same advice.
+// Findings are of one kind if they give the same advice, or end with the same error.
 hunt::Finding kindOf(const Finding& finding) {
-  return {finding.rule + finding.section + finding.advice, finding.sentence, finding.time};
+  const std::string error = finding.lastWords.empty() ? "" : finding.lastWords.back();
+  return {finding.rule + finding.section + finding.advice + error, finding.sentence, finding.time};
 }
 
 Script shrunk(Program& program, const Traits& traits, const Played& played,
@@ -35,6 +36,7 @@ Script shrunk(Program& program, const Traits& traits, const Played& played,
       std::min(mostShrinkingRuns, mostShrinkingSteps / (played.record.events.size() + 1));
   if (runs == 0) return script;
   std::atomic<std::uint64_t> done = 0;
+  std::atomic<bool> hasHung = false;
   const auto run = [&](const scenario::Scenario& candidate) -> hunt::RunOutcome {
     // Other links would make it another test, and fewer servers no cluster.
     const sim::WorldSettings& world = candidate.world;
@@ -43,12 +45,13 @@ Script shrunk(Program& program, const Traits& traits, const Played& played,
     variant.scenario = candidate;
     const Played again = Trial::play(program, traits, variant);
     ++done;
+    if (again.hasHung()) hasHung = true;
     if (!again.record.finding) return {};
     return {.finding = kindOf(*again.record.finding), .skipped = again.skipped};
   };
   const auto stop = [&] {
     if (options.progress) options.progress("shrinking", std::min(done.load(), runs), runs);
-    return options.stop && options.stop();
+    return hasHung || (options.stop && options.stop());
   };
   script.scenario =
       hunt::shrink(script.scenario, kindOf(findingIn(played)),
@@ -87,8 +90,7 @@ Failure failureOf(Program& program, const Traits& traits, const Played& played, 
   const Finding& finding = findingIn(played);
   Failure asItIs{played.script.test, played.record};
   if (!repeatable) return asItIs;
-  // A trouble may take long, so its run is not played again.
-  if (played.trouble || (options.stop && options.stop())) {
+  if (played.hasHung() || (options.stop && options.stop())) {
     Script script = played.script;
     script.scenario = hunt::without(script.scenario, played.skipped);
     asItIs.scenario =

@@ -20,6 +20,11 @@ struct Played {
   bool tookEffect = false;
   std::optional<Trouble::Kind> trouble = {};
   std::string flaw = {};  // Judge::flaw()
+
+  // Whether each such run may cost seconds of waiting.
+  bool hasHung() const {
+    return trouble == Trouble::Kind::Broke || trouble == Trouble::Kind::Interrupted;
+  }
 };
 
 class Trial {
