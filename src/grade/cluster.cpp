@@ -11,6 +11,8 @@ namespace {
 constexpr std::int64_t tickMilliseconds = 10;
 constexpr std::uint64_t mostMessagesInATimeout = 50'000;
 constexpr std::uint64_t mostBytesOfARun = 500'000'000;
+constexpr std::uint64_t bytesOfAJudgedEntry = 160;
+constexpr std::uint64_t mostPrintedBytes = 100'000'000;  // the story gets no more
 
 std::int64_t millisecondsOf(Time time) { return time.count() / 1000; }
 Time atMillisecond(std::int64_t count) { return std::chrono::milliseconds(count); }
@@ -187,14 +189,19 @@ void Cluster::schedule(Time now, Step& step) {
   if (its.wake > now) its.deadline = std::min(its.deadline, its.wake);
 }
 
-std::optional<Trouble> Cluster::flood(Time now, const Step& step) {
+std::optional<Trouble> Cluster::flood(Time now, Step& step) {
   if (now - counting_ > traits_.timeout) {
     counting_ = now;
     counted_ = 0;
   }
   counted_ += step.sent.size();
   bytes_ += sizeof(Event) + step.asked.size() + 2 * step.answer.text.size();
-  for (const std::string& line : step.answer.printed) bytes_ += sizeof(std::string) + line.size();
+  if (const auto& log = step.after.log; log != step.before.log) {
+    const std::size_t kept = step.before.log ? commonLength(*step.before.log, *log) : 0;
+    bytes_ += log->size() * sizeof(std::uint64_t) + (log->size() - kept) * bytesOfAJudgedEntry;
+  }
+  for (const std::string& line : step.answer.printed) printed_ += sizeof(std::string) + line.size();
+  if (printed_ > mostPrintedBytes) step.answer.printed = {};
   if (counted_ > mostMessagesInATimeout) {
     return Trouble{.sentence = fmt::format(
                        "floods the network: the servers sent more than {} messages within {}. "
@@ -203,7 +210,7 @@ std::optional<Trouble> Cluster::flood(Time now, const Step& step) {
   }
   if (bytes_ <= mostBytesOfARun) return {};
   return Trouble{.sentence =
-                     fmt::format("floods the grader: the lines of one run need more than {} MB",
+                     fmt::format("floods the grader: the record of one run needs more than {} MB",
                                  mostBytesOfARun / 1'000'000)};
 }
 

@@ -80,7 +80,7 @@ class Cluster final : public sim::Foreign {
   void take(Time now, Step step, Server& mirror, Effects& out);
   void note(Time now, Step& step, Effects& out);
   void schedule(Time now, Step& step);
-  std::optional<Trouble> flood(Time now, const Step& step);
+  std::optional<Trouble> flood(Time now, Step& step);
   void blame(Time now, ServerId server, Trouble trouble);
   void keepStored(Node& node);
   void release(Node& node);
@@ -99,8 +99,9 @@ class Cluster final : public sim::Foreign {
   std::vector<bool> arrived_ = {};  // by message
   std::uint64_t newestApplied_ = 0;
   ServerId firstToApply_ = 0;
-  std::uint64_t bytes_ = 0;  // of all steps
-  Time counting_ = {};       // since then, the program has sent so many messages:
+  std::uint64_t bytes_ = 0;    // of all steps
+  std::uint64_t printed_ = 0;  // bytes of the author's own lines
+  Time counting_ = {};         // since then, the program has sent so many messages:
   std::uint64_t counted_ = 0;
 };
 

@@ -14,6 +14,15 @@ constexpr std::int64_t timeToElect = 30;
 constexpr std::int64_t timeToStay = 10;
 constexpr std::int64_t timeToApply = 40;  // and one more for each earlier command
 
+// Whether a message from before `begin` has arrived later than a good network would deliver it.
+bool hasHeardOfThePast(const Record& record, Time begin) {
+  return std::ranges::any_of(record.events, [&](const Event& event) {
+    const auto* step = std::get_if<Step>(&event.what);
+    return step && step->cause == Step::Cause::Message &&
+           event.time > begin + record.timeout / 10 && record.messages[step->message].sent < begin;
+  });
+}
+
 }  // namespace
 
 ServerId Trial::demand(Demand demand) {
@@ -80,6 +89,18 @@ ServerId Trial::likelyLeader(const ServerSet& group) const {
   return std::ranges::max_element(sent, {}, [](const auto& each) { return each.second; })->first;
 }
 
+// A server in a newer term may ignore the leader, and the others may ignore its requests for votes.
+// Both are legal. Without terms, it shows by what no follower does: it writes to other followers.
+bool Trial::isShutOut(ServerId server, ServerId leader) const {
+  if (state(server).term) return state(server).term > state(leader).term;
+  const std::vector<Message>& messages = record().messages;
+  for (auto each = messages.rbegin(); each != messages.rend(); ++each) {
+    if (each->sent < now_ - timeouts(2)) break;
+    if (each->from == server && each->to != leader && each->to != server) return true;
+  }
+  return false;
+}
+
 std::optional<Finding> Trial::awaitLeader(const ServerSet& group) {
   const Time begin = now_;
   const auto hasOneLeader = [&] {
@@ -108,7 +129,8 @@ std::optional<Finding> Trial::awaitStableLeader(const ServerSet& group) {
       return false;
     };
     if (!until(timeouts(timeToStay), isDeposed)) return {};
-    if (followed && now_ - *followed > timeouts(1) + ms(20)) break;
+    const bool wasSettled = followed && now_ - *followed > timeouts(1) + ms(20);
+    if (wasSettled && !hasHeardOfThePast(record(), begin)) break;
   }
   return whyNoLeader({cluster_, group, begin, now_});
 }
@@ -120,8 +142,12 @@ std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhe
   const std::uint64_t earlier = record().commands.size();
   const Time end = begin + timeouts(timeToApply + static_cast<std::int64_t>(earlier));
   const auto isDone = [&] {
-    const auto applied = [&](ServerId id) { return cluster_.newestApplied(id) > earlier; };
-    return those(group, applied).size() >= (everywhere ? group.size() : 1);
+    const ServerSet done =
+        those(group, [&](ServerId id) { return cluster_.newestApplied(id) > earlier; });
+    if (!everywhere || done == group) return !done.empty();
+    const auto isExcused = [&](ServerId id) { return isShutOut(id, likelyLeader(done)); };
+    return done.size() >= majority() && now_ - begin > timeouts(timeToStay) &&
+           those(group - done, isExcused) == group - done;
   };
   for (bool first = true; now_ < end; first = false) {
     // A program whose roles are wrong still gets its commands.

@@ -127,12 +127,16 @@ Finding whyNoneWins(const Stall& stall, Elections seen) {
                            kept->server, kept->from, kept->to),
                "A new term begins without a vote.");
   }
+  const auto contested = std::ranges::count_if(
+      seen.candidates, [&](const auto& each) { return each.second.size() > 1; });
   const auto together = std::ranges::count_if(
       seen.candidates, [&](const auto& each) { return each.second == stall.group; });
-  if (2 * together > std::ssize(seen.candidates)) {
-    return say({}, fmt::format("All servers became candidates together, {} times.", together),
-               "Draw each election timeout at random. And a server that sees a newer term adopts "
-               "it, and votes.");
+  if (4 * contested > 3 * std::ssize(seen.candidates)) {
+    const bool areAll = 2 * together > contested;
+    return say({},
+               fmt::format("{} servers became candidates together, {} times.",
+                           areAll ? "All" : "Several", areAll ? together : contested),
+               "Draw each election timeout at random, anew for each election.");
   }
   return say({},
              fmt::format("Nobody won any of {} in {}.",
@@ -145,6 +149,17 @@ Finding whyNoneWins(const Stall& stall, Elections seen) {
 Finding whyBehind(const Stall& stall, ServerId leader, const ServerSet& behind) {
   const std::string span = spanText(stall.now - stall.begin);
   const std::shared_ptr<const Terms>& leaders = stall.cluster.state(leader).log;
+  const std::optional<std::uint64_t> term = stall.cluster.state(leader).term;
+  for (const ServerId id : behind) {
+    const std::optional<std::uint64_t> its = stall.cluster.state(id).term;
+    if (!term || its <= term || !behind.contains(leader)) continue;
+    return findingOf(
+        rule::in("§5.1", rule::progress), stall.now, {id, leader},
+        fmt::format("{} is in a newer term than {}, which still leads term {} after {}.", id,
+                    leader, *term, span),
+        "Answer a request of an older term with your own term. A leader that sees a "
+        "newer term becomes a follower.");
+  }
   for (const ServerId id : behind) {
     const std::shared_ptr<const Terms>& own = stall.cluster.state(id).log;
     const std::size_t lacks = own && leaders ? leaders->size() - commonLength(*own, *leaders) : 0;

@@ -38,6 +38,7 @@ void Judge::judge(const Step& step) {
     its.heardTerm = std::max(its.heardTerm, record_.stepOf(*message).after.term.value_or(0));
   }
   clock[step.server] = its.latest = judged();
+  if (step.cause == Step::Cause::Restart) its.restarted = judged();
   noteRoles(step);
   noteEntries(step);
   checkAnswers(step);

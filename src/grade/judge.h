@@ -57,6 +57,7 @@ class Judge {
   };
   struct Member {
     std::size_t latest = 0;               // step
+    std::size_t restarted = 0;            // the step of its latest restart
     std::vector<std::size_t> turns = {};  // the steps that changed its term or its vote
     std::uint64_t heardTerm = 0;          // the highest of those who sent it a message
     Vote vote = {};                       // its latest

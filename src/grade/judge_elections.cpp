@@ -43,7 +43,10 @@ void Judge::noteRoles(const Step& step) {
     if (isLonger) term.leadersLog = after.log;
   } else if (after.log && (after.role == RoleName::Candidate || after.votedFor == step.server)) {
     std::shared_ptr<const Terms>& best = terms_[*after.term].candidates[step.server];
-    if (!best || isAhead(*after.log, *best)) best = after.log;
+    // It may have asked for votes before its log changed.
+    for (const auto& log : {before.log, after.log}) {
+      if (log && (!best || isAhead(*log, *best))) best = log;
+    }
   }
 }
 
@@ -190,8 +193,8 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
                   "Count the voters, not their messages.");
   }
   accuse(rule::elected, votes, sentence,
-         "A leader needs the votes of a majority, which is more than half. A voter shows its vote "
-         "in `votedFor`.");
+         "A leader needs more than half of the votes, all of this election. A voter records its "
+         "vote in `votedFor`.");
 }
 
 ServerSet Judge::votersOf(ServerId candidate, std::uint64_t term) const {

@@ -64,6 +64,13 @@ void Judge::checkAppended(const Step& step) {
   const Terms& log = *step.after.log;
   for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
     const std::uint64_t term = log[index - 1];
+    if (index > 1 && term < log[index - 2] && !terms_[term].mayHaveLed.empty()) {
+      return accuse(rule::matching, {step.server},
+                    fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server,
+                                index, term, log[index - 2]),
+                    "At a conflict, delete the entry and all after it, also from the stored log. "
+                    "Append only what is new.");
+    }
     checkMade(step, index, term);
     if (index == 1) continue;
     EntryFacts& entry = entries_[{index, term}];
@@ -74,7 +81,8 @@ void Judge::checkAppended(const Step& step) {
           fmt::format("{0} accepted entry {1} after its entry {2} of term {3}; in the log "
                       "of {4}, entry {2} is of term {5}.",
                       step.server, index, index - 1, log[index - 2], entry.witness, theirs),
-          "Refuse entries unless the entry before them has the term `prevLogTerm`.");
+          "Refuse entries unless the entry before them has the term `prevLogTerm`, and "
+          "replace an entry that conflicts with one of the leader.");
     }
     if (!entry.termBefore) entry.witness = step.server;
     entry.termBefore = theirs;
@@ -108,11 +116,22 @@ void Judge::checkComplete(const Step& step, std::uint64_t term) {
     const Committed& entry = committed_[index - 1];
     const std::uint64_t inTerm = entry.inTerm.value_or(term);
     if (inTerm >= term || hasEntry(*step.after.log, index, entry.term)) continue;
-    return accuse(rule::complete, {},
-                  fmt::format("{} leads term {} without entry {}, which was committed in term {}.",
-                              step.server, term, index, inTerm),
-                  "A leader has all that is committed. Store the log before you acknowledge it, "
-                  "and vote only for a log that is at least as up to date.");
+    const std::string sentence =
+        fmt::format("{} leads term {} without entry {}, which was committed in term {}.",
+                    step.server, term, index, inTerm);
+    const Marks& since = entries_[{index, entry.term}].since;
+    const ServerSet lostIt = those(everybody(), [&](ServerId id) {
+      if (since[id] == 0 || since[id] >= member(id).restarted) return false;
+      const std::shared_ptr<const Terms>& restored = stepAt(member(id).restarted).after.log;
+      return restored && !hasEntry(*restored, index, entry.term);
+    });
+    if (lostIt.empty()) {
+      return accuse(rule::complete, {}, sentence,
+                    "Vote only for a log that is at least as up to date.");
+    }
+    return accuse(rule::in("Figure 2", rule::complete), {},
+                  sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
+                  "Store the log before you acknowledge it, and read it at a start.");
   }
 }
 
@@ -121,7 +140,9 @@ void Judge::checkCommit(const Step& step) {
   const Terms& log = *step.after.log;
   const std::uint64_t count = *step.after.committed;
   if (step.before.committed == count && unchangedBy(step) >= count) return;
-  const char* const advice = "Commit only up to the last entry of the request that you accept.";
+  const char* const advice =
+      "A follower commits only up to the last entry of a request, and only after it has checked "
+      "the previous entry and replaced conflicting ones.";
   if (count > log.size()) {
     return accuse(rule::commit, {step.server},
                   fmt::format("{} committed {}, but has {}.", step.server, entriesOrNone(count),
@@ -174,7 +195,8 @@ void Judge::checkFirstCommit(const Step& step, std::size_t count) {
                      step.server, count, holders.size(), record_.servers,
                      holders.size() == 1 ? "is" : "are", namesOf(holders), late),
          late.empty()
-             ? fmt::format("It needs {}. A success covers only the entries of its request.",
+             ? fmt::format("It needs {}. A success covers only the entries of its request, "
+                           "and each election resets `matchIndex`.",
                            record_.servers / 2 + 1)
              : "Only a success of the present term counts.");
 }

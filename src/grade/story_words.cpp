@@ -192,9 +192,13 @@ std::string contentOf(const SendLine& line, const Label& label, std::uint32_t mo
 }
 
 std::string entriesAfter(const Terms& log, std::size_t skipped) {
-  const auto [lowest, highest] = std::ranges::minmax(std::span(log).subspan(skipped));
-  const std::string terms = lowest == highest ? fmt::format("term {}", lowest)
-                                              : fmt::format("terms {} to {}", lowest, highest);
+  constexpr std::size_t most = 6;
+  std::vector<std::string> runs;  // of entries with one term
+  for (std::size_t i = skipped; i < log.size() && runs.size() <= most; ++i) {
+    if (i != skipped && log[i] == log[i - 1]) continue;
+    runs.push_back(runs.size() == most ? "others" : std::to_string(log[i]));
+  }
+  const std::string terms = (runs.size() == 1 ? "term " : "terms ") + text::andList(runs);
   return skipped + 1 == log.size()
              ? fmt::format("entry {} of {}", log.size(), terms)
              : fmt::format("entries {} to {} of {}", skipped + 1, log.size(), terms);
@@ -257,6 +261,7 @@ std::string linksSentence(std::span<const trace::LinkChanged> changes, std::uint
 }
 
 std::string partitionSentence(const trace::Partitioned& partition) {
+  if (partition.groups.size() == 1) return "The partition ends.";
   std::string out = "The network is partitioned:";
   for (const ServerSet& group : partition.groups) {
     if (&group != partition.groups.data()) out += " |";

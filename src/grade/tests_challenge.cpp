@@ -1,5 +1,8 @@
 // The tests of the challenge. A program that follows it word for word lets logs drift apart, and
 // never mends them. So no leader here gets a command after the logs may differ.
+#include <algorithm>
+#include <ranges>
+
 #include "grade/tests.h"
 
 namespace raft::grade {
@@ -39,6 +42,7 @@ bool testStoppedLeader(Trial& trial) {
   trial.wait(trial.timeouts(1));
   const ServerId leader = trial.leaderOf(trial.all()).value_or(first);
   trial.stop({leader});
+  const std::size_t sent = trial.record().messages.size();
   // Without roles, only a command could show the new leader.
   if (trial.tellsRoles()) {
     trial.demand(Demand::Leader);
@@ -46,11 +50,13 @@ bool testStoppedLeader(Trial& trial) {
     trial.wait(trial.timeouts(4));
   }
   trial.wait(trial.ms(60));
+  const bool isMissed = std::ranges::any_of(trial.record().messages | std::views::drop(sent),
+                                            [&](const Message& each) { return each.to != leader; });
   trial.resume({leader});
   trial.wait(trial.timeouts(1));
   trial.demand(Demand::Leader);
   if (trial.tellsRoles()) trial.demand(Demand::Command);
-  return true;
+  return isMissed;
 }
 
 // After a long stop, all time out at once. A program that counts ticks does not, so the servers

@@ -28,28 +28,104 @@ std::size_t worstMoment(Trial& trial, const std::vector<Line>& lines) {
   return trial.chance().below(lines.size() + 1);
 }
 
-// Crashes the next of these servers inside a step that sends and may store, and restarts it.
-bool crashNextWriter(Trial& trial, const ServerSet& servers, bool usesStore) {
-  const Step* found = nullptr;
-  const auto isWriting = [&] {
-    for (const ServerId id : servers) {
-      found = trial.cluster().stepAt(trial.now(), id);
-      if (found && !found->sent.empty() && mayStore(*found, usesStore)) return true;
+// Crashes servers inside steps that send something and may store something.
+class Crasher {
+ public:
+  // Requires a run in which a command has been applied.
+  explicit Crasher(Trial& trial)
+      : trial_(trial),
+        usesStore_(std::ranges::any_of(trial.record().events, [](const Event& event) {
+          const auto* step = std::get_if<Step>(&event.what);
+          return step && std::ranges::any_of(step->answer.lines, isStoreLine);
+        })) {}
+
+  bool hasCrashed() const { return hasCrashed_; }
+
+  // Waits for an instant in which some of these take such a step. Returns them.
+  ServerSet awaitWriters(const ServerSet& servers) {
+    const auto writers = [&] {
+      return those(servers, [&](ServerId id) {
+        const Step* step = trial_.cluster().stepAt(trial_.now(), id);
+        return step && !step->sent.empty() && mayStore(*step, usesStore_);
+      });
+    };
+    trial_.until(trial_.timeouts(3), [&] { return !writers().empty(); });
+    return writers();
+  }
+  void crashWriters(const ServerSet& servers) {
+    for (const ServerId id : awaitWriters(servers)) {
+      const Step* step = trial_.cluster().stepAt(trial_.now(), id);
+      if (!step) continue;
+      trial_.crashInStep(id, worstMoment(trial_, step->answer.lines));
+      hasCrashed_ = true;
     }
-    return false;
-  };
-  if (!trial.until(trial.timeouts(3), isWriting)) return false;
-  const ServerId victim = found->server;
-  trial.crashInStep(victim, worstMoment(trial, found->answer.lines));
+  }
+  void rebootWriters(const ServerSet& servers) {
+    crashWriters(servers);
+    trial_.wait(trial_.ms(10));
+    trial_.restart(servers);
+  }
+
+ private:
+  Trial& trial_;
+  bool usesStore_;
+  bool hasCrashed_ = false;
+};
+
+// The leader commits with their acknowledgements. Then they elect another without it.
+void crashAcknowledgers(Trial& trial, Crasher& crasher, ServerId leader) {
+  const ServerSet others = trial.all() - ServerSet{leader};
+  const ServerSet followers = someOf(trial, others, trial.majority() - 1);
+  trial.partition({followers | ServerSet{leader}});
+  trial.offer(leader);
+  crasher.crashWriters(followers);
+  trial.wait(trial.ms(20));
+  trial.partition({others});
+  trial.restart(followers);
+  replicate(trial);
+  trial.heal();
+}
+
+// Of three servers, two stand in one term. The third votes for one, and then hears from the other.
+void crashVoterBetweenRivals(Trial& trial, Crasher& crasher, ServerId voter) {
+  const ServerSet rivals = trial.all() - ServerSet{voter};
+  const ServerId one = *rivals.begin();
+  const ServerId other = rivals.last();
+  trial.partition({});
+  trial.stop({voter});
+  const bool areRivals = trial.until(trial.timeouts(3), [&] {
+    return trial.state(one).role == RoleName::Candidate &&
+           trial.state(other).role == RoleName::Candidate &&
+           trial.state(one).term == trial.state(other).term;
+  });
   trial.wait(trial.ms(10));
-  trial.restart({victim});
-  return true;
+  trial.resume({voter});
+  if (areRivals) {
+    trial.partition({{voter, one}});
+    trial.giveCopies({voter, one});
+    crasher.rebootWriters({voter});
+    trial.partition({{voter, other}});
+    trial.giveCopies({voter, other});
+    trial.wait(trial.ms(20));
+  }
+  trial.heal();
 }
 
 void reboot(Trial& trial, const ServerSet& servers, Duration down) {
   trial.crash(servers);
   trial.wait(down);
   trial.restart(servers);
+}
+
+// A deposed leader replaces its entries by as many or by fewer, and then crashes.
+void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
+  const ServerId deposed = replicate(trial);
+  trial.partition({trial.all() - ServerSet{deposed}});
+  trial.offer(deposed, staleEntries);
+  replicate(trial);
+  trial.heal();
+  trial.wait(trial.ms(200));
+  reboot(trial, {deposed}, trial.ms(20));
 }
 
 }  // namespace
@@ -69,6 +145,7 @@ bool testRestart(Trial& trial) {
   replicate(trial);
   trial.heal();
 
+  for (const std::uint32_t staleEntries : {1U, 2U, 4U}) rebootAfterConflict(trial, staleEntries);
   ServerId leader = replicate(trial);
   trial.offer(leader, 2);
   trial.wait(trial.ms(static_cast<std::int64_t>(trial.chance().below(8))));
@@ -85,33 +162,26 @@ bool testRestart(Trial& trial) {
 
 bool testCrashInStep(Trial& trial) {
   const ServerSet all = trial.all();
-  ServerId leader = replicate(trial);
-  const bool usesStore = std::ranges::any_of(trial.record().events, [](const Event& event) {
-    const auto* step = std::get_if<Step>(&event.what);
-    return step && std::ranges::any_of(step->answer.lines, isStoreLine);
-  });
-  // A follower that acknowledges, then a leader that sends.
+  const ServerId first = replicate(trial);
+  Crasher crasher(trial);
+  crashAcknowledgers(trial, crasher, first);
+  // A leader that sends, a voter, and a candidate.
+  const ServerId leader = replicate(trial);
   trial.offer(leader);
-  bool crashed = crashNextWriter(trial, all - ServerSet{leader}, usesStore);
-  leader = replicate(trial);
-  trial.offer(leader);
-  crashed |= crashNextWriter(trial, {leader}, usesStore);
-  // A voter, then a candidate.
-  leader = replicate(trial);
-  const ServerSet others = all - ServerSet{leader};
+  crasher.rebootWriters({leader});
+  const ServerSet others = all - ServerSet{replicate(trial)};
   trial.partition({others});
-  const auto writes = [&](ServerId id) {
-    const Step* step = trial.cluster().stepAt(trial.now(), id);
-    return step && !step->sent.empty() && mayStore(*step, usesStore);
-  };
   trial.wait(trial.ms(20));
-  trial.until(trial.timeouts(3), [&] { return !those(others, writes).empty(); });
-  crashed |= crashNextWriter(trial, others - those(others, writes), usesStore);
+  crasher.rebootWriters(others - crasher.awaitWriters(others));
   trial.heal();
   trial.partition({all - ServerSet{replicate(trial)}});
-  crashed |= crashNextWriter(trial, all, usesStore);
+  crasher.rebootWriters(all);
+  trial.heal();
+  if (all.size() == 3 && !trial.assumesOrder()) {
+    crashVoterBetweenRivals(trial, crasher, trial.demand(Demand::Progress));
+  }
   recover(trial);
-  return crashed;
+  return crasher.hasCrashed();
 }
 
 }  // namespace raft::grade

@@ -46,6 +46,7 @@ class Trial {
   std::uint32_t majority() const { return record().servers / 2 + 1; }
   ServerSet running() const;
   bool tellsRoles() const;
+  bool assumesOrder() const { return traits_.orderedLinks; }
   // The server that says that it leads, if none of these has a higher term.
   std::optional<ServerId> leaderOf(const ServerSet& servers) const;
 
@@ -84,6 +85,7 @@ class Trial {
   // demands.cpp
   ServerSet connectedMajority() const;
   ServerId likelyLeader(const ServerSet& group) const;
+  bool isShutOut(ServerId server, ServerId leader) const;
   std::optional<Finding> awaitLeader(const ServerSet& group);
   std::optional<Finding> awaitStableLeader(const ServerSet& group);
   std::optional<Finding> awaitCommand(const ServerSet& group, bool everywhere);
