@@ -89,23 +89,43 @@ ServerId Trial::likelyLeader(const ServerSet& group) const {
   return std::ranges::max_element(sent, {}, [](const auto& each) { return each.second; })->first;
 }
 
-// A server in a newer term may ignore the leader, and the others may ignore its requests for votes.
-// Both are legal. Without terms, it shows by what no follower does: it writes to other followers.
-bool Trial::isShutOut(ServerId server, ServerId leader) const {
-  if (state(server).term) return state(server).term > state(leader).term;
+// Whether two legal choices explain why these servers wait: one in a newer term ignores the leader,
+// and those that hear the leader ignore its requests for votes.
+bool Trial::areShutOut(const ServerSet& group, const ServerSet& waiting, Time since) const {
+  const ServerSet leaders =
+      those(group, [&](ServerId id) { return state(id).role == RoleName::Leader; });
+  const ServerId leader = leaders.size() == 1 ? leaders.last() : likelyLeader(group);
   const std::vector<Message>& messages = record().messages;
-  for (auto each = messages.rbegin(); each != messages.rend(); ++each) {
-    if (each->sent < now_ - timeouts(2)) break;
-    if (each->from == server && each->to != leader && each->to != server) return true;
-  }
-  return false;
+  const ServerSet outside = those(waiting - ServerSet{leader}, [&](ServerId id) {
+    if (state(id).term) return state(id).term > state(leader).term;
+    // Without terms, it shows by what no follower does: it writes to other followers.
+    return std::ranges::any_of(messages, [&](const Message& each) {
+      return each.sent > now_ - timeouts(2) && each.from == id && each.to != leader &&
+             each.to != id;
+    });
+  });
+  if (outside == waiting) return group.size() - waiting.size() >= majority();
+  // The leader may need them. Then it has led all the time, while nobody applied anything.
+  const auto changesLeader = [&](const Event& event) {
+    const auto* step = std::get_if<Step>(&event.what);
+    return step && step->server == leader && event.time > since + timeouts(timeToStay / 2) &&
+           step->before.role != step->after.role;
+  };
+  return waiting == group && leaders.size() == 1 && group.size() - outside.size() < majority() &&
+         std::ranges::none_of(record().events, changesLeader);
 }
 
 std::optional<Finding> Trial::awaitLeader(const ServerSet& group) {
   const Time begin = now_;
   const auto hasOneLeader = [&] {
     const auto leads = [&](ServerId id) { return state(id).role == RoleName::Leader; };
-    return leaderOf(group) && those(group, leads).size() == 1;
+    const ServerSet leaders = those(group, leads);
+    if (leaders.size() != 1 || leaderOf(group)) return leaders.size() == 1;
+    const auto follows = [&](ServerId id) { return state(id).term == state(leaders.last()).term; };
+    const bool othersAreShutOut =
+        now_ - begin > timeouts(timeToElect - 1) && those(group, follows).size() >= majority();
+    wasShutOut_ |= othersAreShutOut;
+    return othersAreShutOut;
   };
   if (until(timeouts(timeToElect), hasOneLeader)) return {};
   return whyNoLeader({cluster_, group, begin, now_});
@@ -141,14 +161,10 @@ std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhe
   const Time begin = now_;
   const std::uint64_t earlier = record().commands.size();
   const Time end = begin + timeouts(timeToApply + static_cast<std::int64_t>(earlier));
-  const auto isDone = [&] {
-    const ServerSet done =
-        those(group, [&](ServerId id) { return cluster_.newestApplied(id) > earlier; });
-    if (!everywhere || done == group) return !done.empty();
-    const auto isExcused = [&](ServerId id) { return isShutOut(id, likelyLeader(done)); };
-    return done.size() >= majority() && now_ - begin > timeouts(timeToStay) &&
-           those(group - done, isExcused) == group - done;
+  const auto haveApplied = [&] {
+    return those(group, [&](ServerId id) { return cluster_.newestApplied(id) > earlier; });
   };
+  const auto isDone = [&] { return everywhere ? haveApplied() == group : !haveApplied().empty(); };
   for (bool first = true; now_ < end; first = false) {
     // A program whose roles are wrong still gets its commands.
     if (tellsRoles()) until(timeouts(2), [&] { return leaderOf(group).has_value(); });
@@ -158,6 +174,10 @@ std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhe
     until(std::max(std::min(timeouts(1), end - now_), Duration(0)),
           [&] { return isDone() || (leader && leaderOf(group) != leader); });
     if (isDone()) return {};
+    if (now_ - begin > timeouts(timeToStay) && areShutOut(group, group - haveApplied(), begin)) {
+      wasShutOut_ = true;
+      return {};
+    }
   }
   return whyNoProgress({cluster_, group, begin, now_}, earlier);
 }

@@ -149,17 +149,6 @@ Finding whyNoneWins(const Stall& stall, Elections seen) {
 Finding whyBehind(const Stall& stall, ServerId leader, const ServerSet& behind) {
   const std::string span = spanText(stall.now - stall.begin);
   const std::shared_ptr<const Terms>& leaders = stall.cluster.state(leader).log;
-  const std::optional<std::uint64_t> term = stall.cluster.state(leader).term;
-  for (const ServerId id : behind) {
-    const std::optional<std::uint64_t> its = stall.cluster.state(id).term;
-    if (!term || its <= term || !behind.contains(leader)) continue;
-    return findingOf(
-        rule::in("§5.1", rule::progress), stall.now, {id, leader},
-        fmt::format("{} is in a newer term than {}, which still leads term {} after {}.", id,
-                    leader, *term, span),
-        "Answer a request of an older term with your own term. A leader that sees a "
-        "newer term becomes a follower.");
-  }
   for (const ServerId id : behind) {
     const std::shared_ptr<const Terms>& own = stall.cluster.state(id).log;
     const std::size_t lacks = own && leaders ? leaders->size() - commonLength(*own, *leaders) : 0;

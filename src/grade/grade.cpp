@@ -125,6 +125,12 @@ class Grader {
           "Two runs of one seed differ, so a failure may not repeat. Take random numbers from the "
           "`seed` of `init`, and the time from `now`.");
     }
+    if (wasShutOut_) {
+      report_.notes.emplace_back(
+          "A server in a newer term was shut out for long, since the leader never learned of that "
+          "term. This is no failure, but it can stall a cluster. Answer a request of an older term "
+          "with your own term (§5.1).");
+    }
     return std::move(report_);
   }
 
@@ -176,6 +182,7 @@ class Grader {
       Played& played = std::get<Played>(done);
       countRun(result, played);
       if (profile_.flaw.empty()) profile_.flaw = played.flaw;
+      wasShutOut_ |= played.wasShutOut;
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
     };
@@ -190,6 +197,7 @@ class Grader {
   Profile profile_ = {};
   Failures failures_ = {};
   Report report_ = {};
+  bool wasShutOut_ = false;
   std::uint64_t runsDone_ = 0;
   std::uint64_t allRuns_ = 0;
 };

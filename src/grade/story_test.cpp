@@ -197,7 +197,7 @@ TEST_F(Story, NonsenseIsToldAsItIs) {
   wake(1, {done(R"("term":0,"log":[],"committed":1)")});
   fail({1});
   EXPECT_EQ(told().at(1),
-            "n1 is woken. It moves back to term 0, deletes entries 1 to 2 of terms 0 to 5 and "
+            "n1 is woken. It moves back to term 0, deletes entries 1 to 2 of terms 5 and 0 and "
             "lowers its commit from 9223372036854775807 to 1.");
   EXPECT_TRUE(pageOf(record, "<b>\xff", "\xff").contains("<title>&lt;b>"));
 }

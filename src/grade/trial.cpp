@@ -49,7 +49,8 @@ Played Trial::play(Program& program, const Traits& traits, Script script,
              .skipped = trial.run_.skipped(),
              .tookEffect = tookEffect,
              .trouble = trial.cluster_.trouble(),
-             .flaw = trial.cluster_.flaw()};
+             .flaw = trial.cluster_.flaw(),
+             .wasShutOut = trial.wasShutOut_};
   scenario::Scenario& scenario = out.script.scenario;
   if (!scenario.until) scenario.until = out.record.end;
   std::erase_if(scenario.steps, [&](const auto& step) { return step.time > out.record.end; });

@@ -19,7 +19,8 @@ struct Played {
   std::vector<std::size_t> skipped = {};  // the places of its impossible steps
   bool tookEffect = false;
   std::optional<Trouble::Kind> trouble = {};
-  std::string flaw = {};  // Judge::flaw()
+  std::string flaw = {};    // Judge::flaw()
+  bool wasShutOut = false;  // a server in a newer term never joined the leader, which is excused
 
   // Whether each such run may cost seconds of waiting.
   bool hasHung() const {
@@ -85,7 +86,7 @@ class Trial {
   // demands.cpp
   ServerSet connectedMajority() const;
   ServerId likelyLeader(const ServerSet& group) const;
-  bool isShutOut(ServerId server, ServerId leader) const;
+  bool areShutOut(const ServerSet& group, const ServerSet& waiting, Time since) const;
   std::optional<Finding> awaitLeader(const ServerSet& group);
   std::optional<Finding> awaitStableLeader(const ServerSet& group);
   std::optional<Finding> awaitCommand(const ServerSet& group, bool everywhere);
@@ -98,6 +99,7 @@ class Trial {
   Time now_ = {};
   std::uint64_t commands_ = 0;  // the number in the latest that a test has offered
   std::uint64_t copies_ = 0;    // delivered so far
+  bool wasShutOut_ = false;
 };
 
 }  // namespace raft::grade

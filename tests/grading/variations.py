@@ -108,6 +108,9 @@ VARIATIONS = {
     "no-term": Options(
         keys=("role", "votedFor", "committed"), no_op="applied as null", commits_late=True,
         election=(500, 550), fractions=True, strictly_after=True),
+    "queued-quiet": Options(
+        queued=True, clock="ticks", only_with_heartbeats=True, check_quorum=True),
+    "shut-out": Options(silent=True, sticky=True, check_quorum=True),
     # Level 3
     "pipeline": Options(
         declares_paper=True, pipelines=True, batch=1, responses="request number",
