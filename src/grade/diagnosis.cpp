@@ -136,7 +136,7 @@ Finding whyNoneWins(const Stall& stall, Elections seen) {
     return say({},
                fmt::format("{} servers became candidates together, {} times.",
                            areAll ? "All" : "Several", areAll ? together : contested),
-               "Draw each election timeout at random, anew for each election.");
+               "Draw each election timeout at random, again for each election.");
   }
   return say({},
              fmt::format("Nobody won any of {} in {}.",
