@@ -173,12 +173,12 @@ std::string textOf(const Script& script, const std::string& about) {
 
 ReadScript readScript(const std::string& text) {
   scenario::ParsedYaml parsed = scenario::parseYaml(text);
-  if (!parsed.root) return {.mistakes = parsed.mistakes};
+  if (!parsed.root) return {.mistakes = readParsed(parsed, text).mistakes};
   Script script{.test = "replay"};
   Mistakes mistakes;
   translateTree(*parsed.root, script, mistakes);
   if (!mistakes.empty()) return {.mistakes = mistakes.sorted()};
-  scenario::Read read = readScenario(*parsed.root, scenario::Contradictions::AreLeftToTheRun);
+  scenario::Read read = readParsed(parsed, text, scenario::Contradictions::AreLeftToTheRun);
   if (!read.scenario) return {.mistakes = read.mistakes};
   checkCluster(*read.scenario, *parsed.root, mistakes);
   checkPlayable(*read.scenario, mistakes);
