@@ -42,7 +42,7 @@ test  libgmock-dev        <gmock/gmock.h>          GoogleMock
 test  git                 git                      git
 test  openssl             openssl                  the program openssl
 test  make                make                     make, which CMake uses by default
-test  python3             $PYTHON                  Python 3.9 or later
+test,python python3       $PYTHON                  Python 3.9 or later
 test,peers redis-tools    redis-cli                Redis 7, with redis-cli and redis-benchmark
 test  python3-redis       module:redis             the Python module redis
 bench libbenchmark-dev    <benchmark/benchmark.h>  Google Benchmark
