@@ -106,7 +106,7 @@ void Cluster::step(Time now, Server& mirror, const Input& input, Effects& out) {
   if (isOver()) return;
   if (const auto* envelope = std::get_if<Envelope>(&input)) {
     const Message& message = record_.messages[idIn(*envelope)];
-    if (!hasLeft(message)) return;
+    if (!record_.hasLeft(message)) return;
     arrived_[message.id] = true;
     take(now,
          {.server = mirror.id,
@@ -240,8 +240,8 @@ void Cluster::stop(Time now, ServerId server, std::optional<std::uint64_t> whole
 void Cluster::keepStored(Node& node) {
   if (!node.latest) return;
   const Step& step = std::get<Step>(record_.events[*node.latest].what);
-  for (std::size_t i = 0; i < step.counted.value_or(step.answer.lines.size()); ++i) {
-    const auto* line = std::get_if<StoreLine>(&step.answer.lines[i]);
+  for (const Line& each : step.countedLines()) {
+    const auto* line = std::get_if<StoreLine>(&each);
     if (!line) continue;
     for (const auto& [key, value] : line->set) node.stored[key] = value;
   }
@@ -256,10 +256,6 @@ const Step* Cluster::stepAt(Time time, ServerId server) const {
   const std::optional<std::size_t> latest = node(server).latest;
   if (isOver() || !latest || record_.events[*latest].time != time) return nullptr;
   return &std::get<Step>(record_.events[*latest].what);
-}
-
-bool Cluster::hasLeft(const Message& message) const {
-  return message.line < record_.stepOf(message).counted.value_or(SIZE_MAX);
 }
 
 void Cluster::duplicated(Time now, const Envelope& envelope) {

@@ -46,8 +46,6 @@ class Cluster final : public sim::Foreign {
   std::uint64_t newestApplied(ServerId server) const { return node(server).newestApplied; }
   // The server that was the first to apply the newest command; 0: none.
   ServerId firstToApply() const { return firstToApply_; }
-  // Whether the message has left its sender: a crash may have come first.
-  bool hasLeft(const Message& message) const;
   // What carries this message through the simulated network.
   static Envelope envelopeOf(const Message& message);
 

@@ -18,9 +18,8 @@ std::uint64_t acknowledgedBy(const Rpc& request, const Rpc& response) {
 void eachYes(const Record& record, const Step& step, auto visit) {
   if (step.cause != Step::Cause::Message) return;
   const std::optional<Rpc>& request = record.lineOf(record.messages[step.message]).rpc;
-  const std::vector<Line>& lines = step.answer.lines;
-  for (std::size_t i = 0; i < step.counted.value_or(lines.size()); ++i) {
-    const auto* sent = std::get_if<SendLine>(&lines[i]);
+  for (const Line& line : step.countedLines()) {
+    const auto* sent = std::get_if<SendLine>(&line);
     if (request && sent && sent->rpc && sent->rpc->yes) visit(*request, *sent->rpc);
   }
 }

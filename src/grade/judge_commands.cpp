@@ -12,7 +12,7 @@ void Judge::checkCommands(const Step& step) {
   }
   const std::vector<Line>& lines = step.answer.lines;
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    const bool counts = i < step.counted.value_or(lines.size());
+    const bool counts = i < step.countedLines().size();
     if (const auto* line = std::get_if<AppliedLine>(&lines[i])) {
       const auto offer = offers_.find(line->command);
       if (offer == offers_.end()) continue;

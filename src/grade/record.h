@@ -1,8 +1,10 @@
 // All that happened in one run of a program. The judge, the story and the page read nothing else.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -39,6 +41,10 @@ struct Step {
   std::optional<Time> wake = {};         // absent: it is woken every 10 ms
   // A crash has cut the step: only so many of Answer::lines count, and `after` does not.
   std::optional<std::size_t> counted = {};
+
+  std::span<const Line> countedLines() const {
+    return std::span(answer.lines).first(std::min(counted.value_or(SIZE_MAX), answer.lines.size()));
+  }
 };
 struct Crash {
   ServerId server;
@@ -88,6 +94,10 @@ struct Record {
 
   const Step& stepOf(const Message& message) const {
     return std::get<Step>(events[message.step].what);
+  }
+  // Whether the message has left its sender: a crash may have come first.
+  bool hasLeft(const Message& message) const {
+    return message.line < stepOf(message).countedLines().size();
   }
   const SendLine& lineOf(const Message& message) const {
     return std::get<SendLine>(stepOf(message).answer.lines[message.line]);

@@ -78,11 +78,6 @@ void addLogAndCommit(const Step& step, std::vector<Act>& acts) {
                                         : fmt::format("commits entry {}", now)});
 }
 
-std::span<const Line> countedLines(const Step& step) {
-  const std::span<const Line> lines = step.answer.lines;
-  return lines.first(std::min(step.counted.value_or(lines.size()), lines.size()));
-}
-
 // The step with which the finding came. A rule about time is broken by no step.
 std::optional<std::size_t> culpritOf(const Record& record) {
   if (!record.finding) return std::nullopt;
@@ -197,11 +192,7 @@ class Narrator {
     out_.passages.push_back(std::move(passage));
   }
 
-  // A crash keeps the messages after its point from leaving.
-  bool hasLeft(std::uint64_t id) const {
-    const Message& message = record_.messages[id];
-    return message.line < countedLines(record_.stepOf(message)).size();
-  }
+  bool hasLeft(std::uint64_t id) const { return record_.hasLeft(record_.messages[id]); }
   std::vector<std::uint64_t> sentBy(const Step& step) const {
     std::vector<std::uint64_t> sent = step.sent;
     std::erase_if(sent, [&](std::uint64_t id) { return !hasLeft(id); });
@@ -248,7 +239,7 @@ class Narrator {
     std::vector<std::string> keys;
     std::vector<std::string> applied;
     std::vector<std::string> confirmed;
-    for (const Line& line : countedLines(step)) {
+    for (const Line& line : step.countedLines()) {
       if (const auto* store = std::get_if<StoreLine>(&line)) {
         for (const auto& [key, value] : store->set) {
           if (std::exchange(stored_[{step.server, key}], value) == value) continue;

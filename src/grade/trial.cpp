@@ -121,7 +121,7 @@ void Trial::deliverCopies(const Copies& copies) {
   for (const Message& message : record().messages) {
     const bool fits = message.to == copies.to && message.from != copies.to &&
                       (copies.from == ServerId(0) || message.from == copies.from);
-    if (!fits || message.sent == now_ || !cluster_.hasLeft(message)) continue;
+    if (!fits || message.sent == now_ || !record().hasLeft(message)) continue;
     if (seen.emplace(message.from, record().lineOf(message).body).second) chosen.push_back(message);
   }
   if (chosen.size() > most) chosen.erase(chosen.begin() + most / 2, chosen.end() - most / 2);
