@@ -99,7 +99,7 @@ bool outputsAreFree(const Options& options) {
 }
 
 std::string keepFailure(std::string text, std::string_view ending, const Options& options) {
-  if (!text.starts_with(gradersMark)) text.insert(0, gradersMark);
+  text.insert(0, gradersMark);
   for (std::uint64_t number = 1;; ++number) {
     const std::string name = number == 1 ? fmt::format("failure{}", ending)
                                          : fmt::format("failure-{}{}", number, ending);

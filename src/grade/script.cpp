@@ -168,7 +168,7 @@ std::string textOf(const Script& script, const std::string& about) {
               scenario::scalar(demandWords[static_cast<std::size_t>(*script.demand)]));
   }
   addMember(root, "grader", std::move(grader));
-  return "# Written by raftlab grade.\n" + scenario::yamlText(root);
+  return scenario::yamlText(root);
 }
 
 ReadScript readScript(const std::string& text) {

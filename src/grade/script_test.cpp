@@ -50,7 +50,7 @@ TEST(Script, AReleasedFileIsReadWhole) {
   const Copies copies = copiesIn(steps[3].actions[0]).value_or(Copies{});
   EXPECT_EQ(copies.from, ServerId(2));
   EXPECT_EQ(copies.to, ServerId(3));
-  EXPECT_EQ(textOf(script, "A failure."), released);
+  EXPECT_EQ("# Written by raftlab grade.\n" + textOf(script, "A failure."), released);
 }
 
 TEST(Script, ADemandMayBeginWithTheRun) {
