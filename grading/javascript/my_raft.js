@@ -14,6 +14,7 @@ class MyRaft {
   }
 
   onStart(stored) {
+    // The grader's advice calls this hook `on_start`.
     // After a crash, `stored` has what you gave to this.io.store({ key: value }).
     this.role = "follower"; // or "candidate" or "leader"
     this.currentTerm = 0;
