@@ -55,6 +55,16 @@ class Reference(Verdicts):
             self.assertEqual(set(outcomes(report).values()), {"passed"})
             self.assertEqual((report["level"], report["solvesChallenge"]), (3, True))
 
+    def test_a_split_vote_that_never_happens_is_inconclusive(self):
+        n3_never_stands = (f"import sys; sys.path.insert(0, {str(GRADING / 'python')!r})\n"
+                           "import raftlab, reference\n"
+                           "class Shy(reference.Raft):\n"
+                           "    def become_candidate(self):\n"
+                           "        if self.name != 'n3': super().become_candidate()\n"
+                           "raftlab.run(Shy)")
+        code, report = grade([sys.executable, "-c", n3_never_stands], "--topic", "split-vote")
+        self.assertEqual((code, outcomes(report)), (3, {"split-vote": "inconclusive"}))
+
 
 class Variations(Verdicts):
     def test_each_passes_at_its_level(self):
