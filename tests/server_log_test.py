@@ -48,7 +48,7 @@ class Log(WatchedTest):
         log.touch()
         member.run = Run(subprocess.Popen(member.command, stderr=ends[1], **options), log)
         self.processes.append(member.run)
-        until(member.listens, "the member")
+        until(member.serves, "the member")
         return ends
 
     def test_commands_have_no_line_and_any_bytes_are_valid_json(self):

@@ -126,19 +126,28 @@ class Server:
         self.run = None
 
     def start(self, *more_flags):
-        """Returns when the server accepts connections."""
+        """Returns when the server has opened its folder and serves clients."""
         log = self.test.next_log()
         with log.open("w") as output:
             child = subprocess.Popen([*self.command, *map(str, more_flags)], cwd=self.test.folder,
                                      stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         self.run = Run(child, log)
         self.test.processes.append(self.run)
-        until(self.listens, f"a server on port {self.port}")
+        until(self.serves, f"a server on port {self.port}")
         return self
 
-    def listens(self):
+    def serves(self):
+        """Whether it answers the end of a connection, which needs neither TLS nor a password.
+
+        That it listens says too little: a member takes its ports before it opens its folder.
+        """
         self.test.assertIsNone(self.run.child.poll(), "the server has ended")
-        return listens(self.port)
+        with (contextlib.suppress(OSError),
+              socket.create_connection(("127.0.0.1", self.port), PATIENCE) as probe):
+            probe.shutdown(socket.SHUT_WR)
+            probe.recv(1)
+            return True
+        return False
 
     def running(self):
         return not self.run.asked_to_end
