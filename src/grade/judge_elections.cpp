@@ -103,15 +103,16 @@ void Judge::checkSecondVote(const Step& step, const Vote& first, ServerId second
         fmt::format("{} is a candidate in term {} and voted for {}.", voter, first.term, second),
         "A candidate votes for itself, and a server has one vote in a term.");
   }
+  const auto named = [&](ServerId id) { return id == voter ? "itself" : nameOf(id); };
   if (first.forgotten) {
     return accuse(rule::oneVote, servers,
                   fmt::format("{} voted for {}, forgot it, and voted for {}, all in term {}.",
-                              voter, first.candidate, second, first.term),
+                              voter, named(first.candidate), named(second), first.term),
                   "Only a new term clears a vote.");
   }
   accuse(rule::oneVote, servers,
-         fmt::format("{} voted for {} and for {} in term {}.", voter, first.candidate, second,
-                     first.term),
+         fmt::format("{} voted for {} and for {} in term {}.", voter, named(first.candidate),
+                     named(second), first.term),
          "A server has one vote in a term.");
 }
 

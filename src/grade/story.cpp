@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "grade/rules.h"
 #include "grade/story_passages.h"
 #include "text/text.h"
 
@@ -37,6 +38,18 @@ std::optional<std::size_t> promptOf(const Record& record, const Narration& narra
     if (cause.message && passage.event == record.messages[*cause.message].step) return i;
     const bool isHeard = passage.server == culprit.server && passage.acts[0].kind == Kind::Received;
     if (cause.kind == Kind::Woken && isHeard) return i;
+  }
+  return std::nullopt;
+}
+
+// What a second vote follows: the step in which its server last voted, or cleared its vote.
+std::optional<std::size_t> earlierVoteOf(const Record& record, const Narration& narration) {
+  if (!narration.culprit || record.finding->rule != rule::oneVote.name) return std::nullopt;
+  const ServerId voter = narration.passages[*narration.culprit].server;
+  for (std::size_t i = *narration.culprit; i-- > 0;) {
+    const Passage& passage = narration.passages[i];
+    const bool hasVoted = std::ranges::count(passage.acts, Kind::Voted, &Act::kind) != 0;
+    if (passage.server == voter && hasVoted) return i;
   }
   return std::nullopt;
 }
@@ -120,6 +133,7 @@ void price(std::vector<Candidate>& all, const ServerSet& about) {
 // step that it has cut.
 void favour(std::vector<Candidate>& all, const Record& record, const Narration& narration,
             std::optional<std::size_t> prompt) {
+  const std::optional<std::size_t> earlierVote = earlierVoteOf(record, narration);
   std::map<ServerId, double> crashCosts;
   for (Candidate& each : std::views::reverse(all)) {
     const Event& event = record.events[narration.passages[each.event.passage].event];
@@ -128,7 +142,7 @@ void favour(std::vector<Candidate>& all, const Record& record, const Narration& 
       if (each.event.passage == narration.culprit) each.cost = 0;
     } else if (each.event.passage == narration.culprit) {
       each.cost = -2;
-    } else if (each.event.passage == prompt) {
+    } else if (each.event.passage == prompt || each.event.passage == earlierVote) {
       each.cost = -1;
     } else if (each.act->kind == Kind::Crashed) {
       crashCosts[each.server] = each.cost;

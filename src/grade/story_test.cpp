@@ -119,6 +119,16 @@ TEST_F(Story, EndsWithTheStepThatBrokeTheRuleEvenIfItChangesNothing) {
   EXPECT_EQ(lastEvents(record, 1).at(0).time, milliseconds(500));
 }
 
+TEST_F(Story, ASecondVoteComesWithTheStepThatClearedTheFirst) {
+  wake(2, {done(R"("role":"candidate","term":1,"votedFor":"n2")")});
+  wake(2, {done(R"("role":"follower","votedFor":null)")});
+  wake(1, {done(R"("role":"leader","term":1)")});
+  now += milliseconds(1);
+  wake(2, {done(R"("votedFor":"n3")")});
+  fail({2, 3});
+  EXPECT_NE(told(2).at(0).find("clears its vote"), std::string::npos) << told(2).at(0);
+}
+
 TEST_F(Story, FoldsRepeatedElections) {
   for (int term = 1; term <= 30; ++term, now += milliseconds(200)) {
     wake(1, {done(fmt::format(R"("role":"candidate","term":{})", term))});

@@ -49,6 +49,58 @@ bool isLostBy(const Event& event, trace::Lost why) {
   return lost && lost->why == why;
 }
 
+struct Outsiders {
+  ServerId leader;
+  ServerId laggard;
+  ServerId rival;
+};
+
+// A rival that is cut off asks for votes in each term. A stopped server lags, so that no entry of a
+// winner keeps it from voting for the rival.
+Outsiders shutOutTwo(Trial& trial) {
+  const ServerSet all = trial.all();
+  const ServerId laggard = oneOf(trial, all - ServerSet{replicate(trial)});
+  trial.partition({all - ServerSet{laggard}});
+  trial.stop({laggard});
+  const ServerId leader = replicate(trial);
+  const ServerId rival = oneOf(trial, all - ServerSet{laggard, leader});
+  trial.partition({all - ServerSet{laggard, rival}});
+  trial.wait(trial.timeouts(4));
+  return {leader, laggard, rival};
+}
+
+// The rival's requests reach those that have elected another.
+bool askVotersLate(Trial& trial) {
+  const Outsiders two = shutOutTwo(trial);
+  trial.resume({two.laggard});
+  const ServerSet group = trial.all() - ServerSet{two.leader, two.rival};
+  if (!electAny(trial, group)) return false;
+  trial.until(trial.ms(120), [&] { return trial.state(two.laggard).votedFor == ServerId(0); });
+  bool copied = trial.giveCopies({two.laggard, two.rival});
+  for (const ServerId id : group - ServerSet{two.laggard}) {
+    copied |= trial.giveCopies({id, two.rival});
+  }
+  recover(trial);
+  return copied;
+}
+
+// They reach a candidate that has lost, and follows the winner of its term.
+void askLoserLate(Trial& trial) {
+  const Outsiders two = shutOutTwo(trial);
+  const ServerSet group = trial.all() - ServerSet{two.laggard, two.rival};
+  trial.partition({});
+  trial.wait(trial.timeouts(1));  // deposes the leader
+  if (const std::optional<ServerId> winner = electAny(trial, group)) {
+    const State& loser = trial.state(two.laggard);
+    trial.resume({two.laggard});
+    trial.until(trial.timeouts(4), [&] { return loser.term >= trial.state(*winner).term; });
+    trial.partition({group | ServerSet{two.laggard}});
+    trial.until(trial.ms(120), [&] { return loser.role == RoleName::Follower; });
+    trial.giveCopies({two.laggard, two.rival});
+  }
+  recover(trial);
+}
+
 }  // namespace
 
 bool testPartitions(Trial& trial) {
@@ -115,24 +167,10 @@ bool testOldMessages(Trial& trial) {
   return copied;
 }
 
-// A rival that is cut off asks for votes in each term. Its requests arrive when another has won.
-// One voter lags, so that no entry of the winner keeps it from voting for the rival.
 bool testLateRequest(Trial& trial) {
-  const ServerSet all = trial.all();
-  const ServerId laggard = oneOf(trial, all - ServerSet{replicate(trial)});
-  trial.partition({all - ServerSet{laggard}});
-  trial.stop({laggard});
-  const ServerId first = replicate(trial);
-  const ServerId rival = oneOf(trial, all - ServerSet{laggard, first});
-  trial.partition({all - ServerSet{laggard, rival}});
-  trial.wait(trial.timeouts(4));
-  trial.resume({laggard});
-  const ServerSet group = all - ServerSet{first, rival};
-  if (!electAny(trial, group)) return false;
-  trial.until(trial.ms(120), [&] { return trial.state(laggard).votedFor == ServerId(0); });
-  bool copied = trial.giveCopies({laggard, rival});
-  for (const ServerId id : group - ServerSet{laggard}) copied |= trial.giveCopies({id, rival});
-  recover(trial);
+  const bool copied = askVotersLate(trial);
+  // With pre-vote, nobody stands in vain. So this part need not take effect.
+  if (copied && trial.tellsRoles()) askLoserLate(trial);
   return copied;
 }
 

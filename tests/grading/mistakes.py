@@ -66,6 +66,12 @@ MISTAKES = {
         ("self.become_follower()\n        self.reset_election_timer()\n",
          "self.become_follower()\n        self.reset_election_timer()\n"
          "        self.voted_for = None\n        self.store_term_and_vote()\n")),
+    "7b": mistake(
+        "a candidate that loses clears its vote", "one vote", "5.2",
+        ("self.become_follower()\n        self.reset_election_timer()\n",
+         'if self.role == "candidate":\n'
+         "            self.voted_for = None\n            self.store_term_and_vote()\n"
+         "        self.become_follower()\n        self.reset_election_timer()\n")),
     "8": mistake(
         "a candidate does not record its own vote", "one vote, one leader", "5.2",
         ("self.voted_for = self.name", "self.voted_for = None")),
