@@ -101,6 +101,14 @@ class Trouble(unittest.TestCase):
     def test_a_done_that_is_not_flushed(self):
         self.failure("""out = open(1, "w"); out.write('{"type":"done"}\\n'); input()""", "flush")
 
+    def test_many_short_sleeps_in_steps_that_it_finishes(self):
+        command = python("""import time
+while True: time.sleep(0.5); print('{"type":"done"}'); input()""")
+        done = run("--", *command, folder=self.folder)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("sleeps in its steps", done.stdout)
+        self.assertNotIn("does not finish", done.stdout)
+
     def test_the_children_of_a_program_that_ends(self):
         self.failure(FAMILY + "sys.exit(4)", "ended with exit code 4")
 

@@ -133,17 +133,15 @@ void Cluster::take(Time now, Step step, Server& mirror, Effects& out) {
   keepStored(its);
   step.before = step.after = its.state;
   std::optional<Trouble> trouble = its.process->step(step.asked, record_.servers, step.answer);
-  if (trouble) {
-    its.process.reset();
-    step.answer.done = false;
-  } else {
+  if (trouble) its.process.reset();
+  if (step.answer.done) {
     if (step.answer.ready) its.reusable = step.answer.ready->reusable;
     step.after = its.state = mergedState(its.state, step.answer.state);
     step.answer.state = {};  // each step would keep a copy of the log
     mirrorState(its.state, mirror);
     note(now, step, out);
     schedule(now, step);
-    trouble = flood(now, step);
+    if (!trouble) trouble = flood(now, step);
     its.latest = record_.events.size();
   }
   add(now, std::move(step));
