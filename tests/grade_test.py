@@ -207,10 +207,10 @@ class Reports(Grading):
                          failure["repeat"], *(each["sentence"] for each in failure["events"])):
                 self.assertIn(words(part), words(told))
 
-    def test_a_skipped_test_spoils_no_pass(self):
+    def test_a_run_whose_tests_are_all_skipped_is_no_pass(self):
         program = self.idle("print(json.dumps({'type': 'ready', 'links': 'ordered'}))")
         done = self.call("--topic", "disorder", "--junit", "results.xml", "--", *program)
-        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertEqual(done.returncode, 3, done.stdout)
         why = self.junit().find(".//skipped").get("message")
         self.assertIn("ordered links", why)
         self.assertRegex(words(done.stdout), f"skipped disorder .* {why}")

@@ -124,7 +124,7 @@ Grade gradeOf(const grade::Report& report) {
   if (report.cannotStart) return Grade::CannotStart;
   if (report.failure || has(grade::Outcome::Failed)) return Grade::Failed;
   const bool isOpen = has(grade::Outcome::Inconclusive) || has(grade::Outcome::NotRun);
-  return isOpen ? Grade::Inconclusive : Grade::Passed;
+  return isOpen || !has(grade::Outcome::Passed) ? Grade::Inconclusive : Grade::Passed;
 }
 
 Seeds seedsToGrade(const Options& options) {

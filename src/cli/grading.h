@@ -21,7 +21,7 @@ struct Graded {
 
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
 
-// Skipped tests do not spoil a pass.
+// Skipped tests do not spoil a pass, but a pass needs a test that has run.
 Grade gradeOf(const grade::Report& report);
 // The seeds of each test.
 Seeds seedsToGrade(const Options& options);
