@@ -44,7 +44,8 @@ std::optional<std::size_t> promptOf(const Record& record, const Narration& narra
 
 // What a second vote follows: the step in which its server last voted, or cleared its vote.
 std::optional<std::size_t> earlierVoteOf(const Record& record, const Narration& narration) {
-  if (!narration.culprit || record.finding->rule != rule::oneVote.name) return std::nullopt;
+  if (!narration.culprit || !record.finding) return std::nullopt;
+  if (record.finding->rule != rule::oneVote.name) return std::nullopt;
   const ServerId voter = narration.passages[*narration.culprit].server;
   for (std::size_t i = *narration.culprit; i-- > 0;) {
     const Passage& passage = narration.passages[i];
