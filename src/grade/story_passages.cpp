@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "grade/words.h"
 #include "text/text.h"
 
 namespace raft::grade::story {

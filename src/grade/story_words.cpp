@@ -161,12 +161,6 @@ std::string excerpt(std::string_view bytes, std::uint32_t most) {
   return text::shortened(trace::withoutControls(bytes.substr(0, std::size_t{4} * most + 4)), most);
 }
 
-std::string namesOf(const ServerSet& servers) {
-  std::vector<std::string> names;
-  for (ServerId server : servers) names.push_back(nameOf(server));
-  return text::andList(names);
-}
-
 const Rpc* rpcOf(const SendLine& line) {
   return line.rpc && line.rpc->flaw.empty() ? &*line.rpc : nullptr;
 }

@@ -17,8 +17,6 @@ std::string timeText(Time time);
 
 // A text of the program, cut after `most` columns.
 std::string excerpt(std::string_view bytes, std::uint32_t most);
-// "n1 and n3".
-std::string namesOf(const ServerSet& servers);
 
 // Its Rpc if it has the paper's form; otherwise null.
 const Rpc* rpcOf(const SendLine& line);
