@@ -184,6 +184,16 @@ class Why(Cli):
             done = run("why", path, "--at", time, "Why is A not leader?")
             self.assertTrue(done.stdout.startswith(head), done.stdout)
 
+    def test_json_has_the_words_of_the_answer(self):
+        words = ("why", self.file("my.yaml", FAILS), "--at", "5ms", "Why is A not leader?")
+        done = run(*words, "--json")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        told = json.loads(done.stdout)
+        self.assertEqual((told["question"], told["time"]), (words[-1], 5000))
+        self.assertEqual(f"At 5 ms, {told['verdict']}: {' '.join(told['answer'])}".split(),
+                         run(*words).stdout.split())
+        self.refused(run(*words[:-1], "A is leeder", "--json"), "did you mean")
+
     def test_what_cannot_be_answered_is_refused(self):
         path = self.file("my.yaml", FAILS)
         self.refused(run("why", path), "why needs a scenario and a condition, such as: raftlab why")

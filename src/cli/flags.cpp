@@ -248,6 +248,7 @@ void addWhy(CLI::App& why, Options& options) {
   add(why, "file", "FILE CONDITION", options.files, "A scenario, and the condition to explain");
   addTime(why, "--at", options.run.until, "At this time of the run (default: at its end)");
   addSeed(why, options);
+  why.add_flag("--json", options.json, "Print the question and its answer as one JSON object");
   addPage(why, options);
 }
 

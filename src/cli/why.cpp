@@ -1,3 +1,4 @@
+#include "cli/json_line.h"
 #include "cli/load.h"
 #include "cli/options.h"
 #include "cli/play.h"
@@ -39,6 +40,13 @@ int why(const Options& options) {
       scenario::isQuestion(asked, cast)
           ? is.verdict
           : fmt::format("\"{}\" {}", condition.value->text, is.holds ? "holds" : "does not hold");
+  if (options.json) {
+    printJson({{"question", asked},
+               {"time", run.world().now().count()},
+               {"verdict", head},
+               {"answer", is.answer}});
+    return exitHolds;
+  }
   print(options.style().bold(
       options.shown(fmt::format("At {}, {}:\n", scenario::durationText(run.world().now()), head))));
   for (const std::string& sentence : is.answer) {
