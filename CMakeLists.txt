@@ -98,6 +98,7 @@ if(RAFTLAB_BUILD_PROGRAM)
                       raft
                 PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
+  include(RaftlabDemo)
 endif()
 include(RaftlabServer)
 if(RAFTLAB_FUZZERS)

@@ -4,6 +4,7 @@
 #   *_test_support.cpp    go to a library that the tests of this floor and of those above it link;
 #   *_fuzz.cpp            are fuzzers, which are built apart;
 #   main.cpp              becomes the floor's PROGRAM;
+#   *_main.cpp            are further programs, which are built apart;
 #   everything else       is the library.
 #
 # Files are found by name: a new file needs no line here, and a floor without sources is skipped. A
@@ -85,7 +86,7 @@ function(raftlab_floor name)
   list(FILTER support INCLUDE REGEX "_test_support\\.cpp$")
   set(main ${sources})
   list(FILTER main INCLUDE REGEX "/main\\.cpp$")
-  list(FILTER sources EXCLUDE REGEX "(_test|_test_support|_fuzz|/main)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "(_test|_test_support|_fuzz|[/_]main)\\.cpp$")
   list(FILTER headers EXCLUDE REGEX "_test_support\\.h$")
   if(NOT sources AND NOT headers)
     return()

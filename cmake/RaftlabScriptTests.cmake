@@ -91,6 +91,11 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/tells_the_demo
                       COMMAND ${RAFTLAB_PYTHON} tests/demo_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/challenge_test.py
+                      $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/the_small_program_tells_the_same_demo
+                      COMMAND ${RAFTLAB_PYTHON} tests/demo_program_test.py $<TARGET_FILE:raftlab>
+                              $<TARGET_FILE:raftlab-demo>)
   raftlab_script_test(NAME cli/finds_and_reads_files
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_files_and_opens_a_browser

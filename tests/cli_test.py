@@ -199,7 +199,7 @@ class Why(Cli):
         self.refused(run("why", path), "why needs a scenario and a condition, such as: raftlab why")
         self.refused(run("why", path, "A is leeder"), "did you mean 'A is leader'?")
         self.refused(run("why", path, "A is leader", "--at", "soon"), "--at: 'soon'")
-        self.refused(run("why", "challenge", "A is leader"), "'challenge' names 3 scenarios")
+        self.refused(run("why", "challenge", "A is leader"), "'challenge' names 4 scenarios")
 
 
 class Hunts(Cli):

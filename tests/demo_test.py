@@ -33,8 +33,8 @@ class Demo(Cli):
         done = run("demo", "--width", 80)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertTrue(done.stdout.startswith("Raft keeps the same log"))
-        self.assertLessEqual(len(done.stdout.splitlines()), 130)
-        for once in ("○ follower", "A's election timeout", "3 scenarios: all as expected"):
+        self.assertLessEqual(len(done.stdout.splitlines()), 200)
+        for once in ("○ follower", "A's election timeout", "4 scenarios: all as expected"):
             self.assertEqual(done.stdout.count(once), 1, once)
 
     def test_it_tells_no_checks_but_run_does(self) -> None:
@@ -78,7 +78,7 @@ class Demo(Cli):
         self.assertTrue(told.endswith("2 scenarios: 1 failed\n"), told)
 
     def test_the_next_steps_work(self) -> None:
-        ending = run("demo").stdout.split("3 scenarios: all as expected")[1]
+        ending = run("demo").stdout.split("\nNext, ")[1]
         commands = [shlex.split(line) for line in ending.splitlines() if line.startswith("  ")]
         self.assertEqual([each[:2] for each in commands],
                          [[PROGRAM, "lab"], [PROGRAM, "run"], [PROGRAM, "why"]])

@@ -112,6 +112,19 @@ class Raftlab(Checkout):
             done = run(self.raftlab, command, "--mutant", "slip", "a.yaml")
             self.assertEqual((done.returncode, done.stdout), (0, f"{command} a.yaml\n"))
 
+    def test_a_small_program_plays_the_demo_until_the_whole_one_is_built(self):
+        self.write("src/demo.cpp", MAIN.replace("<< WORD", '<< "small " WORD'))
+        self.write("CMakeLists.txt", CMAKE + "add_executable(raftlab-demo src/demo.cpp)\n")
+        self.assertEqual(run(self.raftlab, "demo").stdout, "small one\n")
+        self.assertFalse((self.root / "build/release/raftlab").exists())
+        later = run(self.raftlab, "demo")
+        self.assertEqual((later.stdout, later.stderr), ("small one\n", ""))
+
+        self.write("src/word.h", '#define WORD "two"\n')
+        self.assertEqual(run(self.raftlab, "demo").stdout, "small two\n")
+        self.assertEqual(run(self.raftlab, "demo", "--ascii").stdout, "two <demo> <--ascii>\n")
+        self.assertEqual(run(self.raftlab, "demo").stdout, "two <demo>\n")
+
     def with_a_server(self):
         self.write("src/server.cpp", MAIN.replace("<< WORD", '<< "server " WORD'))
         self.write("CMakeLists.txt", CMAKE.replace("add_", "if(RAFTLAB_BUILD_PROGRAM)\nadd_") +
@@ -120,15 +133,15 @@ class Raftlab(Checkout):
 
     def test_the_server_and_the_program_are_built_apart(self):
         self.with_a_server()
-        self.assertEqual(run(self.raftlab, "demo").stdout, "one <demo>\n")
+        self.assertEqual(run(self.raftlab, "list").stdout, "one <list>\n")
         self.assertFalse((self.root / "build/release/raftlab-server").exists())
         self.assertEqual(run(self.raftlab, "cluster", "a b").stdout, "server one <cluster> <a b>\n")
-        for words, out in (("demo", "one <demo>"), ("help serve", "server one <serve> <--help>")):
+        for words, out in (("list", "one <list>"), ("help serve", "server one <serve> <--help>")):
             later = run(self.raftlab, *words.split())
             self.assertEqual((later.stdout, later.stderr), (f"{out}\n", ""))
 
         self.write("src/word.h", '#define WORD "two"\n')
-        self.assertEqual(run(self.raftlab, "demo").stdout, "two <demo>\n")
+        self.assertEqual(run(self.raftlab, "list").stdout, "two <list>\n")
         self.assertEqual(run(self.raftlab, "serve").stdout, "server two <serve>\n")
 
     def test_the_server_needs_none_of_the_packages_of_the_program(self):
@@ -139,7 +152,7 @@ class Raftlab(Checkout):
         self.assertEqual(first.stdout, "server one <cluster>\n", first.stderr)
         self.assertIn("RAFTLAB_BUILD_PROGRAM:UNINITIALIZED=OFF",
                       (self.root / "build/release/CMakeCache.txt").read_text())
-        self.assertEqual(run(self.raftlab, "demo").stdout, "one <demo>\n")
+        self.assertEqual(run(self.raftlab, "list").stdout, "one <list>\n")
 
     def test_each_installs_its_own_packages(self):
         tools = self.commands(*TOOLS, "id=echo 1000", "apt-get=exit 1")

@@ -270,7 +270,7 @@ configure() {
 # build <preset> <seconds> [<target>...]: builds these targets, or all, in build/<preset>, which is
 # configured. <seconds> is for progress(). If the program is among them, the file `built` is newer
 # than all that it was built of, and names this checkout: by that ./raftlab knows. The same holds
-# for the server and `built.server`.
+# for the server and `built.server`, and for the demo and `built.demo`.
 build() {
   local folder=$root/build/$1 log=$root/build/$1/build.log seconds=$2 targets=() code=0 watcher
   shift 2
@@ -291,5 +291,6 @@ build() {
   if [[ " ${*:-all} " =~ " "(all|raftlab-server)" " ]]; then
     cp -p "$folder/built.new" "$folder/built.server"
   fi
+  if [[ " $* " == *" raftlab-demo "* ]]; then cp -p "$folder/built.new" "$folder/built.demo"; fi
   if [[ " ${*:-all} " =~ " "(all|raftlab)" " ]]; then mv "$folder/built.new" "$folder/built"; fi
 }

@@ -13,6 +13,7 @@ no-op: off  # so that the first command has index 1
 network:
   latency: 2 ms
 
+# `raftlab demo` ticks a requirement if all expectations that are marked with it have held.
 steps:
   - when: A is leader in term 1
     expect:
@@ -20,21 +21,22 @@ steps:
   - at: 30 ms
     propose: SetX=10
     expect:
-      - A appends SetX=10
-      - A sends entries to B and C
+      - A appends SetX=10  # shows: commands; example 2, a command
+      - A sends entries to B and C  # shows: AppendEntries
       - log: {A: [1 SetX=10], B and C: []}
-      - committed: {all: 0}  # one of three is no majority
+      # One of three is no majority.
+      - committed: {all: 0}  # shows: commit by a majority
   - at: 32 ms
     expect:
-      - B and C append entry 1
+      - B and C append entry 1  # shows: AppendEntries; example 2, a command
       - B sends an acknowledgement to A
       - C sends an acknowledgement to A
       - log: {all: [1 SetX=10]}
       - committed: {all: 0}  # they hold it, and A does not know yet
   - at: 34 ms
     expect:
-      - A receives an acknowledgement
-      - A commits entry 1
+      - A receives an acknowledgement  # shows: AppendEntries
+      - A commits entry 1  # shows: commit by a majority; example 2, a command
       - A applies SetX=10
       - committed: {A: 1, B and C: 0}
   - when: SetX=10 is applied everywhere
@@ -48,6 +50,6 @@ expect:
   leader: A
   log: {all: [1 SetX=10]}
   committed: {all: [SetX=10]}
-  applied: {all: [SetX=10]}
+  applied: {all: [SetX=10]}  # shows: commands; example 2, a command
 
 until: 120 ms

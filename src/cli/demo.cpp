@@ -1,13 +1,16 @@
-// `raftlab demo`: three short stories for somebody who is new to Raft, and what to try next.
+#include "cli/demo.h"
+
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <string>
 #include <system_error>
+#include <vector>
 
 #include <fmt/format.h>
 
-#include "cli/load.h"
-#include "cli/options.h"
+#include "cli/challenge.h"
+#include "cli/tell.h"
 
 namespace raft::cli {
 namespace {
@@ -16,6 +19,8 @@ constexpr const char* introduction =
     "Raft keeps the same log of commands on several servers, so that a service survives the "
     "failure of some. One server leads. If the others hear nothing from it for a random time, they "
     "elect a new one. (§ cites the Raft paper.)";
+constexpr const char* aboutTheList =
+    "The challenge asks for this. A tick means that the expectations about it held:";
 
 // The tutorial of this installation, or of the checkout that the scenarios belong to.
 std::string tutorial() {
@@ -40,16 +45,48 @@ std::string nextSteps(const Options& options) {
       forShell({options.invoked}), printable(tutorial()));
 }
 
+// Returns nothing after a mistake in any story, and prints it.
+std::vector<Loaded> loadStories(const Options& options) {
+  const Found found = findFiles(options.files);
+  std::vector<Loaded> stories = loadAll(found.files);
+  bool right = stories.size() == found.files.size() + found.missing;
+  for (const Loaded& each : stories) {
+    const std::string wrong = wrongMarks(each);
+    printError(each.warnings + wrong);
+    right = right && wrong.empty();
+  }
+  if (!right) stories.clear();
+  return stories;
+}
+
+std::string paragraph(std::string_view text, const Options& options) {
+  return wrapped(options.shown(text), std::min(options.width, 100U));
+}
+
 }  // namespace
 
-int demo(const Options& options) {
-  Options all = options;
-  all.files = {(shippedScenarios() / "challenge").string()};
-  all.abridged = true;
-  if (!options.html.empty()) return run(all);
-  if (findFiles(all.files).missing != 0) return exitBadInput;
-  print(wrapped(options.shown(introduction), std::min(options.width, 100U)) + "\n");
-  const int code = run(all);
+Options withDemoStories(Options options) {
+  options.files = {(shippedScenarios() / "challenge").string()};
+  options.abridged = true;
+  return options;
+}
+
+int tellDemo(const Options& options) {
+  const Options all = withDemoStories(options);
+  const std::vector<Loaded> stories = loadStories(all);
+  if (stories.empty()) return interrupted() ? exitInterrupted : exitBadInput;
+  print(paragraph(introduction, options) + "\n");
+  std::vector<Mark> marks;
+  std::size_t number = 0;
+  int code = playAll(stories, all, [&](const Loaded& story, const Outcome& outcome) {
+    std::ranges::copy(marksOf(story, ++number, outcome), std::back_inserter(marks));
+  });
+  if (code != exitHolds && code != exitFails) return code;
+  // RAFTLAB_SCENARIOS may name stories of the user's own, which claim nothing.
+  if (!marks.empty()) {
+    print("\n" + paragraph(aboutTheList, options) + checklist(marks, options));
+    if (!isSolved(marks)) code = exitFails;
+  }
   if (code == exitHolds) print("\n" + nextSteps(options));
   return code;
 }

@@ -74,7 +74,7 @@ Outcome play(scenario::Run& run, trace::FactSink* sink, const std::function<bool
       if (!pulse()) break;
     }
   });
-  Outcome out{.result = run.result(), .complete = run.done() || broken};
+  Outcome out{.result = run.result(), .complete = run.done() || broken, .concluded = run.done()};
   std::vector<check::Violation>& violations = out.result.violations;
   if (broken) violations.push_back(*broken);
   if (!violations.empty()) out.ledThere = evidence.of(violations[0].time, violations[0].servers);

@@ -14,6 +14,7 @@ struct Outcome {
   scenario::Result result = {};
   std::vector<trace::Fact> ledThere = {};  // the events that led to the first violation
   bool complete = true;                    // false: it was interrupted
+  bool concluded = false;                  // neither an interruption nor an assertion stopped it
 };
 
 // Sends the facts to `sink`, unless it is null. Calls `pulse` after each event, and stops if it

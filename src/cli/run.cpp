@@ -1,121 +1,16 @@
 // `raftlab run`: one scenario after another, as stories, JSON lines, diagrams or a page.
+#include "cli/demo.h"
 #include "cli/play.h"
+#include "cli/tell.h"
 #include "page/diagram.h"
 #include "page/html.h"
 #include "page/recording.h"
 #include "scenario/language/words.h"
-#include "trace/json.h"
-#include "trace/story.h"
 
 namespace raft::cli {
 namespace {
 
 using scenario::Run;
-
-std::string titleOf(const Loaded& loaded) {
-  return loaded.scenario.title.empty() ? loaded.path : loaded.scenario.title;
-}
-
-// `explained` are the notions that earlier stories have explained. Adds to them.
-Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& explained) {
-  const bool sequel = options.abridged && explained != 0;
-  const std::string& about = loaded.scenario.about;
-  print(options.style().bold(options.shown(titleOf(loaded))) + "\n");
-  if (!about.empty() && !options.abridged) {
-    print("\n" + wrapped(options.shown(about), std::min(options.width, 100u)));
-  }
-  if (!sequel) print("\n");
-  std::string page;
-  trace::Story story({.names = trace::Names(loaded.scenario.names),
-                      .servers = loaded.scenario.world.servers,
-                      .width = options.width,
-                      .colour = options.colour,
-                      .ascii = options.ascii,
-                      .details = options.details,
-                      .explained = explained,
-                      .checks = !options.abridged,
-                      .sequel = sequel},
-                     page);
-  Run run(loaded.scenario, options.run);
-  const Outcome out = play(run, &story, [&] {
-    if (page.size() >= 4000) print(std::exchange(page, {}));
-    return true;
-  });
-  story.finish();
-  explained = story.explained();
-  print(page);
-  if (isRefused(loaded, out.result)) return out;
-  if (!options.abridged || !out.result.passed() || !out.complete) {
-    print("\n" + failureText(loaded, out, options) + taskText(loaded, out) + verdict(out, options));
-  }
-  return out;
-}
-
-// The outcome without the story.
-std::string inShort(const Loaded& loaded, const Outcome& outcome, const Options& options) {
-  const std::string prefix = loaded.path + ": ";
-  return failureText(loaded, outcome, options) + taskText(loaded, outcome, prefix) + prefix +
-         verdict(outcome, options);
-}
-
-Outcome tellJson(const Loaded& loaded, const Options& options) {
-  std::string lines;
-  const trace::Names names(loaded.scenario.names);
-  trace::JsonLines json(names, lines);
-  json.told({.time = Time(0), .what = trace::Said{titleOf(loaded)}});
-  Run run(loaded.scenario, options.run);
-  const Outcome out = play(run, &json, [&] {
-    if (lines.size() >= 60'000) print(std::exchange(lines, {}));
-    return true;
-  });
-  print(lines);
-  if (isRefused(loaded, out.result)) return out;
-  if (!out.result.passed() || !out.complete) {
-    Options aside = options;
-    aside.colour = wantsColour(stderr);
-    aside.width = 100;
-    printError(failureText(loaded, out, aside) + verdict(out, aside));
-  }
-  return out;
-}
-
-int playAll(const std::vector<Loaded>& scenarios, const Options& options) {
-  const Style style = options.style();
-  std::uint64_t failed = 0;
-  std::uint64_t played = 0;
-  trace::Notions explained = 0;
-  bool stopped = false;
-  bool refused = false;
-  for (const Loaded& loaded : scenarios) {
-    Outcome outcome;
-    if (options.json) {
-      outcome = tellJson(loaded, options);
-    } else if (options.quiet) {
-      Run run(loaded.scenario, options.run);
-      outcome = play(run);
-      if (!isRefused(loaded, outcome.result)) print(inShort(loaded, outcome, options));
-    } else {
-      const std::string rule = style.faint(std::string(options.width, '-'));
-      if (played != 0) print(options.abridged ? "\n" : "\n" + rule + "\n\n");
-      outcome = tellStory(loaded, options, explained);
-    }
-    ++played;
-    if (!outcome.result.passed()) ++failed;
-    refused = refused || !outcome.result.tooLarge.empty();
-    stopped = !outcome.complete || interrupted();
-    if (stopped) break;
-  }
-  if (scenarios.size() > 1 && !options.json) {
-    print(fmt::format(
-        "{}{}: {}{}\n", options.quiet ? "" : "\n", trace::counted(played, "scenario"),
-        failed == 0 ? style.good("all as expected") : style.bad(std::to_string(failed) + " failed"),
-        played < scenarios.size() ? fmt::format(", {} not played", scenarios.size() - played)
-                                  : ""));
-  }
-  if (stopped) return exitInterrupted;
-  if (refused) return exitBadInput;
-  return failed == 0 ? exitHolds : exitFails;
-}
 
 // Returns the diagram. Prints a warning if Mermaid will refuse it.
 std::string warnedIfLong(std::string diagram) {
@@ -217,6 +112,10 @@ int run(const Options& options) {
   if (all == scenarios.size() || code == exitInterrupted) return code;
   return refuse("{} of {} files could not be run; the messages at the top say why",
                 all - scenarios.size(), all);
+}
+
+int demo(const Options& options) {
+  return options.html.empty() ? tellDemo(options) : run(withDemoStories(options));
 }
 
 }  // namespace raft::cli

@@ -1,0 +1,141 @@
+#include "cli/tell.h"
+
+#include "trace/json.h"
+#include "trace/story.h"
+
+namespace raft::cli {
+namespace {
+
+// Passes facts on, except those of an election that change nothing: a request that is repeated or
+// meets a server that is down, and an answer that does not decide.
+class WithoutAsides final : public trace::FactSink {
+ public:
+  explicit WithoutAsides(trace::FactSink& sink) : sink_(sink) {}
+  void told(const trace::Fact& fact) override {
+    if (!isAside(fact)) sink_.told(fact);
+  }
+
+ private:
+  static bool isAside(const trace::Fact& fact) {
+    if (const auto* asked = fact.as<trace::VotesRequested>()) return asked->again;
+    if (const auto* vote = fact.as<VoteCounted>()) return vote->votes.size() < vote->need;
+    const auto* lost = fact.as<trace::MessageLost>();
+    return lost != nullptr && lost->why == trace::Lost::ReceiverDown &&
+           std::holds_alternative<RequestVote::Request>(lost->envelope.message);
+  }
+
+  trace::FactSink& sink_;
+};
+
+// `explained` are the notions that earlier stories have explained. Adds to them.
+Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& explained) {
+  const bool sequel = options.abridged && explained != 0;
+  const std::string& about = loaded.scenario.about;
+  print(options.style().bold(options.shown(titleOf(loaded))) + "\n");
+  if (!about.empty() && !options.abridged) {
+    print("\n" + wrapped(options.shown(about), std::min(options.width, 100u)));
+  }
+  if (!sequel) print("\n");
+  std::string page;
+  trace::Story story({.names = trace::Names(loaded.scenario.names),
+                      .servers = loaded.scenario.world.servers,
+                      .width = options.width,
+                      .colour = options.colour,
+                      .ascii = options.ascii,
+                      .details = options.details,
+                      .explained = explained,
+                      .checks = !options.abridged,
+                      .sequel = sequel},
+                     page);
+  scenario::Run run(loaded.scenario, options.run);
+  WithoutAsides shortened(story);
+  trace::FactSink* sink = &story;
+  if (options.abridged && !options.details) sink = &shortened;
+  const Outcome out = play(run, sink, [&] {
+    if (page.size() >= 4000) print(std::exchange(page, {}));
+    return true;
+  });
+  story.finish();
+  explained = story.explained();
+  print(page);
+  if (isRefused(loaded, out.result)) return out;
+  if (!options.abridged || !out.result.passed() || !out.complete) {
+    print("\n" + failureText(loaded, out, options) + taskText(loaded, out) + verdict(out, options));
+  }
+  return out;
+}
+
+Outcome tellJson(const Loaded& loaded, const Options& options) {
+  std::string lines;
+  const trace::Names names(loaded.scenario.names);
+  trace::JsonLines json(names, lines);
+  json.told({.time = Time(0), .what = trace::Said{titleOf(loaded)}});
+  scenario::Run run(loaded.scenario, options.run);
+  const Outcome out = play(run, &json, [&] {
+    if (lines.size() >= 60'000) print(std::exchange(lines, {}));
+    return true;
+  });
+  print(lines);
+  if (isRefused(loaded, out.result)) return out;
+  if (!out.result.passed() || !out.complete) {
+    Options aside = options;
+    aside.colour = wantsColour(stderr);
+    aside.width = 100;
+    printError(failureText(loaded, out, aside) + verdict(out, aside));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string titleOf(const Loaded& loaded) {
+  return loaded.scenario.title.empty() ? loaded.path : loaded.scenario.title;
+}
+
+std::string inShort(const Loaded& loaded, const Outcome& outcome, const Options& options) {
+  const std::string prefix = loaded.path + ": ";
+  return failureText(loaded, outcome, options) + taskText(loaded, outcome, prefix) + prefix +
+         verdict(outcome, options);
+}
+
+int playAll(const std::vector<Loaded>& scenarios, const Options& options,
+            const std::function<void(const Loaded&, const Outcome&)>& afterEach) {
+  const Style style = options.style();
+  std::uint64_t failed = 0;
+  std::uint64_t played = 0;
+  trace::Notions explained = 0;
+  bool stopped = false;
+  bool refused = false;
+  for (const Loaded& loaded : scenarios) {
+    Outcome outcome;
+    if (options.json) {
+      outcome = tellJson(loaded, options);
+    } else if (options.quiet) {
+      scenario::Run run(loaded.scenario, options.run);
+      outcome = play(run);
+      if (!isRefused(loaded, outcome.result)) print(inShort(loaded, outcome, options));
+    } else {
+      const std::string rule = style.faint(std::string(options.width, '-'));
+      if (played != 0) print(options.abridged ? "\n" : "\n" + rule + "\n\n");
+      outcome = tellStory(loaded, options, explained);
+    }
+    if (afterEach) afterEach(loaded, outcome);
+    ++played;
+    if (!outcome.result.passed()) ++failed;
+    refused = refused || !outcome.result.tooLarge.empty();
+    stopped = !outcome.complete || interrupted();
+    if (stopped) break;
+  }
+  if (scenarios.size() > 1 && !options.json) {
+    print(fmt::format(
+        "{}{}: {}{}\n", options.quiet ? "" : "\n", trace::counted(played, "scenario"),
+        failed == 0 ? style.good("all as expected") : style.bad(std::to_string(failed) + " failed"),
+        played < scenarios.size() ? fmt::format(", {} not played", scenarios.size() - played)
+                                  : ""));
+  }
+  if (stopped) return exitInterrupted;
+  if (refused) return exitBadInput;
+  return failed == 0 ? exitHolds : exitFails;
+}
+
+}  // namespace raft::cli
