@@ -26,6 +26,7 @@ raftlab_script_test(
                            docs/questions.md docs/measure.md CONTRIBUTING.md)
 raftlab_script_test(
   NAME house/readme_refuses COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
+raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
 raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
 raftlab_script_test(

@@ -15,6 +15,9 @@ why=$(why_no_bootstrap)
 # Mounts in a namespace of our own end with us, however we end.
 if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0"; fi
 
+listed=$(python3 tools/readme_test.py --list) || refuse "it needs python3 to read the README" 3
+mapfile -t commands <<<"$listed"
+
 place=$(mktemp -d)
 bare=$place/root
 other=$place/other
@@ -88,7 +91,6 @@ git ls-files -z --others --exclude-standard | xargs -0 -r cp -a --parents -t "$b
 cp -a --one-file-system "$bare" "$other"
 mount_in "$other"
 
-mapfile -t commands < <(sed -n 's/^\$ //p' README.md)
 for command in "${commands[@]}"; do
   if [[ -n $cluster && $command != redis-cli* ]]; then stop_cluster; fi
   case $command in

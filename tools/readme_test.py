@@ -1,6 +1,7 @@
 """Runs the commands that pages show, and compares what they print with what the pages show.
 
 usage: readme_test.py [FILE...]     README.md if no file is named
+       readme_test.py --list        all commands of README.md, also those that are not run
        readme_test.py --self-test
 
 The commands of a page run one after another, in a folder of their own that looks like the checkout.
@@ -10,6 +11,8 @@ below it, if any, are what it prints on its standard output. A line `...` stands
 `...` within a line for any words. A command must succeed, or exit as a comment right above the
 block says: <!-- exits: 1 -->. A block right below <!-- not run: REASON --> is left out. A fenced
 block of another kind is only shown. Right below <!-- file: NAME --> it is also written to the file.
+In a table right below <!-- run: the commands of this table -->, each cell that is code alone is a
+command.
 
 `./raftlab cluster` keeps running while the next commands begin with `redis-cli`, and then gets
 Ctrl-C. These commands run only so: by themselves, they would reach a server of the user.
@@ -28,6 +31,7 @@ import readme_cluster
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SKIPPED = 77
+TABLE_NOTE = "<!-- run: the commands of this table -->"
 SECONDS = 500  # the first ./raftlab builds
 # A program should print the same for everybody who reads the page.
 ENVIRONMENT = {**os.environ, "COLUMNS": "80", "NO_COLOR": "1", "LC_ALL": "C.UTF-8"}
@@ -79,6 +83,8 @@ def steps(text):
                 left_out.append(f"{number}: {reason[1]}")
             else:
                 fence = "run"
+        elif line.startswith("|") and note == TABLE_NOTE:
+            found += [Command(number, cell) for cell in re.findall(r"\| `([^`]+)` (?=\|)", line)]
         elif line.strip():
             note = line
     return found, left_out
@@ -88,6 +94,11 @@ def commands(text):
     """The commands alone."""
     found, left_out = steps(text)
     return [each for each in found if isinstance(each, Command)], left_out
+
+
+def all_commands(text):
+    """The text of each command, whether it is left out or not."""
+    return [each.text for each in commands(re.sub(r"<!-- not run: .+ -->", "", text))[0]]
 
 
 def fits(expected, printed):
@@ -212,6 +223,19 @@ class SelfTest(unittest.TestCase):
         self.assertEqual((code, out.split("\n")[0]), (0, "page.md:2: slow (not run)"))
         self.assertIn("0 commands", out)
 
+    def test_the_commands_of_a_marked_table_are_run(self):
+        table = "| to | type |\n|---|---|\n| see `x` | `true` |\n| fail | `exit 1` |\n"
+        code, out = self.check(f"{TABLE_NOTE}\n{table}\nand\n\n{table}")
+        self.assertEqual(code, 1)
+        self.assertIn("page.md:5: `exit 1` exits with 1", out)
+        self.assertIn("2 commands, 1 of them", out)
+
+    def test_the_list_has_each_readers_command_and_those_that_are_not_run(self):
+        listed = all_commands((ROOT / "README.md").read_text("utf-8"))
+        self.assertEqual([" ".join(each.split()[:2]) for each in listed[:5]],
+                         ["./raftlab demo", "./raftlab grade", "./dev runtime", "./raftlab cluster",
+                          "./dev test"])
+
     def test_a_note_counts_for_the_block_below_alone(self):
         text = "<!-- not run: slow -->\n```sh\n$ true\n```\nand\n```sh\n$ exit 1\n```\n"
         self.assertEqual(self.check(text)[0], 1)
@@ -254,6 +278,9 @@ class SelfTest(unittest.TestCase):
 def main(arguments):
     if arguments == ["--self-test"]:
         unittest.main(argv=[sys.argv[0]])
+    if arguments == ["--list"]:
+        print("\n".join(all_commands((ROOT / "README.md").read_text("utf-8"))))
+        return 0
     paths = [pathlib.Path(each) for each in arguments] or [ROOT / "README.md"]
     missing = [path.name for path in paths if not path.is_file()]
     if missing:

@@ -1,0 +1,46 @@
+"""Checks the README's table from the challenge's requirements to the functions that meet them."""
+
+import pathlib
+import re
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+
+
+def rows() -> list[list[str]]:
+    """The cells of each row below the heading."""
+    table = (ROOT / "README.md").read_text("utf-8").split("\n| requirement |")[1].split("\n\n")[0]
+    return [line.strip("| ").split(" | ") for line in table.splitlines()[2:]]
+
+
+def defines(source: str, function: str) -> bool:
+    """`function` is a qualified name, perhaps with the type of its first parameter in brackets."""
+    start = function.removesuffix(")") if "(" in function else function + "("
+    return re.search(rf"(?m)^(?:[^/\s].* )?{re.escape(start)}[^;]*\{{", source) is not None
+
+
+class Requirements(unittest.TestCase):
+    def test_each_function_is_defined_in_the_linked_file(self) -> None:
+        for requirement, functions in rows():
+            links = re.findall(r"\[`([^`]+)`\]\((src/[^)]+)\)", functions)
+            self.assertEqual(len(links), functions.count(", ") + 1, requirement)
+            for function, path in links:
+                self.assertTrue(defines((ROOT / path).read_text("utf-8"), function),
+                                f"README.md names {function}, which {path} does not define")
+
+    def test_the_table_has_the_requirements_of_the_demo(self) -> None:
+        source = (ROOT / "src/cli/challenge.cpp").read_text("utf-8")
+        listed = re.findall(r'"(.+?)"', source.split("requirements = {")[1].split("};")[0])
+        self.assertCountEqual([each for cell, _ in rows() for each in cell.split("; ")],
+                              [each for each in listed if not each.startswith("example ")])
+
+    def test_only_a_definition_counts(self) -> None:
+        self.assertTrue(defines("void A::f(int x,\n          int y) {\n", "A::f"))
+        self.assertTrue(defines("void A::on(const B& b) {\n", "A::on(const B&)"))
+        for source in ("// A::f() {\n", "  A::f() {\n", "void A::f();\n{", "void A::fg() {\n"):
+            self.assertFalse(defines(source, "A::f"), source)
+        self.assertFalse(defines("void A::on(const C& c) {\n", "A::on(const B&)"))
+
+
+if __name__ == "__main__":
+    unittest.main()
