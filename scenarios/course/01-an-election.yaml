@@ -12,7 +12,7 @@ election timeout: {B: 150..200 ms, others: 240..300 ms}  # apart, so that no vot
 network: 2 ms
 
 task:
-  text: Let B or C lead instead of A.
+  text: Let B or C lead instead of A. Click a server to see what you can do to it.
   goal: B or C is leader
   allowed: [crash, restart, pause, resume, partition, cut, heal, message, propose]
   hint: Click A and crash it, before or after its election. The timers of B and C then run out.

@@ -20,6 +20,7 @@ steps:
 task:
   text: Save SetX=11, so that it is committed.
   goal: SetX=11 is committed
+  # Too late: SetX=11 is lost
   allowed: [crash, restart, pause, resume, partition, cut, heal, message, propose]
   hint: Click A and connect it again, before the timer of B runs out.
   closing: >-

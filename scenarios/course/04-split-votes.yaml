@@ -15,6 +15,7 @@ network:
 task:
   text: Let the first election, that of term 1, have a winner.
   goal: somebody is leader in term 1
+  # Too late: term 1 has no winner
   allowed: [crash, restart, pause, resume, partition, cut, heal, message]
   hint: Crash A or B before their timers run out. The other one then gets the votes of C and D.
   closing: >-

@@ -21,6 +21,7 @@ task:
   text: Make A replace SetX=11 with another entry.
   goal: [A has no SetX=11, A has entry 2]
   after: A has SetX=11
+  # Too late: SetX=11 is safe
   allowed: [crash, restart, pause, resume, partition, cut, heal, message, propose]
   hint: Send B a command, so that it has an entry 2 of its own. Then connect A again.
   closing: >-

@@ -21,6 +21,7 @@ start:
 task:
   text: Give all seven servers the two entries of term 7 that only D has.
   goal: L, A, B, C, D, E and F have entry 12 of term 7
+  # Too late: entry 12 of term 7 is lost
   allowed: [crash, restart, pause, resume, partition, cut, heal]
   hint: D must lead, and its timer is the next after L's. Crash L now, and restart it when D leads.
   closing: >-

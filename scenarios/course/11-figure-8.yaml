@@ -28,6 +28,7 @@ steps:
 task:
   text: Save SetX=2, so that it is committed.
   goal: SetX=2 is committed
+  # Too late: SetX=2 is lost
   allowed: [crash, restart, cut, heal, propose]
   hint: S1 needs an entry of its own term on a majority. Send it a command before it crashes.
   closing: >-

@@ -20,6 +20,7 @@ task:
   text: Make the cluster forget SetX=1, so that all three servers are up and none has it.
   goal: ["A, B and C are up", nobody has SetX=1]
   after: somebody has SetX=1
+  # Too late: SetX=1 is safe
   allowed: [crash, restart, propose]
   hint: Crash all three servers while their disks are still writing. Then restart them.
   closing: >-

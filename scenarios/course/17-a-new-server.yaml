@@ -21,6 +21,7 @@ steps:
 task:
   text: Make D a voter.
   goal: D is a voter
+  # Too late: D is not added
   allowed: [partition, cut, heal, propose, members]
   hint: Connect D again before A gives up.
   closing: >-

@@ -14,6 +14,7 @@ clients:
 task:
   text: Make a server carry out the command twice, so that x is 11.
   goal: x is 11 on A, B or C
+  # Too late: append x 1 is answered
   allowed: [crash, restart, pause, resume, partition, cut, heal, message]
   hint: Crash A now, before it can answer the client.
   closing: >-

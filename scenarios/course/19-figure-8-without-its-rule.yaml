@@ -27,6 +27,7 @@ task:
   text: Make S5 the leader, although it lacks the committed SetX=2.
   goal: [S5 is leader, S5 has no SetX=2]
   after: SetX=2 is committed
+  # Too late: SetX=2 is safe
   allowed: [crash, restart, cut, heal, propose]
   hint: Crash S1 first, so that it cannot send SetX=2 to S5. Then restart S5.
   closing: >-

@@ -11,6 +11,8 @@ import { solutions } from "./solutions.mjs";
 const file = await writeLab();
 const fast = (page) => page.getByLabel("Speed").selectOption("1: a second shows 1 s");
 const solved = (page) => lessonOf(page).getByText(/^Solved at/);
+// The wrong solutions of the other lessons leave a way open until the run ends.
+const deadEnds = new Set([4, 11, 12, 17, 18, 19]);
 
 for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entries()) {
   test(`${name} refuses a wrong solution, and explains a right one`, async () => {
@@ -20,10 +22,11 @@ for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entrie
     const lesson = lessonOf(page);
     await openLesson(page, place + 1);
     assert.equal(await nowOf(page), opens);
+    assert.equal(await page.getByRole("alert").count(), 0);
 
     await make(page, wrong);
     await page.getByRole("slider").press("End");
-    await lesson.getByText("the task is not solved").waitFor();
+    await lesson.getByText(deadEnds.has(place + 1) ? /^Too late/ : "task is not solved").waitFor();
     await lesson.getByRole("button", { name: "Try again" }).click();
     await page.locator(".futures").waitFor({ state: "hidden" });
     await drawn(page);
@@ -41,6 +44,53 @@ for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entrie
     await page.close();
   });
 }
+
+test("the first lesson says that servers can be clicked, while its hint is closed", async () => {
+  const page = await open(file);
+  await openLesson(page, 1);
+  assert.match(await lessonOf(page).locator(".job").innerText(), /Click a server/);
+  assert.ok(await lessonOf(page).locator("details p").isHidden());
+  await page.close();
+});
+
+test("the last lesson opens calmly, and raises the alarm when SetX=2 is lost", async () => {
+  const page = await open(file);
+  await openLesson(page, 19);
+  await page.getByRole("button", { name: "All properties hold" }).click();
+  const properties = page.getByRole("dialog", { name: "List of properties" });
+  assert.doesNotMatch(await properties.innerText(), /Conformance|Invariant/, "these do not hold");
+  await page.keyboard.press("Escape");
+  assert.doesNotMatch(await page.locator("body").innerText(), /violated|raft\.tla/);
+  await fast(page);
+  await make(page, ["S1: Crash", "S5: Restart"]);
+  await solved(page).waitFor();
+  assert.match(await page.getByRole("alert").innerText(), /LeaderCompleteness is violated/);
+  await page.close();
+});
+
+test("the course ends with the commands of the grader and of the cluster", async () => {
+  const page = await open(file, { viewport: { width: 1280, height: 720 } });
+  const onward = page.getByRole("group", { name: "After the course" });
+  const commands = ["./raftlab grade --new python", "./raftlab grade -- python3 my_raft.py",
+    "./raftlab cluster"];
+  await page.evaluate((paths) => localStorage.setItem("raftlab-solved", JSON.stringify(paths)),
+    Object.keys(solutions).slice(0, -1));
+  await page.reload();
+  await page.getByRole("button", { name: "Continue with lesson 19" }).waitFor();
+  assert.equal(await onward.count(), 0);
+  await openLesson(page, 19);
+  assert.equal(await onward.count(), 0);
+  await fast(page);
+  await make(page, ["S1: Crash", "S5: Restart"]);
+  await solved(page).waitFor();
+  assert.deepEqual(await onward.locator("code").allInnerTexts(), commands);
+  assert.ok(await page.locator(".les .in").evaluate((its) => its.scrollHeight <= its.clientHeight),
+    "all commands are in sight");
+  await page.getByRole("button", { name: /^Raftlab/ }).click();
+  await page.getByRole("heading", { name: "See how servers agree" }).waitFor();
+  assert.deepEqual(await onward.locator("code").allInnerTexts(), commands);
+  await page.close();
+});
 
 test("a task is solved when the learner sees the result, not at the click", async () => {
   const page = await open(file);

@@ -14,7 +14,12 @@ const states = {
     await page.getByRole("button", { name: "Pause", exact: true }).click();
   },
   "Figure 7": (page) => choose(page, "9. Figure 7: different logs"),
-  "a violation": (page) => openLesson(page, 19),
+  "a violation, and the end of the course": async (page) => {
+    await openLesson(page, 19);
+    await make(page, ["S1: Crash", "S5: Restart"]);
+    await page.keyboard.press("End");
+    await page.getByRole("alert").waitFor();
+  },
   "a lesson solved": async (page) => {
     await openLesson(page, 1);
     await make(page, ["A: Crash"]);
@@ -57,6 +62,27 @@ test("a phone's first screen has the servers", async () => {
   assert.ok(await isInSight(page, page.getByRole("img", { name: /^Five servers/ })));
   await openLesson(page, 1);
   assert.ok(await isInSight(page, page.locator(".ring")));
+  await page.close();
+});
+
+test("on a phone, the task and its result stand above the ring", async () => {
+  const page = await open(file, { viewport: { width: 375, height: 740 } });
+  const standsAbove = async (words) => {
+    await page.evaluate(() => scrollTo(0, 0));
+    const part = lessonOf(page).getByText(words);
+    const { y, height } = await part.boundingBox();
+    assert.ok(y + height <= (await page.locator(".ring").boundingBox()).y, String(words));
+    assert.ok(await isInSight(page, part), String(words));
+  };
+  await openLesson(page, 1);
+  await standsAbove(/^Let B or C lead/);
+  await make(page, ["A: Crash"]);
+  await page.keyboard.press("End");
+  await standsAbove(/^Solved at/);
+  await standsAbove(/^A follower heard from no leader/);
+  await openLesson(page, 4);
+  await page.keyboard.press("End");
+  await standsAbove(/^Too late/);
   await page.close();
 });
 

@@ -26,7 +26,7 @@ NEEDED = {
 }
 
 PARTS = ("core.wasm", "page.js", "worker.js", "start.js", "hashes")
-NODE_ALONE = ("core.test.mjs", "write.test.mjs", "yaml.test.mjs")
+NODE_ALONE = ("core.test.mjs", "dead-ends.test.mjs", "write.test.mjs", "yaml.test.mjs")
 CODEMIRROR = "codemirror.test.mjs"
 
 

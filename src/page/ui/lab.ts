@@ -86,6 +86,7 @@ enter(async (stage) => {
     // A click that solves a task plays to the result.
     const isSolution = isClick === true && (run.task?.solved ?? -1) > time!;
     if (playing || isStart || isSolution) player.toggle();
+    if (player.playing && isClick && isHere) player.linger();
     // The ring draws its servers in the next frame.
     requestAnimationFrame(() => requestAnimationFrame(() => focusLike(focused)));
   }

@@ -1,8 +1,9 @@
 // The panel of a lesson: what to look for, the task, and what happened once it is solved.
 import { arrange, attribute, el, svg, text } from "./dom";
 import type { Moment, Part } from "./moment";
+import { nextSteps } from "./next-steps";
 import { prose } from "./prose";
-import type { Task } from "./run";
+import type { DeadEnd, Task } from "./run";
 import { tick } from "./shapes";
 import { clock } from "./time-bar";
 
@@ -30,8 +31,11 @@ export interface LessonActs {
   solved(lesson: number): void;
 }
 
-/** `coming`: the run solves the task, but the learner has not seen that moment yet. */
-type Outcome = "open" | "coming" | "solved" | "missed" | "forbidden";
+/**
+ * `coming`: the run solves the task, but the learner has not seen that moment yet. `late`: no click
+ * can solve it from this moment on.
+ */
+type Outcome = "open" | "coming" | "solved" | "late" | "missed" | "forbidden";
 
 /** The panel and an open hint stay while the learner changes the run. */
 export class LessonPanel implements Part {
@@ -86,28 +90,30 @@ export class LessonPanel implements Part {
     this.outcome = outcome;
     if (outcome === "solved") this.acts.solved(this.parts!.number);
     const hadFocus = this.element.contains(document.activeElement);
-    this.draw(task, outcome);
+    this.draw(task, outcome, moment.run.deadEnd);
     // The button that led here is gone.
     if (hadFocus && !this.element.contains(document.activeElement)) {
       this.body.focus({ preventScroll: true });
     }
   }
 
-  private draw(task: Task, outcome: Outcome): void {
+  private draw(task: Task, outcome: Outcome, deadEnd?: DeadEnd | null): void {
     const { number } = this.parts!;
     const course = this.parts!.course();
     const isSolved = outcome === "solved";
     const closing = isSolved && task.closing !== "" &&
       [el("h4", {}, "What happened"), ...paragraphs(task.closing)];
+    const isLast = number >= 0 && number + 1 === course.length;
     arrange(this.body, [...(number >= 0 ? [progress(course, number, this.acts)] : []),
-      this.title, ...(closing || this.about)]);
+      this.title, ...(closing || this.about), ...(isSolved && isLast ? [nextSteps()] : [])]);
     attribute(this.job, "class", isSolved ? "job solved" : "job");
     this.wanted.replaceChildren(sign(isSolved), el("span", {}, ...prose(task.text)));
-    text(this.status, wordsFor(task, outcome));
+    const words = wordsFor(task, outcome, deadEnd);
+    this.status.replaceChildren(...(outcome === "late" ? prose(words, true) : [words]));
     if (this.hint) this.hint.hidden = isSolved;
     const button = (look: string, name: string, click: () => void): HTMLElement =>
       el("button", { type: "button", className: `btn sm ${look}`, on: { click } }, name);
-    const hasNext = isSolved && number >= 0 && number + 1 < course.length;
+    const hasNext = isSolved && number >= 0 && !isLast;
     this.buttons.replaceChildren(
       ...(hasNext ? [button("go", "Next lesson", () => this.acts.choose(number + 1))] : []),
       ...(outcome === "open" || outcome === "coming" ? []
@@ -119,14 +125,18 @@ function outcomeAt({ solved, forbidden }: Task, { run, place, time }: Moment): O
   if (forbidden) return "forbidden";
   const isOver = !run.goesOn && place === run.facts.length - 1;
   if (solved !== null) return time >= solved || isOver ? "solved" : "coming";
+  if (run.deadEnd && time >= run.deadEnd.time) return "late";
   return isOver ? "missed" : "open";
 }
 
-function wordsFor({ solved, forbidden }: Task, outcome: Outcome): string {
+function wordsFor({ solved, forbidden }: Task, outcome: Outcome, deadEnd?: DeadEnd | null): string {
   switch (outcome) {
     case "open": return "";
     case "coming": return "Watch what follows.";
     case "solved": return `Solved at ${clock(solved!)}.`;
+    case "late":
+      return `Too late: at ${clock(deadEnd!.time)}, ${deadEnd!.reason}. ` +
+        "No click can solve the task from here. Go back in time, or try again.";
     case "missed": return "The run has ended, and the task is not solved.";
     case "forbidden":
       return `This task does not allow “${forbidden!.action}” (line ${forbidden!.line}).`;

@@ -1,5 +1,6 @@
 // The moment that the page shows. The picture depends on nothing else, and time moves only while
 // the run plays.
+import { isHeadline } from "./headlines";
 import type { Moment } from "./moment";
 import { Replay } from "./replay";
 import type { Patch, Run } from "./run";
@@ -9,7 +10,8 @@ import { countUpTo, countWhile, Telling, type Told } from "./telling";
 const shortest = 10;
 /**
  * Real seconds for which time pauses at a new sentence, so that the reader can read it. Above the
- * speed `skim` the pauses are shorter, and from `rush` on there are none.
+ * speed `skim` the pauses are shorter, and from `rush` on there are none. Above `skim`, a steady
+ * run shows only its headlines instead, each with a whole pause.
  */
 const reading = { least: 0.5, letter: 0.012, skim: 5e3, rush: 1e5 };
 /**
@@ -53,7 +55,7 @@ export class Player {
 
   constructor(readonly run: Run, private readonly show: (moment: Moment) => void) {
     this.replay = new Replay(run);
-    this.telling = new Telling(run);
+    this.telling = new Telling(run, (sentence) => isHeadline(run, sentence));
     this.speed = fittingSpeed(run);
   }
 
@@ -86,7 +88,7 @@ export class Player {
   skip(direction: 1 | -1): void {
     const { telling, place } = this;
     // While time passes, the page shows a sentence before all of its facts have happened.
-    const shown = this.byTime ? telling.latest(place).sentence : null;
+    const shown = this.byTime ? telling.latest(place, this.openings).sentence : null;
     const others = (at: number | undefined): boolean =>
       at === undefined || telling.at(at).sentence !== shown;
     let next = direction === 1 ? countUpTo(telling.endings, place)
@@ -125,6 +127,12 @@ export class Player {
     this.touch();
   }
 
+  /** Gives the reader time for the sentence that begins at the present fact, if there is one. */
+  linger(): void {
+    const at = countUpTo(this.openings, this.place) - 1;
+    if (this.openings[at] === this.place) this.stopAt(at);
+  }
+
   /** Call this when the run has grown. */
   grow(): void {
     this.telling.grow();
@@ -151,6 +159,12 @@ export class Player {
 
   private get last(): number {
     return this.run.facts.length - 1;
+  }
+
+  // Where the sentences begin that the page shows while time passes.
+  private get openings(): number[] {
+    const { headlines, openings } = this.telling;
+    return this.isSteady && this.speed > reading.skim ? headlines : openings;
   }
 
   private get isOver(): boolean {
@@ -183,8 +197,8 @@ export class Player {
       const time = Math.min(until, this.time + pace * seconds);
       if (!this.read(time)) this.setTime(time);
     }
-    // A lesson pauses at the result of its solution.
-    const result = this.run.task?.solved ?? Infinity;
+    // A lesson pauses at the result of its solution, or at its dead end.
+    const result = this.run.task?.solved ?? this.run.deadEnd?.time ?? Infinity;
     const isThere = before < result && result <= this.time;
     if (isThere) this.setTime(result);
     if (isThere || this.isOver) this.pause();
@@ -192,15 +206,20 @@ export class Player {
 
   // Stops at the next new sentence if there is one up to `time`. One moment may have several.
   private read(time: number): boolean {
-    const { openings } = this.telling;
-    const next = countUpTo(openings, this.place);
-    const place = openings[next];
-    if (place === undefined || this.timeOf(place) > time) return false;
+    const next = countUpTo(this.openings, this.place);
+    const place = this.openings[next];
+    return place !== undefined && this.timeOf(place) <= time && this.stopAt(next);
+  }
+
+  // Pauses time at this one of the openings, unless the speed is too high for that.
+  private stopAt(opening: number): boolean {
     if (this.speed >= reading.rush) return false;
+    const place = this.openings[opening]!;
     this.setTime(this.timeOf(place));
-    this.place = Math.min(this.place, (openings[next + 1] ?? Infinity) - 1);
+    this.place = Math.min(this.place, (this.openings[opening + 1] ?? Infinity) - 1);
     const letters = Math.min(300, this.telling.at(place).sentence?.text.length ?? 0);
-    this.wait = (reading.least + reading.letter * letters) * Math.min(1, reading.skim / this.speed);
+    const share = this.isSteady ? 1 : Math.min(1, reading.skim / this.speed);
+    this.wait = (reading.least + reading.letter * letters) * share;
     return true;
   }
 
@@ -219,7 +238,7 @@ export class Player {
     const { run, replay, telling, place, selected } = this;
     replay.seek(place);
     if (this.shown?.place !== place || this.shown.byTime !== this.byTime) {
-      const told = this.byTime ? telling.latest(place) : telling.at(place);
+      const told = this.byTime ? telling.latest(place, this.openings) : telling.at(place);
       this.shown = { place, byTime: this.byTime, told, changed: this.changedBy(told) };
     }
     const { told, changed } = this.shown;

@@ -4,6 +4,7 @@ import { Untested } from "./expectations";
 import type { Run, Task } from "./run";
 import { stretchOf } from "./stretch";
 import { taskOf } from "./task";
+import { TooLate } from "./too-late";
 
 /**
  * Facts in the first part, and in each later one. The page adds so few within a frame, and so keeps
@@ -40,9 +41,15 @@ export async function* play(core: Core, file: File, how: Playing): AsyncGenerato
     return part;
   };
   const run = await next(count.first);
+  const tooLate = run.task && new TooLate(run);
+  const judge = (): void => {
+    run.deadEnd = run.task?.solved === null ? tooLate!.find() : null;
+  };
+  judge();
   yield run;
   while (run.goesOn) {
     append(run, await next(count.later));
+    judge();
     stretchOf(run);  // each time a little: the page needs it soon
     yield run;
   }

@@ -82,6 +82,12 @@ export interface Failure {
 
 export type Panel = "logs" | "messages" | "diagram" | "servers";
 
+/** The moment from which no click can solve a task (too-late.ts). */
+export interface DeadEnd {
+  time: number;
+  reason: string;
+}
+
 /** The key `task` of a lesson (docs/scenarios.md), and what this run makes of it. */
 export interface Task {
   text: string;
@@ -137,6 +143,8 @@ export interface Run {
   steps: [place: number, line: number][];
   failures: Failure[];
   task?: Task | undefined;
+  /** Only of a task that this run does not solve. */
+  deadEnd?: DeadEnd | null;
   foreign?: Foreign;
   /** Steps that the page does not tell (expectations.ts). */
   untold?: Set<number>;

@@ -33,10 +33,14 @@ export class Telling {
   readonly openings: number[] = [];
   /** The place at which each sentence has come true, so that the picture shows what it says. */
   readonly endings: number[] = [];
+  /** The openings of the sentences that `isHeadline` accepts. */
+  readonly headlines: number[] = [];
   private readonly sentences = new Map<number, Sentence>();
   private known = 0;
 
-  constructor(private readonly run: Run) {
+  constructor(
+    private readonly run: Run, private readonly isHeadline: (sentence: Sentence) => boolean,
+  ) {
     this.grow();
   }
 
@@ -51,6 +55,7 @@ export class Telling {
         this.sentences.set(step, sentence);
         insert(this.stops, first);
       }
+      if (this.isHeadline(sentence)) insert(this.headlines, this.firstOf(sentence.steps[0]!));
       insert(this.endings, this.endingOf(sentence));
     }
   }
@@ -70,9 +75,10 @@ export class Telling {
     return { sentence, steps: sentence?.steps ?? [step] };
   }
 
-  /** The latest sentence that begins up to `place`. */
-  latest(place: number): Told {
-    return this.at(this.openings[countUpTo(this.openings, place) - 1] ?? place);
+  /** The latest of these sentences up to `place`; before the first one, the latest of all. */
+  latest(place: number, openings: number[]): Told {
+    const latestOf = (all: number[]): number | undefined => all[countUpTo(all, place) - 1];
+    return this.at(latestOf(openings) ?? latestOf(this.openings) ?? place);
   }
 
   firstOf(step: number): number {

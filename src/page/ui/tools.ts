@@ -3,6 +3,7 @@ import {
   type Choice, cutting, healing, linkChoices, messageChoices, messagesOf, moving, nowOf, request,
   serverChoices, titleOf, type Way,
 } from "./actions";
+import { leaderOf } from "./cluster";
 import { attribute, el } from "./dom";
 import { Editor } from "./editor";
 import type { Flight } from "./flights";
@@ -56,13 +57,15 @@ export class Tools {
         "This message cannot be changed."),
       cut: (links) => this.act(cutting(this.moment!, links), "These links are already cut."),
     });
-    const button = (name: string, key: string, title: string): HTMLElement =>
+    const button = (name: string, key: string, title: string, click: () => void): HTMLElement =>
       el("button", { type: "button", className: "btn sm", title: `${title} (${key.toUpperCase()})`,
-        on: { click: () => this.onKey(key) } },
-        `${name} `, el("kbd", { "aria-hidden": true }, key.toUpperCase()));
-    this.buttons = [button("Cut", "x", "Cut off the selected server, or draw a line across links"),
-      button("Request", "r", "Send a client's command")];
-    this.edit = button("Edit", "e", "Change the scenario. The page plays it again at once");
+        on: { click } }, `${name} `, el("kbd", { "aria-hidden": true }, key.toUpperCase()));
+    this.buttons = [
+      button("Cut", "x", "Cut off the selected server, or draw a line across links",
+        () => this.onKey("x")),
+      button("Request", "r", "Send a client's command to the leader", () => this.request(null))];
+    this.edit = button("Edit", "e", "Change the scenario. The page plays it again at once",
+      () => this.onKey("e"));
     document.addEventListener("keydown", (event) => this.onUndo(event));
   }
 
@@ -114,7 +117,7 @@ export class Tools {
       one("m", "mark it, to cut several off together"),
       one("x", "cut off the marked servers, or the selected one"),
       one("h", "heal the network"),
-      one("r", "send a client's command to the selected server or the leader"),
+      one("r", "send a client's command to the selected server if it runs, or to the leader"),
       one("n", "deliver, hold, drop or duplicate the message that arrives next"),
       one("e", "edit the scenario as text"),
       { keys: [], shown: ["Ctrl Z"], does: "undo; with Shift, redo", act: () => undefined },
@@ -161,6 +164,15 @@ export class Tools {
     else void this.session.act(choice, this.now);
   }
 
+  // Sends a command to this server if it runs, or else to the leader.
+  private request(server: number | null): void {
+    const { moment, session: { text } } = this;
+    if (!moment) return;
+    this.act(request(moment, text, server) ?? request(moment, text, null),
+      leaderOf(moment.servers) === null ? "There is no leader now. A client must wait for one."
+        : "The leader is paused. Resume it, or wait for another one.");
+  }
+
   private onKey(key: string): void {
     const { ring, moment } = this;
     const { selected } = this.player!;
@@ -168,10 +180,7 @@ export class Tools {
     if (key === "e") return this.editor.open(!this.editor.isOpen);
     if (key === "n") return this.openNext(null);
     if (key === "h") return this.act(healing(moment, this.ways()), "No link is cut.");
-    if (key === "r") {
-      return this.act(request(moment, this.session.text, selected), selected === null
-        ? "There is no leader. First select a server." : "This server is not running.");
-    }
+    if (key === "r") return this.request(selected);
     if (key === "x" && ring.marked.size > 0) {
       const links = this.ways().filter(([a, b]) => ring.marked.has(a) && !ring.marked.has(b));
       ring.mark(null);

@@ -2,6 +2,7 @@
 import { el, svg } from "./dom";
 import { sizes } from "./free-play";
 import type { Lesson } from "./lesson";
+import { nextSteps } from "./next-steps";
 
 export interface WelcomeActs {
   play(servers: number): void;
@@ -24,7 +25,8 @@ export function welcome(course: Lesson[], acts: WelcomeActs): HTMLElement {
     choice("The course", `${course.length} short lessons, each with one idea and one task.`,
       button("go", next === 0 ? "Start the course" : `Continue with lesson ${next + 1}`,
         () => acts.choose(next)),
-      button("quiet", "All lessons", () => acts.showAll())));
+      button("quiet", "All lessons", () => acts.showAll())),
+    course.length > 0 && course.every(({ isSolved }) => isSolved) && nextSteps());
 }
 
 const choice = (name: string, words: string, ...buttons: HTMLElement[]): HTMLElement =>
