@@ -59,7 +59,7 @@ std::vector<Loaded> loadStories(const Options& options) {
   return stories;
 }
 
-std::string paragraph(std::string_view text, const Options& options) {
+std::string asProse(std::string_view text, const Options& options) {
   return wrapped(options.shown(text), std::min(options.width, 100U));
 }
 
@@ -75,7 +75,7 @@ int tellDemo(const Options& options) {
   const Options all = withDemoStories(options);
   const std::vector<Loaded> stories = loadStories(all);
   if (stories.empty()) return interrupted() ? exitInterrupted : exitBadInput;
-  print(paragraph(introduction, options) + "\n");
+  print(asProse(introduction, options) + "\n");
   std::vector<Mark> marks;
   std::size_t number = 0;
   int code = playAll(stories, all, [&](const Loaded& story, const Outcome& outcome) {
@@ -84,7 +84,7 @@ int tellDemo(const Options& options) {
   if (code != exitHolds && code != exitFails) return code;
   // RAFTLAB_SCENARIOS may name stories of the user's own, which claim nothing.
   if (!marks.empty()) {
-    print("\n" + paragraph(aboutTheList, options) + checklist(marks, options));
+    print("\n" + asProse(aboutTheList, options) + checklist(marks, options));
     if (!isSolved(marks)) code = exitFails;
   }
   if (code == exitHolds) print("\n" + nextSteps(options));
