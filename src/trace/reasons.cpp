@@ -33,6 +33,9 @@ struct ForReason {
   Texts operator()(const CommitAdvanced& f) const {
     Texts texts = share(f.holders);
     texts.push_back({"one", yes(f.before + 1 == f.after)});
+    // Only a Raft without the rule of §5.4.2 counts the copies of an old entry.
+    const bool isInLog = its.log.baseIndex() < f.after && f.after <= its.log.lastIndex();
+    texts.push_back({"isOld", yes(isInLog && its.log.term(f.after) != its.currentTerm)});
     return texts;
   }
   Texts operator()(const SteppedDown& f) const {

@@ -160,9 +160,9 @@ constexpr Row rows[] = {
     is<CommitAdvanced>(
         "{byCounting?commit[s] $indexes|learn[s] that $indexes {count=1?is|are} committed}",
         "{byCounting?$holders {holds|hold} {one?it|them}, $share, a majority{isJoint? of each}, "
-        "and {one?it|the last} is from its current term $currentTerm (§5.3, "
-        "§5.4.2)|message=InstallSnapshot?a snapshot covers only committed entries (§7)|leader "
-        "$from has told it (§5.3)}"),
+        "{isOld?although|and} {one?it|the last} is {isOld?older than|from} its current term "
+        "$currentTerm (§5.3, §5.4.2)|message=InstallSnapshot?a snapshot covers only committed "
+        "entries (§7)|leader $from has told it (§5.3)}"),
     is<CommitHeldBack>(
         "do[es] not treat $index^$term as committed yet, although $holders {holds|hold} it",
         "a leader counts copies only of entries from its current term, here $currentTerm, not "

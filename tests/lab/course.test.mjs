@@ -61,6 +61,7 @@ test("the last lesson opens calmly, and raises the alarm when SetX=2 is lost", a
   assert.doesNotMatch(await properties.innerText(), /Conformance|Invariant/, "these do not hold");
   await page.keyboard.press("Escape");
   assert.doesNotMatch(await page.locator("body").innerText(), /violated|raft\.tla/);
+  assert.match(await page.locator(".say").innerText(), /the last is older than its current term 4/);
   await fast(page);
   await make(page, ["S1: Crash", "S5: Restart"]);
   await solved(page).waitFor();
