@@ -3,6 +3,10 @@
 // A run checks its conditions after each event. If each check read a whole log, the time of a run
 // would grow with the square of its length. So each search keeps the log that it has read, which
 // costs a reference count, and next time reads only what differs from it.
+//
+// A new search still reads the whole log, and each step of a scenario may name another command. So
+// after many searches, further ones share an index of the log. It is not built before, because it
+// needs more memory than the log.
 #pragma once
 #include <map>
 #include <optional>
@@ -21,6 +25,9 @@ namespace raft::scenario {
 // result is valid until the next call.
 class Searches {
  public:
+  // After this many different searches of a kind, further ones use an index.
+  static constexpr std::size_t manySearches = 64;
+
   // Says which earlier search to continue. Server 0 stands for the committed entries.
   struct Owner {
     ServerId server = 0;
@@ -56,6 +63,15 @@ class Searches {
     std::vector<Index> found = {};
     std::optional<sim::AnyStateMachine> machine = {};  // only for commands of sessions
   };
+  // The places of each command in `read`, in order, by its text with and without its session.
+  struct Places {
+    Log read = {};
+    std::map<std::string, std::vector<Index>, std::less<>> byCommand = {};
+    std::optional<sim::AnyStateMachine> machine = {};  // as in Applications
+
+    void add(Index index, const Entry& entry);
+    void removeLast(const Entry& entry);
+  };
   struct Comparison {
     Log a = {};
     Log b = {};
@@ -63,10 +79,16 @@ class Searches {
   };
   using Wanted = std::tuple<Owner, std::optional<Term>, std::optional<std::string>, bool>;
 
+  const std::vector<Index>& placesOf(const std::string& command, Owner, const Log& log);
+  const std::vector<Index>& applicationsOf(const std::string& command, ServerId, const Log& applied,
+                                           const sim::AnyStateMachine& machine);
+
   std::map<Owner, Whole> wholes_;
   std::map<Wanted, First> firsts_;
   std::map<Wanted, Applications> applications_;
   std::map<std::pair<ServerId, ServerId>, Comparison> comparisons_;
+  std::map<Owner, Places> places_;
+  std::map<ServerId, Places> placesCarriedOut_;
 };
 
 }  // namespace raft::scenario

@@ -51,11 +51,23 @@ void expectAsFromScratch(Searches& kept, const sim::World& world, const Log& com
   }
 }
 
+// Further searches of these use an index.
+Searches afterManySearches() {
+  Searches searches;
+  for (std::size_t i = 0; i < Searches::manySearches; ++i) {
+    const EntryPattern other{.command = "get k" + std::to_string(i)};
+    EXPECT_EQ(searches.first(other, {}, {}), std::nullopt);
+    EXPECT_TRUE(searches.carriedOut(other, 1, {}, {}).empty());
+  }
+  return searches;
+}
+
 TEST(Searches, ThatContinueFindWhatNewOnesFind) {
   const Scenario scenario = read(stormy);
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     scenario::Run run(scenario, {.seed = seed});
     Searches kept;
+    Searches indexed = afterManySearches();
     Log committed;
     for (std::uint64_t event = 0; !run.done(); ++event) {
       run.advance();
@@ -67,6 +79,7 @@ TEST(Searches, ThatContinueFindWhatNewOnesFind) {
       // Much may change between two searches.
       if (event % (seed * seed * seed) != 0) continue;
       ASSERT_NO_FATAL_FAILURE(expectAsFromScratch(kept, run.world(), committed)) << seed;
+      ASSERT_NO_FATAL_FAILURE(expectAsFromScratch(indexed, run.world(), committed)) << seed;
     }
     EXPECT_GT(run.world().server(1).log.baseIndex(), Index(0));
   }
@@ -85,6 +98,20 @@ TEST(Searches, ReadOnlyWhatIsNew) {
   log.append(found);
   EXPECT_EQ(searches.first(wanted, {}, log), Index(2));
   EXPECT_EQ(searches.carriedOut(wanted, 1, log, {}), std::vector<Index>{2});
+}
+
+// The same for a search that is new.
+TEST(Searches, ForManyCommandsReadTheLogOnce) {
+  Log log;
+  log.append({.term = 1, .command = Command(std::string_view("put a 1"))});
+  Searches searches = afterManySearches();
+  EXPECT_EQ(searches.first({.command = "put a 1"}, {}, log), Index(1));
+  EXPECT_EQ(searches.carriedOut({.command = "put a 1"}, 1, log, {}), std::vector<Index>{1});
+  const Entry found{.term = 1, .command = Command(std::string_view("put z 1"))};
+  const_cast<Entry&>(log[1]) = found;
+  log.append(found);
+  EXPECT_EQ(searches.first({.command = "put z 1"}, {}, log), Index(2));
+  EXPECT_EQ(searches.carriedOut({.command = "put z 1"}, 1, log, {}), std::vector<Index>{2});
 }
 
 TEST(Searches, ARepeatedStepDoesNotPileUpEqualChecks) {

@@ -32,6 +32,8 @@ bool mayUse(const ClientSettings& client, std::string_view key) {
 
 void Commands::add(std::string_view command) {
   all_.emplace_back(command);
+  texts_.emplace(command);
+  texts_.emplace(withoutSession(command));
   if (std::optional<std::string> key = keyOf(command)) keys_.insert(std::move(*key));
 }
 
@@ -53,11 +55,10 @@ std::string_view Commands::withoutSession(std::string_view command) {
 
 bool Commands::has(std::string_view command) const {
   if (admitsAll_ && unreadable(command).empty()) return true;
+  if (texts_.contains(command)) return true;
   const std::string_view bare = withoutSession(command);
   const bool sessions = std::ranges::count(clients_, true, &ClientSettings::session) != 0;
-  if (bare.size() != command.size()) {
-    return std::ranges::count(all_, command) != 0 || (sessions && has(bare));
-  }
+  if (bare.size() != command.size()) return sessions && has(bare);
   if (command == "register" && sessions) return true;
   const std::string key = keyOf(command).value_or("");
   const auto mayInvent = [&](const ClientSettings& client) {
@@ -66,8 +67,7 @@ bool Commands::has(std::string_view command) const {
         numberAfter(filled("c{}.", &client - clients_.data() + 1), command);
     return request != 0 && (client.requests == 0 || request <= client.requests);
   };
-  return std::ranges::count(all_, command, withoutSession) != 0 ||
-         std::ranges::any_of(clients_, mayInvent);
+  return std::ranges::any_of(clients_, mayInvent);
 }
 
 bool Commands::hasKey(std::string_view key) const {

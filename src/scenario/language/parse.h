@@ -41,7 +41,8 @@ class Commands {
 
  private:
   std::vector<std::string> all_ = {};
-  std::set<std::string, std::less<>> keys_ = {};  // of the commands
+  std::set<std::string, std::less<>> texts_ = {};  // of the commands, with and without sessions
+  std::set<std::string, std::less<>> keys_ = {};   // of the commands
   // Without commands of its own, a client invents some: c1.1, c1.2 …, or operations on its keys.
   std::vector<ClientSettings> clients_ = {};
   bool admitsAll_ = false;
