@@ -227,14 +227,18 @@ struct Explain {
     for (ServerId id : scene.all()) servers.push_back(id);
     for (ServerId id : servers) {
       const Log log = scene.logOf(id);
-      if (const std::optional<Index> index = find(log)) return Place{*index, log[*index]};
+      if (const std::optional<Index> index = find(id, log)) return Place{*index, log[*index]};
     }
     return std::nullopt;
   }
   // A committed entry comes first: the log that counts may be an old one.
   std::optional<Place> search(const EntryPattern& thing) const {
-    if (const std::optional<Place> place = placeOf(thing, *view.committed)) return place;
-    return search([&](const Log& log) { return indexOf(thing, log, log.lastIndex()); });
+    const auto first = [&](ServerId owner, const Log& log) {
+      return scene.happenings.searches().first(thing, {owner}, log);
+    };
+    const Log& committed = *view.committed;
+    if (const std::optional<Index> at = first(0, committed)) return Place{*at, committed[*at]};
+    return search(first);
   }
   bool differ(ServerId a, ServerId b) const { return scene.logOf(a) != scene.logOf(b); }
 
@@ -364,7 +368,7 @@ struct Explain {
       return {outside};
     answer.append(whyValue(c, *at, scene));
     const Server& server = of(*at);
-    const std::optional<Place> next = search([&](const Log& log) -> std::optional<Index> {
+    const std::optional<Place> next = search([&](ServerId, const Log& log) -> std::optional<Index> {
       for (Index i = log.lastIndex(); i > log.baseIndex(); i = i - 1) {
         if (i <= server.lastApplied && server.log.matches(i, log.term(i))) return std::nullopt;
         if (log[i].type == EntryType::Command && writesKey(log[i].command, c.key)) return i;
