@@ -288,7 +288,7 @@ class LocalCluster(Program):
 
     def test_a_member_that_cannot_start_says_why(self):
         self.refused(("cluster", "--servers", 1, "--port", self.ports(1)),
-                     "Member 1: raftlab-server: RAFTLAB_TIMEOUT: 'x' is no", RAFTLAB_TIMEOUT="x")
+                     f"Member 1: {PROGRAM} serve: RAFTLAB_TIMEOUT: 'x' is no", RAFTLAB_TIMEOUT="x")
 
     def test_no_member_outlives_it(self):
         run, members = self.start("--port", self.ports(3), preexec_fn=lambda: os.close(0))

@@ -126,6 +126,18 @@ class Ends(TormentTest):
         self.assertEqual(self.end(self.start("--time", "1s", "--faults", "kill", "--seed", "1")), 3)
         self.assertIn("Inconclusive. No fault took effect", self.output())
 
+    def test_json_is_alone_on_standard_output(self):
+        done = subprocess.run([PROGRAM, "torment", "--out", self.folder, "--time", "1s", "--faults",
+                               "kill", "--seed", "1", "--json"], capture_output=True, text=True,
+                              timeout=4 * PATIENCE, check=False)
+        told = json.loads(done.stdout)
+        self.assertEqual((done.returncode, told["verdict"], told["seed"]), (3, "inconclusive", 1))
+        self.assertIn("No fault took effect", told["sentence"])
+        self.assertEqual(told["faults"], [{"kind": "kill", "drawn": 0, "tookEffect": 0}])
+        self.assertGreater(sum(each["done"] for each in told["operations"]), 0)
+        self.assertTrue(pathlib.Path(told["folder"], "A.log").is_file())
+        self.assertIn("The cluster works", done.stderr)
+
     def test_bad_flags_are_refused(self):
         for flags, complaint in [
                 (("--faults", "kill,partiton"), "partition"),

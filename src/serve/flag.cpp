@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
-#include <cmath>
 #include <span>
 #include <sstream>
 #include <string_view>
@@ -12,6 +10,7 @@
 
 #include "node/words.h"
 #include "runtime/address.h"
+#include "text/quantity.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -22,31 +21,23 @@ struct Unit {
   std::uint64_t factor;
 };
 
-// A kind of number with its units. Of the units that divide a value, the first one shows it.
+// A kind of number. Of the units that divide a value, the first one shows it.
 struct Quantity {
   std::string_view type;
-  std::string_view expected;
+  text::ParsedAmount (*parse)(std::string_view);
   std::span<const Unit> units;
 };
 
 constexpr auto countUnits = std::to_array<Unit>({{"", 1}});
-constexpr auto sizeUnits = std::to_array<Unit>({{"TiB", 1ULL << 40},
-                                                {"GiB", 1 << 30},
-                                                {"MiB", 1 << 20},
-                                                {"KiB", 1 << 10},
-                                                {"", 1},
-                                                {"B", 1},
-                                                {"kB", 1'000},
-                                                {"MB", 1'000'000},
-                                                {"GB", 1'000'000'000},
-                                                {"TB", 1'000'000'000'000}});
+constexpr auto sizeUnits = std::to_array<Unit>(
+    {{"TiB", 1ULL << 40}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"", 1}});
 constexpr auto timeUnits = std::to_array<Unit>(
     {{"h", 3'600'000'000}, {"min", 60'000'000}, {"s", 1'000'000}, {"ms", 1'000}, {"us", 1}});
 static_assert(Duration(1) == std::chrono::microseconds(1));
 
-constexpr Quantity countQuantity = {"N", "a whole number", countUnits};
-constexpr Quantity sizeQuantity = {"SIZE", "a size such as 64MiB or 1GB", sizeUnits};
-constexpr Quantity timeQuantity = {"TIME", "a time such as 300ms or 5s", timeUnits};
+constexpr Quantity countQuantity = {"N", text::parseWholeNumber, countUnits};
+constexpr Quantity sizeQuantity = {"SIZE", text::parseBytes, sizeUnits};
+constexpr Quantity timeQuantity = {"TIME", text::parseMicroseconds, timeUnits};
 
 bool isSameWord(std::string_view one, std::string_view other) {
   const auto lower = [](unsigned char c) { return std::tolower(c); };
@@ -62,29 +53,21 @@ std::string shownIn(const Quantity& quantity, std::uint64_t value) {
 
 Result<std::uint64_t> parseQuantity(const Quantity& quantity, Bounds<std::uint64_t> bounds,
                                     const std::string& given) {
-  const auto wrong = [&](std::string_view what, std::string_view expected) {
-    return notDone(node::words(text::quoted(given), " ", what, ": expected ", expected));
+  using enum text::BadAmount::Kind;
+  const auto outOfBounds = [&](bool isSmall) {
+    return notDone(node::words(text::quoted(given), isSmall ? " is too small" : " is too large",
+                               ": expected ", shownIn(quantity, bounds.least), " to ",
+                               shownIn(quantity, bounds.most)));
   };
-  double number = 0;  // exact for all whole numbers within the bounds
-  const char* const end = given.data() + given.size();
-  const auto [rest, error] = std::from_chars(given.data(), end, number, std::chars_format::fixed);
-  if (error != std::errc() || !std::isfinite(number))
-    return wrong("is no number", quantity.expected);
-  const std::string_view name = text::trimmed({rest, end});
-  const auto unit = std::ranges::find_if(
-      quantity.units, [&](const Unit& each) { return isSameWord(each.name, name); });
-  if (unit == quantity.units.end()) {
-    return wrong(name.empty() ? "has no unit" : "ends in " + text::quoted(name), quantity.expected);
-  }
-  // 10.000 may mean ten thousand.
-  if (unit->factor == 1 && given.contains('.')) return wrong("has a point", "a whole number");
-  const double value = std::round(number * static_cast<double>(unit->factor));
-  const bool isSmall = value < static_cast<double>(bounds.least) || (value == 0 && number != 0);
-  if (isSmall || value > static_cast<double>(bounds.most)) {
-    return wrong(isSmall ? "is too small" : "is too large",
-                 shownIn(quantity, bounds.least) + " to " + shownIn(quantity, bounds.most));
-  }
-  return static_cast<std::uint64_t>(value);
+  const text::ParsedAmount amount = quantity.parse(given);
+  if (!amount && amount.error().kind == Spelling) return notDone(amount.error().sentence);
+  if (!amount) return outOfBounds(amount.error().kind == Negative);
+  const std::uint64_t value = amount->nearest();
+  // 0 may mean that there is no limit, so no other number is rounded to it.
+  const bool vanishes = value == 0 && amount->rest != text::Amount::Rest::None;
+  const bool isSmall = value < bounds.least || vanishes;
+  if (isSmall || value > bounds.most) return outOfBounds(isSmall);
+  return value;
 }
 
 std::string withDefault(const std::string& help, const std::string& value) {

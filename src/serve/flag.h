@@ -31,7 +31,7 @@ Flag switchFlag(std::string name, bool& out, std::string help);
 Flag pathFlag(std::string name, std::string type, std::string& out, const std::string& help);
 Flag countFlag(std::string name, std::uint64_t& out, Bounds<std::uint64_t> bounds,
                const std::string& help);
-// "64MiB", "1.5 gb" or "4096". A kB is 1000 bytes, and a KiB 1024.
+// "64MiB", "1.5 gb", "4G" or "4096": see text/quantity.h.
 Flag sizeFlag(std::string name, std::uint64_t& out, Bounds<std::uint64_t> bounds,
               const std::string& help);
 // "300ms", "5 s", "1min".

@@ -122,10 +122,10 @@ int parseAndRun(CLI::App& program, const Subcommand& command, Words words) {
 }
 
 int runProgram(Words words) {
-  CLI::App program("A linearizable store for Redis clients.", "raftlab-server");
+  const std::string name = text::printable(invocation().program);
+  CLI::App program("A linearizable store for Redis clients.", name);
   program.set_version_flag("--version", programVersion())->description("Print the version");
-  program.require_subcommand(0, 1)->footer(
-      "\nThe flags of a subcommand: raftlab-server help serve");
+  program.require_subcommand(0, 1)->footer("\nThe flags of a subcommand: " + name + " help serve");
   program.get_formatter()->column_width(32);
   const std::vector<Subcommand> commands = allSubcommands();
   Words names;
@@ -147,6 +147,7 @@ int runProgram(Words words) {
     return refuseToRun("there is no subcommand " + text::quoted(words[0]) +
                        text::suggestion(words[0], names, text::orList(names) + " first"));
   }
+  invocation().subcommand = command->name;
   if (completes) return say(completions(*command, words));
   return parseAndRun(program, *command, wantsHelp ? Words{words[0], "--help"} : words);
 }
@@ -163,6 +164,7 @@ void fillStandardStreams() {
 
 int main(int argc, char** argv) {
   try {
+    if (argc > 0 && *argv[0] != '\0') raft::serve::invocation().program = argv[0];
     raft::serve::torment::WallClock::leaveNothingBehind();
     raft::serve::fillStandardStreams();
     return raft::serve::runProgram({argv + std::min(argc, 1), argv + argc});

@@ -46,7 +46,7 @@ std::vector<char*> pointersTo(std::vector<std::string>& words) {
 }
 
 // Runs between fork() and exec(), so it must not allocate.
-[[noreturn]] void becomeMember(pid_t parent, int pipe, char* const* arguments,
+[[noreturn]] void becomeMember(pid_t parent, int pipe, const char* program, char* const* arguments,
                                char* const* environment) {
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -56,7 +56,7 @@ std::vector<char*> pointersTo(std::vector<std::string>& words) {
   ::dup2(pipe, STDOUT_FILENO);
   ::dup2(pipe, STDERR_FILENO);
   ::close_range(STDERR_FILENO + 1, ~0U, 0);  // Asio leaves its sockets open across exec()
-  ::execve(arguments[0], arguments, environment);
+  ::execve(program, arguments, environment);
   constexpr std::string_view complaint = "The program raftlab-server cannot be run.\n";
   [[maybe_unused]] const ssize_t written = ::write(pipe, complaint.data(), complaint.size());
   ::_exit(exitFailure);
@@ -91,7 +91,8 @@ std::vector<std::string> LineReader::read() {
 
 Result<std::unique_ptr<MemberProcess>> MemberProcess::start(
     const std::vector<std::string>& flags, const std::vector<std::string>& environment) {
-  std::vector<std::string> words = {ownProgram(), "serve"};
+  const std::string program = ownProgram();
+  std::vector<std::string> words = {invocation().program, "serve"};
   words.insert(words.end(), flags.begin(), flags.end());
   const std::vector<char*> arguments = pointersTo(words);
   std::vector<std::string> variables = inheritedWith(environment);
@@ -101,7 +102,8 @@ Result<std::unique_ptr<MemberProcess>> MemberProcess::start(
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannotStartProcess(errno);
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
-  if (pid == 0) becomeMember(parent, ends[1], arguments.data(), variablePointers.data());
+  if (pid == 0)
+    becomeMember(parent, ends[1], program.c_str(), arguments.data(), variablePointers.data());
   const int error = errno;
   ::close(ends[1]);
   if (pid > 0) return std::unique_ptr<MemberProcess>(new MemberProcess(pid, ends[0]));

@@ -21,7 +21,9 @@ namespace raft::serve {
 namespace {
 
 constexpr const char* recoverFooter = R"(
-Use it only if a majority of the members is lost for good. Stop all that are left, and compare them:
+Use it only if a majority of the members is lost for good. Stop all that are left, and compare them.
+
+Examples:
   raftlab inspect raftlab-data              at each survivor
   raftlab recover --data raftlab-data       at the one with the newest last entry
 

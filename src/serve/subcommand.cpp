@@ -19,12 +19,19 @@ void noteStopSignal(int) {
 
 }  // namespace
 
+Invocation& invocation() {
+  static Invocation typed;
+  return typed;
+}
+
 std::string programVersion() { return "raftlab-server " RAFTLAB_VERSION; }
 
 void writeError(const std::string& lines) { static_cast<void>(std::fputs(lines.c_str(), stderr)); }
 
 void complain(std::string_view sentence) {
-  writeError("raftlab-server: " + text::printable(sentence) + "\n");
+  const auto& [program, subcommand] = invocation();
+  const std::string command = subcommand.empty() ? program : program + " " + subcommand;
+  writeError(text::printable(command) + ": " + text::printable(sentence) + "\n");
 }
 
 int refuseToRun(std::string_view sentence) {

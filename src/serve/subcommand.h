@@ -32,11 +32,19 @@ Subcommand inspectSubcommand();
 Subcommand recoverSubcommand();
 Subcommand tormentSubcommand();
 
+// The program as the user has typed it, such as "./raftlab", and its subcommand. main() sets both
+// before any thread starts. The subcommand is empty until it is known.
+struct Invocation {
+  std::string program = "raftlab-server";
+  std::string subcommand = {};
+};
+Invocation& invocation();
+
 // "raftlab-server 1.2.3".
 std::string programVersion();
 // Writes to standard error at once. Nobody could be told of a failure.
 void writeError(const std::string& lines);
-// Writes a line there, after the name of the program. Control characters appear as \xNN.
+// Writes a line there, after the command that was typed. Control characters appear as \xNN.
 void complain(std::string_view sentence);
 // The same, and returns exitBadInput.
 int refuseToRun(std::string_view sentence);

@@ -56,7 +56,7 @@ void conduct(const RunPlan& plan, Testbed& testbed, Trial& trial, RunRecord& rec
   ledger.finish(contents ? &*contents : nullptr);
 
   record.summary = {.faults = nemesis.counts(),
-                    .operations = tally.table(),
+                    .operations = tally.outcomes(),
                     .answered = tally.answered(),
                     .hasEnoughOperations = haveClientsDoneEnough(tally),
                     .longestOutage = tally.longestOutage(),
@@ -71,7 +71,7 @@ void conduct(const RunPlan& plan, Testbed& testbed, Trial& trial, RunRecord& rec
 }  // namespace
 
 Result<RunRecord> runPlan(const RunPlan& plan) {
-  Trial trial;
+  Trial trial(plan.story);
   const bool hasImages =
       plan.kinds.contains(FaultKind::PowerCut) || plan.kinds.contains(FaultKind::FullDisk);
   const auto made = Testbed::make(

@@ -1,6 +1,7 @@
 // One run, from the first start of the members to their end.
 #pragma once
 #include <cstdint>
+#include <cstdio>
 #include <filesystem>
 
 #include "serve/torment/chart.h"
@@ -15,6 +16,7 @@ struct RunPlan {
   Duration time = {};
   FaultKinds kinds = {};  // this machine allows them all
   bool wantsChart = false;
+  std::FILE* story = stdout;  // gets the faults and the progress
 };
 
 struct RunRecord {

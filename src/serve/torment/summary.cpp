@@ -1,6 +1,7 @@
 #include "serve/torment/summary.h"
 
 #include <fmt/core.h>
+#include <nlohmann/json.hpp>
 
 #include "serve/subcommand.h"
 #include "text/text.h"
@@ -18,6 +19,30 @@ FaultKinds kindsWithoutEffect(const Summary& summary) {
 
 Conclusion inconclusive(const std::string& why) {
   return {exitInconclusive, "? Inconclusive. " + why};
+}
+
+Nemesis::Count countOf(FaultKind kind, const Summary& summary) {
+  return summary.faults.contains(kind) ? summary.faults.at(kind) : Nemesis::Count();
+}
+
+std::string tableOf(const std::vector<Outcomes>& operations) {
+  if (operations.empty()) return {};
+  constexpr const char* row = "{:<24}{:>9}{:>10}{:>10}{:>9}\n";
+  std::string lines = fmt::format(row, "operations", "done", "conflict", "not done", "unknown");
+  for (const Outcomes& each : operations) {
+    lines +=
+        fmt::format(row, "  " + each.kind, each.done, each.conflict, each.notDone, each.unknown);
+  }
+  return lines;
+}
+
+const char* verdictOf(const Conclusion& conclusion) {
+  switch (conclusion.exitCode) {
+    case exitSuccess: return "passed";
+    case exitFailure: return "failed";
+    case exitInconclusive: return "inconclusive";
+    default: return "interrupted";
+  }
 }
 
 }  // namespace
@@ -43,10 +68,10 @@ std::string tablesOf(const Summary& summary) {
   constexpr const char* row = "{:<24}{:>9}{:>13}\n";
   std::string lines = fmt::format(row, "faults", "drawn", "took effect");
   for (const FaultKind kind : summary.kinds) {
-    const auto count = summary.faults.contains(kind) ? summary.faults.at(kind) : Nemesis::Count();
+    const Nemesis::Count count = countOf(kind, summary);
     lines += fmt::format(row, "  " + nameOf(kind), count.tried, count.effective);
   }
-  return lines + "\n" + summary.operations;
+  return lines + "\n" + tableOf(summary.operations);
 }
 
 std::vector<std::string> notesOf(const Summary& summary) {
@@ -63,6 +88,33 @@ std::vector<std::string> notesOf(const Summary& summary) {
   }
   notes.insert(notes.end(), summary.leftOut.begin(), summary.leftOut.end());
   return notes;
+}
+
+nlohmann::ordered_json jsonOf(const Summary& summary) {
+  auto faults = nlohmann::ordered_json::array();
+  for (const FaultKind kind : summary.kinds) {
+    const Nemesis::Count count = countOf(kind, summary);
+    faults.push_back(
+        {{"kind", nameOf(kind)}, {"drawn", count.tried}, {"tookEffect", count.effective}});
+  }
+  auto operations = nlohmann::ordered_json::array();
+  for (const Outcomes& each : summary.operations) {
+    operations.push_back({{"kind", each.kind},
+                          {"done", each.done},
+                          {"conflict", each.conflict},
+                          {"notDone", each.notDone},
+                          {"unknown", each.unknown}});
+  }
+  const Conclusion conclusion = conclusionOf(summary);
+  const auto [begin, end] = summary.longestOutage;
+  return {{"verdict", verdictOf(conclusion)},
+          {"sentence", conclusion.text},
+          {"faults", faults},
+          {"leftOut", summary.leftOut},
+          {"operations", operations},
+          {"objects", summary.objects},
+          {"snapshots", summary.snapshots},
+          {"longestOutage", {{"begin", begin.count()}, {"end", end.count()}}}};
 }
 
 }  // namespace raft::serve::torment

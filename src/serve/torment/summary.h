@@ -5,7 +5,10 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "serve/torment/nemesis.h"
+#include "serve/torment/tally.h"
 
 namespace raft::serve::torment {
 
@@ -16,7 +19,7 @@ struct Summary {
   std::vector<std::string> leftOut = {};  // sentences
   std::map<FaultKind, Nemesis::Count> faults = {};
   std::uint64_t snapshots = 0;
-  std::string operations = {};  // a table; empty if the cluster never began to work
+  std::vector<Outcomes> operations = {};  // empty if the cluster never began to work
   std::uint64_t answered = 0;
   bool hasEnoughOperations = false;
   Chart::Outage longestOutage = {};
@@ -36,5 +39,7 @@ struct Conclusion {
 Conclusion conclusionOf(const Summary& summary);
 std::string tablesOf(const Summary& summary);
 std::vector<std::string> notesOf(const Summary& summary);
+// The conclusion, the tables and the notes for programs. Times are in microseconds.
+nlohmann::ordered_json jsonOf(const Summary& summary);
 
 }  // namespace raft::serve::torment

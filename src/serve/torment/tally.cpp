@@ -1,7 +1,5 @@
 #include "serve/torment/tally.h"
 
-#include <fmt/core.h>
-
 namespace raft::serve::torment {
 
 void Tally::note(const std::string& kind, linear::Outcome outcome, Duration calledAt) {
@@ -43,18 +41,17 @@ std::uint64_t Tally::done(const std::string& kind) const {
   return counts_.contains(kind) ? counts_.at(kind).front() : 0;
 }
 
-std::string Tally::table() const {
+std::vector<Outcomes> Tally::outcomes() const {
   using enum linear::Outcome;
-  constexpr const char* row = "{:<24}{:>9}{:>10}{:>10}{:>9}\n";
   const std::lock_guard lock(mutex_);
-  std::string lines = fmt::format(row, "operations", "done", "conflict", "not done", "unknown");
+  std::vector<Outcomes> rows;
   for (const auto& [kind, counts] : counts_) {
     const auto of = [&its = counts](auto outcome) {
       return its[static_cast<std::size_t>(outcome)];
     };
-    lines += fmt::format(row, "  " + kind, of(Ok), of(Mismatch), of(NotDone), of(Unknown));
+    rows.push_back({kind, of(Ok), of(Mismatch), of(NotDone), of(Unknown)});
   }
-  return lines;
+  return rows;
 }
 
 Chart::Outage Tally::longestOutage() const {

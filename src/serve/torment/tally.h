@@ -14,6 +14,15 @@
 
 namespace raft::serve::torment {
 
+// How many operations of a kind have ended in each way.
+struct Outcomes {
+  std::string kind;
+  std::uint64_t done;
+  std::uint64_t conflict;
+  std::uint64_t notDone;
+  std::uint64_t unknown;
+};
+
 // Any thread may call it.
 class Tally {
  public:
@@ -30,7 +39,7 @@ class Tally {
 
   std::uint64_t answered() const;
   std::uint64_t done(const std::string& kind) const;
-  std::string table() const;  // lines
+  std::vector<Outcomes> outcomes() const;
   // The longest time in which no client got a result, at any member.
   Chart::Outage longestOutage() const;
   // Moves the operations and the outages there.

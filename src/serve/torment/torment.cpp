@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include <fmt/core.h>
+#include <nlohmann/json.hpp>
 #include <unistd.h>
 
 #include "serve/subcommand.h"
@@ -32,6 +33,7 @@ struct TormentFlags {
   std::string html = {};
   std::string out = {};
   FaultKinds faults = allFaultKinds();
+  bool json = false;
 };
 
 std::vector<Flag> tormentFlagsOf(TormentFlags& out) {
@@ -49,7 +51,9 @@ std::vector<Flag> tormentFlagsOf(TormentFlags& out) {
           {"faults", "A,B", "Only these kinds (default: all that this machine allows)", setFaults},
           pathFlag("html", "FILE", out.html, "Draw throughput, latency and faults in this page"),
           pathFlag("out", "DIR", out.out,
-                   "Work in a new folder there (default: among temporary files)")};
+                   "Work in a new folder there (default: among temporary files)"),
+          switchFlag("json", out.json,
+                     "Print the result as one JSON object, and the faults on standard error")};
 }
 
 std::string commandOf(const TormentFlags& flags) {
@@ -107,10 +111,12 @@ std::vector<std::string> leaveOutImpossible(RunPlan& plan) {
 
 Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::path& folder) {
   RunPlan plan = {folder, flags.seed, flags.servers, flags.time, flags.faults, !flags.html.empty()};
+  if (flags.json) plan.story = stderr;
   const std::vector<std::string> leftOut = leaveOutImpossible(plan);
   if (plan.kinds.empty()) return notDone("--faults: none is possible here. " + leftOut.front());
-  printLine(commandOf(flags) + "\nIt works in " + text::printable(folder.string()) + ".");
-  for (const std::string& sentence : leftOut) printLine(sentence);
+  printLine(plan.story,
+            commandOf(flags) + "\nIt works in " + text::printable(folder.string()) + ".");
+  for (const std::string& sentence : leftOut) printLine(plan.story, sentence);
   Result<RunRecord> record = runPlan(plan);
   if (record) record->summary.leftOut = leftOut;
   return record;
@@ -135,6 +141,30 @@ bool drawRun(const TormentFlags& flags, RunRecord& record, const Conclusion& con
   return writePage(flags.html, htmlOf(chart));
 }
 
+// `kept` is the folder of the run; empty if it is removed.
+void printResult(const RunRecord& record, const std::string& kept) {
+  const auto say = [](const std::string& line) { printLine(stdout, line); };
+  say("\n" + tablesOf(record.summary));
+  for (const std::string& note : notesOf(record.summary)) say(note);
+  say("\n" + text::printable(conclusionOf(record.summary).text));
+  if (!kept.empty()) say("The histories, logs and folders stay in " + kept + ".");
+  if (!record.commandToCheck.empty()) say("To see it again: " + record.commandToCheck);
+}
+
+void printResultAsJson(const TormentFlags& flags, const RunRecord& record,
+                       const std::string& kept) {
+  using nlohmann::ordered_json;
+  const auto orNull = [](const std::string& text) {
+    return text.empty() ? ordered_json() : ordered_json(text);
+  };
+  ordered_json result = jsonOf(record.summary);
+  result["seed"] = flags.seed;
+  result["repeat"] = commandOf(flags);
+  result["folder"] = orNull(kept);
+  result["check"] = orNull(record.commandToCheck);
+  printLine(stdout, result.dump(-1, ' ', true, ordered_json::error_handler_t::replace));
+}
+
 int runTorment(const TormentFlags& flags) {
   catchStopSignals();
   dropMemberSettings();
@@ -151,11 +181,12 @@ int runTorment(const TormentFlags& flags) {
   if (!keeps) std::filesystem::remove_all(*folder, ignored);
   if (!record) return refuseToRun(record.error().message);
 
-  printLine("\n" + tablesOf(record->summary));
-  for (const std::string& note : notesOf(record->summary)) printLine(note);
-  printLine("\n" + text::printable(conclusion.text));
-  if (keeps) printLine("The histories, logs and folders stay in " + folder->string() + ".");
-  if (!record->commandToCheck.empty()) printLine("To see it again: " + record->commandToCheck);
+  const std::string kept = keeps ? folder->string() : "";
+  if (flags.json) {
+    printResultAsJson(flags, *record, kept);
+  } else {
+    printResult(*record, kept);
+  }
   const bool isDrawn = flags.html.empty() || drawRun(flags, *record, conclusion);
   return isDrawn || conclusion.exitCode != exitSuccess ? conclusion.exitCode : exitBadInput;
 }

@@ -14,9 +14,9 @@ namespace raft::serve::torment {
 using namespace std::chrono_literals;
 
 // A closed output must not keep a run from cleaning up.
-void printLine(const std::string& line) {
-  static_cast<void>(std::fputs((line + "\n").c_str(), stdout));
-  static_cast<void>(std::fflush(stdout));
+void printLine(std::FILE* to, const std::string& line) {
+  static_cast<void>(std::fputs((line + "\n").c_str(), to));
+  static_cast<void>(std::fflush(to));
 }
 
 Duration Trial::now() const {
@@ -27,7 +27,7 @@ bool Trial::isCutShort() const { return hasVerdict_ || isAskedToStop(); }
 
 void Trial::say(const std::string& sentence) const {
   const double seconds = std::chrono::duration<double>(now()).count();
-  printLine(fmt::format("{:7.1f} s  {}", seconds, text::printable(sentence)));
+  printLine(story_, fmt::format("{:7.1f} s  {}", seconds, text::printable(sentence)));
 }
 
 bool Trial::sleep(Duration length) const {

@@ -2,6 +2,7 @@
 #pragma once
 #include <atomic>
 #include <chrono>
+#include <cstdio>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -14,6 +15,8 @@ namespace raft::serve::torment {
 // Any thread may call it.
 class Trial {
  public:
+  explicit Trial(std::FILE* story = stdout) : story_(story) {}
+
   Duration now() const;
   // The time for faults begins now.
   void begin(Duration length) { end_ = now() + length; }
@@ -38,6 +41,7 @@ class Trial {
   std::optional<std::string> doubt() const;
 
  private:
+  std::FILE* const story_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   std::atomic<Duration> end_ = Duration(0);
   std::atomic<bool> hasVerdict_ = false;
@@ -46,7 +50,7 @@ class Trial {
   std::optional<std::string> doubt_ = {};
 };
 
-// Writes to standard output at once.
-void printLine(const std::string& line);
+// Writes at once.
+void printLine(std::FILE* to, const std::string& line);
 
 }  // namespace raft::serve::torment
