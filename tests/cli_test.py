@@ -209,13 +209,13 @@ class Hunts(Cli):
             first = run("hunt", "--seeds", "11..16", "--out", a)
             self.assertEqual((first.returncode, first.stderr), (0, ""))
             self.assertIn("seeds 11..16: 6 runs, ", first.stdout)
-            self.assertIn("\nnever, in every 16th run: ", first.stdout)
+            self.assertIn("\nnever met in the sample of every 16th run: ", first.stdout)
             self.assertTrue(first.stdout.endswith("nothing found\n"))
             run("hunt", "--seeds", "18..19", "--out", b)
             both = run("report", a, b)
             self.assertEqual((both.returncode, both.stderr), (0, ""))
             self.assertIn("seeds 11..16, 18..19: 8 runs, ", both.stdout)
-            self.assertRegex(both.stdout, r"(?m)^becameLeader +\d+ +1$")
+            self.assertRegex(both.stdout, r"(?m)^becameLeader +\d+ +1  a new leader$")
             run("hunt", "--seeds", "17..17", "--out", b)
             self.assertIn("seeds 11..19: 9 runs, ", run("report", a, b).stdout)
             self.refused(run("report", a, a), "seed 11 was hunted twice: in 11..16 and in 11..16")
@@ -273,8 +273,8 @@ class Flags(Cli):
         self.refused(run("dmeo"), "did you mean 'demo'?")
         self.refused(run("x.yaml"), "raftlab run x.yaml")
         self.refused(run("frobnicate"),
-                     "expected one of: run, why, check, demo, list, show, lab, measure, hunt, "
-                     "report, grade, serve, cluster, admin, inspect, recover, torment or help")
+                     "expected one of: demo, lab, list, show, run, why, grade, hunt, report, "
+                     "check, measure, torment, cluster, serve, admin, inspect, recover or help")
 
     def test_help_and_version(self):
         for arguments in ((), ("--help",), ("help",)):
@@ -283,7 +283,7 @@ class Flags(Cli):
             self.assertIn("raftlab run challenge", done.stdout)
         self.assertIn("--seeds", run("run", "--help").stdout)
         self.assertEqual(run("help", "run").stdout, run("run", "--help").stdout)
-        commands = re.findall(r"(?m)^  (\w+) ", run().stdout.split("Subcommands:")[1])
+        commands = re.findall(r"(?m)^  (\w+) ", run().stdout.split("Learn Raft:")[1])
         for command in commands[:commands.index("help") + 1]:
             examples = run("help", command).stdout.split("Examples:\n")[1]
             self.assertIn(f"  raftlab {command}", examples)
@@ -313,6 +313,7 @@ class ServerProgram(Cli):
     def test_it_runs_the_one_beside_it_or_else_on_the_path_or_says_what_to_do(self):
         self.refused(self.call("cluster"), "needs the program raftlab-server", "./raftlab cluster")
         self.assertIn("--help", self.call("help", "--complete", "serve", "--").stdout)
+        self.assertIn("It runs the program raftlab-server", self.call("help", "serve").stdout)
         for place in ("bin", "."):
             script = f'#!/bin/sh\nprintf "%s|" {place} "$@"\nexit 7\n'
             self.file(f"{place}/raftlab-server", script).chmod(0o755)

@@ -5,6 +5,7 @@ mistake it finds nothing.
 usage: own_rules_test.py PROGRAM
 """
 
+import json
 import pathlib
 import re
 import subprocess
@@ -43,6 +44,15 @@ class OwnRules(unittest.TestCase):
         self.assertIn("\nMoneyRemains is violated at ", told)
         self.assertEqual(run("run", find, "--quiet")[0], 0)
         self.assertEqual(run("--forgetful", "report", self.folder)[0], 1)
+
+    def test_json_has_each_finding_with_its_scenario(self):
+        hunt = ("--forgetful", "hunt", "--seeds", "1..30", "--first", "--json")
+        code, told = run(*hunt, "--out", self.folder)
+        self.assertEqual((code, json.loads(told)["passed"]), (1, False))
+        [finding] = json.loads(told)["findings"]
+        self.assertEqual(finding["kind"], "MoneyRemains")
+        self.assertEqual(pathlib.Path(finding["file"]).read_text("utf-8"), finding["scenario"])
+        self.assertEqual(json.loads(run(*hunt)[1])["findings"], [{**finding, "file": None}])
 
     def test_the_page_shows_the_example(self):
         page = (ROOT / "docs/hunting.md").read_text("utf-8")

@@ -66,11 +66,12 @@ class Package(unittest.TestCase):
         return output(self.program, *arguments, cwd="/", env=self.environment)
 
     def flags(self):
-        """All flags that --help names, of the program and of each subcommand."""
+        """All flags that --help names, of the program and of each of its own subcommands."""
         page = self.run_program("--help")
-        commands = re.findall(r"^  (\w+)  ", page.split("Subcommands:")[1], re.M)
+        commands = re.findall(r"^  (\w+)  ", page.split("Learn Raft:")[1], re.M)
         self.assertIn("hunt", commands)
-        for command in commands:
+        of_the_server = output(f"{self.program}-server", "--help")
+        for command in set(commands) - set(re.findall(r"^  (\w+)  ", of_the_server, re.M)):
             page += self.run_program("help", command)
         return commands, set(re.findall(r"^  (?:-\w,)?(--[a-z-]+)", page, re.M))
 

@@ -25,7 +25,7 @@ BELOW: dict[str, tuple[str, ...]] = {
     "grade": ("page", "hunt", "scenario", "sim", "check", "history", "linear", "explain", "trace",
               "text", "kv", "raft"),
     "cli": ("grade", "page", "hunt", "measure", "scenario", "sim", "check", "history", "linear",
-            "explain", "trace", "kv", "raft"),
+            "explain", "trace", "text", "kv", "raft"),
     "lab": ("page", "measure", "scenario", "sim", "check", "history", "linear", "explain", "trace",
             "kv", "raft"),
 }

@@ -8,6 +8,7 @@
 
 #include "cli/command_line.h"
 #include "cli/commit.h"
+#include "cli/json_line.h"
 #include "cli/load.h"
 #include "cli/server_program.h"
 #include "scenario/language/words.h"
@@ -29,7 +30,7 @@ int show(const Options& options) {
   return text ? say(*text) : exitBadInput;
 }
 
-int list(const Options&) {
+int list(const Options& options) {
   const ShippedFiles files = shippedFiles();
   if (files.empty()) {
     return refuse("there are no scenarios in {} (RAFTLAB_SCENARIOS names another folder)",
@@ -42,7 +43,11 @@ int list(const Options&) {
     const std::vector<Loaded> loaded = loadAll({file});
     if (loaded.empty()) code = exitBadInput;
     for (const Loaded& each : loaded) {
-      print(fmt::format("{:<{}}  {}\n", name, longest, printable(each.scenario.title)));
+      if (options.json) {
+        printJson({{"name", name}, {"title", each.scenario.title}, {"file", file}});
+      } else {
+        print(fmt::format("{:<{}}  {}\n", name, longest, printable(each.scenario.title)));
+      }
     }
   }
   return code;
@@ -63,7 +68,9 @@ std::string leftOver(const CLI::App& app, const std::string& command) {
                        scenario::quoted(words[0]), words[0]);
   }
   const std::string flag = found->substr(0, found->find('='));
-  for (const CLI::App* other : app.get_subcommands({})) {
+  std::vector<const CLI::App*> others = app.get_subcommands({});
+  std::ranges::stable_partition(others, [](const CLI::App* each) { return each->parsed(); });
+  for (const CLI::App* other : others) {  // the one that was typed comes first
     if (!other->get_option_no_throw(flag)) continue;
     return fmt::format("{} belongs after its subcommand: raftlab {} {}", flag, other->get_name(),
                        flag);
@@ -206,14 +213,14 @@ int help(const CLI::App& app, const std::vector<std::string>& words) {
 
 int runProgram(int argc, char** argv, const sim::Rules* rules) {
   std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
-  if (const std::optional<int> failure = passToServer(words)) return *failure;
+  Options options;
+  if (argc > 0) options.invoked = argv[0];
+  if (const std::optional<int> failure = passToServer(options.invoked, words)) return *failure;
   catchSignals();
   catchLackOfMemory();
-  Options options;
   options.width = terminalWidth(80);
   options.colour = wantsColour(stdout);
   options.run.rules = rules;
-  if (argc > 0) options.invoked = argv[0];
   if (rules) options.program = printable(std::filesystem::path(argv[0]).filename().string());
   CLI::App app("Raftlab: watch a Raft cluster at work, break it, and see what holds.", "raftlab");
   app.set_version_flag("--version", version);

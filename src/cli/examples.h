@@ -53,7 +53,8 @@ the terminal for the same seed.)";
 
 inline constexpr const char* listExamples = R"(
   raftlab list                              names and titles
-  raftlab list | grep snapshot              those about snapshots)";
+  raftlab list | grep snapshot              those about snapshots
+  raftlab list --json                       the same for programs, with the files)";
 
 inline constexpr const char* showExamples = R"(
   raftlab show minority-leader              read it

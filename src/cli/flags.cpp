@@ -3,6 +3,7 @@
 
 #include "cli/command_line.h"
 #include "cli/examples.h"
+#include "cli/quantities.h"
 #include "grade/grade.h"
 #include "scenario/language/words.h"
 
@@ -70,7 +71,7 @@ CLI::Option* add(CLI::App& app, const std::string& flag, const char* type, Out& 
 template <class TimeOrDuration>
 void addTime(CLI::App& app, const std::string& flag, std::optional<TimeOrDuration>& out,
              const std::string& help) {
-  add<Duration>(app, flag, "TIME", out, scenario::parseDuration, help);
+  add<Duration>(app, flag, "TIME", out, parseTime, help);
 }
 
 // A flag that is one of some words.
@@ -120,19 +121,6 @@ scenario::Parsed<std::uint32_t> parsePercentile(const std::string& text) {
   return Wrong("'{}' is no percentile: expected such as p50, p99 or p99.9", text);
 }
 
-// "2 GB", "512 MiB".
-scenario::Parsed<std::uint64_t> parseMemory(const std::string& text) {
-  std::string bytes = text;
-  try {
-    CLI::AsSizeValue(/*kb_is_1000=*/true)(bytes);
-  } catch (const CLI::ValidationError&) {
-    bytes = "0";
-  }
-  const std::optional<std::uint64_t> memory = scenario::parseCount(bytes);
-  if (memory.value_or(0) != 0) return {memory};
-  return Wrong("'{}' is not an amount of memory: expected, for example, 500MB or 2GB", text);
-}
-
 scenario::Parsed<history::Form> parseInitial(const std::string& text) {
   return {history::parseValue(text),
           scenario::quoted(text) + " is not a value: expected, for example, 0, \"a\" or nil"};
@@ -140,9 +128,9 @@ scenario::Parsed<history::Form> parseInitial(const std::string& text) {
 
 // As in scenarios. The limits, and milliseconds for plain numbers, are those of the protocol.
 scenario::Parsed<scenario::DurationRange> parseElectionTimeout(const std::string& text) {
-  scenario::Parsed<scenario::DurationRange> range = scenario::parseRange(text);
+  scenario::Parsed<scenario::DurationRange> range = parseTimeRange(text);
   if (!range.value && scenario::digits.contains(text.back())) {
-    range = scenario::parseRange(text + "ms");
+    range = parseTimeRange(text + "ms");
   }
   if (range.value && (range.value->most < std::chrono::milliseconds(1) ||
                       range.value->most > std::chrono::minutes(10))) {
@@ -235,6 +223,10 @@ void addRun(CLI::App& run, Options& options) {
   addTelling(run, options);
 }
 
+void addList(CLI::App& list, Options& options) {
+  list.add_flag("--json", options.json, "Print one JSON object per scenario: name, title and file");
+}
+
 void addShow(CLI::App& show, Options& options) {
   add(show, "file", "FILE", options.files, "A name from `list`")->expected(0, 1);
 }
@@ -262,6 +254,7 @@ void addHunt(CLI::App& hunt, Options& options) {
             "Look only for violations of properties, invariants or the specification")
       ->excludes("--conformance");
   add(hunt, "--out", "DIR", options.out, "A folder for the findings, as scenarios, and the record");
+  hunt.add_flag("--json", options.json, "Print the result and the findings as one JSON object");
   addAscii(hunt, options);
 }
 
@@ -312,32 +305,38 @@ void addGrade(CLI::App& grade, Options& options) {
 
 void addSubcommands(CLI::App& app, Options& options) {
   const std::string heading = "\nExamples:";
+  std::string group;  // of the next subcommands, by their reader
   const auto add = [&](const char* name, const char* description, const char* footer,
                        auto... addFlags) {
     CLI::App& command = *app.add_subcommand(name, description);
-    command.footer(heading + footer);
+    command.group(group)->footer(heading + footer);
     (addFlags(command, options), ...);
   };
   app.footer(heading + examples);
   app.require_subcommand(0, 1);
+  group = "Learn Raft";
+  add("demo", "Play an election, a command, a leader's failure", demoExamples, addTelling, addHtml);
+  add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);
+  add("list", "List the scenarios that ship", listExamples, addList);
+  add("show", "Print a scenario, to read it or to change a copy", showExamples, addShow);
   add("run", "Run scenarios: files, folders, or names from `list`", runExamples, addRun, addLimits);
   add("why", "Explain why a condition holds in a run, or why not", whyExamples, addWhy, addLimits);
-  add("check", "Check histories of clients for linearizability", checkExamples, addCheck);
-  add("demo", "Play an election, a command, a leader's failure", demoExamples, addTelling, addHtml);
-  add("list", "List the scenarios that ship", listExamples);
-  add("show", "Print a scenario, to read it or to change a copy", showExamples, addShow);
-  add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);
-  add("measure", "Measure how long something takes, over many seeds", measureExamples, addMeasure,
-      addLimits);
+  group = "Grade your own Raft";
+  add("grade", "Test your own Raft, in any language", gradeExamples, addGrade);
+  group = "Find bugs and measure";
   add("hunt", "Search random runs for violations, and shrink them", huntExamples, addHunt);
   add("report", "Add up the records of hunts", reportExamples, addReport);
-  add("grade", "Test your own Raft, in any language", gradeExamples, addGrade);
-  add("serve", "Run one member of a store for Redis clients", serveExamples);
+  add("check", "Check histories of clients for linearizability", checkExamples, addCheck);
+  add("measure", "Measure how long something takes, over many seeds", measureExamples, addMeasure,
+      addLimits);
+  add("torment", "Test the server with real faults on real processes", tormentExamples);
+  group = "Run a store";
   add("cluster", "Run a whole cluster on this machine, and tell its story", clusterExamples);
+  add("serve", "Run one member of a store for Redis clients", serveExamples);
   add("admin", "Show or change the members of a running cluster, or back it up", adminExamples);
   add("inspect", "Verify a member's data folder or a backup", inspectExamples);
   add("recover", "Make a new cluster of one member, after the loss of a majority", recoverExamples);
-  add("torment", "Test the server with real faults on real processes", tormentExamples);
+  group = "Get help";
   add("help", "Show this help, or that of a subcommand", helpExamples);
 }
 

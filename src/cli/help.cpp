@@ -1,4 +1,5 @@
 // The help as a man page.
+#include <cctype>
 #include <sstream>
 
 #include "cli/command_line.h"
@@ -107,8 +108,18 @@ std::string describe(const CLI::App& command) {
   return out;
 }
 
+std::string groupHeading(std::string group) {
+  for (char& c : group) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return ".SH COMMANDS TO " + group + "\n";
+}
+
 // Sections that --help does not have.
-const char* const surroundings = R"(.SH ENVIRONMENT
+const char* const surroundings = R"(.SH TIMES AND SIZES
+A time is a number with us, ms, s, min or h, such as 300ms or 1.5h.
+A size is a number of bytes, or a number with a unit, such as 1.5GB or 64MiB.
+The units kB, MB, GB and TB are powers of 1000; KiB, MiB, GiB and TiB are powers of 1024.
+The B may be left out, and case does not matter.
+.SH ENVIRONMENT
 .TP
 .B RAFTLAB_SCENARIOS
 The folder of the scenarios that ship, instead of the installed one
@@ -147,13 +158,16 @@ std::string manPage(const CLI::App& app) {
       ".SH NAME\nraftlab \\- {}\n.SH SYNOPSIS\n",
       commitDate, RAFTLAB_VERSION, roff(name));
   std::string commands;
+  std::string group;
   for (const CLI::App* command : app.get_subcommands({})) {
     out += usage(*command) + "\n.br\n";
+    if (command->get_group() != group) commands += groupHeading(command->get_group());
+    group = command->get_group();
     commands += describe(*command);
   }
   out += bold("raftlab") + " [" + bold("--help") + "|" + bold("--version") + "]\n";
   const Footer footer = readFooter(app.get_footer());
-  out += ".SH COMMANDS\n" + commands + ".SH OPTIONS\n" + options(app);
+  out += commands + ".SH OPTIONS\n" + options(app);
   out += ".SH EXAMPLES\n" + footer.examples;
   out += ".SH EXIT STATUS\n" + roff(footer.exitCodes) + "\n";
   return out + surroundings + ".SH SEE ALSO\n" + roff(footer.text) + "\n";

@@ -2,12 +2,15 @@
 #include <cctype>
 #include <filesystem>
 
+#include "cli/fact_words.h"
+#include "cli/json_line.h"
 #include "cli/options.h"
 #include "hunt/generate.h"
 #include "hunt/hunt.h"
 #include "hunt/shrink.h"
 #include "scenario/in_order.h"
 #include "scenario/language/print.h"
+#include "text/text.h"
 #include "trace/fact.h"
 #include "trace/notation.h"
 
@@ -25,28 +28,53 @@ std::string longTime(Duration time) {
   return fmt::format("{:.1f} s", static_cast<double>(time.count()) / 1e6);
 }
 
-// The facts that no counted run had. A hunt cannot have found a mistake in these.
-std::string missingText(const hunt::Coverage& coverage) {
-  std::vector<std::string_view> missing;
+// The places of the kinds of facts that no counted run had. A hunt cannot have found a mistake in
+// these. Nothing if no run was counted.
+std::optional<std::vector<std::size_t>> missingKinds(const hunt::Coverage& coverage) {
+  if (std::ranges::all_of(coverage.runs, [](std::uint64_t n) { return n == 0; })) return {};
+  std::vector<std::size_t> missing;
   for (std::size_t i = 0; i < coverage.kinds; ++i) {
-    if (coverage.told[i] == 0) missing.push_back(trace::kindName(i));
+    if (coverage.told[i] == 0 && !factInWords(i).empty()) missing.push_back(i);
   }
-  const bool counted = std::ranges::any_of(coverage.runs, [](std::uint64_t n) { return n != 0; });
-  if (!counted || missing.empty()) return {};
-  return wrapped(
-      fmt::format("never, in every {}th run: {}", coverage.sampled, fmt::join(missing, ", ")),
-      terminalWidth(80));
+  return missing;
+}
+
+std::string missingText(const hunt::Coverage& coverage) {
+  std::vector<std::string> words;
+  for (const std::size_t place : missingKinds(coverage).value_or(std::vector<std::size_t>())) {
+    words.emplace_back(factInWords(place));
+  }
+  if (words.empty()) return {};
+  return wrapped(fmt::format("never met in the sample of every {}th run: {}", coverage.sampled,
+                             text::orList(words)),
+                 terminalWidth(80));
 }
 
 std::string coverageText(const hunt::Coverage& coverage) {
-  std::string out = fmt::format("\ncounted in every {}th run:\n{:24}{:>14}{:>12}\n",
-                                coverage.sampled, "fact", "times", "in runs");
+  constexpr const char* row = "{:24}{:>14}{:>12}  {}\n";
+  std::string out = fmt::format("\ncounted in every {}th run:\n", coverage.sampled) +
+                    fmt::format(row, "fact", "times", "in runs", "meaning");
   for (std::size_t i = 0; i < coverage.kinds; ++i) {
     if (coverage.told[i] == 0) continue;
-    out +=
-        fmt::format("{:24}{:>14}{:>12}\n", trace::kindName(i), coverage.told[i], coverage.runs[i]);
+    out += fmt::format(row, trace::kindName(i), coverage.told[i], coverage.runs[i], factInWords(i));
   }
   return out + missingText(coverage);
+}
+
+// Without its findings.
+nlohmann::ordered_json tallyAsJson(const hunt::Tally& tally) {
+  nlohmann::ordered_json never;
+  if (const auto missing = missingKinds(tally.coverage)) {
+    never = nlohmann::ordered_json::array();
+    for (const std::size_t place : *missing) never.push_back(trace::kindName(place));
+  }
+  return {{"passed", tally.findings.empty()},
+          {"interrupted", interrupted()},
+          {"seeds", tally.seeds},
+          {"runs", tally.runs},
+          {"events", tally.events},
+          {"simulated", tally.simulated.count()},
+          {"neverMet", never}};
 }
 
 std::string findsText(const hunt::Tally& tally, const Style& style) {
@@ -67,13 +95,15 @@ std::string totals(const hunt::Tally& tally) {
                      longTime(tally.simulated));
 }
 
-// Prints whether something was found. Returns the exit code.
-int conclude(const hunt::Tally& tally, const Style& style) {
+std::string conclusionText(const hunt::Tally& tally, const Style& style) {
   const std::uint64_t findings = tally.findingCount();
-  print((findings == 0 ? style.good("nothing found")
-                       : style.bad(trace::counted(findings, "run") + " found something")) +
-        "\n");
-  return findings == 0 ? exitHolds : exitFails;
+  return (findings == 0 ? style.good("nothing found")
+                        : style.bad(trace::counted(findings, "run") + " found something")) +
+         "\n";
+}
+
+int exitCodeOf(const hunt::Tally& tally) {
+  return tally.findingCount() == 0 ? exitHolds : exitFails;
 }
 
 // "ElectionSafety-17.yaml", without characters that file names should not have.
@@ -107,25 +137,34 @@ class Hunting {
     progress.clear();
     say(summary(tally));
     // The record comes first: a scheduler may kill the program while it shrinks.
-    bool isWritten = true;
-    if (!options_.out.empty() && !tally.seeds.empty()) {
-      const auto [from, to] = tally.seeds[0];
-      const fs::path path = fs::path(options_.out) / fmt::format("seeds-{}-{}.json", from, to);
-      isWritten = writeFile(path, hunt::textOf(tally));
-    }
-    for (const hunt::FindingClass& kind : tally.findings) {
-      if (!tellShrunk(kind)) return exitBadInput;
+    bool isWritten = writeRecord(tally);
+    for (const hunt::FindingClass& kind : tally.findings) isWritten &= tellShrunk(kind);
+    if (options_.json) {
+      nlohmann::ordered_json result = tallyAsJson(tally);
+      result["findings"] = findings_;
+      printJson(result);
     }
     if (!isWritten) return exitBadInput;
     if (interrupted() && tally.runs <= last - first && (options_.seeds || !options_.time)) {
-      print(fmt::format("interrupted: seeds {}..{} are not hunted\n", first + tally.runs, last));
+      say(fmt::format("interrupted: seeds {}..{} are not hunted\n", first + tally.runs, last));
     }
-    const int code = conclude(tally, style_);
-    return interrupted() ? exitInterrupted : code;
+    say(conclusionText(tally, style_));
+    return interrupted() ? exitInterrupted : exitCodeOf(tally);
   }
 
  private:
-  void say(const std::string& text) const { print(options_.ascii ? inAscii(text) : text); }
+  void say(const std::string& text) const { sayExactly(options_.ascii ? inAscii(text) : text); }
+  void sayExactly(const std::string& text) const {
+    if (!options_.json) print(text);
+  }
+
+  // Returns false if the record is wanted, and cannot be written.
+  bool writeRecord(const hunt::Tally& tally) const {
+    if (options_.out.empty() || tally.seeds.empty()) return true;
+    const auto [from, to] = tally.seeds[0];
+    const fs::path path = fs::path(options_.out) / fmt::format("seeds-{}-{}.json", from, to);
+    return writeFile(path, hunt::textOf(tally));
+  }
 
   bool isOver() const {
     return interrupted() || (options_.time && Clock::now() - begun_ >= *options_.time);
@@ -153,7 +192,7 @@ class Hunting {
   }
 
   // Shrinks the first finding of a kind, and writes or prints it.
-  bool tellShrunk(const hunt::FindingClass& kind) const {
+  bool tellShrunk(const hunt::FindingClass& kind) {
     scenario::Scenario whole = hunt::under(options_.run.rules, hunt::generate(kind.seed));
     whole.judges = options_.judges;
     const hunt::Shrunk shrunk = hunt::shrink(
@@ -163,19 +202,28 @@ class Hunting {
     say(fmt::format("\n{}, seed {}: shrunk from {} to {} in {}\n", kind.finding.kind, kind.seed,
                     trace::counted(whole.steps.size(), "step"), shrunk.scenario.steps.size(),
                     trace::counted(shrunk.runs, "run")));
+    findings_.push_back({{"kind", kind.finding.kind},
+                         {"runs", kind.count},
+                         {"seed", kind.seed},
+                         {"time", kind.finding.time.count()},
+                         {"sentence", kind.finding.sentence},
+                         {"scenario", text},
+                         {"file", nullptr}});
     if (options_.out.empty()) {
-      print("\n" + text + "\n");
+      sayExactly("\n" + text + "\n");
       return true;
     }
     const fs::path path = fs::path(options_.out) / fileNameOf(kind);
     if (!writeFile(path, text)) return false;
-    print(fmt::format("see: {} run {}\n", options_.program, printable(path.string())));
+    findings_.back()["file"] = path.string();
+    sayExactly(fmt::format("see: {} run {}\n", options_.program, printable(path.string())));
     return true;
   }
 
   const Options& options_;
   const Style style_ = options_.style();
   const Clock::time_point begun_ = Clock::now();
+  nlohmann::ordered_json findings_ = nlohmann::ordered_json::array();  // the shrunk ones
 };
 
 // The sum of the records that can be read. Prints what is wrong with the others.
@@ -246,7 +294,8 @@ int report(const Options& options) {
   const std::string text = totals(all) + "\n" + gapsText(all) + coverageText(all.coverage) + "\n" +
                            findsText(all, style);
   print(options.ascii ? inAscii(text) : text);
-  const int code = conclude(all, style);
+  print(conclusionText(all, style));
+  const int code = exitCodeOf(all);
   if (records.leftOut == 0) return code;
   refuse("the sum lacks {}; the messages at the top say why",
          trace::counted(records.leftOut, "part"));

@@ -5,6 +5,7 @@
 
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
+#include "text/text.h"
 #include "trace/evidence.h"
 #include "trace/sentence.h"
 
@@ -26,15 +27,23 @@ std::string allHold(std::uint64_t expectations) {
   return fmt::format("all {} expectations hold", expectations);
 }
 
-std::string failedText(const Outcome& outcome) {
-  const scenario::Result& result = outcome.result;
-  std::string out = fmt::format("✗ {} of {} failed", result.failures.size(),
-                                trace::counted(result.expectations, "expectation"));
-  if (!result.violations.empty()) {
-    out += fmt::format(", {} violated",
-                       trace::counted(result.violations.size(), "property", "properties"));
+// "ElectionSafety is violated", "1 of 2 expectations failed", or both. Empty if neither is so.
+std::string failedText(const scenario::Result& result) {
+  std::vector<std::string> properties;
+  for (const check::Violation& each : result.violations) {
+    const std::string name(check::nameOf(each));
+    if (std::ranges::count(properties, name) == 0) properties.push_back(name);
   }
-  return out;
+  std::vector<std::string> parts;
+  if (!result.failures.empty()) {
+    parts.push_back(fmt::format("{} of {} failed", result.failures.size(),
+                                trace::counted(result.expectations, "expectation")));
+  }
+  if (!properties.empty()) {
+    parts.push_back(text::andList(properties) + (properties.size() == 1 ? " is" : " are") +
+                    " violated");
+  }
+  return fmt::format("{}", fmt::join(parts, ", and "));
 }
 
 // Each violation, and the events before the first.
@@ -98,12 +107,12 @@ std::string verdict(const Outcome& outcome, const Options& options) {
   const scenario::Result& result = outcome.result;
   if (!outcome.complete) {
     return style.bad("interrupted") +
-           fmt::format(" at {}: {} of {} failed so far\n", scenario::durationText(result.end),
-                       result.failures.size(), trace::counted(result.expectations, "expectation"));
+           fmt::format(" at {}: {} so far\n", scenario::durationText(result.end),
+                       result.passed() ? "nothing failed" : options.shown(failedText(result)));
   }
   std::string out;
   if (!outcome.result.passed()) {
-    out = style.bad(options.shown(failedText(outcome)));
+    out = style.bad(options.shown("✗ " + failedText(result)));
   } else {
     out = style.good(options.shown("✓ " + allHold(result.expectations)));
     if (result.stepsLeft != 0) {

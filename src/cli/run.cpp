@@ -1,6 +1,7 @@
 // `raftlab run`: one scenario after another, as stories, JSON lines, diagrams or a page.
 #include "cli/demo.h"
 #include "cli/play.h"
+#include "cli/quantities.h"
 #include "cli/tell.h"
 #include "page/diagram.h"
 #include "page/html.h"
@@ -27,10 +28,10 @@ std::string warnedIfLong(std::string diagram) {
 int draw(const Loaded& loaded, Diagram kind, const std::string& stretch, const Options& options) {
   const auto timeOf = [](const std::string& text, Time otherwise) -> std::optional<Time> {
     if (text.empty()) return otherwise;
-    return scenario::parseDuration(text).value;
+    return parseTime(text).value;
   };
   const std::size_t dots = stretch.find("..");
-  const bool has = dots != stretch.npos;
+  const bool has = dots != stretch.npos && !stretch.contains("...");  // 0...5s is not 0..0.5s
   const std::optional<Time> begin = timeOf(stretch.substr(0, dots), Time(0));
   const std::optional<Time> end = timeOf(has ? stretch.substr(dots + 2) : "", Time::max());
   if (!has || !begin || !end || *end < *begin) {

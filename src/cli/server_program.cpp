@@ -18,22 +18,24 @@ bool belongsToServer(const std::string& word) {
 }
 
 // Returns the error, if it returns.
-int execServer(std::vector<std::string> words) {
+int execServer(const std::string& invoked, std::vector<std::string> words) {
   const std::string beside = programFolder() / serverProgram;
-  words.insert(words.begin(), access(beside.c_str(), F_OK) == 0 ? beside : serverProgram);
+  words.insert(words.begin(), invoked);
   std::vector<char*> arguments(words.size() + 1);
   for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
-  execvp(arguments[0], arguments.data());
+  execvp(access(beside.c_str(), F_OK) == 0 ? beside.c_str() : serverProgram, arguments.data());
   return errno;
 }
 
 }  // namespace
 
-std::optional<int> passToServer(const std::vector<std::string>& words) {
+std::optional<int> passToServer(const std::string& invoked, const std::vector<std::string>& words) {
   const bool completes = words.size() > 3 && words[0] == "help" && words[1] == "--complete";
-  if (completes && belongsToServer(words[2])) execServer(words);
+  if (completes && belongsToServer(words[2])) execServer(invoked, words);
+  const bool wantsHelp = words.size() > 1 && words[0] == "help";
+  if (wantsHelp && belongsToServer(words[1])) execServer(invoked, {words[1], "--help"});
   if (words.empty() || !belongsToServer(words[0])) return std::nullopt;
-  const int error = execServer(words);
+  const int error = execServer(invoked, words);
   const std::string why = error == ENOENT
                               ? "is neither in " + programFolder().string() + " nor on the PATH"
                               : "cannot be run: " + std::generic_category().message(error);

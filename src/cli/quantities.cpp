@@ -1,0 +1,56 @@
+#include "cli/quantities.h"
+
+#include <CLI/CLI.hpp>
+
+#include "text/quantity.h"
+
+namespace raft::cli {
+namespace {
+
+// Released command lines may have a size that only CLI11 reads, such as 0x10MB. Otherwise 0.
+std::uint64_t sizeByLibrary(std::string given) {
+  try {
+    CLI::AsSizeValue(/*kb_is_1000=*/true)(given);
+  } catch (const CLI::ValidationError&) {
+    return 0;
+  }
+  return scenario::parseCount(given).value_or(0);
+}
+
+}  // namespace
+
+scenario::Parsed<Duration> parseTime(const std::string& given) {
+  // Scenarios disregard the fraction of a minute when they compare with a year.
+  constexpr Duration tooLong = std::chrono::days(366) + std::chrono::minutes(1);
+  const text::ParsedAmount time = text::parseMicroseconds(given);
+  if (time && std::cmp_less(time->whole, tooLong.count())) return {Duration(time->whole)};
+  if (time) return scenario::Wrong("'{}' is above a year", given);
+  // Scenarios know what people mean by "1,5 sec", and give the right form.
+  const std::string advice = scenario::parseDuration(given).wrong;
+  return {{}, advice.contains("is not written as") ? advice : time.error().sentence};
+}
+
+scenario::Parsed<scenario::DurationRange> parseTimeRange(const std::string& given) {
+  const std::size_t dots = given.find("..");
+  const std::string high = dots == given.npos ? given : given.substr(dots + 2);
+  const std::string low = given.substr(0, dots);
+  const std::optional<Duration> most = parseTime(high).value;
+  std::optional<Duration> least = parseTime(low).value;
+  // In 150..300ms, the unit is for both.
+  if (!least) least = parseTime(low + high.substr(high.find_last_of("0123456789.") + 1)).value;
+  // Scenarios have advice for a mistake. 1...5s is one: it would be read as 1..0.5s.
+  if (!least || !most || given.contains("...")) return scenario::parseRange(given);
+  if (*least <= *most) return {scenario::DurationRange{*least, *most}};
+  return scenario::Wrong("'{}' is in the wrong order: expected the smaller one first, {}..{}",
+                         given, *most, *least);
+}
+
+scenario::Parsed<std::uint64_t> parseMemory(const std::string& given) {
+  const text::ParsedAmount size = text::parseBytes(given);
+  const std::uint64_t bytes = size ? size->nearest() : sizeByLibrary(given);
+  if (bytes != 0) return {bytes};
+  return scenario::Wrong("'{}' is not an amount of memory: expected, for example, 500MB or 2GB",
+                         given);
+}
+
+}  // namespace raft::cli

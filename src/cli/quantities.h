@@ -1,0 +1,17 @@
+// The times and sizes of flags. text/quantity.h reads them, as it does for the server.
+#pragma once
+#include <cstdint>
+#include <string>
+
+#include "scenario/language/words.h"
+
+namespace raft::cli {
+
+// At most a year. Drops a part of a microsecond, as scenarios do.
+scenario::Parsed<Duration> parseTime(const std::string& given);
+// "150..300ms", "1 ms..2 s", or a single time.
+scenario::Parsed<scenario::DurationRange> parseTimeRange(const std::string& given);
+// At least a byte.
+scenario::Parsed<std::uint64_t> parseMemory(const std::string& given);
+
+}  // namespace raft::cli
