@@ -18,7 +18,7 @@ async function acting(act, words, expected) {
   assert.deepEqual(after.slice(0, before.length), before);
   const text = await textOf(page);
   assert.ok(text.includes(`  - at: 16 ms\n    ${expected}\n`), text);
-  assert.match(text, /# it cannot know/, "remarks stay");
+  assert.match(text, /# A cannot know/, "remarks stay");
   return { page, after, text };
 }
 
