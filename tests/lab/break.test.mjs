@@ -175,7 +175,7 @@ test("later steps that an action makes impossible become remarks", async () => {
     await acting((page) => choose(page, "A", "Crash"), "A crashes", "crash: A");
   assert.match(text, /^ {4}partition: \[\[A\], \[B, C\]\]$/m);
   assert.match(text, /^ {4}# propose: {command: SetX=11, to: A}$/m);
-  assert.match(text, /^ *#.* SetX=11 is committed$/m);
+  assert.match(text, /^ *#.* SetX=11 is committed( {2}#.*)?$/m);
   await page.close();
 });
 
