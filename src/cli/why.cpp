@@ -41,14 +41,12 @@ int why(const Options& options) {
           ? is.verdict
           : fmt::format("\"{}\" {}", condition.value->text, is.holds ? "holds" : "does not hold");
   if (options.json) {
-    printJson({{"question", asked},
-               {"time", run.world().now().count()},
-               {"verdict", head},
-               {"answer", is.answer}});
+    printJson(
+        {{"question", asked}, {"time", is.time.count()}, {"verdict", head}, {"answer", is.answer}});
     return exitHolds;
   }
   print(options.style().bold(
-      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(run.world().now()), head))));
+      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(is.time), head))));
   for (const std::string& sentence : is.answer) {
     print(wrapped(options.shown(sentence), std::max(options.width, 60u), 2));
   }

@@ -101,7 +101,7 @@ std::string Lab::why(std::uint32_t place, std::string_view question) const {
   for (auto at = moments.begin(); at != moments.end() && at <= there; ++at) run.advance();
   const scenario::Explanation is = run.why(*condition.value);
   return textOf({{"condition", condition.value->text},
-                 {"time", run.world().now().count()},
+                 {"time", is.time.count()},
                  {"holds", is.holds},
                  {"verdict", is.verdict},
                  {"answer", is.answer}});

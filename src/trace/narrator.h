@@ -23,6 +23,9 @@ class Narrator : public Observer {
   // in the stream and a number of its own.
   void tell(Time time, What what, std::string reason = {});
 
+  // Sends all further facts to `sink`: for a copy of the narrator that needs a sink of its own.
+  void tellTo(FactSink& sink) { sink_ = &sink; }
+
   bool wantsFacts() const override { return true; }
   void started(Time, const Server&, bool again) override;
   void stepped(const Step&) override;

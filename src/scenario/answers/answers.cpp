@@ -121,6 +121,7 @@ struct Instead {
     });
   }
   std::string operator()(const MajorityHas&) const { return reachedBy({}, Stage::InLog); }
+  std::string operator()(const Occurred& c) const { return explainEvent(c, false, scene).verdict; }
   std::string operator()(const InSameTerm& c) const {
     std::string out;
     for (const auto& [term, servers] : byTerm(spokenOf(c.who, scene), scene)) {
@@ -334,8 +335,12 @@ explain::Answer whyDenied(const Condition& condition, const Scene& scene, bool n
 }
 
 Explanation explain(const Condition& condition, const Scene& scene) {
+  if (const auto* asked = condition.what.as<Occurred>()) {
+    return explainEvent(*asked, condition.negated, scene);
+  }
   const bool holds = scenario::holds(condition, scene);
-  Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene)};
+  Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene),
+                  scene.world.now()};
   if (!out.answer.empty()) return out;
   const std::string state = insteadOf(condition, scene);
   for (const auto line : std::views::split(state, '\n')) {

@@ -242,6 +242,7 @@ struct Holds {
   Truth is(const MajorityHas& c) const {
     return widestSpread(c.thing, scene).value_or(Spread()).isOnMajority;
   }
+  Truth is(const Occurred& c) const { return hasOccurred(c, scene); }
   Truth is(const InSameTerm& c) const {
     const std::size_t terms = byTerm(serversOf(c.who, scene), scene).size();
     return terms == 0 ? Truth() : Truth(terms == 1);

@@ -92,6 +92,8 @@ Baseline baselineOf(const sim::World& world, const Happenings& happenings);
 
 using Bindings = std::map<std::string, ServerSet>;  // the servers that steps have named
 
+class Witness;
+
 // The state that conditions use. It has references, for the time of one call.
 struct Scene {
   const sim::World& world;
@@ -100,6 +102,7 @@ struct Scene {
   const Bindings& bindings;
   const Baseline& baseline;
   const trace::Names& names;
+  const Witness* witness = nullptr;  // null if nobody asks about events
   trace::Phrase say = trace::Phrase(names);
 
   ServerSet all() const { return ServerSet::firstServers(world.size()); }
@@ -178,7 +181,14 @@ struct Explanation {
   bool holds;
   explain::Answer answer;
   std::string verdict = {};  // what is so, as a clause: "entry 2 is not committed"
+  Time time = {};            // when it is so: now, or at the event that a question asks about
 };
 Explanation explain(const Condition& condition, const Scene& scene);
+
+// explain_event.cpp. Both require that the scene's witness was given the question.
+bool hasOccurred(const Occurred& asked, const Scene& scene);
+Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene);
+// When and why the entry left a log, if the scene's witness has seen that.
+explain::Answer whyDeleted(const EntryPattern& thing, const Scene& scene);
 
 }  // namespace raft::scenario

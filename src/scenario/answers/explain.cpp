@@ -251,6 +251,7 @@ struct Explain {
     answer.push_back(scene.say.of(
         "{index?Entry $index|noop?A no-op|$command}{term? of term $term} is in no log now.",
         {thing}));
+    answer.append(whyDeleted(thing, scene));
     if (const std::optional<std::string>& command = thing.command) {
       sayRefusal([&](const Command& each) { return each.bytes() == *command; }, answer);
     }
@@ -352,6 +353,7 @@ struct Explain {
     const std::optional<Spread> widest = widestSpread(c.thing, scene);
     return widest ? explain::whyHeld(view, widest->index, widest->term) : inNoLog(c.thing);
   }
+  Answer operator()(const Occurred& c) const { return explainEvent(c, !so, scene).answer; }
   Answer operator()(const InSameTerm& c) const {
     const std::map<Term, ServerSet> terms = byTerm(spokenOf(c.who, scene), scene);
     if (so) return {};

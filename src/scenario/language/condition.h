@@ -189,12 +189,30 @@ struct Happens {
   std::optional<EntryPattern> thing = {};  // Commits, Applies, Appends, Removes, Declines …
 };
 
+// A question about an event at any time so far: "Why did A step down?" (event_question.h). Only
+// `why` reads it.
+struct Occurred {
+  std::string question = {};
+  std::vector<std::uint16_t> kinds = {};      // places in eventKinds(); any of them counts
+  std::vector<std::uint16_t> obstacles = {};  // likewise, of what keeps the event from happening
+  // Each of the following narrows the question, unless it is empty.
+  ServerSet agent = {};               // any of them
+  ServerSet patient = {};             // likewise
+  bool passive = false;               // the patient is the subject: "Why was A refused?"
+  std::optional<RoleName> role = {};  // of the subject
+  std::optional<EntryPattern> thing = {};
+  std::optional<Term> term = {};
+  std::vector<std::string_view> messages = {};  // trace::messageName()
+  std::optional<Time> until = {};
+  bool first = false;  // it asks for the first such event, not for the latest
+};
+
 struct AnyCondition {
   using Kinds =
       std::variant<LeaderExists, LeaderIs, HasRole, HasState, Standing, ChangeUnderWay, RequestIs,
                    InTerm, VotedFor, Follows, EntriesAre, HasThing, CarriedOut, ReachedIndex,
                    LogsAgree, HasSnapshot, ValueIs, ClientIsDone, ReadReturned, EntryCommits,
-                   TermChanges, NewLeaderExists, Happens, MajorityHas, InSameTerm>;
+                   TermChanges, NewLeaderExists, Happens, MajorityHas, InSameTerm, Occurred>;
 };
 
 struct Condition {

@@ -259,6 +259,7 @@ class Sentences {
   auto operator()(const MajorityHas& c) const {
     return filled("{} majority has {}", negated_ ? "no" : "a", inSentence(c.thing));
   }
+  std::string operator()(const Occurred& c) const { return c.question; }
   auto operator()(const InSameTerm& c) const { return is(c.who) + "in the same term"; }
   auto operator()(const HasSnapshot& c) const {
     return has(c.who) + (negated_ ? "no snapshot" : "a snapshot") +

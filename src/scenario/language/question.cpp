@@ -1,7 +1,8 @@
-// Questions in English, as the conditions that they ask about.
+// Questions in English, as the conditions that they ask about. event_question.h reads those about
+// events.
 //
-// A question has its verb before its subject. The verb moves behind one word after another, until
-// the words are a condition: "is entry 2 committed" becomes "entry 2 is committed".
+// A question about a state has its verb before its subject. The verb moves behind one word after
+// another, until the words are a condition: "is entry 2 committed" becomes "entry 2 is committed".
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "scenario/language/event_question.h"
 #include "scenario/language/phrase.h"
 #include "scenario/language/print.h"
 
@@ -45,6 +47,12 @@ constexpr Rewording rewordings[] = {{"yet ?", "?"},
                                     {"there is not a", "there is no"},
                                     {"there is not any", "there is no"},
                                     {"there is any", "there is a"},
+                                    {"that it is", "it is"},
+                                    {"do think it is", "is"},
+                                    {"do believe it is", "is"},
+                                    {"do act as", "is"},
+                                    {"do stay", "is"},
+                                    {"do remain", "is"},
                                     {"do lead ?", "is leader ?"},
                                     {"do not lead ?", "is not leader ?"},
                                     {"do become", "is"},
@@ -72,15 +80,6 @@ constexpr Rewording rewordings[] = {{"yet ?", "?"},
                                     {"do agree", "agree"},
                                     {"do have", "has"},
                                     {"do follow", "follows"}};
-
-std::string lowered(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  if (const std::size_t at = out.find("’"); at != std::string::npos) {
-    out.replace(at, std::string_view("’").size(), "'");
-  }
-  return out;
-}
 
 std::string_view auxiliary(std::string_view word) {
   const auto* const found = std::ranges::find(auxiliaries, lowered(word), &Rewording::first);
@@ -182,9 +181,40 @@ Wrong unreadableQuestion(std::string_view text, const std::vector<std::string>& 
             wrong.substr(wrong.find(';', near))};
   }
   return {
-      "'{}' is not a question about a condition: expected one such as 'Why is there no leader?', "
-      "'Why is {} not leader?' or 'Is entry 1 committed?'",
+      "'{}' is not a question about a state or an event: expected one such as 'Why is there no "
+      "leader?', "
+      "'Why did {} time out?' or 'Is entry 1 committed?'",
       text, cast.servers.empty() ? "A" : cast.servers[0]};
+}
+
+struct StateReading {
+  std::optional<Condition> condition = {};
+  Doubt doubt = Doubt::Nonsense;
+};
+
+StateReading bestOf(const std::vector<std::string>& statements, const Cast& cast) {
+  StateReading best;
+  for (const std::string& each : statements) {
+    std::optional<Condition> read = parseSentence(each, cast).value;
+    if (!read || doubtAbout(*read, cast) >= best.doubt) continue;
+    best = {read, doubtAbout(*read, cast)};
+    best.condition->text = textOf(*read, cast.servers);
+  }
+  return best;
+}
+
+// "Why is A leader?" asks about the present. "Why did A win?" asks about an event, and so does "Why
+// does A win?", for that is the tense of the story.
+bool asksAboutState(std::string_view text, const StateReading& state, const EventQuestion& event) {
+  if (!state.condition || state.condition->what.is<Happens>()) return false;
+  Tokens in(text);
+  const bool asksWhy = lowered(in.peek()) == "why";
+  const std::string verb = lowered(in.peek(asksWhy ? 1 : 0));
+  if (isAmong("did didn't was wasn't were weren't", verb)) return false;
+  if (event.isVague) return true;
+  if (state.doubt != Doubt::None) return false;
+  const bool isAction = asksWhy && isAmong("do don't does doesn't", verb);
+  return !isAction || (event.condition.negated && !state.condition->what.is<VotedFor>());
 }
 
 }  // namespace
@@ -202,17 +232,12 @@ Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
       !isAmong("what when where which how can will", lowered(Tokens(text).peek()));
   const std::vector<std::string> statements =
       mayBeRead ? statementsOf(withoutMark(text, cast)) : std::vector<std::string>();
-  std::optional<Condition> best;
-  Doubt least = Doubt::Nonsense;
-  for (const std::string& each : statements) {
-    std::optional<Condition> read = parseSentence(each, cast).value;
-    if (!read || doubtAbout(*read, cast) >= least) continue;
-    least = doubtAbout(*read, cast);
-    best = std::move(read);
-  }
-  if (!best) return unreadableQuestion(trimmed(text), statements, cast);
-  best->text = textOf(*best, cast.servers);
-  return {std::move(best)};
+  const StateReading state = bestOf(statements, cast);
+  const Parsed<EventQuestion> event = parseEventQuestion(withoutMark(text, cast), cast);
+  if (event.value && !asksAboutState(text, state, *event.value)) return {event.value->condition};
+  if (state.condition) return {state.condition};
+  if (!event.wrong.empty()) return Wrong("{}", event.wrong);
+  return unreadableQuestion(trimmed(text), statements, cast);
 }
 
 }  // namespace raft::scenario

@@ -61,6 +61,8 @@ void Run::answer(const AskWhy& question) {
   for (const Condition& condition : question.conditions) {
     const Explanation is = why(condition);
     std::string answer;
+    if (condition.what.is<Occurred>())
+      answer = filled("At {}, {}.", trace::text(is.time), is.verdict);
     for (const std::string& sentence : is.answer) answer += (answer.empty() ? "" : " ") + sentence;
     if (answer.ends_with('.')) answer.pop_back();  // the story adds the full stop
     tell(trace::WhyAsked{condition.text, is.holds}, answer);
@@ -156,9 +158,11 @@ void Run::noteViolations() {
   for (const check::Violation& one : violations()) {
     if (std::ranges::count(violationsTold_, one.property) != 0) continue;
     violationsTold_.push_back(one.property);
-    if (!narrator_) continue;
-    narrator_->tell(one.time, trace::PropertyViolated{check::nameOf(one)},
-                    check::tell(one, names_));
+    if (!narrator_ && !witness_) continue;
+    const trace::PropertyViolated violated{check::nameOf(one)};
+    const std::string reason = check::tell(one, names_);
+    if (witness_) witness_->tell(one.time, violated, reason);
+    if (narrator_) narrator_->tell(one.time, violated, reason);
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "scenario/language/event_kinds.h"
 #include "scenario/language/task.h"
 #include "scenario/language/words.h"
 
@@ -60,6 +61,21 @@ bool namesEvents(const Scenario& scenario) {
          });
 }
 
+// The events that `followed` and the scenario's steps `why` ask about.
+std::vector<Occurred> eventsAskedAbout(const Scenario& scenario, const Condition* followed) {
+  std::vector<Occurred> out;
+  const auto add = [&](const Condition& condition) {
+    if (std::optional<Occurred> event = eventOf(condition)) out.push_back(std::move(*event));
+  };
+  if (followed) add(*followed);
+  for (const Step& step : scenario.steps) {
+    for (const Action& action : step.actions) {
+      if (const auto* why = action.what.as<AskWhy>()) std::ranges::for_each(why->conditions, add);
+    }
+  }
+  return out;
+}
+
 // The purposes of streams of random numbers: the choice of "a follower", and the times of steps.
 constexpr std::uint64_t drawnFollowers = 0x666f6c6c6f776572;
 constexpr std::uint64_t drawnTimes = 0x74696d65;
@@ -84,6 +100,8 @@ Run::Run(const Scenario& scenario, const RunOptions& options)
       tally_(scenario.measures) {
   for (const Measure& each : scenario.measures) measured_.push_back({.of = each});
   result_.forbidden = firstForbidden(scenario);
+  const std::vector<Occurred> asked = eventsAskedAbout(scenario, options.followed);
+  if (!asked.empty()) witness_.emplace(asked, names_);
   drawFrom(seed_);
   checkers_.judges = options.judges;
   if (options.judges.specification) checkers_.conformance.emplace(world_.size());

@@ -12,6 +12,7 @@
 
 #include "check/checkers.h"
 #include "scenario/answers/evaluate.h"
+#include "scenario/answers/witness.h"
 #include "scenario/language/scenario.h"
 #include "scenario/run/limits.h"
 #include "scenario/run/observers.h"
@@ -108,7 +109,8 @@ class Run : private trace::Observers<Run> {
   const sim::World& world() const { return world_; }
   const Scenario& scenario() const { return *scenario_; }
   const trace::Names& names() const { return names_; }
-  // Why the condition holds at this moment, or why it does not.
+  // Why the condition holds at this moment, or why it does not. Requires that a question about an
+  // event is RunOptions::followed.
   Explanation why(const Condition& condition) const { return explain(condition, scene(baseline_)); }
   // The data for explain/why.h.
   explain::View view() const;
@@ -136,6 +138,7 @@ class Run : private trace::Observers<Run> {
     visit(run.happenings_);
     visit(run.footprint_);
     if (run.tally_.isNeeded()) visit(run.tally_);
+    if (run.witness_) visit(*run.witness_);
     if (run.narrator_) visit(*run.narrator_);
   }
 
@@ -170,10 +173,17 @@ class Run : private trace::Observers<Run> {
 
   // run.cpp
   Scene scene(const Baseline& baseline) const {
-    return {world_, happenings_, journal_, bindings_, baseline, names_};
+    return {world_,
+            happenings_,
+            journal_,
+            bindings_,
+            baseline,
+            names_,
+            witness_ ? &*witness_ : nullptr};
   }
   // Adds a fact to the story, if there is one.
   void tell(trace::What what, std::string reason = {}) {
+    if (witness_) witness_->tell(world_.now(), what, reason);
     if (narrator_) narrator_->tell(world_.now(), std::move(what), std::move(reason));
   }
   void say(std::string text) { tell(trace::Said{std::move(text)}); }
@@ -245,6 +255,7 @@ class Run : private trace::Observers<Run> {
   std::optional<check::Violation> further_ = {};
   Happenings happenings_;
   explain::Journal journal_ = {};
+  std::optional<Witness> witness_ = {};  // if a step or RunOptions::followed asks about an event
   trace::Narrator* narrator_ = nullptr;  // of this call of advance(); may be null
   std::uint64_t drawnSeed_ = 0;          // of the random numbers from now on
   Random chance_ = {};                   // chooses "a follower"

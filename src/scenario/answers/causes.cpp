@@ -1,0 +1,213 @@
+#include "scenario/answers/causes.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "scenario/language/event_question.h"
+#include "trace/phrase.h"
+#include "trace/sentence.h"
+
+namespace raft::scenario {
+
+std::string clauseOf(const trace::Fact& fact, const trace::Names& names) {
+  using namespace trace;
+  std::string out = deed(fact, names);
+  const bool beginsWithNoName =
+      fact.is<Partitioned, LinkChanged, Healed, ClientAsked, ClientTimedOut, ReadAsked>();
+  return beginsWithNoName ? lowered(out.substr(0, 1)) + out.substr(1) : out;
+}
+
+// Finds the causes of one fact. Each operator() adds those of one kind.
+struct Causes::Chain {
+  using Fact = trace::Fact;
+  const Causes& all;
+  const Fact& fact;
+  const Log& before;
+  const trace::Step* step;
+  std::vector<std::string>& out;
+  trace::Phrase say = trace::Phrase(all.names_);
+
+  // The latest fact of these kinds, of `server` and with `other`; nothing stands for any.
+  template <class... Kinds>
+  const Fact* latest(std::optional<ServerId> server, std::optional<ServerId> other = {}) const {
+    const Fact* found = nullptr;
+    for (const auto& [key, each] : all.latest_) {
+      const auto [kind, its, itsOther] = key;
+      const bool fits = each.template is<Kinds...>() && server.value_or(its) == its &&
+                        other.value_or(itsOther) == itsOther;
+      if (fits && (!found || found->step < each.step)) found = &each;
+    }
+    return found;
+  }
+  // Tells an earlier fact, and then its own causes.
+  void add(const Fact* cause) const {
+    if (!cause) return;
+    const bool hasCause = !cause->reason.empty() && !isFault(*cause);
+    const std::string told = say("At %, %%.", cause->time, clauseOf(*cause, all.names_),
+                                 hasCause ? ": " + cause->reason : "");
+    if (std::ranges::count(out, told) == 0) out.push_back(told);
+    if (cause->is<trace::MessageLost, ElectionTimedOut>()) {
+      cause->what.visit(Chain{all, *cause, before, nullptr, out});
+    }
+  }
+  void addSince(Time since, const Fact* cause) const {
+    if (cause && cause->time >= since) add(cause);
+  }
+  static bool isFault(const Fact& f) {
+    using namespace trace;
+    return f.is<Crashed, Paused, Resumed, Partitioned, LinkChanged, Healed, DiskStalled, WritesFail,
+                DiskWorks, BitFlipped, DiskLost, ClockDrifts>();
+  }
+
+  void operator()(const auto&) const {}
+
+  // Elections.
+  void operator()(const ElectionTimedOut& f) const {
+    const Time since = fact.time - f.waited.value_or(Duration(0));
+    const Fact* remark = latest<trace::Said>({});  // that the scenario cuts the timeout short
+    if (remark && remark->step + 1 == fact.step && remark->time == fact.time) {
+      out.push_back(trace::deed(*remark, all.names_) + ".");
+    }
+    if (f.role == RoleName::Candidate || f.preVoted) return addRefusals(since);
+    if (!f.leaderId) return;
+    const Fact* silenced =
+        latest<trace::Crashed, trace::Paused, SteppedDown, BecameFollower>(*f.leaderId);
+    const Fact* heard = latest<LeaderHeard>(fact.server, *f.leaderId);
+    if (silenced && heard && silenced->step > heard->step) return add(silenced);
+    addSince(since, latest<trace::MessageLost>(*f.leaderId, fact.server));
+  }
+  // The answers to the fact's server as a candidate, or their absence.
+  void addRefusals(Time since) const {
+    for (const auto& [key, each] : all.latest_) {
+      const auto [kind, server, other] = key;
+      const bool isRefusal = each.is<VoteRefused, PreVoteRefused>() && other == fact.server;
+      const bool isLoss = each.is<trace::MessageLost>() && server == fact.server;
+      if (isRefusal || isLoss) addSince(since, &each);
+    }
+  }
+  void operator()(const BecameCandidate& f) const {
+    if (!f.leadershipTransfer) add(latest<ElectionTimedOut>(fact.server));
+  }
+  void operator()(const trace::PreVotesRequested&) const {
+    const Fact* timeout = latest<ElectionTimedOut>(fact.server);
+    if (timeout && !latest<HeardToStand>(fact.server)) add(timeout);
+  }
+  void operator()(const BecameLeader&) const { add(latest<BecameCandidate>(fact.server)); }
+  void operator()(const BecameFollower& f) const {
+    const Fact* elected = latest<BecameLeader>({});
+    if (f.newerTerm && elected && elected->term == fact.term) add(elected);
+  }
+  void operator()(const SteppedDown& f) const {
+    if (f.why == StepDownCause::NoMajority) add(latest<trace::MessageLost>(fact.server));
+    if (f.why == StepDownCause::WriteFailed) add(latest<WriteFailure>(fact.server));
+  }
+
+  // The log.
+  void operator()(const EntriesTruncated& f) const {
+    const Log& after = step->after.log;
+    const Index last = std::min(f.last, before.lastIndex());
+    if (f.first <= before.baseIndex() || f.first > std::min(last, after.lastIndex())) return;
+    out.push_back(say("% gives way to %, which % sends as the leader of term %.",
+                      trace::entriesInFull(f.first, before.between(f.first, f.first)),
+                      trace::entriesInFull(f.first, after.between(f.first, f.first)), f.leader,
+                      fact.term));
+    const Fact* elected = latest<BecameLeader>(f.leader);
+    if (elected && elected->term == fact.term) {
+      out.push_back(say("% was elected at % without that entry.", f.leader, elected->time));
+    }
+  }
+  void operator()(const CommitAdvanced& f) const {
+    if (f.byCounting) return;
+    const auto* message = std::get_if<Envelope>(&step->input);
+    const Fact* counted = message ? latest<CommitAdvanced>(message->from) : nullptr;
+    if (counted && counted->as<CommitAdvanced>()->after == f.after) add(counted);
+  }
+  void operator()(const trace::Applied&) const {
+    addSince(fact.time, latest<CommitAdvanced>(fact.server));
+  }
+  void operator()(const SnapshotTaken&) const { add(latest<SnapshotWanted>(fact.server)); }
+  void operator()(const trace::SnapshotSent&) const { add(latest<SnapshotTaken>(fact.server)); }
+  void operator()(const SnapshotInstalled& f) const {
+    add(latest<trace::SnapshotSent>(f.leader, fact.server));
+  }
+  void operator()(const ConfigurationUsed& f) const {
+    for (ServerId voter : f.after.voters - f.before.voters) add(latest<CaughtUp>({}, voter));
+    const Fact* change = latest<trace::MembershipChange>({});
+    if (change && change->as<trace::MembershipChange>()->change.outcome == Change::Outcome::Begun) {
+      add(change);
+    }
+  }
+
+  // The world.
+  void operator()(const trace::MessageLost& f) const {
+    const auto& [from, to, message] = f.envelope;
+    if (f.why == trace::Lost::ReceiverDown) add(latest<trace::Crashed>(to));
+    if (f.why == trace::Lost::LinkDown) add(cutOf(from, to));
+  }
+  // The latest change of the network that concerns this link, if it has cut the link.
+  const Fact* cutOf(ServerId from, ServerId to) const {
+    const Fact* found = latest<trace::Partitioned, trace::Healed>({});
+    const auto changed = all.latest_.find({trace::What(trace::LinkChanged{}).place(), from, to});
+    const Fact* link = changed == all.latest_.end() ? nullptr : &changed->second;
+    const auto* partition = found ? found->as<trace::Partitioned>() : nullptr;
+    const auto joins = [&](const ServerSet& it) { return it.contains(from) && it.contains(to); };
+    const bool separates = partition && std::ranges::none_of(partition->groups, joins);
+    if (link && !link->as<trace::LinkChanged>()->after.up) {
+      return separates && link->step < found->step ? found : link;
+    }
+    return separates ? found : nullptr;
+  }
+  void operator()(const WriteFailure&) const { add(latest<trace::WritesFail>(fact.server)); }
+  void operator()(const trace::StartRefused&) const { add(latest<trace::BitFlipped>(fact.server)); }
+  void operator()(const trace::ReadUnanswered& f) const {
+    if (f.why == trace::ReadUnanswered::Why::LeadershipLost) {
+      add(latest<BecameFollower, SteppedDown>(fact.server));
+    }
+  }
+  void operator()(const trace::ClientAsked& f) const {
+    if (f.attempt == 1) return out.push_back("The scenario gives the client its commands.");
+    using namespace trace;
+    add(latestOfClient<ClientTimedOut, ClientRedirected, ClientPutOff, ClientTold>(f.client));
+  }
+  void operator()(const trace::ClientTimedOut& f) const {
+    out.push_back(say("No answer has come from % within the client's timeout.", f.server));
+    const Fact* state = latest<trace::Crashed, trace::Started>(f.server);
+    if (state && state->is<trace::Crashed>()) add(state);
+  }
+  template <class... Kinds>
+  const Fact* latestOfClient(std::uint32_t client) const {
+    const Fact* found = latest<Kinds...>({});
+    const bool isIts =
+        found && ((found->is<Kinds>() && found->as<Kinds>()->client == client) || ...);
+    return isIts ? found : nullptr;
+  }
+};
+
+void Causes::remember(const trace::Fact& fact, const ServerSet& others) {
+  const std::size_t kind = fact.what.place();
+  if (fact.is<trace::MessageDelivered>()) return;  // frequent, and no cause of its own
+  if (const auto* link = fact.as<trace::LinkChanged>()) {
+    latest_.insert_or_assign({kind, link->from, link->to}, fact);
+  } else if (others.empty() || fact.is<trace::Partitioned, trace::Healed>()) {
+    latest_.insert_or_assign({kind, fact.server, 0}, fact);
+  } else {
+    for (ServerId other : others) latest_.insert_or_assign({kind, fact.server, other}, fact);
+  }
+}
+
+std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
+                                    const trace::Step* step) const {
+  std::vector<std::string> out;
+  const auto* started = fact.as<trace::Started>();
+  if (Chain::isFault(fact) || (started && started->again)) {
+    out.emplace_back("A step of the scenario does this, not a rule of Raft.");
+  }
+  if (!fact.reason.empty()) {
+    const bool isCause = out.empty() && !fact.is<WriteFailure, trace::PropertyViolated>();
+    out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
+  }
+  fact.what.visit(Chain{*this, fact, before, step, out});
+  return out;
+}
+
+}  // namespace raft::scenario

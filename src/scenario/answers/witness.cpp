@@ -1,0 +1,246 @@
+#include "scenario/answers/witness.h"
+
+#include <algorithm>
+
+#include "scenario/answers/evaluate.h"
+#include "scenario/language/event_kinds.h"
+
+namespace raft::scenario {
+namespace witness {
+namespace {
+
+using namespace trace;
+
+// The servers that a field of a fact names.
+ServerSet serversIn(const auto&) { return {}; }
+ServerSet serversIn(const ServerId& id) { return id == ServerId{0} ? ServerSet{} : ServerSet{id}; }
+ServerSet serversIn(const ServerSet& servers) { return servers; }
+ServerSet serversIn(const Envelope& envelope) { return {envelope.from, envelope.to}; }
+ServerSet serversIn(const ChangeConfiguration& c) { return c.voters | c.learners | c.removed; }
+ServerSet serversIn(const Change& change) { return change.servers; }
+ServerSet serversIn(const std::optional<ServerId>& id) { return id ? serversIn(*id) : ServerSet{}; }
+
+// The parties of a fact beside its server.
+ServerSet othersIn(const trace::Fact& fact, const trace::Step* step, const ServerSet& all) {
+  if (fact.is<Partitioned, Healed, PropertyViolated>()) return all;
+  if (const auto* used = fact.as<ConfigurationUsed>()) {
+    if (!step->after.isLeader()) return {};  // a follower only learns of the change
+    const auto differ = [](const ServerSet& a, const ServerSet& b) { return (a - b) | (b - a); };
+    return differ(used->before.members(), used->after.members()) |
+           differ(used->before.voters, used->after.voters);
+  }
+  ServerSet named;
+  fact.what.visit([&](const auto& kind) {
+    withFields(kind, [&](const auto&... fields) { ((named = named | serversIn(fields)), ...); });
+  });
+  return named - serversIn(fact.server);
+}
+
+const Envelope* envelopeOf(const trace::Fact& fact) {
+  return fact.what.visit([](const auto& kind) -> const Envelope* {
+    if constexpr (requires { kind.envelope; }) return &kind.envelope;
+    return nullptr;
+  });
+}
+
+// Entries from an index on. Commands that no log has accepted have index 0.
+struct Span {
+  Index first = 0;
+  Entries entries = {};
+
+  bool has(const EntryPattern& thing) const {
+    for (std::uint64_t i = 0; i < entries.size(); ++i) {
+      const bool isThere = !thing.index || (first != Index{0} && *thing.index == first + i);
+      if (isThere && matches(thing, entries[i])) return true;
+    }
+    return false;
+  }
+};
+
+Span spanOf(const Log& log, Index first, Index last) {
+  first = std::max(first, log.baseIndex() + 1);
+  last = std::min(last, log.lastIndex());
+  return first <= last ? Span{first, log.between(first, last)} : Span{};
+}
+Span spanOf(const Envelope& envelope) {
+  const auto* request = std::get_if<AppendEntries::Request>(&envelope.message);
+  return request ? Span{request->prevLogIndex + 1, request->entries} : Span{};
+}
+Span spanOf(const auto& commands) {
+  Log log;
+  for (const Command& command : commands) log.append(Entry{.term = 0, .command = command});
+  return {0, log.from(1)};
+}
+
+// The entries that a fact is about. Nothing if its kind is about none.
+struct EntriesOf {
+  const Log& before;
+  const trace::Step* step;  // null for a fact of the world
+  Index committed;          // at the server, before the step
+  using Result = std::optional<Span>;
+
+  Result operator()(const auto& f) const {
+    if constexpr (requires {
+                    Span{f.first, f.entries};
+                    f.entries.begin();
+                  }) {
+      return Span{f.first, f.entries};
+    } else if constexpr (requires {
+                           f.first == Index{} && f.last == Index{};
+                           Index{f.first};
+                         }) {
+      return spanOf(step->after.log, f.first, f.last);
+    } else if constexpr (requires { f.envelope; }) {
+      return spanOf(f.envelope);
+    } else {
+      return std::nullopt;
+    }
+  }
+  Result operator()(const EntriesTruncated& f) const { return spanOf(before, f.first, f.last); }
+  Result operator()(const FateTold& f) const { return spanOf(before, f.first, f.last); }
+  Result operator()(const SnapshotInstalled& f) const {
+    return spanOf(before, committed + 1, f.lastIndex);  // the snapshot has the others for certain
+  }
+  Result operator()(const CommitAdvanced& f) const {
+    return spanOf(step->after.log, f.before + 1, f.after);
+  }
+  Result operator()(const CommitHeldBack& f) const {
+    return spanOf(step->after.log, step->after.commitIndex + 1, f.index);
+  }
+  Result operator()(const AppendAccepted&) const { return spanOf(std::get<Envelope>(step->input)); }
+  Result operator()(const AppendRefused&) const { return spanOf(std::get<Envelope>(step->input)); }
+  Result operator()(const ProposalRefused&) const {
+    return spanOf(std::get<raft::Propose>(step->input).commands);
+  }
+  Result operator()(const ClientAsked& f) const { return spanOf(std::array{f.command}); }
+  Result operator()(const Replied& f) const { return Span{f.index, Entries{f.entry}}; }
+  Result operator()(const Crashed& f) const {
+    return spanOf(before, f.durableIndex + 1, f.lastIndex);
+  }
+  Result operator()(const TornTailDropped& f) const { return spanOf(before, f.entry, f.entry); }
+};
+
+bool isAnyOrAmong(const ServerSet& asked, const ServerSet& parties) {
+  return asked.empty() || !(asked & parties).empty();
+}
+
+}  // namespace
+}  // namespace witness
+
+// A fact, with all that a question may ask of it.
+struct Witness::Seen {
+  const trace::Fact& fact;
+  const Witness& witness;
+  ServerSet actor = witness::serversIn(fact.server);
+  ServerSet others =
+      witness::othersIn(fact, witness.step_,
+                        ServerSet::firstServers(static_cast<std::uint32_t>(witness.known_.size())));
+
+  bool hasParties(const Occurred& asked, Voice voice) const {
+    using witness::isAnyOrAmong;
+    const ServerSet subject = subjectOf(asked, voice);
+    const ServerSet object = objectOf(asked, voice);
+    const ServerSet subjects = voice == Voice::Suffers     ? others
+                               : voice == Voice::TakesPart ? actor | others
+                                                           : actor;
+    const ServerSet objects = voice == Voice::DoesTo    ? others
+                              : voice == Voice::Suffers ? actor
+                                                        : actor | others;
+    const bool isObjectsRole = asked.passive && voice == Voice::DoesTo;
+    return isAnyOrAmong(subject, subjects) && isAnyOrAmong(object, objects) &&
+           (!asked.role || hasRole(isObjectsRole ? objects : subjects, *asked.role));
+  }
+  bool hasRole(const ServerSet& servers, RoleName role) const {
+    const trace::Step* step = witness.step_;
+    if (step && servers.contains(step->after.id) && roleOf(step->after) == role) return true;
+    return std::ranges::any_of(witness.known_, [&](const auto& each) {
+      return servers.contains(each.first) && each.second.role == role;
+    });
+  }
+  bool hasDetails(const Occurred& asked) const {
+    const Envelope* envelope = witness::envelopeOf(fact);
+    const bool isOtherMessage =
+        envelope && !asked.messages.empty() &&
+        std::ranges::count(asked.messages, trace::messageName(envelope->message)) == 0;
+    const bool isInOtherTerm =
+        asked.term && !actor.empty() && fact.term != *asked.term && known().term != *asked.term;
+    if (isOtherMessage || isInOtherTerm) return false;
+    if (!asked.thing) return true;
+    const std::optional<witness::Span> span =
+        fact.what.visit(witness::EntriesOf{known().log, witness.step_, known().commitIndex});
+    return !span || span->has(*asked.thing);
+  }
+  const Known& known() const {
+    static const Known none;
+    const auto found = witness.known_.find(fact.server);
+    return found == witness.known_.end() ? none : found->second;
+  }
+
+  bool isOneOf(const std::vector<std::uint16_t>& kinds, const Occurred& asked) const {
+    return std::ranges::any_of(kinds, [&](std::uint16_t place) {
+      const EventKind& kind = eventKinds()[place];
+      return kind.fits(fact) && hasParties(asked, kind.voice) && hasDetails(asked);
+    });
+  }
+};
+
+Witness::Witness(const std::vector<Occurred>& questions, const trace::Names& names)
+    : names_(names), narrator_(*this, names), causes_(names) {
+  for (const Occurred& question : questions) {
+    if (!about(question)) evidence_.push_back({.question = question});
+  }
+}
+
+const Evidence* Witness::about(const Occurred& question) const {
+  const auto found = std::ranges::find(evidence_, question, &Evidence::question);
+  return found == evidence_.end() ? nullptr : &*found;
+}
+
+// The narrator of a copy would still tell the original.
+trace::Narrator& Witness::narrator() {
+  narrator_.tellTo(*this);
+  return narrator_;
+}
+
+void Witness::tell(Time time, trace::What what, std::string reason) {
+  narrator().tell(time, std::move(what), std::move(reason));
+}
+
+void Witness::started(Time time, const Server& server, bool again) {
+  known_[server.id] = {server.currentTerm, roleOf(server), server.commitIndex, server.log};
+  narrator().started(time, server, again);
+}
+
+void Witness::stepped(const trace::Step& step) {
+  step_ = &step;
+  narrator().stepped(step);
+  step_ = nullptr;
+  const Server& server = step.after;
+  known_[server.id] = {server.currentTerm, roleOf(server), server.commitIndex, server.log};
+}
+
+void Witness::told(const trace::Fact& fact) {
+  if (fact.is<trace::MessageSent>()) return;
+  const Seen seen{fact, *this};
+  for (Evidence& evidence : evidence_) note(seen, evidence);
+  causes_.remember(fact, seen.others);
+}
+
+void Witness::note(const Seen& seen, Evidence& evidence) const {
+  const Occurred& asked = evidence.question;
+  const trace::Fact& fact = seen.fact;
+  if (asked.until && fact.time > *asked.until) return;
+  const auto keep = [&](std::optional<Testimony>& kept) {
+    if (kept && asked.first) return;
+    kept = {fact.time, clauseOf(fact, names_), causes_.of(fact, seen.known().log, step_)};
+  };
+  if (seen.isOneOf(asked.obstacles, asked)) keep(evidence.obstacle);
+  if (seen.isOneOf(asked.kinds, asked)) {
+    if (evidence.count++ == 0) evidence.firstTime = fact.time;
+    keep(evidence.event);
+  } else if (!evidence.event && !asked.kinds.empty() && eventKinds()[asked.kinds[0]].fits(fact)) {
+    keep(evidence.similar);
+  }
+}
+
+}  // namespace raft::scenario

@@ -1,0 +1,291 @@
+#include "scenario/language/event_question.h"
+
+#include <algorithm>
+#include <ranges>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "scenario/language/event_kinds.h"
+#include "scenario/language/event_words.h"
+#include "scenario/language/phrase.h"
+
+namespace raft::scenario {
+namespace event_question {
+namespace {
+
+constexpr std::size_t maxWords = 60;
+// What follows them is a second clause, or a comparison. The question is about the first.
+constexpr std::string_view conjunctions =
+    "although though when after before while if instead rather but because since despite than "
+    "until";
+
+bool isDigit(char c) { return '0' <= c && c <= '9'; }
+
+// Takes a question apart: servers, entry, term and time go to `event`, all other words to `words`.
+class Reader {
+ public:
+  Reader(std::string_view text, const Cast& cast) : in_(text), cast_(cast) {
+    for (std::size_t count = 0; !in_.atEnd() && count < maxWords; ++count) {
+      if (count != 0 && isAtSecondClause()) break;
+      if (!takeCommand() && !takeNumbered() && !takeServer()) takeWord();
+    }
+    const ServerSet subject = subject_;
+    event.agent = event.passive ? byAgent_ : subject;
+    event.patient = event.passive ? subject | object_ : object_ | byAgent_;
+  }
+
+  Occurred event;
+  std::vector<std::string> words;  // in small letters
+  std::string stranger;            // a word that stands where a server's name would
+
+ private:
+  bool isAtSecondClause() const {
+    const std::string word = lowered(in_.peek());
+    return isAmong(conjunctions, word) || (isAmong("and ,", word) && in_.peek(1) == "not");
+  }
+  bool hasOnlyFillers() const {
+    return std::ranges::all_of(words,
+                               [](const auto& its) { return isFiller(its) || its == "not"; });
+  }
+
+  // A command of the file, which may have several words.
+  bool takeCommand() {
+    const auto isNext = [&](const std::string& command) { return in_.accept(command); };
+    const auto& all = cast_.commands.all();
+    const std::size_t begin = in_.position();
+    const auto found = std::ranges::find_if(all, isNext);
+    const std::string_view word = in_.peek();
+    if (found != all.end() && !isFiller(*found) && !serverCalled(*found)) {
+      thing().command = *found;
+      return true;
+    }
+    in_.backTo(begin);
+    const bool isOfClient = word.size() > 3 && word[0] == 'c' && isDigit(word[1]);  // c1.1
+    if (found != all.end() || !(isOfClient || word.find_first_of("=^") != word.npos)) return false;
+    const std::optional<EntryPattern> named = parseThing(in_.take()).value;
+    if (named && named->index) thing() = *named;
+    if (named && !named->index) thing().command = commandCalled(named->command.value_or(""));
+    return true;
+  }
+  // People do not mind the case of a command.
+  std::string commandCalled(const std::string& word) const {
+    const auto& all = cast_.commands.all();
+    const auto found = std::ranges::find(all, lowered(word), lowered);
+    return found == all.end() ? word : *found;
+  }
+  EntryPattern& thing() {
+    words.emplace_back("entry");
+    return event.thing ? *event.thing : event.thing.emplace();
+  }
+
+  // "entry 2", "term 3", "at 243 ms".
+  bool takeNumbered() {
+    const std::string word = lowered(in_.peek());
+    const std::optional<std::uint64_t> number = parseCount(in_.peek(1));
+    if (word == "at") return takeTime();
+    if (!number || !isAmong("entry index term", word)) return false;
+    const bool isOfEntry = event.thing && !words.empty() && words.back() == "of";
+    if (word != "term") thing().index = Index(*number);
+    if (word == "term") (isOfEntry ? event.thing->term : event.term) = Term(*number);
+    // "Advance to term 2" is about the term; "win in term 2" only says when.
+    const bool saysWhen = !words.empty() && isAmong("in of for", words.back()) && !hasOnlyFillers();
+    if (word == "term" && !saysWhen) words.emplace_back("term");
+    in_.backTo(in_.position() + 2);
+    return true;
+  }
+  bool takeTime() {
+    for (const std::size_t length : {2U, 1U}) {
+      const std::string text = filled("{} {}", in_.peek(1), length == 2 ? in_.peek(2) : "");
+      const std::optional<Duration> time = parseDuration(trimmed(text)).value;
+      if (!time || in_.peek(length).empty()) continue;
+      // People leave out the fraction of a millisecond that the story shows.
+      event.until = Time(0) + *time + std::chrono::microseconds(text.contains('.') ? 0 : 999);
+      in_.backTo(in_.position() + 1 + length);
+      return true;
+    }
+    return false;
+  }
+
+  std::optional<ServerId> serverCalled(std::string_view name) const {
+    const auto& all = cast_.servers;
+    auto found = std::ranges::find(all, name);
+    if (found == all.end() && !isFiller(name)) found = std::ranges::find(all, name, lowered);
+    if (found == all.end()) return std::nullopt;
+    return ServerId(static_cast<std::uint32_t>(found - all.begin()) + 1);
+  }
+  // "a" is server A in "why did a step down", and an article in "why did a follower crash".
+  bool isServerA() const {
+    const std::string next = lowered(in_.peek(1));
+    const bool isNoun = isAmong(
+        "leader follower candidate client server node new second third split message heartbeat "
+        "command snapshot read write link partition majority learner",
+        next);
+    const bool followsAuxiliary = !hasSubject_ && !words.empty() && isFiller(words.back());
+    return in_.peek() == "a" && (next.empty() || (followsAuxiliary && !isNoun));
+  }
+  bool takeServer() {
+    std::string name(in_.peek());
+    for (const std::string_view possessive : {"'s", "’s"}) {
+      if (name.ends_with(possessive)) name.resize(name.size() - possessive.size());
+    }
+    const bool isA = name == "a" && (name != in_.peek() || isServerA());
+    const std::optional<ServerId> server = serverCalled(isA ? "A" : name);
+    if (!server) return false;
+    in_.take();
+    if (subject_.contains(*server)) {
+      words.emplace_back("itself");
+      return true;
+    }
+    const std::string_view before = words.empty() ? std::string_view() : words.back();
+    const bool continuesList = last_ && isAmong("and or ,", before);
+    const bool isObject = hasSubject_ || (isAmong("for to from on", before) && !isAboutFate());
+    if (!continuesList) last_ = before == "by" ? &byAgent_ : isObject ? &object_ : &subject_;
+    last_->insert(*server);
+    hasSubject_ = true;
+    return true;
+  }
+  // "What happened to A" has its subject behind a preposition.
+  bool isAboutFate() const {
+    return words.size() > 1 && words[words.size() - 2].starts_with("happen");
+  }
+
+  void takeWord() {
+    const std::string_view written = in_.take();
+    std::string word = lowered(written);
+    if (word.size() > 1 && std::string_view(".:;!?").contains(word.back())) word.pop_back();
+    const bool isDenied = word.ends_with("n't") || isAmong("didnt doesnt wasnt isnt cant", word);
+    if (word.ends_with("n't")) word.resize(word.size() - 3);
+    if (word.ends_with("'s")) word.resize(word.size() - 2);
+    if (isDenied && word.ends_with("nt")) word.resize(word.size() - 2);
+    if (isDenied && isAmong("ca wo", word)) word = "can";
+    noteGrammar(word);
+    const bool looksLikeName = 'A' <= written[0] && written[0] <= 'Z' && !hasSubject_;
+    if (looksLikeName && !words.empty() && !isKnown(word)) stranger = written;
+    if (word == "no-op" || word == "noop") thing().noop = true;
+    for (const std::string_view name : messagesCalled(word)) event.messages.push_back(name);
+    // "get" is a verb of its own only before a noun: "get a vote", but "get elected".
+    const bool receives = isAmong("get gets got", word) && !isParticiple(lowered(in_.peek()));
+    words.push_back(receives ? "receive" : word);
+    if (isDenied) words.emplace_back("not");
+  }
+  bool isKnown(const std::string& word) const {
+    return isFiller(word) || topicsAt({&word, 1}).words != 0 ||
+           std::ranges::count(cast_.named, word) != 0 || isAmong("raft i", word);
+  }
+  static bool isParticiple(std::string_view word) {
+    return word.ends_with("ed") ||
+           isAmong("lost sent cut told thrown overwritten written chosen made stuck", word);
+  }
+  void noteGrammar(std::string_view word) {
+    if (isAmong("is are was were be been get gets got", word)) mayBePassive_ = true;
+    if (mayBePassive_ && isParticiple(word)) event.passive = true;
+    if (word == "first") event.first = true;
+    if (hasSubject_ || !hasOnlyFillers()) return;
+    const bool isNew = !words.empty() && isAmong("new no", words.back());
+    if (isAmong("leader leaders", word) && !isNew) event.role = RoleName::Leader;
+    if (isAmong("follower followers", word)) event.role = RoleName::Follower;
+    if (isAmong("candidate candidates", word)) event.role = RoleName::Candidate;
+    // "leader A" names its subject after all.
+    if (event.role && serverCalled(in_.peek())) event.role.reset();
+    hasSubject_ = event.role || isAmong("who nobody anybody anyone everyone they client", word);
+  }
+
+  Tokens in_;
+  const Cast& cast_;
+  ServerSet subject_ = {};
+  ServerSet object_ = {};
+  ServerSet byAgent_ = {};     // of a passive
+  ServerSet* last_ = nullptr;  // one of these three: it has the latest name
+  bool hasSubject_ = false;
+  bool mayBePassive_ = false;
+};
+
+struct Asked {
+  std::set<std::string_view> topics = {};
+  bool hasUnknownWord = false;
+};
+
+Asked topicsOf(std::span<const std::string> words) {
+  Asked out;
+  while (!words.empty()) {
+    const Topics next = topicsAt(words);
+    out.topics.insert(next.names.begin(), next.names.end());
+    out.hasUnknownWord |= next.words == 0 && !isFiller(words[0]) && !isDigit(words[0][0]);
+    words = words.subspan(std::max<std::size_t>(next.words, 1));
+  }
+  return out;
+}
+
+constexpr int strongWeight = 4;  // more than all weak topics of a set
+
+// How well a set of topics fits; 0 if the question lacks one of them.
+int scoreOf(std::string_view set, const Asked& asked) {
+  int score = 0;
+  for (Tokens in(set); !in.atEnd();) {
+    const std::string_view topic = in.take();
+    if (!asked.topics.contains(topic)) return 0;
+    if (topic != "not" && topic != "named") score += isWeakTopic(topic) ? 1 : strongWeight;
+  }
+  return score;
+}
+
+struct Choice {
+  std::vector<std::uint16_t> kinds = {};
+  int score = 0;
+};
+
+// The kinds that fit best, either among the obstacles or among the others.
+Choice bestKinds(const Asked& asked, bool obstacles) {
+  Choice best;
+  for (std::uint16_t place = 0; place < eventKinds().size(); ++place) {
+    int score = 0;
+    for (const auto part : std::views::split(eventKinds()[place].topics, '|')) {
+      const std::string_view set(part);
+      if (set.starts_with("not ") == obstacles) score = std::max(score, scoreOf(set, asked));
+    }
+    if (score > best.score) best = {.score = score};
+    if (score != 0 && score == best.score) best.kinds.push_back(place);
+  }
+  return best;
+}
+
+}  // namespace
+}  // namespace event_question
+
+std::string lowered(std::string_view word) {
+  std::string out(word);
+  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  if (const std::size_t at = out.find("’"); at != std::string::npos) {
+    out.replace(at, std::string_view("’").size(), "'");
+  }
+  return out;
+}
+
+Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast) {
+  using namespace event_question;
+  Reader read(text, cast);
+  Occurred& event = read.event;
+  Asked asked = topicsOf(read.words);
+  if (event.role == RoleName::Candidate && asked.topics.size() > 1) asked.topics.erase("stand");
+  const bool namesSubject = !event.agent.empty() || (event.passive && !event.patient.empty());
+  if (namesSubject || event.role) asked.topics.insert("named");
+
+  const Choice kinds = bestKinds(asked, false);
+  const Choice obstacles = bestKinds(asked, true);
+  const int score = std::max(kinds.score, obstacles.score);
+  const bool isVague = score < strongWeight;
+  if (score == 0 || (isVague && asked.hasUnknownWord)) return {};
+  // Properties have capitals, too.
+  if (!read.stranger.empty() && !asked.topics.contains("violate")) {
+    return Wrong("{}", parseTarget(read.stranger, cast).wrong);
+  }
+  if (kinds.score == score) event.kinds = kinds.kinds;
+  if (obstacles.score == score) event.obstacles = obstacles.kinds;
+  event.question = std::string(text) + "?";
+  const Condition condition{
+      .at = {}, .text = event.question, .what = event, .negated = asked.topics.contains("not")};
+  return {EventQuestion{condition, isVague}};
+}
+
+}  // namespace raft::scenario

@@ -1,0 +1,226 @@
+// Questions about events, in the words of students and of the story, on the scenarios that ship.
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <map>
+#include <set>
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "scenario/language/event_kinds.h"
+#include "scenario/language/event_words.h"
+#include "scenario/language/parse.h"
+#include "scenario/language/phrase.h"
+#include "scenario/language/print.h"
+#include "scenario/run/run_test_support.h"
+#include "trace/fact_list_test_support.h"
+#include "trace/sentence.h"
+
+namespace raft::scenario::event_questions_test {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+Scenario shipped(const std::filesystem::path& name) {
+  std::ifstream in(RAFTLAB_SCENARIOS_DIR / std::filesystem::path(name).replace_extension(".yaml"));
+  return read({std::istreambuf_iterator<char>(in), {}});
+}
+
+// "318 ms, A steps down …: Because …", or the mistake.
+std::string answerTo(const std::string& question, const Scenario& scenario,
+                     std::optional<Time> at = {}) {
+  const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
+  if (!condition.value) return condition.wrong;
+  scenario::Run run(scenario, {.until = at, .followed = &*condition.value});
+  run.finish();
+  const Explanation is = run.why(*condition.value);
+  std::string out = trace::text(is.time) + ", " + is.verdict + ":";
+  for (const std::string& sentence : is.answer) out += " " + sentence;
+  return out;
+}
+
+struct Case {
+  const char* question;
+  const char* begins;
+  const char* cause;
+  int atMs = 0;  // 0: at the end
+};
+
+void expectAnswers(const char* name, std::initializer_list<Case> cases) {
+  const Scenario scenario = shipped(name);
+  for (const auto& [question, begins, cause, atMs] : cases) {
+    const std::optional<Time> at = Time(0) + std::chrono::milliseconds(atMs);
+    const std::string answer = answerTo(question, scenario, atMs == 0 ? std::nullopt : at);
+    EXPECT_THAT(answer, StartsWith(begins)) << question;
+    EXPECT_THAT(answer, HasSubstr(cause)) << question;
+  }
+}
+
+TEST(EventQuestion, AboutAnElection) {
+  expectAnswers(
+      "challenge/1-basic-election",
+      {{"Why did A become a candidate?", "10 ms, A becomes a candidate", "timeout (10 ms) elapses"},
+       {"Why did A win the election?", "14 ms, A becomes leader", "2 of 3, a majority"},
+       {"why did C give its vote to A", "13 ms, C votes for A", "C has not voted in term 1"},
+       {"Why didn't B start an election?", "366 ms, B answers", "restarts its election timeout"},
+       {"Why does A keep sending heartbeats?", "364 ms, A sends heartbeats", "first was at 14 ms"},
+       {"Who voted for A first?", "12 ms, B votes for A", "B has not voted"}});
+  expectAnswers(
+      "elections/split-vote",
+      {{"Why did nobody win the election?", "160 ms, there is no leader", "are split", 160},
+       {"Why did nobody win term 1?", "322.833 ms, C's election timeout", "voted for itself"},
+       {"Why did B refuse to vote for A?", "152 ms, B refuses to vote for A", "for itself", 160},
+       {"Why did A go back to being a follower?", "324.833 ms, A returns", "newer term 2"},
+       {"Why did A lose the election?", "152 ms, C refuses to vote for A", "for itself"},
+       {"Why did A vote for A?", "150 ms, A becomes a candidate", "timeout (150 ms) elapses"},
+       {"Why did C append a no-op?", "326.833 ms, C appends 1^2 (no-op)", "can commit"}});
+}
+
+TEST(EventQuestion, AboutACommand) {
+  expectAnswers(
+      "challenge/2-log-replication",
+      {{"Why hasn't A committed SetX=10 yet?", "32 ms, SetX=10 is not committed", "not heard", 32},
+       {"Why did A commit entry 1?", "34 ms, A commits index 1", "2 of 3, a majority"},
+       {"When was SetX=10 committed?", "34 ms, A commits index 1", "2 of 3, a majority"},
+       {"When did B apply SetX=10?", "66 ms, B applies 1^1 (SetX=10)", "leader A has told it"},
+       {"Why did C accept entry 1?", "32 ms, C appends 1^1", "the first entry"}});
+}
+
+TEST(EventQuestion, AboutALeaderThatIsCutOff) {
+  const char* const partition = "At 66 ms, the network is partitioned: A | B and C";
+  const char* const replaced = "2^1 (SetX=11) gives way to 2^2 (SetX=12), which B sends";
+  expectAnswers(
+      "challenge/3-leader-failure",
+      {{"Why did B time out?", "242.354 ms, B's election timeout", partition, 243},
+       {"Why did B start an election?", "242.354 ms, B becomes a candidate", partition},
+       {"Why was there a second election?", "242.354 ms, B becomes a candidate", partition},
+       {"How did B become the leader?", "246.354 ms, B becomes leader", "B and C have voted"},
+       {"Why did A stop being leader?", "318 ms, A steps down", "B is in the newer term 2"},
+       {"Why does A step down?", "318 ms, A steps down", "B is in the newer term 2", 320},
+       {"Why did A delete entry 2?", "352.354 ms, A deletes 2^1", replaced, 360},
+       {"Why was SetX=11 lost?", "352.354 ms, A deletes 2^1", replaced},
+       {"What happened to SetX=11?", "352.354 ms, A deletes 2^1", replaced},
+       {"Why was A's entry overwritten?", "352.354 ms, A deletes 2^1", replaced},
+       {"Why did B overwrite A's entry?", "352.354 ms, A deletes 2^1", replaced},
+       {"Is SetX=11 committed?", "400 ms, SetX=11 is not committed", replaced, 400},
+       {"Why can't A commit?", "200 ms, entry 2 of term 1 is not committed", "1 of 3", 200},
+       {"Why did C reject A's AppendEntries?", "316 ms, C refuses A's", "term 1 is older"},
+       {"Why was A refused by B?", "316 ms, B refuses A's", "term 1 is older"},
+       {"Why does A still think it is the leader?", "260 ms, A is leader", "does not know", 260},
+       {"Why didn't A vote for B?", "242.354 ms, B's RequestVote to A is lost", partition},
+       {"Why did A's term change?", "318 ms, A advances from term 1 to term 2", "newer term 2"},
+       {"Why didn't B get A's heartbeat?", "164 ms, A's heartbeat to B is lost", partition, 200}});
+}
+
+TEST(EventQuestion, AboutFigure8) {
+  expectAnswers(
+      "paper/figure-8-d",
+      {{"Why didn't S3 vote for S1?", "72 ms, S3 refuses", "already voted for S5", 74},
+       {"Why did S1 lower S3's nextIndex?", "85 ms, S1 lowers", "S3 does not have 2^2"},
+       {"Why did S1 crash?", "22 ms, S1 crashes", "A step of the scenario", 30},
+       {"Why did S1 crash at 22 ms?", "22 ms, S1 crashes", "A step of the scenario"},
+       {"Why did S1 start another election?", "81 ms, S1 becomes a candidate", "S3 refuses", 82}});
+}
+
+TEST(EventQuestion, AboutTheExtensions) {
+  expectAnswers("snapshots/far-behind",
+                {{"Why did A send a snapshot to C?", "1218.389 ms, A sends", "C needs entry 2"},
+                 {"Why did B take a snapshot?", "1001.297 ms, B takes", "each 5 applied entries"},
+                 {"Why did C install a snapshot?", "1219.862 ms, C installs", "C needs entry 2"}});
+  expectAnswers("leadership/check-quorum",
+                {{"Why did A give up its leadership?", "224 ms, A steps down", "no majority"}});
+  expectAnswers("membership/a-learner-is-promoted",
+                {{"Why was D promoted?", "385.905 ms, A uses", "D has caught up"}});
+  expectAnswers("disks/failed-write",
+                {{"Why did A's write fail?", "79 ms, A's write 4 fails", "next write will fail"}});
+  expectAnswers("reads/stale-read-refused",
+                {{"Why didn't A answer the read?", "674.715 ms, A does not", "no longer leads"}});
+  expectAnswers("clients/retried-command", {{"Why did the client send its command again?",
+                                             "564 ms, client 1 sends", "stops waiting for A"}});
+  expectAnswers("leadership/pre-vote",
+                {{"Why doesn't E's term go up?", "999.391 ms, E asks", "no majority would", 1000},
+                 {"Why did A refuse E's pre-vote?", "2257.067 ms, A tells E", "A leads term 1"}});
+}
+
+TEST(EventQuestion, WithAFalsePremiseIsToldWhatHappenedInstead) {
+  expectAnswers(
+      "challenge/3-leader-failure",
+      {{"Why did A step down?", "300 ms, A has not returned to follower so far", "A leads", 300},
+       {"Why did C time out?", "400 ms, C has not timed out so far", "242.354 ms: B's", 400},
+       {"Why did A delete entry 1?", "400 ms, A has not deleted entry 1", "deletes 2^1", 400},
+       {"Why did B vote for C?", "400 ms, B has not granted a vote to C", "C votes for B", 400},
+       {"Why didn't A win term 1?", "14 ms, A becomes leader", "a majority", 400},
+       {"Why did Zed step down?", "there is no server 'Zed'", ""}});
+}
+
+TEST(EventQuestion, AStepMayAskOne) {
+  const std::string question = "Why did A time out?";
+  const Scenario scenario = read(three + "steps:\n  - at: 50 ms\n    why: " + question + "\n");
+  EXPECT_EQ(read(textOf(scenario)).steps[0].actions[0].what, scenario.steps[0].actions[0].what);
+  scenario::Run first(scenario);
+  for (int i = 0; i < 3; ++i) first.advance();
+  scenario::Run copy = first;
+  trace::FactList list;
+  trace::Narrator narrator(list, copy.names());
+  copy.finish(&narrator);
+  const auto asked = std::ranges::find_if(
+      list.facts, [](const trace::Fact& fact) { return fact.is<trace::WhyAsked>(); });
+  ASSERT_NE(asked, list.facts.end());
+  EXPECT_THAT(asked->reason, StartsWith("At 10 ms, A's election timeout (10 ms) elapses."));
+}
+
+TEST(EventQuestion, EachTopicOfAKindHasWords) {
+  for (const EventKind& kind : eventKinds()) {
+    std::string topics(kind.topics);
+    std::ranges::replace(topics, '|', ' ');
+    for (Tokens in(topics); !in.atEnd(); in.take()) {
+      EXPECT_TRUE(in.peek() == "named" || isTopic(in.peek())) << in.peek();
+    }
+  }
+}
+
+// "Why does A refuse to vote for B?", from the story's sentence.
+std::string questionAbout(const trace::Fact& fact, const trace::Names& names) {
+  if (fact.server == ServerId{0}) return "Why " + clauseOf(fact, names) + "?";
+  const std::string deed = trace::predicate(fact, names, true);
+  return "Why does " + trace::withSubject(names.of(fact.server), deed) + "?";
+}
+
+// Whether the question's kinds of events include the fact.
+bool finds(const std::string& question, const trace::Fact& fact, const Scenario& scenario) {
+  const std::optional<Condition> condition = parseQuestion(question, castOf(scenario)).value;
+  const Occurred* asked = condition ? condition->what.as<Occurred>() : nullptr;
+  const auto fits = [&](std::uint16_t place) { return eventKinds()[place].fits(fact); };
+  return asked &&
+         (std::ranges::any_of(asked->kinds, fits) || std::ranges::any_of(asked->obstacles, fits));
+}
+
+// A new kind of fact fails here until a question can find it.
+TEST(EventQuestion, EachKindOfFactIsFoundByTheWordsOfTheStory) {
+  using namespace trace;
+  std::map<std::string_view, int> seen;
+  const std::filesystem::recursive_directory_iterator files(RAFTLAB_SCENARIOS_DIR);
+  for (const auto& file : std::set<std::filesystem::path>(begin(files), end(files))) {
+    if (file.extension() != ".yaml") continue;
+    const Scenario scenario = shipped(std::filesystem::absolute(file));
+    scenario::Run run(scenario, {.until = Time(0) + std::chrono::seconds(2)});
+    FactList list;
+    Narrator narrator(list, run.names());
+    run.finish(&narrator);
+    std::set<std::string_view> here;
+    for (const trace::Fact& fact : list.facts) {
+      // The author's texts are no events, and other facts tell a message with its reason.
+      if (fact.is<Said, Expected, WhyAsked, MessageSent, MessageDelivered>()) continue;
+      if (!here.insert(kindName(fact)).second || ++seen[kindName(fact)] > 4) continue;
+      const std::string question = questionAbout(fact, run.names());
+      EXPECT_TRUE(finds(question, fact, scenario)) << kindName(fact) << ": " << question;
+    }
+  }
+  EXPECT_GE(seen.size(), 75U);
+}
+
+}  // namespace
+}  // namespace raft::scenario::event_questions_test
