@@ -64,7 +64,7 @@ raftlab_floor(raft INSTALL HOT server.cpp rules.cpp append_entries.cpp hooks.cpp
 raftlab_floor(kv INSTALL HEADERS machine.h LINKS raft)
 raftlab_floor(text INSTALL COMPONENT linear)
 raftlab_floor(linear INSTALL COMPONENT linear HEADERS client_history.h LINKS text)
-raftlab_floor(trace INSTALL AS_ONE 9 LINKS text raft
+raftlab_floor(trace INSTALL LINKS text raft
               HEADERS json.h narrator.h notation.h observer.h story.h)
 # It takes long to compile, and runs as fast so. Under sanitizers, tests spend much of their time
 # here and in history/, so both stay optimised.
@@ -77,7 +77,7 @@ include(RaftlabRuntime)
 if(RAFTLAB_BUILD_PROGRAM)
   raftlab_floor(history INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
   raftlab_cold(raftlab_history -O1 -O1)
-  raftlab_floor(scenario INSTALL COLD AS_ONE 9 LINKS sim check history linear explain trace kv raft
+  raftlab_floor(scenario INSTALL COLD UNITS 2 LINKS sim check history linear explain trace kv raft
                 PACKAGES yaml-cpp fmt nlohmann_json)
   raftlab_floor(hunt INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
