@@ -160,8 +160,9 @@ inline constexpr const char* whyExamples = R"(
   raftlab why my.yaml "there is a leader"   why there is one, or none, at the end of the run
   raftlab why my.yaml --at 300ms "entry 3 is committed"
   raftlab why challenge/3-leader-failure --at 100ms B is leader
+  raftlab why challenge/3-leader-failure "Why did A step down?"
 
-Conditions are those of scenarios: docs/scenarios.md.
+docs/conditions.md has the conditions, and the questions about events.
 Exit codes: 0 answered, 2 a bad file, condition or flag, or a limit, 130 interrupted.)";
 
 }  // namespace raft::cli

@@ -237,7 +237,7 @@ void addLab(CLI::App& lab, Options& options) {
 }
 
 void addWhy(CLI::App& why, Options& options) {
-  add(why, "file", "FILE CONDITION", options.files, "A scenario, and the condition to explain");
+  add(why, "file", "FILE CONDITION", options.files, "A scenario, and a condition or a question");
   addTime(why, "--at", options.run.until, "At this time of the run (default: at its end)");
   addSeed(why, options);
   why.add_flag("--json", options.json, "Print the question and its answer as one JSON object");
@@ -320,7 +320,7 @@ void addSubcommands(CLI::App& app, Options& options) {
   add("list", "List the scenarios that ship", listExamples, addList);
   add("show", "Print a scenario, to read it or to change a copy", showExamples, addShow);
   add("run", "Run scenarios: files, folders, or names from `list`", runExamples, addRun, addLimits);
-  add("why", "Explain why a condition holds in a run, or why not", whyExamples, addWhy, addLimits);
+  add("why", "Explain why something happens in a run, or why not", whyExamples, addWhy, addLimits);
   group = "Grade your own Raft";
   add("grade", "Test your own Raft, in any language", gradeExamples, addGrade);
   group = "Find bugs and measure";

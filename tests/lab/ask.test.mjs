@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { drawn, folder, open } from "../page/support.mjs";
+import { make, openLesson } from "./learner.mjs";
 import { writeLab } from "./page.mjs";
 
 const scenario = join(folder, "stuck.yaml");
@@ -46,6 +47,20 @@ test("the answer to a written condition changes with the moment", async () => {
   await why.getByText("At 114 ms, SetX=1 is committed.").waitFor();
   await page.getByRole("button", { name: "To the start" }).click();
   await why.getByText("At 0 ms, SetX=1 is not committed.").waitFor();
+  await page.close();
+});
+
+test("a question about an event finds it, with its time and its cause", async () => {
+  const page = await open(await writeLab());
+  await openLesson(page, 6);
+  await make(page, ["B: Client request", "A: Connect again"]);
+  await page.keyboard.press("End");
+  await page.keyboard.press("w");
+  const why = page.getByRole("region", { name: "Why" });
+  await why.getByRole("combobox").fill("Why did A step down?");
+  await page.keyboard.press("Enter");
+  await why.getByText(/^At [\d.]+ ms, A steps down from leader to follower\.$/).waitFor();
+  await why.getByText(/^Because . is in the newer term 2/).waitFor();
   await page.close();
 });
 
