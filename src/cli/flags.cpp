@@ -315,7 +315,7 @@ void addSubcommands(CLI::App& app, Options& options) {
   app.footer(heading + examples);
   app.require_subcommand(0, 1);
   group = "Learn Raft";
-  add("demo", "Play an election, a command, a leader's failure", demoExamples, addTelling, addHtml);
+  add("demo", "Play four stories that solve the challenge", demoExamples, addTelling, addHtml);
   add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);
   add("list", "List the scenarios that ship", listExamples, addList);
   add("show", "Print a scenario, to read it or to change a copy", showExamples, addShow);

@@ -85,6 +85,10 @@ struct Causes::Chain {
       if (isRefusal || isLoss) addSince(since, &each);
     }
   }
+  void operator()(const VoteCounted& f) const {
+    const Fact* stood = latest<BecameCandidate>(fact.server);
+    if (stood && !f.granted) addRefusals(stood->time);
+  }
   void operator()(const BecameCandidate& f) const {
     if (!f.leadershipTransfer) add(latest<ElectionTimedOut>(fact.server));
   }
@@ -169,6 +173,9 @@ struct Causes::Chain {
     using namespace trace;
     add(latestOfClient<ClientTimedOut, ClientRedirected, ClientPutOff, ClientTold>(f.client));
   }
+  void operator()(const trace::ClientRedirected& f) const {
+    out.push_back(say("Because % is not the leader (§8).", f.server));
+  }
   void operator()(const trace::ClientTimedOut& f) const {
     out.push_back(say("No answer has come from % within the client's timeout.", f.server));
     const Fact* state = latest<trace::Crashed, trace::Started>(f.server);
@@ -207,6 +214,7 @@ std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
     out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
   }
   fact.what.visit(Chain{*this, fact, before, step, out});
+  if (out.empty()) out.emplace_back("The story gives no further reason.");
   return out;
 }
 

@@ -64,11 +64,19 @@ struct Answering {
     }
     const std::optional<Condition> state = stateOf(asked.thing);
     if (state && !asked.until) {
+      if (cameOtherwise(*state)) return explain(*state, scene);
       const explain::Answer now = explain(*state, scene).answer;
       out.answer.insert(out.answer.end(), now.begin(), now.end());
     }
     if (out.answer.empty()) out.answer.emplace_back("The story has no such event up to here.");
     return out;
+  }
+
+  // A server may also get an entry with a snapshot, or have it from the start.
+  bool cameOtherwise(const Condition& state) const {
+    const bool isGain =
+        kind.matter == Matter::Log || kind.matter == Matter::Commit || kind.matter == Matter::Apply;
+    return isGain && asked.thing && !asked.term && kind.voice == Voice::Does && holds(state, scene);
   }
 
   // "B has not deleted entry 2 so far"
@@ -94,7 +102,9 @@ struct Answering {
     const ServerSet objects = objectOf(asked, kind.voice);
     const Who who = subjects.empty() ? Who() : Who{.targets = {first(subjects)}};
     const auto has = [&](Stage stage) -> std::optional<Condition> {
-      if (thing) return is(HasThing{who, stage, *thing});
+      const bool needsServers = subjects.empty() && stage == Stage::InLog;
+      if (thing)
+        return is(HasThing{needsServers ? Who{Who::Each::Any, {Target{}}} : who, stage, *thing});
       return stage == Stage::InLog ? is(LogsAgree{everybody}) : is(EntryCommits{});
     };
     switch (kind.matter) {
@@ -104,7 +114,8 @@ struct Answering {
       case Matter::Vote:
         if (subjects.empty() || objects.empty()) return is(LeaderExists{});
         return is(VotedFor{who, first(objects)});
-      case Matter::Log: return has(Stage::InLog);
+      case Matter::Log:
+      case Matter::Deletion: return has(Stage::InLog);
       case Matter::Commit: return has(Stage::Committed);
       case Matter::Apply: return has(Stage::Applied);
       case Matter::Snapshot: return is(HasSnapshot{subjects.empty() ? everybody : who});

@@ -101,6 +101,7 @@ struct EntriesOf {
   Result operator()(const SnapshotInstalled& f) const {
     return spanOf(before, committed + 1, f.lastIndex);  // the snapshot has the others for certain
   }
+  Result operator()(const SnapshotTaken& f) const { return spanOf(before, 1, f.lastIncludedIndex); }
   Result operator()(const CommitAdvanced& f) const {
     return spanOf(step->after.log, f.before + 1, f.after);
   }
@@ -162,8 +163,9 @@ struct Witness::Seen {
     const bool isOtherMessage =
         envelope && !asked.messages.empty() &&
         std::ranges::count(asked.messages, trace::messageName(envelope->message)) == 0;
-    const bool isInOtherTerm =
-        asked.term && !actor.empty() && fact.term != *asked.term && known().term != *asked.term;
+    const bool endsTerm = fact.is<ElectionTimedOut, BecameFollower, TermAdopted>();
+    const bool isInOtherTerm = asked.term && !actor.empty() && fact.term != *asked.term &&
+                               !(endsTerm && known().term == *asked.term);
     if (isOtherMessage || isInOtherTerm) return false;
     if (!asked.thing) return true;
     const std::optional<witness::Span> span =
@@ -234,8 +236,14 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
     if (kept && asked.first) return;
     kept = {fact.time, clauseOf(fact, names_), causes_.of(fact, seen.known().log, step_)};
   };
-  if (seen.isOneOf(asked.obstacles, asked)) keep(evidence.obstacle);
+  // These are so frequent that they would hide a refusal.
+  const bool isRoutine = fact.is<trace::MessageLost, trace::AppendAccepted, VoteGranted>();
+  if (!(isRoutine && evidence.isObstacleRare) && seen.isOneOf(asked.obstacles, asked)) {
+    keep(evidence.obstacle);
+    evidence.isObstacleRare = !isRoutine;
+  }
   if (seen.isOneOf(asked.kinds, asked)) {
+    evidence.isObstacleRare = false;  // it is overcome
     if (evidence.count++ == 0) evidence.firstTime = fact.time;
     keep(evidence.event);
   } else if (!evidence.event && !asked.kinds.empty() && eventKinds()[asked.kinds[0]].fits(fact)) {

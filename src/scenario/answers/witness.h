@@ -27,6 +27,7 @@ struct Evidence {
   std::optional<Testimony> similar = {};   // the latest of that kind, whoever took part in it
   std::uint64_t count = 0;                 // of the events that fit
   Time firstTime = {};                     // of these
+  bool isObstacleRare = false;             // and later than `event`
 };
 
 // A value. Its memory does not grow with the length of the run.

@@ -73,15 +73,17 @@ bool asksAgain(const Fact& fact) {
 }
 
 constexpr auto electionFails = with<ElectionTimedOut, &ElectionTimedOut::role, RoleName::Candidate>;
+constexpr auto countsRefusal = with<VoteCounted, &VoteCounted::granted, false>;
+constexpr auto isFromClient = with<EntriesAppended, &EntriesAppended::source, Source::Client>;
 constexpr auto leaderCrashes = with<Crashed, &Crashed::role, RoleName::Leader>;
 constexpr auto leaderStepsDown = with<SteppedDown, &SteppedDown::was, RoleName::Leader>;
 constexpr auto startsNoElection = with<SteppedDown, &SteppedDown::was, RoleName::Follower>;
 constexpr auto hearsHeartbeat = with<AppendAccepted, &AppendAccepted::entries, std::uint64_t{0}>;
 constexpr auto counts = with<CommitAdvanced, &CommitAdvanced::byCounting, true>;
 constexpr auto restarts = with<Started, &Started::again, true>;
-constexpr auto creates = any<with<EntriesAppended, &EntriesAppended::source, Source::Client>,
-                             with<EntriesAppended, &EntriesAppended::source, Source::Election>,
-                             with<EntriesAppended, &EntriesAppended::source, Source::Change>>;
+constexpr auto creates =
+    any<isFromClient, with<EntriesAppended, &EntriesAppended::source, Source::Election>,
+        with<EntriesAppended, &EntriesAppended::source, Source::Change>>;
 constexpr auto deletes = any<is<EntriesTruncated, TornTailDropped>, replacesLog>;
 constexpr auto knowsLost = with<FateTold, &FateTold::outcome, Fate::Outcome::Lost>;
 constexpr auto repeats = with<Replied, &Replied::kind, Replied::Kind::Repeated>;
@@ -93,27 +95,35 @@ constexpr auto kinds = std::to_array<EventKind>({
     // Elections.
     {"time-out", is<ElectionTimedOut>, Does, "timed out", Matter::Role},
     {"stand|election|term", is<BecameCandidate>, Does, "started an election", Matter::Role},
-    {"term", is<TermAdopted>, Does},
+    {"term|know term", is<TermAdopted>, Does},
     {"not time-out|not stand|not election|not term", hearsHeartbeat, Does},
+    {"reset|reset time-out", hearsHeartbeat, Does,
+     "restarted its election timeout for a heartbeat"},
     {"not stand|not election|not term", any<is<PreVotesRequested>, startsNoElection>, Does},
-    {"ask vote|send vote|send ask vote", is<VotesRequested>, DoesTo,
+    {"ask|ask again|ask vote|send vote|send ask vote", is<VotesRequested>, DoesTo,
      "asked{other? $other} for a vote", Matter::Role},
-    {"vote|accept vote|accept ask vote|send vote", is<VoteGranted>, DoesTo,
+    {"vote|accept vote|accept ask vote|send vote|win choose object", is<VoteGranted>, DoesTo,
      "granted a vote{other? to $other}", Matter::Vote},
     {"refuse|refuse vote|refuse ask vote|refuse stand|not vote|not accept vote|not accept ask vote",
      is<VoteRefused>, DoesTo, "refused to vote{other? for $other}", Matter::Vote},
+    {"vote intransitive", is<BecameCandidate>, Does},
     {"not vote", isLost<RequestVote::Request>, Suffers},
     {"receive vote|receive refuse", is<VoteCounted>, DoesTo,
      "received a vote or a refusal{other? from $other}", Matter::Leader},
-    {"win|leader", is<BecameLeader>, Does, "become leader", Matter::Leader},
+    {"win|leader|overwrite object", is<BecameLeader>, Does, "become leader", Matter::Leader},
     {"not win|not win fail|not leader", any<electionFails, startsNoElection>, Does,
      "timed out as a candidate", Matter::Leader},
     {"not win|not win fail|not leader|not receive vote", is<VoteRefused, PreVoteRefused>, Suffers},
     {"not win named|not win fail named|not leader named|not receive vote",
      isLost<RequestVote::Request>, Does},
+    {"not win|not win fail|not leader|not receive vote|lose", countsRefusal, Does,
+     "been refused a vote", Matter::Leader},
     {"not win named|not leader named", is<VoteGranted>, Does},
     {"not leader", any<leaderCrashes, leaderStepsDown>, Does},
-    {"step-down|follower|stop leader", stepsDown, Does, "returned to follower", Matter::Role},
+    {"step-down|follower|step-down follower|stop leader", stepsDown, Does, "stepped down",
+     Matter::Role},
+    {"step-down|stop leader", leaderCrashes, Does},
+    {"follower|step-down follower", is<Started>, Does},
     {"follow|accept leader", is<LeaderHeard>, DoesTo, "accepted {other?$other as|a} leader",
      Matter::Role},
 
@@ -140,14 +150,15 @@ constexpr auto kinds = std::to_array<EventKind>({
 
     // The log.
     {"append|entry|happen entry", creates, Does, "appended $thing", Matter::Log},
-    {"append named|entry named|accept|accept entry|receive entry", is<EntriesAppended>, Does,
-     "appended $thing", Matter::Log},
+    {"append named|entry named|accept|accept entry|receive entry|catch-up", is<EntriesAppended>,
+     Does, "appended $thing", Matter::Log},
     {"accept entry", is<ProposalAccepted>, Does},
-    {"refuse|refuse entry|not accept entry|not append|not commit|lose entry|happen entry",
-     is<ProposalRefused>, Does, "refused $thing from a client", Matter::Log},
     {"delete|delete entry|lose entry|not commit|not apply|happen entry", deletes, Does,
-     "deleted $thing", Matter::Log},
-    {"overwrite", deletes, TakesPart, "had $thing overwritten", Matter::Log},
+     "deleted $thing", Matter::Deletion},
+    {"refuse|refuse entry|not accept entry|not append|not commit|lose entry|happen entry",
+     is<ProposalRefused>, Does, "refused $thing from a client", Matter::Deletion},
+    {"delete|delete entry", is<SnapshotTaken>, Does},
+    {"overwrite|overwrite entry", deletes, TakesPart, "had $thing overwritten", Matter::Deletion},
     {"lose entry|delete entry|happen entry", losesEntries, Does},
     {"send heartbeat|heartbeat|send", is<HeartbeatsSent>, DoesTo,
      "sent a heartbeat{other? to $other}", Matter::Role},
@@ -156,6 +167,10 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"send again|send again entry", with<EntriesSent, &EntriesSent::again, true>, DoesTo,
      "sent $thing again{other? to $other}"},
     {"not send|not send entry", is<EntriesHeld>, DoesTo, "held back $thing{other? from $other}"},
+    {"not send entry", isLost<AppendEntries::Request>, DoesTo},
+    {"not send|not send heartbeat|not heartbeat|not answer|not answer heartbeat",
+     is<Crashed, Paused>, Does},
+    {"not send heartbeat|not heartbeat", stepsDown, Does},
     {"pipeline|pipeline send", is<PipeliningBegun>, DoesTo, "begun to pipeline{other? to $other}"},
     {"acknowledge|accept|accept message|accept heartbeat|answer|answer heartbeat",
      is<AppendAccepted>, DoesTo, "acknowledged a message{other? of $other}", Matter::Log},
@@ -260,6 +275,8 @@ constexpr auto kinds = std::to_array<EventKind>({
     // Clients.
     {"client|client send|client send entry|client ask", is<ClientAsked>, TakesPart,
      "had a request of a client"},
+    {"client|client send|client send entry|client ask", any<isFromClient, is<ProposalRefused>>,
+     TakesPart},
     {"client again|client send again|client send again entry|client ask again", asksAgain,
      TakesPart, "had a repeated request of a client"},
     {"client answer|client receive answer", is<ClientAnswered>, TakesPart, "answered a client"},
@@ -278,7 +295,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"start|start follower|start follower entry", is<Started>, Does, "started"},
     {"not start|not restart|refuse start", is<StartRefused>, Does, "refused to start"},
     {"pause|stop|not fail|not fail leader|happen", is<Paused>, Does, "been paused"},
-    {"resume", is<Resumed>, Does, "been resumed"},
+    {"resume|restart", is<Resumed>, Does, "been resumed"},
     {"partition|not fail|not fail leader", cutsLinks, TakesPart, "been cut off"},
     {"heal|heal partition|restart", mendsLinks, TakesPart, "been connected again"},
     {"clock", is<ClockDrifts>, Does, "had a clock that drifts"},

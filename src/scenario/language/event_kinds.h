@@ -24,6 +24,7 @@ enum class Matter : std::uint8_t {
   Leader,
   Vote,
   Log,
+  Deletion,
   Commit,
   Apply,
   Snapshot,
@@ -34,8 +35,9 @@ enum class Matter : std::uint8_t {
 
 struct EventKind {
   // Sets of topics (event_words.h), separated by `|`. A question must have all topics of one set.
-  // With `not`, the fact is an obstacle: it tells why something did not happen. `named` stands for
-  // a question that names its subject.
+  // With `not`, the fact is an obstacle: it tells why something did not happen. A question with a
+  // subject has the topic `named`. One with a server as its object has `object`, any other
+  // `intransitive`.
   std::string_view topics;
   bool (*fits)(const trace::Fact&);
   Voice voice;

@@ -57,7 +57,7 @@ class Reader {
     const auto found = std::ranges::find_if(all, isNext);
     const std::string_view word = in_.peek();
     if (found != all.end() && !isFiller(*found) && !serverCalled(*found)) {
-      thing().command = *found;
+      noteCommand(*found);
       return true;
     }
     in_.backTo(begin);
@@ -65,8 +65,13 @@ class Reader {
     if (found != all.end() || !(isOfClient || word.find_first_of("=^") != word.npos)) return false;
     const std::optional<EntryPattern> named = parseThing(in_.take()).value;
     if (named && named->index) thing() = *named;
-    if (named && !named->index) thing().command = commandCalled(named->command.value_or(""));
+    if (named && !named->index) noteCommand(commandCalled(named->command.value_or("")));
     return true;
+  }
+  // Of two commands, the one that is replaced counts: "replace X with Y", "Y replaces X".
+  void noteCommand(const std::string& command) {
+    const bool followsVerb = !words.empty() && !isFiller(words.back());
+    if (!event.thing || !event.thing->command || followsVerb) thing().command = command;
   }
   // People do not mind the case of a command.
   std::string commandCalled(const std::string& word) const {
@@ -130,7 +135,12 @@ class Reader {
       if (name.ends_with(possessive)) name.resize(name.size() - possessive.size());
     }
     const bool isA = name == "a" && (name != in_.peek() || isServerA());
-    const std::optional<ServerId> server = serverCalled(isA ? "A" : name);
+    std::optional<ServerId> server = serverCalled(isA ? "A" : name);
+    const std::uint64_t number = name == "server" ? parseCount(in_.peek(1)).value_or(0) : 0;
+    if (!server && 0 < number && number <= cast_.servers.size()) {
+      server = ServerId(static_cast<std::uint32_t>(number));
+      in_.take();
+    }
     if (!server) return false;
     in_.take();
     if (subject_.contains(*server)) {
@@ -160,14 +170,22 @@ class Reader {
     if (isDenied && word.ends_with("nt")) word.resize(word.size() - 2);
     if (isDenied && isAmong("ca wo", word)) word = "can";
     noteGrammar(word);
-    const bool looksLikeName = 'A' <= written[0] && written[0] <= 'Z' && !hasSubject_;
-    if (looksLikeName && !words.empty() && !isKnown(word)) stranger = written;
+    if (looksLikeName(written) && !words.empty() && !isKnown(word)) stranger = written;
     if (word == "no-op" || word == "noop") thing().noop = true;
     for (const std::string_view name : messagesCalled(word)) event.messages.push_back(name);
     // "get" is a verb of its own only before a noun: "get a vote", but "get elected".
-    const bool receives = isAmong("get gets got", word) && !isParticiple(lowered(in_.peek()));
-    words.push_back(receives ? "receive" : word);
+    const std::string next = lowered(in_.peek());
+    const bool receives = isAmong("get gets got getting", word) && !isParticiple(next);
+    const bool ceases = isAmong("stop stops stopped", word) && next.ends_with("ing") &&
+                        !isAmong("being leading waiting accepting", next);
+    words.push_back(receives ? "receive" : ceases ? "not" : word);
     if (isDenied) words.emplace_back("not");
+  }
+  bool looksLikeName(std::string_view word) const {
+    const bool hasCapital = 'A' <= word[0] && word[0] <= 'Z';
+    const bool isShort = word.size() == 1 || (word.size() == 2 && isDigit(word[1]));
+    if (hasSubject_) return hasCapital && isShort && word != "X";  // X is a common key
+    return hasCapital || (isShort && !isDigit(word[0]) && hasOnlyFillers());
   }
   bool isKnown(const std::string& word) const {
     return isFiller(word) || topicsAt({&word, 1}).words != 0 ||
@@ -188,7 +206,10 @@ class Reader {
     if (isAmong("candidate candidates", word)) event.role = RoleName::Candidate;
     // "leader A" names its subject after all.
     if (event.role && serverCalled(in_.peek())) event.role.reset();
-    hasSubject_ = event.role || isAmong("who nobody anybody anyone everyone they client", word);
+    // In "who did A vote for", the subject is still to come.
+    const bool isWho = word == "who" && !isAmong("did does do has didn't", lowered(in_.peek()));
+    hasSubject_ =
+        event.role || isWho || isAmong("nobody anybody anyone everyone they client", word);
   }
 
   Tokens in_;
@@ -225,7 +246,8 @@ int scoreOf(std::string_view set, const Asked& asked) {
   for (Tokens in(set); !in.atEnd();) {
     const std::string_view topic = in.take();
     if (!asked.topics.contains(topic)) return 0;
-    if (topic != "not" && topic != "named") score += isWeakTopic(topic) ? 1 : strongWeight;
+    if (isAmong("not named intransitive", topic)) continue;
+    score += topic == "object" || isWeakTopic(topic) ? 1 : strongWeight;
   }
   return score;
 }
@@ -270,6 +292,8 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   if (event.role == RoleName::Candidate && asked.topics.size() > 1) asked.topics.erase("stand");
   const bool namesSubject = !event.agent.empty() || (event.passive && !event.patient.empty());
   if (namesSubject || event.role) asked.topics.insert("named");
+  if (event.patient.empty()) asked.topics.insert("intransitive");
+  if (!event.patient.empty() && !event.passive) asked.topics.insert("object");
 
   const Choice kinds = bestKinds(asked, false);
   const Choice obstacles = bestKinds(asked, true);

@@ -15,13 +15,16 @@ struct Topic {
 
 constexpr Topic strongTopics[] = {
     // Elections.
-    {"time-out", "time out,timeout,time-out,timer,election timeout,election timer,stop wait"},
+    {"time-out", "time out,timeout,time-out,timer,election timeout,election timer"},
+    {"reset",
+     "reset,restart timer,restart timeout,restart election timer,restart election timeout"},
     {"stand",
      "start election,begin election,began election,call election,trigger election,hold election,"
      "initiate election,start vote,candidate,candidacy,stand,stood,run,ran,campaign,try leader,"
      "want leader,nominate,vote itself,vote themselves"},
     {"win",
-     "win,won,elect,re-elect,reelect,take over,took over,choose,chosen,lose election,lost election,"
+     "win,won,elect,re-elect,reelect,take over,took over,choose,chose,chosen,pick,receive "
+     "majority,lose election,lost election,"
      "election fail,split vote,vote split,tie,majority vote,enough vote,become leader,became "
      "leader"},
     {"step-down",
@@ -29,6 +32,7 @@ constexpr Topic strongTopics[] = {
      "stop leader,stop lead,stop candidate,cease leader,give up,gave up,lose leadership,"
      "lost leadership,lose role,lost role,no longer leader,no longer lead,revert,fall back,"
      "fell back,candidate follower,leader follower,become follower,became follower"},
+    {"choose", "elect,choose,chose,pick"},
     {"vote", "vote,votedfor,ballot,requestvote"},
     {"pre-vote", "pre-vote,prevote,pre vote,would vote,could win"},
     {"follow", "follow,recognize,recognise,obey"},
@@ -59,7 +63,7 @@ constexpr Topic strongTopics[] = {
     {"pipeline", "pipeline,without wait"},
     {"commit", "commit,commitindex,commit index,uncommitted"},
     {"apply", "apply,execute,carry out,lastapplied"},
-    {"outcome", "outcome,fate"},
+    {"outcome", "outcome,fate,doubt"},
     // Snapshots and members.
     {"snapshot", "snapshot,compact,compaction,installsnapshot"},
     {"install", "install,load,restore"},
@@ -70,7 +74,7 @@ constexpr Topic strongTopics[] = {
     {"promote", "promote,promotion,voter"},
     {"leave", "leave,left,remove,kick"},
     {"catch-up", "catch up,caught up"},
-    {"abort", "abort,cancel,abandon,give up,gave up"},
+    {"abort", "abort,stop wait,cancel,abandon,give up,gave up"},
     {"complete", "complete,finish,succeed"},
     // Clients.
     {"lease", "lease"},
@@ -78,10 +82,10 @@ constexpr Topic strongTopics[] = {
     {"session", "session"},
     // Faults.
     {"crash", "crash,die,dying,go down,went down,kill,dead,shut down"},
-    {"restart", "restart,reboot,come back,came back,recover,start again"},
+    {"restart", "restart,rejoin,reboot,come back,came back,recover,start again"},
     {"pause", "pause,freeze,froze,frozen,hang,hung"},
     {"resume", "resume,wake,woke,unpause"},
-    {"partition", "partition,cut,isolate,disconnect,split,separate,link"},
+    {"partition", "partition,cut,isolate,disconnect,split,separate,link,lose network,lost network"},
     {"heal", "heal,reconnect,repair,work again,partition end"},
     {"write", "write,wrote,written,persist,save,sync,flush"},
     {"durable", "durable"},
@@ -98,7 +102,7 @@ constexpr Topic weakTopics[] = {
      "lost election,election fail,split vote,vote split,tie,behind,lag,lack,hold back,held back"},
     {"fail", "fail,failure,lose election,lost election,election fail,split vote,vote split,tie"},
     {"leader", "leader,lead,led,leadership"},
-    {"follower", "follower"},
+    {"follower", "follower,become follower,became follower"},
     {"election", "election,re-election,reelection"},
     {"term", "term,currentterm"},
     {"entry", "entry,command,log,no-op,noop,index,proposal"},
@@ -127,7 +131,8 @@ constexpr std::string_view fillers =
     "first any anymore some one all of to for from by with on in into at as and or server servers "
     "node nodes decide decides decided get gets got gotten getting take takes took taken make "
     "makes "
-    "made give gives gave given up off away why how when who what where which come exactly";
+    "made give gives gave given up off away why how when who what where which come exactly "
+    "whom about cluster";
 
 struct MessageWord {
   std::string_view words;

@@ -221,7 +221,7 @@ bool asksAboutState(std::string_view text, const StateReading& state, const Even
 
 bool isQuestion(std::string_view text, const Cast& cast) {
   const std::string_view first = Tokens(withoutMark(text, cast)).peek();
-  const bool asks = isAmong("why who what when where which how can will", lowered(first)) ||
+  const bool asks = isAmong("why who whom what when where which how can will", lowered(first)) ||
                     !auxiliary(first).empty();
   return asks && !isOwnWord(first, cast);
 }
@@ -229,7 +229,7 @@ bool isQuestion(std::string_view text, const Cast& cast) {
 Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
   if (!isQuestion(text, cast)) return parseCondition(withoutMark(text, cast), cast);
   const bool mayBeRead =
-      !isAmong("what when where which how can will", lowered(Tokens(text).peek()));
+      !isAmong("whom what when where which how can will", lowered(Tokens(text).peek()));
   const std::vector<std::string> statements =
       mayBeRead ? statementsOf(withoutMark(text, cast)) : std::vector<std::string>();
   const StateReading state = bestOf(statements, cast);

@@ -74,7 +74,7 @@ TEST(EventQuestion, AboutAnElection) {
        {"Why did nobody win term 1?", "322.833 ms, C's election timeout", "voted for itself"},
        {"Why did B refuse to vote for A?", "152 ms, B refuses to vote for A", "for itself", 160},
        {"Why did A go back to being a follower?", "324.833 ms, A returns", "newer term 2"},
-       {"Why did A lose the election?", "152 ms, C refuses to vote for A", "for itself"},
+       {"Why did A lose the election?", "154 ms, A receives a refusal", "voted for itself"},
        {"Why did A vote for A?", "150 ms, A becomes a candidate", "timeout (150 ms) elapses"},
        {"Why did C append a no-op?", "326.833 ms, C appends 1^2 (no-op)", "can commit"}});
 }
@@ -115,6 +115,47 @@ TEST(EventQuestion, AboutALeaderThatIsCutOff) {
        {"Why didn't B get A's heartbeat?", "164 ms, A's heartbeat to B is lost", partition, 200}});
 }
 
+TEST(EventQuestion, AboutACrashAndASplitVote) {
+  expectAnswers(
+      "challenge/4-crash-and-split-vote",
+      {{"Who did E vote for in term 2?", "202 ms, E votes for D in term 2", "has not voted"},
+       {"Did B vote in term 2?", "200 ms, B becomes a candidate in term 2", "elapses"},
+       {"Why did B lose the election?", "205 ms, B receives a refusal", "E has already voted"},
+       {"Why didn't D win?", "205 ms, D receives a refusal", "2 of 5 votes and needs 3"},
+       {"Why did A become a follower?", "373.09 ms, A restarts as a follower", "scenario"},
+       {"Why did A stop being leader?", "", "A crashes as leader"}});
+}
+
+TEST(EventQuestion, ThatHasAnotherMeaningThanItsVerb) {
+  expectAnswers(
+      "challenge/3-leader-failure",
+      {{"Why did the client send SetX=11 to A?", "66 ms, A appends 2^1 (SetX=11)", "a client"},
+       {"Why did A replace SetX=11 with SetX=12?", "352.354 ms, A deletes 2^1", "conflicts"},
+       {"Why did SetX=12 replace SetX=11?", "352.354 ms, A deletes 2^1", "conflicts"},
+       {"Why did C elect B?", "244.354 ms, C votes for B", "has not voted"},
+       {"Why did B replace A?", "246.354 ms, B becomes leader", "a majority", 300},
+       {"How did A catch up?", "352.354 ms, A appends 2^2", "both logs hold"},
+       {"Why did B stop getting heartbeats?", "214 ms, A's heartbeat to B is lost", "down", 240},
+       {"Why did server 2 time out?", "242.354 ms, B's election timeout", "not heard"},
+       {"Why did C vote for D?", "there is no server 'D'", ""}});
+  expectAnswers("snapshots/far-behind",
+                {{"Why did A discard entry 2?", "", "A takes a snapshot"},
+                 {"Did C commit entry 2?", "2226.842 ms, entry 2 is committed on C", ""}});
+}
+
+TEST(EventQuestion, AnyMixtureOfWordsGetsAnAnswer) {
+  const Scenario scenario = shipped("challenge/3-leader-failure");
+  for (const EventKind& kind : eventKinds()) {
+    const std::string topics(kind.topics.substr(0, kind.topics.find('|')));
+    for (const std::string& question :
+         {"Why was SetX=11 " + topics + "?", "Why did the leader " + topics + " entry 0?",
+          "Why didn't A " + topics + " B?"}) {
+      EXPECT_THAT(answerTo(question, scenario, Time(0) + std::chrono::milliseconds(100)),
+                  testing::Not(testing::EndsWith(":")));
+    }
+  }
+}
+
 TEST(EventQuestion, AboutFigure8) {
   expectAnswers(
       "paper/figure-8-d",
@@ -148,7 +189,7 @@ TEST(EventQuestion, AboutTheExtensions) {
 TEST(EventQuestion, WithAFalsePremiseIsToldWhatHappenedInstead) {
   expectAnswers(
       "challenge/3-leader-failure",
-      {{"Why did A step down?", "300 ms, A has not returned to follower so far", "A leads", 300},
+      {{"Why did A step down?", "300 ms, A has not stepped down so far", "A leads", 300},
        {"Why did C time out?", "400 ms, C has not timed out so far", "242.354 ms: B's", 400},
        {"Why did A delete entry 1?", "400 ms, A has not deleted entry 1", "deletes 2^1", 400},
        {"Why did B vote for C?", "400 ms, B has not granted a vote to C", "C votes for B", 400},
@@ -177,7 +218,8 @@ TEST(EventQuestion, EachTopicOfAKindHasWords) {
     std::string topics(kind.topics);
     std::ranges::replace(topics, '|', ' ');
     for (Tokens in(topics); !in.atEnd(); in.take()) {
-      EXPECT_TRUE(in.peek() == "named" || isTopic(in.peek())) << in.peek();
+      EXPECT_TRUE(isAmong("named object intransitive", in.peek()) || isTopic(in.peek()))
+          << in.peek();
     }
   }
 }
