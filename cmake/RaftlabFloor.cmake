@@ -2,6 +2,7 @@
 #
 #   *_test.cpp            go to the GoogleTest program <name>_test;
 #   *_test_support.cpp    go to a library that the tests of this floor and of those above it link;
+#   simulator/*.cpp       do so, too;
 #   *_fuzz.cpp            are fuzzers, which are built apart;
 #   main.cpp              becomes the floor's PROGRAM;
 #   *_main.cpp            are further programs, which are built apart;
@@ -83,11 +84,12 @@ function(raftlab_floor name)
   set(tests ${sources})
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   set(support ${sources})
-  list(FILTER support INCLUDE REGEX "_test_support\\.cpp$")
+  list(FILTER support INCLUDE REGEX "(_test_support|/simulator/[^/]+)\\.cpp$")
+  list(FILTER support EXCLUDE REGEX "_test\\.cpp$")
   set(main ${sources})
   list(FILTER main INCLUDE REGEX "/main\\.cpp$")
-  list(FILTER sources EXCLUDE REGEX "(_test|_test_support|_fuzz|[/_]main)\\.cpp$")
-  list(FILTER headers EXCLUDE REGEX "_test_support\\.h$")
+  list(FILTER sources EXCLUDE REGEX "(_test|_test_support|_fuzz|[/_]main|/simulator/[^/]+)\\.cpp$")
+  list(FILTER headers EXCLUDE REGEX "(_test_support|/simulator/[^/]+)\\.h$")
   if(NOT sources AND NOT headers)
     return()
   endif()

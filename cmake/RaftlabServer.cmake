@@ -71,7 +71,7 @@ target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL)
 
 # The library's classes depend on the definitions that it was built with.
 set_source_files_properties(
-  src/serve/http_message.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+  src/serve/http/message.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                                         COMPILE_OPTIONS "${RAFTLAB_HTTPLIB_CFLAGS};-O0")
 target_link_libraries(raftlab_serve PUBLIC ${RAFTLAB_HTTPLIB_LINK_LIBRARIES})
 
@@ -86,7 +86,7 @@ block()
   set(written "${PROJECT_BINARY_DIR}/serve_page_files.cpp")
   file(CONFIGURE OUTPUT "${written}" @ONLY CONTENT [[
 // Written by cmake/RaftlabServer.cmake.
-#include "serve/page_files.h"
+#include "serve/http/page_files.h"
 const std::string_view raft::serve::pageHtml = R"page~(@html@)page~";
 const std::string_view raft::serve::pageScript = R"page~(@script@)page~";
 const std::string_view raft::serve::pageStyle = R"page~(@colours@@style@)page~";

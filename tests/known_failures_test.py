@@ -22,7 +22,7 @@ def found_in(files, pattern):
 
 class KnownFailures(unittest.TestCase):
     def test_each_row_names_tests_that_exist(self):
-        there = found_in("src/*/*_test.cpp", r"^TEST(?:_F)?\(\w+,\s+(\w+)\)")
+        there = found_in("src/**/*_test.cpp", r"^TEST(?:_F)?\(\w+,\s+(\w+)\)")
         there |= found_in("tests/*_test.py", r"^ +def (test_\w+)")
         self.assertGreaterEqual(len(rows()), 19)
         for names in rows():
@@ -30,7 +30,7 @@ class KnownFailures(unittest.TestCase):
             self.assertEqual(set(names) - there, set())
 
     def test_each_test_of_a_known_failure_has_a_row(self):
-        there = found_in("src/node/*_test.cpp", r"^TEST_F\(KnownFailure\w*,\s+(\w+)\)")
+        there = found_in("src/node/**/*_test.cpp", r"^TEST_F\(KnownFailure\w*,\s+(\w+)\)")
         self.assertTrue(there)
         self.assertEqual(there - {name for names in rows() for name in names}, set())
 

@@ -62,7 +62,7 @@ def unit_of(path: str) -> str:
         return path
     if not path.startswith("src/"):
         return os.path.dirname(path)
-    return "tests of src" if re.search(r"_test(_support)?\.", path) else "src"
+    return "tests of src" if re.search(r"_test(_support)?\.|/simulator/", path) else "src"
 
 
 def units(paths: list[str]) -> list[list[str]]:

@@ -103,7 +103,7 @@ ALLOWED = {
     ("src/linear/client_history.cpp", "<cstdio>"),
     ("src/linear/client_history.cpp", "fprintf"),
     # Lua's heap needs addresses of its own, and holds nothing between scripts.
-    ("src/redis/lua.cpp", "thread_local"),
+    ("src/redis/lua/lua.cpp", "thread_local"),
 }
 
 

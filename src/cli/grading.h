@@ -7,7 +7,7 @@
 
 #include "cli/options.h"
 #include "grade/grade.h"
-#include "grade/story.h"
+#include "grade/story/story.h"
 
 namespace raft::cli {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "grade/judge.h"
-#include "grade/program.h"
+#include "grade/judge/judge.h"
+#include "grade/process/program.h"
 #include "grade/record.h"
 #include "grade/script.h"
 #include "sim/foreign.h"

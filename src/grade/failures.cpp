@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "grade/cases/cases.h"
 #include "grade/repeat.h"
-#include "grade/tests.h"
 
 namespace raft::grade {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <exception>
 
+#include "grade/cases/cases.h"
 #include "grade/failures.h"
 #include "grade/profile.h"
 #include "grade/repeat.h"
-#include "grade/tests.h"
 #include "grade/words.h"
 #include "scenario/in_order.h"
 

@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "grade/protocol.h"
+#include "grade/process/protocol.h"
 #include "raft/server_set.h"
 #include "trace/observer.h"
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "grade/protocol.h"
+#include "grade/process/protocol.h"
 #include "raft/server_set.h"
 #include "scenario/language/words.h"
 #include "text/text.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "redis/limits.h"
-#include "redis/reply.h"
-#include "redis/words.h"
+#include "redis/protocol/reply.h"
+#include "redis/protocol/words.h"
 
 namespace raft::redis {
 

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "redis/command.h"
-#include "redis/parser.h"
+#include "redis/commands/command.h"
+#include "redis/protocol/parser.h"
 #include "redis/request.h"
 
 namespace raft::redis {

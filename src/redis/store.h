@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "machine/state_machine.h"
-#include "redis/command.h"
+#include "redis/commands/command.h"
 
 namespace raft::redis {
 

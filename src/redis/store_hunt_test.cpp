@@ -8,7 +8,7 @@
 
 #include "hunt/hunt.h"
 #include "raft/effort_test_support.h"
-#include "redis/keyspace_test_support.h"
+#include "redis/keyspace/keyspace_test_support.h"
 #include "redis/request.h"
 #include "redis/store.h"
 #include "sim/rules.h"

@@ -6,8 +6,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "serve/settings_file.h"
-#include "serve/subcommand.h"
+#include "serve/flags/settings_file.h"
+#include "serve/flags/subcommand.h"
 #include "serve/torment/wall_clock.h"
 #include "text/text.h"
 

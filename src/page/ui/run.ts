@@ -1,5 +1,5 @@
-// The data of a run in a page, as src/page/recording.h and src/grade/page.cpp write it. Times are
-// microseconds of virtual time. A place is an index into `facts`.
+// The data of a run in a page, as src/page/recording.h and src/grade/story/page.cpp write it.
+// Times are microseconds of virtual time. A place is an index into `facts`.
 
 /** A fact, as docs/trace.schema.json describes it. */
 export interface Fact {

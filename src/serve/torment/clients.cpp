@@ -8,7 +8,7 @@
 #include <fmt/core.h>
 
 #include "raft/random.h"
-#include "serve/resp_client.h"
+#include "serve/admin/resp_client.h"
 #include "text/text.h"
 
 namespace raft::serve::torment {

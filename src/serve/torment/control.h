@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "serve/resp_client.h"
+#include "serve/admin/resp_client.h"
 #include "serve/torment/testbed.h"
 
 namespace raft::serve::torment {

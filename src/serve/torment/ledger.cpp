@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 
 namespace raft::serve::torment {
 namespace {

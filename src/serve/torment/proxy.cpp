@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 
 #include "runtime/threads.h"
-#include "serve/ports.h"
+#include "serve/cluster/ports.h"
 #include "serve/torment/proxy_connection.h"
 
 namespace raft::serve::torment {

@@ -7,7 +7,7 @@
 #include "node/protocol.h"
 #include "raft/wire.h"
 #include "runtime/loopback_test_support.h"
-#include "serve/ports.h"
+#include "serve/cluster/ports.h"
 #include "serve/torment/proxy_connection.h"
 
 namespace raft::serve::torment::proxy_test {

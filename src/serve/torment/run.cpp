@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 #include "serve/torment/clients.h"
 #include "text/text.h"
 

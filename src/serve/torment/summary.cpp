@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 #include "text/text.h"
 
 namespace raft::serve::torment {

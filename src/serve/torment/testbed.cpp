@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 #include "node/words.h"
-#include "serve/member_process.h"
-#include "serve/ports.h"
+#include "serve/cluster/member_process.h"
+#include "serve/cluster/ports.h"
 #include "serve/torment/history.h"
 #include "serve/torment/owned_descriptor.h"
 #include "text/text.h"

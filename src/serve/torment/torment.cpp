@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 #include <unistd.h>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 #include "serve/torment/run.h"
 #include "text/text.h"
 

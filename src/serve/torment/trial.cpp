@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 #include "text/text.h"
 
 namespace raft::serve::torment {

@@ -1,7 +1,7 @@
 // The verdict on small histories, and the faults of a seed.
 #include <gmock/gmock.h>
 
-#include "serve/subcommand.h"
+#include "serve/flags/subcommand.h"
 #include "serve/torment/history.h"
 #include "serve/torment/summary.h"
 

@@ -1,0 +1,203 @@
+// The tests with a bad network: random faults, and late messages that are aimed.
+#include <algorithm>
+
+#include "grade/cases/cases.h"
+
+namespace raft::grade {
+namespace {
+
+// To those that say that they lead, also to deposed ones; or to all.
+void offerToLeaders(Trial& trial) {
+  for (const ServerId id : trial.running()) {
+    if (trial.state(id).role.value_or(RoleName::Leader) == RoleName::Leader) trial.offer(id);
+  }
+}
+
+void changePartition(Trial& trial) {
+  const ServerSet all = trial.all();
+  const std::optional<ServerId> leader = trial.leaderOf(all);
+  const ServerSet victim = {leader.value_or(oneOf(trial, all))};
+  const ServerSet some = someOf(trial, all, 2);
+  switch (trial.chance().below(5)) {
+    case 0: return trial.heal();
+    case 1: return trial.partition({some, all - some});
+    case 2: return trial.cut(victim.last(), oneOf(trial, all - victim));
+    case 3: return trial.partition({all - victim});
+    default:  // cuts off the next leader just after its election
+      if (const std::optional<ServerId> next = electAny(trial, all - victim)) {
+        trial.partition({all - ServerSet{*next}});
+      }
+  }
+}
+
+void shake(Trial& trial, int rounds) {
+  for (int round = 0; round < rounds; ++round) {
+    changePartition(trial);
+    for (int i = 0; i < 2; ++i) {
+      offerToLeaders(trial);
+      trial.wait(trial.ms(1 + static_cast<std::int64_t>(trial.chance().below(250))));
+    }
+  }
+}
+
+bool hasHappened(const Trial& trial, auto is) {
+  return std::ranges::any_of(trial.record().events, is);
+}
+
+bool isLostBy(const Event& event, trace::Lost why) {
+  const auto* lost = std::get_if<MessageLost>(&event.what);
+  return lost && lost->why == why;
+}
+
+struct Outsiders {
+  ServerId leader;
+  ServerId laggard;
+  ServerId rival;
+};
+
+// A rival that is cut off asks for votes in each term. A stopped server lags, so that no entry of a
+// winner keeps it from voting for the rival.
+Outsiders shutOutTwo(Trial& trial) {
+  const ServerSet all = trial.all();
+  const ServerId laggard = oneOf(trial, all - ServerSet{replicate(trial)});
+  trial.partition({all - ServerSet{laggard}});
+  trial.stop({laggard});
+  const ServerId leader = replicate(trial);
+  const ServerId rival = oneOf(trial, all - ServerSet{laggard, leader});
+  trial.partition({all - ServerSet{laggard, rival}});
+  trial.wait(trial.timeouts(4));
+  return {leader, laggard, rival};
+}
+
+// The rival's requests reach those that have elected another.
+bool askVotersLate(Trial& trial) {
+  const Outsiders two = shutOutTwo(trial);
+  trial.resume({two.laggard});
+  const ServerSet group = trial.all() - ServerSet{two.leader, two.rival};
+  if (!electAny(trial, group)) return false;
+  trial.until(trial.ms(120), [&] { return trial.state(two.laggard).votedFor == ServerId(0); });
+  bool copied = trial.giveCopies({two.laggard, two.rival});
+  for (const ServerId id : group - ServerSet{two.laggard}) {
+    copied |= trial.giveCopies({id, two.rival});
+  }
+  recover(trial);
+  return copied;
+}
+
+// They reach a candidate that has lost, and follows the winner of its term.
+void askLoserLate(Trial& trial) {
+  const Outsiders two = shutOutTwo(trial);
+  const ServerSet group = trial.all() - ServerSet{two.laggard, two.rival};
+  trial.partition({});
+  trial.wait(trial.timeouts(1));  // deposes the leader
+  if (const std::optional<ServerId> winner = electAny(trial, group)) {
+    const State& loser = trial.state(two.laggard);
+    trial.resume({two.laggard});
+    trial.until(trial.timeouts(4), [&] { return loser.term >= trial.state(*winner).term; });
+    trial.partition({group | ServerSet{two.laggard}});
+    trial.until(trial.ms(120), [&] { return loser.role == RoleName::Follower; });
+    trial.giveCopies({two.laggard, two.rival});
+  }
+  recover(trial);
+}
+
+}  // namespace
+
+bool testPartitions(Trial& trial) {
+  replicate(trial);
+  shake(trial, 8);
+  recover(trial);
+  return hasHappened(trial,
+                     [](const Event& each) { return isLostBy(each, trace::Lost::LinkDown); });
+}
+
+bool testLoss(Trial& trial) {
+  trial.changeLinks({.lossPerMillion = 200'000});
+  trial.wait(trial.timeouts(1));
+  shake(trial, 6);
+  trial.mendLinks();
+  recover(trial);
+  return hasHappened(trial, [](const Event& each) { return isLostBy(each, trace::Lost::Chance); });
+}
+
+bool testDisorder(Trial& trial) {
+  // A pair is no majority, however often a vote arrives.
+  if (trial.majority() > 2) {
+    trial.partition({{1, 2}, {3, 4}});
+    trial.changeLinks({.duplicatePerMillion = 1'000'000});
+    trial.wait(trial.timeouts(2));
+  }
+  // With more copies than losses, a program that answers each message would flood the network.
+  trial.changeLinks({.latencyMin = trial.ms(1),
+                     .latencyMax = trial.ms(40),
+                     .lossPerMillion = 150'000,
+                     .duplicatePerMillion = 170'000});
+  trial.heal();
+  trial.wait(trial.timeouts(1));
+  shake(trial, 6);
+  trial.mendLinks();
+  recover(trial);
+  return hasHappened(
+      trial, [](const Event& each) { return std::holds_alternative<MessageCopied>(each.what); });
+}
+
+// Followers get old requests, a candidate its old votes, and a new leader its old answers.
+bool testOldMessages(Trial& trial) {
+  const ServerSet all = trial.all();
+  replicate(trial);
+  const ServerId first = replicate(trial);
+  const ServerSet others = all - ServerSet{first};
+  bool copied = trial.giveCopies({oneOf(trial, others)});
+  trial.wait(trial.ms(20));
+  trial.partition({others});
+  trial.offer(first, 2);
+  replicate(trial);
+  for (const ServerId id : others) copied |= trial.giveCopies({id, first});
+  trial.heal();
+  trial.wait(trial.ms(120));
+  trial.partition({others});
+  trial.until(trial.timeouts(2), [&] { return trial.state(first).role == RoleName::Candidate; });
+  copied |= trial.giveCopies({first});
+  const ServerSet group = all - ServerSet{replicate(trial)};
+  if (const std::optional<ServerId> next = electAny(trial, group)) {
+    trial.offer(*next);
+    copied |= trial.giveCopies({*next});
+  }
+  recover(trial);
+  return copied;
+}
+
+bool testLateRequest(Trial& trial) {
+  const bool copied = askVotersLate(trial);
+  // With pre-vote, nobody stands in vain. So this part need not take effect.
+  if (copied && trial.tellsRoles()) askLoserLate(trial);
+  return copied;
+}
+
+// A follower acknowledges entries that are then replaced. Their leader leads again, and gets these
+// acknowledgements while it reaches one other server.
+bool testLateSuccess(Trial& trial) {
+  const ServerId leader = replicate(trial);
+  const ServerId follower = oneOf(trial, trial.all() - ServerSet{leader});
+  const ServerSet others = trial.all() - ServerSet{leader, follower};
+  trial.partition({{leader, follower}, others});
+  for (int i = 0; i < 10; ++i) {
+    trial.offer(leader);
+    trial.wait(trial.ms(12));
+  }
+  replicate(trial);
+  const ServerSet group = others | ServerSet{leader};
+  trial.partition({group});
+  trial.demand(Demand::Progress);
+  elect(trial, leader, group, 3);
+  trial.wait(trial.ms(60));
+  trial.partition({{leader, oneOf(trial, others)}});
+  trial.offer(leader, 8);
+  trial.wait(trial.ms(70));
+  const bool copied = trial.giveCopies({leader, follower});
+  trial.wait(trial.ms(70));
+  recover(trial);
+  return copied;
+}
+
+}  // namespace raft::grade

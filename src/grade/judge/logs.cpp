@@ -1,0 +1,221 @@
+// The rules about logs and commits. A log here is the terms of its entries.
+#include <algorithm>
+
+#include "grade/judge/judge.h"
+#include "grade/words.h"
+
+namespace raft::grade {
+namespace {
+
+// The number of entries that the step has left as they were. Requires the log after it.
+std::size_t unchangedBy(const Step& step) {
+  if (step.before.log == step.after.log) return step.after.log->size();
+  return step.before.log ? commonLength(*step.before.log, *step.after.log) : 0;
+}
+
+bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
+  return index <= log.size() && log[index - 1] == term;
+}
+
+}  // namespace
+
+void Judge::noteEntries(const Step& step) {
+  if (!step.after.log) return;
+  const Terms& log = *step.after.log;
+  for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
+    std::size_t& since = entries_[{index, log[index - 1]}].since[step.server];
+    if (since == 0) since = judged();
+  }
+}
+
+void Judge::checkDeleted(const Step& step) {
+  const State& before = step.before;
+  const State& after = step.after;
+  if (!before.log || !after.log || !before.term || !after.term || *after.term < *before.term)
+    return;
+  const std::size_t index = unchangedBy(step) + 1;
+  if (index > before.log->size()) return;
+  if (before.role == RoleName::Leader && after.role == before.role && after.term == before.term) {
+    return accuse(rule::matching, {step.server},
+                  fmt::format("{}, the leader of term {}, deleted its entry {}.", step.server,
+                              *after.term, index),
+                  "A leader only appends to its log (Leader Append-Only).");
+  }
+  // It may have obeyed the leader of any term that it has passed through.
+  ServerId leader = 0;
+  const auto end = terms_.upper_bound(*after.term);
+  for (auto each = terms_.lower_bound(*before.term); each != end; ++each) {
+    const TermFacts& facts = each->second;
+    if (facts.mayHaveLed.empty()) continue;
+    if (!facts.leadersLog || !hasEntry(*facts.leadersLog, index, (*before.log)[index - 1])) return;
+    leader = facts.leader;
+  }
+  if (leader == ServerId(0) || leader == step.server) return;
+  const std::string late = lateMessage(step);
+  accuse(late.empty() ? rule::keeps : rule::in("§5.1", rule::keeps), {step.server, leader},
+         fmt::format("{} deleted entry {}, which its leader {} has.{}", step.server, index, leader,
+                     late),
+         late.empty() ? "Delete only at a conflict: a request may be late, or repeated."
+                      : "Refuse requests of older terms.");
+}
+
+void Judge::checkAppended(const Step& step) {
+  if (!step.after.log) return;
+  const Terms& log = *step.after.log;
+  for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
+    const std::uint64_t term = log[index - 1];
+    if (index > 1 && term < log[index - 2] && !terms_[term].mayHaveLed.empty()) {
+      return accuse(rule::matching, {step.server},
+                    fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server,
+                                index, term, log[index - 2]),
+                    "At a conflict, delete the entry and all after it, also from the stored log. "
+                    "Append only what is new.");
+    }
+    checkMade(step, index, term);
+    if (index == 1) continue;
+    EntryFacts& entry = entries_[{index, term}];
+    const std::uint64_t theirs = entry.termBefore.value_or(log[index - 2]);
+    if (theirs != log[index - 2]) {
+      return accuse(
+          rule::matching, {step.server, entry.witness},
+          fmt::format("{0} accepted entry {1} after its entry {2} of term {3}; in the log "
+                      "of {4}, entry {2} is of term {5}.",
+                      step.server, index, index - 1, log[index - 2], entry.witness, theirs),
+          "Refuse entries unless the entry before them has the term `prevLogTerm`, and "
+          "replace an entry that conflicts with one of the leader.");
+    }
+    if (!entry.termBefore) entry.witness = step.server;
+    entry.termBefore = theirs;
+  }
+}
+
+// Only the leader of a term makes its entries.
+void Judge::checkMade(const Step& step, std::size_t index, std::uint64_t term) {
+  const TermFacts& facts = terms_[term];
+  if (facts.leader == ServerId(0) || !facts.leadersLog) return;
+  const Terms& made = *facts.leadersLog;
+  const ServerSet servers = {step.server, facts.leader};
+  if (index <= made.size() && made[index - 1] != term) {
+    accuse(rule::matching, servers,
+           fmt::format("{} put an entry of term {} at index {}, where the leader of that term has "
+                       "one of term {}.",
+                       step.server, term, index, made[index - 1]),
+           "Refuse entries unless the log has the entry before them (`prevLogIndex`, "
+           "`prevLogTerm`).");
+  } else if (index > made.size() && !facts.mayBeLonger) {
+    accuse(rule::matching, servers,
+           fmt::format("{} has an entry {} of term {}, but the leader of that term has only {}.",
+                       step.server, index, term, entriesOrNone(made.size())),
+           "Append only what is new, right after the entry `prevLogIndex`.");
+  }
+}
+
+void Judge::checkComplete(const Step& step, std::uint64_t term) {
+  if (!step.after.log) return;
+  for (std::size_t index = 1; index <= committed_.size(); ++index) {
+    const Committed& entry = committed_[index - 1];
+    const std::uint64_t inTerm = entry.inTerm.value_or(term);
+    if (inTerm >= term || hasEntry(*step.after.log, index, entry.term)) continue;
+    const std::string sentence =
+        fmt::format("{} leads term {} without entry {}, which was committed in term {}.",
+                    step.server, term, index, inTerm);
+    const Marks& since = entries_[{index, entry.term}].since;
+    const ServerSet lostIt = those(everybody(), [&](ServerId id) {
+      if (since[id] == 0 || since[id] >= member(id).restarted) return false;
+      const std::shared_ptr<const Terms>& restored = stepAt(member(id).restarted).after.log;
+      return restored && !hasEntry(*restored, index, entry.term);
+    });
+    if (lostIt.empty()) {
+      return accuse(rule::complete, {}, sentence,
+                    "Vote only for a log that is at least as up to date.");
+    }
+    return accuse(rule::in("Figure 2", rule::complete), {},
+                  sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
+                  "Store the log before you acknowledge it, and read it at a start.");
+  }
+}
+
+void Judge::checkCommit(const Step& step) {
+  if (!step.after.committed || !step.after.log) return;
+  const Terms& log = *step.after.log;
+  const std::uint64_t count = *step.after.committed;
+  if (step.before.committed == count && unchangedBy(step) >= count) return;
+  const char* const advice =
+      "A follower commits only up to the last entry of a request, and only after it has checked "
+      "the previous entry and replaced conflicting ones.";
+  if (count > log.size()) {
+    return accuse(rule::commit, {step.server},
+                  fmt::format("{} committed {}, but has {}.", step.server, entriesOrNone(count),
+                              entriesOrNone(log.size())),
+                  advice);
+  }
+  for (std::size_t index = 1; index <= std::min(count, committed_.size()); ++index) {
+    if (log[index - 1] == committed_[index - 1].term) continue;
+    return accuse(rule::commit, {},
+                  fmt::format("{} committed entry {} of term {}, but one of term {} is committed "
+                              "there.",
+                              step.server, index, log[index - 1], committed_[index - 1].term),
+                  advice);
+  }
+  const bool isNew = count > std::max(committed_.size(), perhapsCommitted_);
+  if (isNew && step.cause != Step::Cause::Start) checkFirstCommit(step, count);
+  while (committed_.size() < count) committed_.push_back({log[committed_.size()], step.after.term});
+}
+
+void Judge::checkFirstCommit(const Step& step, std::size_t count) {
+  const Terms& log = *step.after.log;
+  const std::uint64_t term = log[count - 1];
+  const ServerSet holders = knownHolders(step.server, count, term);
+  if (holders == everybody()) return;
+  // Some programs begin with entries that all have, and no leader has made.
+  const Marks since = entries_[{count, term}].since;
+  const auto has = [&](ServerId id) { return since[id] != 0; };
+  if (terms_[term].mayHaveLed.empty() && those(everybody(), has) == everybody()) return;
+  for (std::size_t index = count; index <= log.size(); ++index) {
+    const std::uint64_t its = log[index - 1];
+    const bool isOwn = step.before.term.value_or(0) <= its;
+    if (isOwn && isMajority(knownHolders(step.server, index, its))) return;
+  }
+  if (step.after.role == RoleName::Follower && step.before.role == RoleName::Follower) {
+    return accuse(rule::commit, {},
+                  fmt::format("{} committed entry {} of term {}, which no leader has committed.",
+                              step.server, count, term),
+                  "Commit only up to `leaderCommit`, and to the last entry of the request.");
+  }
+  if (isMajority(holders)) {
+    return accuse(rule::ownTerm, {},
+                  fmt::format("{}, in term {}, committed entry {} of term {} by its copies.",
+                              step.server, step.after.term.value_or(0), count, term),
+                  "Another leader could still replace it (Figure 8). Count the copies only of an "
+                  "entry of the present term.");
+  }
+  const std::string late = lateMessage(step);
+  accuse(late.empty() ? rule::majority : rule::in("§5.1", rule::majority), {},
+         fmt::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
+                     step.server, count, holders.size(), record_.servers,
+                     holders.size() == 1 ? "is" : "are", namesOf(holders), late),
+         late.empty()
+             ? fmt::format("It needs {}. A success covers only the entries of its request, "
+                           "and each election resets `matchIndex`.",
+                           record_.servers / 2 + 1)
+             : "Only a success of the present term counts.");
+}
+
+// The servers of which `server` can know that they have had the entry.
+ServerSet Judge::knownHolders(ServerId server, std::size_t index, std::uint64_t term) {
+  const Marks& since = entries_[{index, term}].since;
+  return those(everybody(), [&](ServerId id) {
+    return id == server || (since[id] != 0 && since[id] <= known()[id]);
+  });
+}
+
+// A sentence with a blank before it, if the step handles a message of an earlier term.
+std::string Judge::lateMessage(const Step& step) const {
+  const Message* message = received(step);
+  if (!message) return {};
+  const std::optional<std::uint64_t> term = record_.stepOf(*message).after.term;
+  if (!term || term >= step.before.term) return {};
+  return fmt::format(" The last message was sent in term {}.", *term);
+}
+
+}  // namespace raft::grade

@@ -1,0 +1,375 @@
+#include "grade/process/protocol.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "grade/process/protocol_json.h"
+#include "text/text.h"
+
+namespace raft::grade {
+namespace {
+
+// JSON needs no further quotes.
+std::string shownJson(JsonSlice value) {
+  if (value.isMissing()) return "missing";
+  const std::string quoted = text::quoted(value.text());
+  return quoted.substr(1, quoted.size() - 2);
+}
+
+std::string wrongValueIn(std::string_view where, std::string_view key, JsonSlice value,
+                         std::string_view expected) {
+  return fmt::format("wrote a `{}` whose `{}` is {}: expected {}", where, key, shownJson(value),
+                     expected);
+}
+
+std::optional<std::uint64_t> countIn(JsonSlice value) {
+  const std::optional<std::int64_t> whole = value.whole();
+  if (!whole || *whole < 0) return std::nullopt;
+  return static_cast<std::uint64_t>(*whole);
+}
+
+// Go writes an empty collection as null, and Lua and PHP cannot tell a list from an object.
+bool isEmptyCollection(JsonSlice value) {
+  if (!value.isObject() && !value.isArray()) return value.text() == "null";
+  return value.text().find_first_not_of(" \t\r", 1) == value.text().size() - 1;
+}
+
+// Of a list of terms, or of entries that have one.
+std::optional<Terms> termsIn(JsonSlice list) {
+  if (!list.isArray() && !isEmptyCollection(list)) return std::nullopt;
+  const std::vector<JsonSlice> entries = list.parts();
+  Terms terms;
+  terms.reserve(entries.size());
+  for (const JsonSlice entry : entries) {
+    const auto term = countIn(entry.isObject() ? JsonMembers(entry)["term"] : entry);
+    if (!term) return std::nullopt;
+    terms.push_back(*term);
+  }
+  return terms;
+}
+
+std::optional<ServerId> serverIn(JsonSlice value, std::uint32_t servers) {
+  const std::string name = value.string();
+  for (std::uint32_t server = 1; server <= servers; ++server) {
+    if (name == nameOf(server)) return server;
+  }
+  return std::nullopt;
+}
+
+std::string namesOfServers(std::uint32_t servers) {
+  std::vector<std::string> names;
+  for (std::uint32_t server = 1; server <= servers; ++server) {
+    names.push_back(text::inQuotes(nameOf(server)));
+  }
+  return text::orList(names);
+}
+
+// The letters of a string, in lower case.
+std::string lettersIn(JsonSlice value) {
+  std::string letters;
+  for (const char c : value.string()) {
+    if (c >= 'A' && c <= 'Z') letters += static_cast<char>(c - 'A' + 'a');
+    if (c >= 'a' && c <= 'z') letters += c;
+  }
+  return letters;
+}
+
+// The role that is named last, as in "LeaderElection.FOLLOWER".
+std::optional<RoleName> roleIn(JsonSlice value) {
+  static constexpr std::array<std::pair<std::string_view, RoleName>, 6> words = {{
+      {"follower", RoleName::Follower},
+      {"leader", RoleName::Leader},
+      {"precandidate", RoleName::Follower},
+      {"candidate", RoleName::Candidate},
+      {"prevote", RoleName::Follower},
+      {"learner", RoleName::Follower},
+  }};
+  for (std::string letters = lettersIn(value); !letters.empty(); letters.pop_back()) {
+    for (const auto& [word, role] : words) {
+      if (letters.ends_with(word)) return role;
+    }
+  }
+  return std::nullopt;
+}
+
+// Reads the keys of a message of Figure 2, and notes the first flaw.
+class RpcReader {
+ public:
+  RpcReader(const JsonMembers& body, Rpc::Kind kind) : body_(body), rpc_{.kind = kind} {
+    rpc_.term = count("term");
+  }
+
+  Rpc requestVote() {
+    expect("candidateId", !body_["candidateId"].isMissing(), "a name");
+    rpc_.logIndex = count("lastLogIndex");
+    rpc_.logTerm = count("lastLogTerm");
+    return std::move(rpc_);
+  }
+
+  Rpc appendEntries() {
+    expect("leaderId", !body_["leaderId"].isMissing(), "a name");
+    rpc_.logIndex = count("prevLogIndex");
+    rpc_.logTerm = count("prevLogTerm");
+    std::optional<Terms> entries = termsIn(body_["entries"]);
+    expect("entries", entries.has_value(), "a list of entries that have a `term`");
+    if (entries) rpc_.entries = std::move(*entries);
+    rpc_.leaderCommit = count("leaderCommit");
+    return std::move(rpc_);
+  }
+
+  Rpc response(std::string_view key) {
+    rpc_.yes = body_[key].text() == "true";
+    expect(key, rpc_.yes || body_[key].text() == "false", "true or false");
+    if (rpc_.kind == Rpc::Kind::AppendResponse && !body_["matchIndex"].isNothing()) {
+      // That of a refusal promises nothing, and is often -1.
+      rpc_.matchIndex = rpc_.yes ? count("matchIndex") : countIn(body_["matchIndex"]);
+    }
+    return std::move(rpc_);
+  }
+
+ private:
+  void expect(std::string_view key, bool holds, std::string_view expected) {
+    if (holds || !rpc_.flaw.empty()) return;
+    const JsonSlice value = body_[key];
+    rpc_.flaw = value.isMissing()
+                    ? fmt::format("has no `{}`", key)
+                    : fmt::format("has {} as `{}` instead of {}", shownJson(value), key, expected);
+  }
+
+  std::uint64_t count(std::string_view key) {
+    const std::optional<std::uint64_t> value = countIn(body_[key]);
+    expect(key, value.has_value(), "a whole number from 0");
+    return value.value_or(0);
+  }
+
+  const JsonMembers& body_;
+  Rpc rpc_;
+};
+
+std::optional<Rpc> rpcIn(JsonSlice value) {
+  using enum Rpc::Kind;
+  const JsonMembers body(value);
+  const std::string type = body["type"].string();
+  if (type == "RequestVote") return RpcReader(body, RequestVote).requestVote();
+  if (type == "RequestVoteResponse") return RpcReader(body, VoteResponse).response("voteGranted");
+  if (type == "AppendEntries") return RpcReader(body, AppendEntries).appendEntries();
+  if (type == "AppendEntriesResponse") return RpcReader(body, AppendResponse).response("success");
+  return std::nullopt;
+}
+
+// Each of these reads one type of line, and returns what is wrong with it.
+
+std::string readReadyLine(const JsonMembers& line, Answer& answer) {
+  Ready ready = answer.ready.value_or(Ready{});
+  if (const JsonSlice election = line["election"]; !election.isNothing()) {
+    const std::vector<JsonSlice> ends = election.parts();
+    const bool isPair = election.isArray() && ends.size() == 2;
+    const double first = isPair ? ends[0].number().value_or(0) : 0;
+    const double second = isPair ? ends[1].number().value_or(0) : 0;
+    const double longest = std::max(first, second);
+    if (std::min(first, second) <= 0 || longest < 1 || longest > 600'000) {
+      return wrongValueIn("ready", "election", election,
+                          "the shortest and the longest timeout in milliseconds, such as "
+                          "[150,300], the longest from 1 to 600000");
+    }
+    ready.longestTimeout = Duration(std::llround(longest * 1000));
+  }
+  ready.paperMessages |= lettersIn(line["messages"]) == "paper";
+  ready.reusable |= line["reusable"].text() == "true";
+  ready.orderedLinks |= lettersIn(line["links"]) == "ordered";
+  answer.ready = ready;
+  return {};
+}
+
+std::string readSendLine(const JsonMembers& line, std::uint32_t servers, Answer& answer) {
+  const std::optional<ServerId> to = serverIn(line["to"], servers);
+  if (!to) return wrongValueIn("send", "to", line["to"], namesOfServers(servers));
+  const JsonSlice body = line["body"];
+  if (body.isMissing()) return wrongValueIn("send", "body", body, "the message, as any JSON value");
+  answer.lines.emplace_back(SendLine{*to, std::string(body.text()), rpcIn(body)});
+  return {};
+}
+
+// One spelling for each key, and the program's own for one that is no Unicode.
+std::string storeKeyIn(JsonSlice key) {
+  std::string characters = key.string();
+  const std::string_view written = key.text().substr(1, key.text().size() - 2);
+  if (characters == written) return characters;
+  const std::string spelled = text::inQuotes(characters);
+  return spelled.substr(1, spelled.size() - 2);
+}
+
+std::string readStoreLine(const JsonMembers& line, Answer& answer) {
+  const JsonSlice set = line["set"];
+  if (!set.isObject() && !isEmptyCollection(set)) {
+    return wrongValueIn("store", "set", set, R"(an object such as {"term":2})");
+  }
+  StoreLine store;
+  const std::vector<JsonSlice> parts = set.parts();
+  for (std::size_t i = 0; i < parts.size(); i += 2) {
+    store.set[storeKeyIn(parts[i])] = parts[i + 1].text();
+  }
+  answer.lines.emplace_back(std::move(store));
+  return {};
+}
+
+std::string readAppliedLine(const JsonMembers& line, Answer& answer) {
+  if (!line["command"].isString()) return {};
+  const std::optional<std::int64_t> index = line["index"].whole();
+  if (!index) return wrongValueIn("applied", "index", line["index"], "a whole number");
+  answer.lines.emplace_back(AppliedLine{*index, line["command"].string()});
+  return {};
+}
+
+std::string readReplyLine(const JsonMembers& line, Answer& answer) {
+  const JsonSlice id = line["id"];
+  const std::optional<double> number = id.number();
+  if (!number || std::floor(*number) != *number) {
+    return wrongValueIn("reply", "id", id, "the `id` of a command");
+  }
+  answer.lines.emplace_back(ReplyLine{countIn(id).value_or(UINT64_MAX)});  // which no command has
+  return {};
+}
+
+std::string readToldVote(JsonSlice vote, std::uint32_t servers, State& state) {
+  if (vote.isMissing()) return {};
+  const bool isNobody = vote.isNothing() || vote.text() == "false" || vote.text() == R"("")";
+  state.votedFor = isNobody ? ServerId(0) : serverIn(vote, servers);
+  if (state.votedFor) return {};
+  return wrongValueIn("state", "votedFor", vote, "null for nobody, or " + namesOfServers(servers));
+}
+
+std::string readToldState(const JsonMembers& told, std::uint32_t servers, State& state) {
+  if (const JsonSlice role = told["role"]; !role.isNothing()) {
+    state.role = roleIn(role);
+    if (!state.role) {
+      return wrongValueIn("state", "role", role, R"("follower", "candidate" or "leader")");
+    }
+  }
+  if (const JsonSlice term = told["term"]; !term.isNothing()) {
+    state.term = countIn(term);
+    if (!state.term) return wrongValueIn("state", "term", term, "a whole number from 0");
+  }
+  if (const JsonSlice log = told["log"]; !log.isMissing()) {
+    std::optional<Terms> terms = termsIn(log);
+    if (!terms) return wrongValueIn("state", "log", log, "the entries' terms, such as [1,1,2]");
+    state.log = std::make_shared<const Terms>(std::move(*terms));
+  }
+  if (const JsonSlice committed = told["committed"]; !committed.isNothing()) {
+    state.committed = countIn(committed);
+    if (!state.committed) {
+      return wrongValueIn("state", "committed", committed,
+                          "the number of committed entries, which is 0 at first");
+    }
+  }
+  return readToldVote(told["votedFor"], servers, state);
+}
+
+std::string readDoneLine(const JsonMembers& line, std::uint32_t servers, Answer& answer) {
+  constexpr double never = 1e12;  // 31 years, and still a Duration
+  std::optional<double> wake;
+  if (const JsonSlice value = line["wake"]; !value.isNothing()) {
+    wake = value.number();
+    if (!wake) return wrongValueIn("done", "wake", value, "a time in milliseconds, or null");
+    wake = std::clamp(*wake, 0.0, never);
+  }
+  const JsonSlice told = line["state"];
+  if (!told.isObject() && !told.isMissing() && !isEmptyCollection(told)) {
+    return wrongValueIn("done", "state", told, R"(an object such as {"role":"leader","term":2})");
+  }
+  State state;
+  std::string wrong = readToldState(JsonMembers(told), servers, state);
+  if (!wrong.empty()) return wrong;
+  answer.wake = wake;
+  answer.state = std::move(state);
+  answer.done = true;
+  return {};
+}
+
+// Nothing if the line has no type of the protocol.
+std::optional<std::string> readTypedLine(const JsonMembers& line, std::uint32_t servers,
+                                         Answer& answer) {
+  const std::string type = line["type"].string();
+  if (type == "done") return readDoneLine(line, servers, answer);
+  if (type == "send") return readSendLine(line, servers, answer);
+  if (type == "store") return readStoreLine(line, answer);
+  if (type == "applied") return readAppliedLine(line, answer);
+  if (type == "reply") return readReplyLine(line, answer);
+  if (type == "ready") return readReadyLine(line, answer);
+  return std::nullopt;
+}
+
+std::string whyLineIsNoJson(std::string_view line, std::size_t place) {
+  const std::string_view rest = line.substr(place);
+  std::string cause = fmt::format("at byte {} it continues with {}", place + 1, text::quoted(rest));
+  if (rest.empty()) cause = "it ends too early; write each object on one line";
+  if (rest.starts_with("{\"")) cause += "; end each object with a line break";
+  for (const std::string_view word : {"NaN", "nan", "Inf", "inf", "+Inf"}) {
+    if (rest.starts_with(word)) cause = "JSON has no NaN and no Infinity; write null instead";
+  }
+  return fmt::format("wrote the line {}, which is no JSON: {}", text::quoted(line), cause);
+}
+
+}  // namespace
+
+std::string nameOf(ServerId server) { return "n" + std::to_string(server.value); }
+
+std::string initLine(std::int64_t now, const Init& init, const Store& stored) {
+  std::string nodes;
+  for (std::uint32_t server = 1; server <= init.servers; ++server) {
+    nodes += fmt::format(R"({}"{}")", nodes.empty() ? "" : ",", nameOf(server));
+  }
+  std::string members;
+  for (const auto& [key, value] : stored) {
+    members += fmt::format(R"({}"{}":{})", members.empty() ? "" : ",", key, value);
+  }
+  return fmt::format(R"({{"type":"init","now":{},"node":"{}","nodes":[{}],"seed":{},)"
+                     R"("election":[{},{}],"heartbeat":{},"stored":{{{}}},"directory":{}}})"
+                     "\n",
+                     now, nameOf(init.server), nodes, init.seed, init.electionMin, init.electionMax,
+                     init.heartbeat, members, text::inQuotes(init.directory));
+}
+
+std::string messageLine(std::int64_t now, ServerId from, std::string_view body) {
+  return fmt::format("{{\"type\":\"message\",\"now\":{},\"from\":\"{}\",\"body\":{}}}\n", now,
+                     nameOf(from), body);
+}
+
+std::string timeLine(std::int64_t now) {
+  return fmt::format("{{\"type\":\"time\",\"now\":{}}}\n", now);
+}
+
+std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command) {
+  return fmt::format("{{\"type\":\"command\",\"now\":{},\"id\":{},\"command\":{}}}\n", now, id,
+                     text::inQuotes(command));
+}
+
+void keepPrinted(std::string_view line, std::vector<std::string>& printed) {
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  if (line.empty() || printed.size() > mostPrintedLines) return;
+  if (printed.size() == mostPrintedLines) line = "… and more lines";
+  std::size_t length = std::min(line.size(), longestPrintedLine);
+  // Not in the middle of a character.
+  for (int i = 0; i < 3 && length < line.size() && (line[length] & 0xc0) == 0x80; ++i) --length;
+  printed.emplace_back(line.substr(0, length));
+  if (length < line.size()) printed.back() += "…";
+}
+
+std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer) {
+  if (line.starts_with("{\"")) {
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (const auto place = firstMistakeInJson(line)) return whyLineIsNoJson(line, *place);
+    if (auto wrong = readTypedLine(JsonMembers(JsonSlice(line)), servers, answer)) {
+      answer.text.append(line) += '\n';
+      return std::move(*wrong);
+    }
+  }
+  keepPrinted(line, answer.printed);
+  return {};
+}
+
+}  // namespace raft::grade

@@ -1,0 +1,192 @@
+#include "grade/process/protocol_json.h"
+
+#include <charconv>
+#include <cmath>
+#include <cstdlib>
+#include <memory>
+
+#include <nlohmann/json.hpp>
+
+namespace raft::grade {
+namespace {
+
+bool isJsonBlank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
+
+// Follows the grammar without recursion, so that no nesting overflows the stack. Each function
+// takes what it names, or returns false at the mistake.
+class JsonGrammar {
+ public:
+  explicit JsonGrammar(std::string_view text) : text_(text) {}
+  std::size_t place() const { return at_; }
+
+  bool wholeNumberText() { return number() && at_ == text_.size(); }
+
+  bool wholeText() {
+    std::string closers;
+    do {
+      if (closers.ends_with('}') && !key()) return false;
+      blanks();
+      if (const char opener = next(); opener == '{' || opener == '[') {
+        closers += opener == '{' ? '}' : ']';
+        ++at_;
+        blanks();
+        if (next() != closers.back()) continue;
+      } else if (!scalar()) {
+        return false;
+      }
+      for (blanks(); !closers.empty() && take(closers.back()); blanks()) closers.pop_back();
+      if (!closers.empty() && !take(',')) return false;
+    } while (!closers.empty());
+    return at_ == text_.size();
+  }
+
+ private:
+  char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
+  bool take(char c) {
+    if (next() != c) return false;
+    ++at_;
+    return true;
+  }
+  bool takeOneOf(std::string_view these) { return these.contains(next()) && take(next()); }
+  bool word(std::string_view word) {
+    if (!text_.substr(at_).starts_with(word)) return false;
+    at_ += word.size();
+    return true;
+  }
+  void blanks() {
+    while (isJsonBlank(next())) ++at_;
+  }
+  bool digits() {
+    const std::size_t first = at_;
+    while (next() >= '0' && next() <= '9') ++at_;
+    return at_ > first;
+  }
+  bool number() {
+    take('-');
+    if (!take('0') && !digits()) return false;
+    if (take('.') && !digits()) return false;
+    if (!take('e') && !take('E')) return true;
+    takeOneOf("+-");
+    return digits();
+  }
+  bool escape() {
+    if (!take('u')) return takeOneOf("\"\\/bfnrt");
+    for (int digit = 0; digit < 4; ++digit) {
+      if (!takeOneOf("0123456789abcdefABCDEF")) return false;
+    }
+    return true;
+  }
+  bool string() {
+    if (!take('"')) return false;
+    for (char c = next(); c != '"'; c = next()) {
+      if (static_cast<unsigned char>(c) < ' ') return false;
+      ++at_;
+      if (c == '\\' && !escape()) return false;
+    }
+    return take('"');
+  }
+  bool key() {
+    blanks();
+    if (!string()) return false;
+    blanks();
+    return take(':');
+  }
+  bool scalar() {
+    switch (next()) {
+      case '"': return string();
+      case 't': return word("true");
+      case 'f': return word("false");
+      case 'n': return word("null");
+      default: return number();
+    }
+  }
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+};
+
+bool separatesJson(char c) { return c == ',' || c == ':' || isJsonBlank(c); }
+
+// Requires a value inside an array or an object without a mistake, whose bracket ends the search.
+const char* endOfJsonValue(const char* at) {
+  for (std::size_t depth = 0;; ++at) {
+    const char c = *at;
+    if (c == '"') {
+      for (++at; *at != '"'; ++at) at += *at == '\\' ? 1 : 0;
+    } else if (c == '{' || c == '[') {
+      ++depth;
+    } else if (c == '}' || c == ']') {
+      if (depth-- == 0) return at;
+    } else if (depth == 0 && separatesJson(c)) {
+      return at;
+    }
+  }
+}
+
+std::string_view withoutJsonQuotes(std::string_view text) {
+  return text.starts_with('"') ? text.substr(1, text.size() - 2) : text;
+}
+
+}  // namespace
+
+std::optional<std::size_t> firstMistakeInJson(std::string_view text) {
+  JsonGrammar grammar(text);
+  if (grammar.wholeText()) return std::nullopt;
+  return grammar.place();
+}
+
+std::string JsonSlice::string() const {
+  if (!isString()) return {};
+  if (text_.contains('\\')) {
+    const auto value = nlohmann::json::parse(text_, nullptr, false);
+    if (value.is_string()) return value.get<std::string>();
+  }
+  return std::string(withoutJsonQuotes(text_));
+}
+
+std::optional<double> JsonSlice::number() const {
+  const std::string_view digits = withoutJsonQuotes(text_);
+  if (!JsonGrammar(digits).wholeNumberText()) return std::nullopt;
+  return std::strtod(std::string(digits).c_str(), nullptr);
+}
+
+std::optional<std::int64_t> JsonSlice::whole() const {
+  const std::string_view digits = withoutJsonQuotes(text_);
+  const char* const begin = std::to_address(digits.begin());
+  const char* const end = begin + digits.size();
+  std::int64_t exact = 0;
+  const auto [stop, error] = std::from_chars(begin, end, exact);
+  if (error == std::errc() && stop == end) return exact;
+  const std::optional<double> value = number();
+  if (!value || std::floor(*value) != *value || std::abs(*value) >= 0x1p63) return std::nullopt;
+  return static_cast<std::int64_t>(*value);
+}
+
+std::vector<JsonSlice> JsonSlice::parts() const {
+  std::vector<JsonSlice> parts;
+  if (!isObject() && !isArray()) return parts;
+  parts.reserve(16);
+  for (const char* at = text_.data() + 1;;) {
+    while (separatesJson(*at)) ++at;
+    if (*at == '}' || *at == ']') return parts;
+    const char* const end = endOfJsonValue(at);
+    parts.emplace_back(std::string_view(at, end));
+    at = end;
+  }
+}
+
+JsonMembers::JsonMembers(JsonSlice object) {
+  if (object.isObject()) parts_ = object.parts();
+}
+
+JsonSlice JsonMembers::operator[](std::string_view key) const {
+  for (std::size_t end = parts_.size(); end > 0; end -= 2) {
+    const JsonSlice name = parts_[end - 2];
+    const std::string_view written = withoutJsonQuotes(name.text());
+    const bool mayBeEscaped = written.size() > key.size() + 4 && written.contains('\\');
+    if (written == key || (mayBeEscaped && name.string() == key)) return parts_[end - 1];
+  }
+  return {};
+}
+
+}  // namespace raft::grade

@@ -1,0 +1,150 @@
+#include "node/simulator/checks.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+linear::ClientHistory::Bytes unlessEmpty(const std::string& value) {
+  if (value.empty()) return std::nullopt;
+  return value;
+}
+
+}  // namespace
+
+void Checks::started(const Server& server, bool again) {
+  vitals_.insert_or_assign(server.id, Vitals::of(server));
+  safety_.started(timeline_.now(), server, again);
+  membership_.started(timeline_.now(), server, again);
+  failIfViolated(safety_);
+}
+
+void Checks::stepped(const Input& input, const Effects& effects, const Server& server) {
+  Vitals& before = vitals_.at(server.id);
+  if (const char* broken = brokenInvariant(before, server, effects)) {
+    timeline_.fail("server " + std::to_string(server.id.value) + " breaks an invariant: " + broken);
+  }
+  before = Vitals::of(server);
+  const trace::Step step{timeline_.now(), input, effects, server};
+  safety_.stepped(step);
+  membership_.stepped(step);
+  failIfViolated(safety_);
+  failIfViolated(membership_);
+
+  if (effects.more->restore) ++timeline_.tally["snapshots fetched"];
+  if (std::holds_alternative<Compact>(input)) ++timeline_.tally["snapshots taken"];
+  if (std::holds_alternative<WriteFailed>(input)) ++timeline_.tally["failed writes of the log"];
+  if (const auto* propose = std::get_if<Propose>(&input)) countRepetitions(*propose);
+}
+
+void Checks::countRepetitions(const Propose& propose) {
+  for (const Command& entry : propose.commands) {
+    std::string_view rest = entry.bytes();
+    while (rest.contains(Request::mark)) {
+      rest.remove_prefix(rest.find(Request::mark) + Request::mark.size());
+      if (std::exchange(calls_.at(takeNumber(rest)).isProposed, true)) {
+        ++timeline_.tally["commands repeated"];
+      }
+    }
+  }
+}
+
+void Checks::applied(const Applied& applied) {
+  if (applied.position == order_.size()) return appliedFirst(applied);
+  if (applied.position > order_.size()) return fail(applied.call, "is applied after a gap");
+  const Applied& first = order_[applied.position];
+  if (first.call != applied.call) {
+    fail(applied.call, "is applied in the place of call " + std::to_string(first.call));
+  } else if (first.context != applied.context || first.reply != applied.reply) {
+    fail(applied.call, "is applied with two different contexts or replies");
+  }
+}
+
+void Checks::appliedFirst(const Applied& applied) {
+  Call& call = calls_.at(applied.call);
+  std::uint64_t& last = lastCall_[call.process];
+  if (call.position) fail(applied.call, "takes effect twice");
+  if (call.isNotDone) fail(applied.call, "takes effect after the answer NotDone");
+  if (applied.call < last) fail(applied.call, "takes effect after a later call of its member");
+  if (!order_.empty()) {
+    const Context& before = order_.back().context;
+    if (applied.context.time < before.time) fail(applied.call, "sees the time fall");
+    if (applied.context.index < before.index) fail(applied.call, "sees the index fall");
+    if (applied.context.seed == before.seed) fail(applied.call, "has the seed of the one before");
+  }
+  last = applied.call;
+  call.position = order_.size();
+  order_.push_back(applied);
+}
+
+std::uint64_t Checks::called(std::uint32_t process, const Request& request) {
+  using linear::Function;
+  const auto client = static_cast<std::uint32_t>(calls_.size());
+  const std::string key = std::to_string(request.key);
+  switch (request.kind) {
+    case Request::Kind::Write: history_.called(client, Function::Write, key, request.value); break;
+    case Request::Kind::Append:
+      history_.called(client, Function::Append, key, request.value);
+      break;
+    case Request::Kind::CompareAndSet:
+      history_.calledCompareAndSet(client, key, unlessEmpty(request.expected), request.value);
+      break;
+    case Request::Kind::Read: history_.called(client, Function::Read, key); break;
+  }
+  calls_.push_back({process, request.kind, shown_});
+  ++timeline_.tally["calls"];
+  return client;
+}
+
+void Checks::answered(std::uint64_t number, const Result<std::string>& result) {
+  Call& call = calls_[number];
+  if (result) {
+    ++timeline_.tally["calls answered"];
+    call.isAnswered = true;
+    record(number, *result);
+    if (call.kind == Request::Kind::Read) return;
+    if (!call.position) return fail(number, "is answered, but no member has applied it");
+    shown_ = std::max(shown_, *call.position + 1);
+    if (order_[*call.position].reply != *result) fail(number, "gets another reply than its own");
+  } else if (result.error().kind == Error::Kind::NotDone) {
+    ++timeline_.tally["calls not done"];
+    call.isNotDone = true;
+    if (call.position) fail(number, "took effect, but is NotDone: " + result.error().message);
+  } else {
+    ++timeline_.tally["calls unknown"];
+  }
+}
+
+void Checks::read(std::uint64_t call, std::uint64_t commands) {
+  if (commands < calls_[call].shownBefore) fail(call, "reads an older state than a call before it");
+  shown_ = std::max(shown_, commands);
+}
+
+void Checks::record(std::uint64_t call, const std::string& reply) {
+  const auto operation = static_cast<linear::OperationId>(call);
+  const Request::Kind kind = calls_[call].kind;
+  if (kind == Request::Kind::Read) return history_.read(operation, unlessEmpty(reply));
+  if (kind == Request::Kind::Append) return history_.appended(operation, std::string_view(reply));
+  history_.responded(operation, reply == "ok" ? linear::Outcome::Ok : linear::Outcome::Mismatch);
+}
+
+void Checks::finish() {
+  // What no member has applied cannot explain a reply. That also keeps the search short.
+  for (linear::OperationId i = 0; i < calls_.size(); ++i) {
+    if (calls_[i].isAnswered || calls_[i].position) continue;
+    history_.responded(i, linear::Outcome::NotDone);
+  }
+  const linear::Judgement judged = linear::judge(history_);
+  if (judged.verdict == linear::Verdict::Linearizable) return;
+  timeline_.fail("the history is not shown to be linearizable: " + judged.why);
+}
+
+void Checks::failIfViolated(const check::Checker& checker) {
+  const check::Violation* violation = checker.violation();
+  if (violation) timeline_.fail(nameOf(*violation) + ": " + tell(*violation));
+}
+
+void Checks::fail(std::uint64_t call, const std::string& what) {
+  timeline_.fail("call " + std::to_string(call) + " " + what);
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,64 @@
+// The checks of a simulated run: of the servers' steps, of the applied commands, and of the answers
+// that clients get. Each fails the timeline.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "check/properties.h"
+#include "check/safety.h"
+#include "linear/client_history.h"
+#include "node/result.h"
+#include "node/simulator/store.h"
+#include "node/simulator/timeline.h"
+#include "raft/invariants.h"
+
+namespace raft::node::simulator {
+
+class Checks {
+ public:
+  explicit Checks(Timeline& timeline) : timeline_(timeline) {}
+
+  void started(const Server& server, bool again);
+  void stepped(const Input& input, const Effects& effects, const Server& server);
+  void applied(const Applied& applied);
+
+  // A client calls at this process, which is one start of one member. Returns the call's number.
+  std::uint64_t called(std::uint32_t process, const Request& request);
+  void answered(std::uint64_t call, const Result<std::string>& result);
+  // The read sees a state with so many commands. Unlike the history, this looks at all keys.
+  void read(std::uint64_t call, std::uint64_t commands);
+  // Whether the history is linearizable. Call it once, at the end.
+  void finish();
+
+ private:
+  struct Call {
+    std::uint32_t process;
+    Request::Kind kind;
+    std::uint64_t shownBefore;
+    std::optional<std::uint64_t> position = {};  // in `order_`
+    bool isNotDone = false;
+    bool isAnswered = false;
+    bool isProposed = false;
+  };
+
+  void appliedFirst(const Applied& applied);
+  void countRepetitions(const Propose& propose);
+  void record(std::uint64_t call, const std::string& reply);
+  void failIfViolated(const check::Checker& checker);
+  void fail(std::uint64_t call, const std::string& what);
+
+  Timeline& timeline_;
+  check::Safety safety_ = {};
+  check::Membership membership_ = {};
+  std::map<ServerId, Vitals> vitals_ = {};
+  linear::ClientHistory history_{linear::ObjectKind::KeyValue};
+  std::uint64_t shown_ = 0;          // answers have shown that so many commands were applied
+  std::vector<Call> calls_ = {};     // as the history's operations
+  std::vector<Applied> order_ = {};  // as the first member applied them
+  std::map<std::uint32_t, std::uint64_t> lastCall_ = {};  // that was applied, of each process
+};
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,79 @@
+// Simulated members on one network and timeline, for directed tests and for seeded runs.
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "node/simulator/member.h"
+
+namespace raft::node::simulator {
+
+class Cluster {
+ public:
+  // The founders are not started. `settings` are those of all members, without addresses.
+  Cluster(std::uint64_t seed, std::uint32_t founders, Settings settings = small())
+      : timeline(seed), settings_(std::move(settings)) {
+    for (std::uint32_t i = 0; i < founders; ++i) newMember();
+    const std::vector<std::string> all = addresses();
+    for (Member& member : members) member.settings.cluster = all;
+  }
+
+  // With these, segments and snapshots are frequent.
+  static Settings small() {
+    return {.snapshotAfterBytes = 2000, .segmentBytes = 1024, .blockBytes = 64};
+  }
+
+  // A member with an empty folder, which is not started and knows no other.
+  Member& newMember() {
+    Settings settings = settings_;
+    settings.address = newAddress();
+    const auto number = static_cast<std::uint32_t>(members.size() + 1);
+    return members.emplace_back(number, settings, timeline, network, checks);
+  }
+  std::string newAddress() { return "host" + std::to_string(++addresses_) + ":8000"; }
+  std::vector<std::string> addresses() const {
+    std::vector<std::string> all;
+    all.reserve(members.size());
+    for (const Member& member : members) all.push_back(member.settings.address);
+    return all;
+  }
+
+  // The one of the highest term, or null.
+  Member* leader() {
+    Member* found = nullptr;
+    for (Member& member : members) {
+      if (!member.isUp() || !member.isChecked) continue;
+      const Status status = member.status();
+      if (status.role != RoleName::Leader) continue;
+      if (!found || status.term > found->status().term) found = &member;
+    }
+    return found;
+  }
+
+  // Nothing travels between this member and any other for a while.
+  void isolate(const Member& member, Duration duration) {
+    for (const Member& other : members) {
+      network.hold(member.number(), other.number(), duration);
+      network.hold(other.number(), member.number(), duration);
+    }
+  }
+
+  // Runs until the call has ended.
+  template <class T>
+  Result<T> await(const Answer<T>& answer) {
+    timeline.runUntil([&] { return answer->has_value(); }, 60s);
+    return answer->value_or(unknown("The callback has not run."));
+  }
+
+  Timeline timeline;
+  Network network{timeline};
+  Checks checks{timeline};
+  std::deque<Member> members = {};
+
+ private:
+  Settings settings_;
+  std::uint32_t addresses_ = 0;
+};
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,191 @@
+// Known failures of replicated systems that concern disks, logs and snapshots.
+#include <set>
+
+#include "node/simulator/known_failures.h"
+
+namespace raft::node::simulator::known_disk_failures_test {
+namespace {
+
+using testing::HasSubstr;
+
+TEST_F(KnownFailure, NoReplyComesBeforeAMajorityHasSynced) {
+  for (Member& quick : cluster.members) {
+    const std::string value = "synced-" + quick.name();
+    for (Member& member : cluster.members) {
+      if (&member != &quick) member.stall(Lane::Log, 200ms);
+    }
+    const Answer<std::string> answer = leader().call({.value = value}, 5s);
+    timeline.run(150ms);
+    ASSERT_NE(fileOf(quick, "log", value), "");
+    EXPECT_FALSE(answer->has_value());
+
+    ASSERT_TRUE(cluster.await(answer));
+    for (Member& member : cluster.members) member.crash(Crash::PowerCut);
+    for (Member& member : cluster.members) ASSERT_TRUE(&member == &quick || member.start());
+    expectEverywhere(value);
+    ASSERT_TRUE(quick.start());
+    expectEverywhere(value);
+  }
+}
+
+// Only the member that loses power can tell the next leader of the write.
+TEST_F(KnownFailure, APowerCutBesidePausesDoesNotSplitTheCluster) {
+  Member& old = leader();
+  Member& cut = follower();
+  Member& behind = otherFollower();
+  behind.pause(1s);
+  cluster.network.hold(old.number(), behind.number(), 10s);
+  cut.stall(Lane::Log, 100ms);  // so that an answer before its sync would come before the cut
+  ASSERT_TRUE(write(old, "first,"));
+  cut.crash(Crash::PowerCut);
+  old.pause(10s);
+  ASSERT_TRUE(cut.start());
+  ASSERT_EQ(fileOf(behind, "log", "first,"), "");
+
+  ASSERT_TRUE(leads(cut));
+  ASSERT_EQ(old.status().role, RoleName::Leader);
+  ASSERT_TRUE(cluster.await(cut.call({.kind = Request::Kind::Append, .value = "second"}, 5s)));
+  expectEverywhere("first,second");
+}
+
+// If the damaged member cut its log there, it would form a majority that lacks the write.
+TEST_F(KnownFailure, AFlippedBitOnAMinorityLosesNoAcknowledgedWrite) {
+  Member& old = leader();
+  Member& damaged = follower();
+  Member& behind = otherFollower();
+  behind.crash(Crash::Kill);
+  ASSERT_TRUE(write(old, "precious"));
+  ASSERT_TRUE(cluster.await(old.call({.key = fillerKey}, 5s)));
+  old.crash(Crash::Kill);
+  damaged.crash(Crash::Kill);
+  const std::string file = fileOf(damaged, "log", "precious");
+  ASSERT_NE(file, "");
+  damaged.folder.flipBit(file, 8 * damaged.folder.files().at(file).find("precious"));
+
+  const Result<> started = damaged.start();
+  ASSERT_FALSE(started);
+  EXPECT_THAT(started.error().message, HasSubstr(file + " is damaged"));
+  ASSERT_TRUE(behind.start());
+  EXPECT_FALSE(read(behind));
+  ASSERT_TRUE(old.start());
+  expectEverywhere("precious");
+}
+
+TEST_F(KnownFailure, ADamagedSnapshotOfTheLeaderDoesNotSpread) {
+  Member& old = leader();
+  Member& behind = follower();
+  behind.crash(Crash::Kill);
+  ASSERT_TRUE(write(old, "precious"));
+  leaveBehind(behind);
+  const std::string file = fileOf(old, "snapshot", "precious");
+  ASSERT_NE(file, "");
+  old.folder.flipBit(file, 8 * old.folder.files().at(file).find("precious"));
+  old.mayStop = true;
+
+  ASSERT_TRUE(behind.start());
+  ASSERT_TRUE(stops(old));
+  EXPECT_TRUE(behind.hasReported("Fetches the snapshot"));
+  EXPECT_THAT(old.status().problem, HasSubstr(file + " is damaged"));
+  EXPECT_FALSE(old.start());
+  expectEverywhere("precious");
+}
+
+// A fetched snapshot lies beyond the end of the log, until a checkpoint has replaced that log. The
+// power fails at each operation on the way.
+TEST_F(KnownFailure, ACrashBetweenSnapshotAndLogLeavesNoGap) {
+  Member& member = follower();
+  std::set<bool> startsFromFetched;
+  for (std::uint64_t operations = 0; operations < 12; ++operations) {
+    member.crash(Crash::Kill);
+    leaveBehind(member);
+    const Index fetched = leader().status().snapshotIndex;
+    ASSERT_TRUE(member.start());
+    ASSERT_TRUE(eventually([&] { return member.status().snapshotIndex == fetched; }));
+    member.crashAfter(operations, Crash::PowerCut, Lane::Log);
+    if (!timeline.runUntil([&] { return !member.isUp(); }, 1s)) member.crash(Crash::PowerCut);
+
+    ASSERT_TRUE(member.start());
+    startsFromFetched.insert(member.status().snapshotIndex == fetched);
+    expectEverywhere("v");
+  }
+  EXPECT_EQ(startsFromFetched, (std::set{false, true}));
+}
+
+TEST_F(KnownFailure, ALogWhoseSnapshotIsMissingIsRefused) {
+  Member& member = follower();
+  fillUntil([&] { return member.status().snapshotIndex != Index{0}; });
+  member.stop();
+  ASSERT_TRUE(stops(member));
+  const std::string file = fileOf(member, "snapshot");
+  member.folder.erase(file);
+  const Result<> started = member.start();
+  ASSERT_FALSE(started);
+  EXPECT_THAT(started.error().message, HasSubstr(member.folder.pathOf(file)));
+}
+
+TEST_F(KnownFailure, ACrashWithinTheWriteOfASnapshotLosesNothing) {
+  Member& member = follower();
+  int unfinished = 0;
+  for (std::uint64_t operations = 1; operations <= 16; ++operations) {
+    timeline.run(1s);  // the lane removes older snapshots
+    member.crashAfter(operations, operations % 2 ? Crash::Kill : Crash::PowerCut, Lane::Machine);
+    fillUntil([&] { return !member.isUp(); });
+    unfinished += fileOf(member, ".saved").empty() ? 0 : 1;
+
+    ASSERT_TRUE(member.start());
+    EXPECT_EQ(fileOf(member, ".saved"), "");
+    expectEverywhere("v");
+  }
+  EXPECT_GE(unfinished, 4);
+}
+
+TEST_F(KnownFailure, ASecondSnapshotMayArriveBeforeTheFirstIsLoaded) {
+  Member& member = follower();
+  member.crash(Crash::Kill);
+  leaveBehind(member);
+  ASSERT_TRUE(member.start());
+  member.stall(Lane::Machine, 20s);
+  ASSERT_TRUE(eventually([&] { return timeline.tally["snapshots fetched"] == 1; }));
+  const Index first = member.status().snapshotIndex;
+  timeline.run(1s);  // the leader keeps its entries until the member has caught up
+  cluster.isolate(member, 10s);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("it is silent"); }));
+  ASSERT_TRUE(write(leader(), "second"));
+  leaveBehind(member);
+  ASSERT_TRUE(eventually([&] { return timeline.tally["snapshots fetched"] == 2; }));
+  ASSERT_LT(member.status().lastApplied, first);
+
+  expectEverywhere("second");
+  member.crash(Crash::PowerCut);
+  ASSERT_TRUE(member.start());
+  expectEverywhere("second");
+}
+
+TEST_F(KnownFailure, ALeaderWithAFullDiskDoesNotStopTheOthers) {
+  Member& full = leader();
+  Member& other = follower();
+  full.folder.setCapacity(0);
+  ASSERT_TRUE(write(other, std::string(5000, 'x')));
+  ASSERT_TRUE(eventually([&] { return full.hasReported("the disk is full"); }));
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(write(other, std::to_string(i)));
+    timeline.run(100ms);
+  }
+  full.folder.setCapacity(UINT64_MAX);
+  expectEverywhere("99");
+}
+
+TEST_F(KnownFailure, ALeaderWhoseDiskHangsDoesNotStopTheOthers) {
+  Member& hanging = leader();
+  Member& other = follower();
+  hanging.stall(Lane::Log, 15s);
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(write(other, "while-it-hangs"));
+    timeline.run(100ms);
+  }
+  ASSERT_EQ(fileOf(hanging, "log", "while-it-hangs"), "");
+  expectEverywhere("while-it-hangs");
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::known_disk_failures_test

@@ -1,0 +1,311 @@
+#include "node/simulator/member.h"
+
+#include <utility>
+
+namespace raft::node::simulator {
+
+namespace {
+
+constexpr std::array<std::string_view, 3> crashesInLane{
+    "crashes in a job of the log", "crashes in a job of the machine", "crashes in a transfer"};
+
+}  // namespace
+
+Member::Member(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
+               Checks& checks)
+    : settings(std::move(settings)),
+      folder(Random{timeline.random.next()}, "m" + std::to_string(number)),
+      number_(number),
+      timeline_(timeline),
+      network_(network),
+      checks_(checks) {}
+
+// Processes.
+
+Result<> Member::start() {
+  timeline_.note(name() + " starts at " + settings.address);
+  process_ = std::make_unique<Process>();
+  process_->machine = newMachine();
+  auto node = Node::open(settings, timeline_.random.next(), *this, folder, *process_->machine);
+  if (node) process_->node = std::move(*node);
+  if (folder.isPowerCut()) {
+    ++timeline_.tally["crashes in a start"];
+    crash(nextCrash_);
+    return notDone(hasCrashed);
+  }
+  if (!node) {
+    timeline_.note(name() + " does not start: " + node.error().message);
+    end(false);
+    return std::unexpected(node.error());
+  }
+  network_.listen(*this, settings.address);
+  wake();
+  return {};
+}
+
+std::unique_ptr<machine::Machine> Member::newMachine() {
+  const Store::Witness witness = [this](const Applied& applied) {
+    if (isChecked) checks_.applied(applied);
+  };
+  if (timeline_.oneIn(2)) {
+    return std::make_unique<machine::MachineOf<Store>>(
+        [this, witness] { return Store(contents, witness); });
+  }
+  return std::make_unique<machine::MachineOf<FreezingStore>>(
+      [this, witness] { return FreezingStore(contents, witness); });
+}
+
+void Member::crash(Crash crash) {
+  timeline_.note(name() + (crash == Crash::Kill ? " is killed" : " loses power"));
+  folder.cutPowerAfter(0);  // no destructor cleans up
+  if (isUp()) end(crash == Crash::PowerCut);
+  cancelCrash();
+  if (crash == Crash::Kill) return;
+  const auto before = folder.files();
+  folder.crash();
+  for (const auto& [file, bytes] : folder.files()) {
+    const bool isTorn = file.contains("log") && before.contains(file) && before.at(file) != bytes;
+    if (isTorn) ++timeline_.tally["torn tails"];
+  }
+}
+
+void Member::crashAfter(std::uint64_t operations, Crash crash, std::optional<Lane> lane) {
+  nextCrash_ = crash;
+  if (lane) {
+    plannedCrash_ = {operations, *lane};
+  } else {
+    folder.cutPowerAfter(operations);
+  }
+}
+
+void Member::cancelCrash() {
+  plannedCrash_.reset();
+  folder.cutPowerAfter(UINT64_MAX);
+}
+
+void Member::pause(Duration duration) {
+  pausedUntil_ = std::max(pausedUntil_, timeline_.now() + duration);
+}
+
+void Member::stall(Lane lane, Duration duration) {
+  process_->lanes[std::to_underlying(lane)].stalledUntil = timeline_.now() + duration;
+}
+
+void Member::stop() {
+  timeline_.note(name() + " is told to stop");
+  process_->isStopping = true;
+  process_->node->stop();
+  wake();
+}
+
+void Member::exitAfterStop() {
+  timeline_.note(name() + " has stopped");
+  if (!process_->isStopping && !mayStop) {
+    timeline_.fail(name() + " stops without cause: " + status().problem);
+  }
+  if (!process_->calls.empty()) timeline_.fail(name() + " stops without ending all calls");
+  end(false);
+}
+
+void Member::end(bool isSilent) {
+  for (const auto& [call, due] : process_->calls) checkInTime(due);
+  if (process_->node) lastStatus_ = status();
+  process_.reset();
+  network_.leave(*this, isSilent);
+  pausedUntil_ = {};
+  ++ends_;
+  onDown();
+}
+
+// Events.
+
+void Member::post(Time time, std::function<void()> event) {
+  timeline_.at(time, [this, ends = ends_, event = std::move(event)]() mutable {
+    if (ends != ends_) return;
+    if (!isAwake()) return post(pausedUntil_ + timeline_.upTo(2ms), std::move(event));
+    event();
+    if (isUp() && folder.isPowerCut()) crash(nextCrash_);
+  });
+}
+
+void Member::turnAt(Time time) {
+  if (time >= process_->nextTurn) return;
+  process_->nextTurn = time;
+  post(time, [this, time] {
+    if (process_->nextTurn == time) turn();
+  });
+}
+
+void Member::turn() {
+  process_->nextTurn = Time::max();
+  process_->node->turn();
+  if (process_->node->isStopped()) return exitAfterStop();
+  const Time deadline = process_->node->deadline();
+  process_->idleTurns = deadline > timeline_.now() ? 0 : process_->idleTurns + 1;
+  if (process_->idleTurns > 1000) timeline_.fail(name() + " turns without rest");
+  turnAt(std::max(deadline, timeline_.now() + 10us));
+}
+
+LinkId Member::accepted() {
+  wake();
+  return process_->node->accepted();
+}
+
+void Member::received(LinkId link, std::string_view bytes) {
+  onReceive(link, bytes);
+  process_->node->received(link, bytes);
+  wake();
+}
+
+void Member::closed(LinkId link, const std::string& why) {
+  process_->node->closed(link, why);
+  wake();
+}
+
+// Jobs.
+
+void Member::run(Lane lane, std::function<void()> work, std::function<void()> then) {
+  auto& waiting = process_->lanes[std::to_underlying(lane)].waiting;
+  waiting.push_back({std::move(work), std::move(then)});
+  if (waiting.size() == 1) postWork(lane);
+}
+
+void Member::postWork(Lane lane) {
+  const int factor = lane == Lane::Machine ? 20 : 1;
+  post(timeline_.now() + timeline_.upTo(factor * jobTime), [this, lane] { work(lane); });
+}
+
+void Member::work(Lane lane) {
+  Jobs& jobs = process_->lanes[std::to_underlying(lane)];
+  if (timeline_.now() < jobs.stalledUntil) {
+    return post(jobs.stalledUntil, [this, lane] { work(lane); });
+  }
+  if (plannedCrash_ && plannedCrash_->lane == lane) {
+    folder.cutPowerAfter(plannedCrash_->operations);
+    plannedCrash_.reset();
+  }
+  jobs.waiting.front().work();
+  if (folder.isPowerCut()) {
+    ++timeline_.tally[crashesInLane[std::to_underlying(lane)]];
+    return;
+  }
+  jobs.done.push_back(std::move(jobs.waiting.front().then));
+  jobs.waiting.pop_front();
+  if (!jobs.waiting.empty()) postWork(lane);
+  post(timeline_.now() + timeline_.upTo(jobTime), [this, &jobs] {
+    jobs.done.front()();
+    jobs.done.pop_front();
+    wake();
+  });
+}
+
+// The rest of Host.
+
+Time Member::now() {
+  if (hasLongTurns && timeline_.oneIn(30)) timeline_.skip(timeline_.upTo(8ms));
+  return timeline_.now();
+}
+
+Duration Member::wallTime() { return 500'000h + timeline_.now().sinceOrigin() + wallOffset; }
+
+void Member::dial(LinkId link, const std::string& address) { network_.dial(*this, link, address); }
+
+void Member::send(LinkId link, std::string bytes) {
+  onSend(bytes);
+  if (!folder.isPowerCut()) network_.send(*this, link, bytes);
+}
+
+void Member::close(LinkId link) { network_.close(*this, link); }
+
+void Member::report(const std::string& sentence) {
+  timeline_.note(name() + " reports: " + sentence);
+  reports_ += sentence + "\n";
+  if (!mayDiffer && sentence.contains("differs")) timeline_.fail(name() + " reports: " + sentence);
+}
+
+void Member::started(const Server& server) {
+  if (isChecked) checks_.started(server, std::exchange(hasStartedServer_, true));
+}
+
+void Member::stepped(const Input& input, const Effects& effects, const Server& server) {
+  if (isChecked) checks_.stepped(input, effects, server);
+}
+
+// Calls.
+
+template <class T>
+Callback<T> Member::watched(Time deadline, Callback<T> callback) {
+  process_->calls[++calls_] = {deadline, timeline_.skipped()};
+  wake();
+  return [this, call = calls_, callback = std::move(callback)](Result<T> result) {
+    const auto due = process_->calls.extract(call);
+    if (!due) return timeline_.fail(name() + " runs a callback twice");
+    checkInTime(due.mapped());
+    if (!result && result.error().message.empty()) timeline_.fail("an error has no sentence");
+    callback(std::move(result));
+  };
+}
+
+template <class T>
+Callback<T> Member::into(Answer<T>& answer, Time deadline, const std::string& what) {
+  timeline_.note(name() + " is asked to " + what);
+  answer = std::make_shared<std::optional<Result<T>>>();
+  return watched<T>(deadline, [this, answer, what](Result<T> result) {
+    timeline_.note(name() + " answers '" + what + "': " + (result ? "ok" : result.error().message));
+    *answer = std::move(result);
+  });
+}
+
+void Member::checkInTime(const Due& due) {
+  const Duration excused = timeline_.skipped() - due.skipped + 10ms;
+  if (timeline_.now() <= std::max(due.deadline, pausedUntil_) + excused) return;
+  timeline_.fail(name() + " misses the deadline of a call, " +
+                 std::to_string(due.deadline.count() / 1000) + " ms");
+}
+
+Answer<std::string> Member::call(const Request& request, Duration timeout,
+                                 const std::function<void()>& then) {
+  const Time deadline = timeline_.now() + timeout;
+  const std::uint64_t call = checks_.called(number_ << 16 | ends_, request);
+  auto answer = std::make_shared<std::optional<Result<std::string>>>();
+  auto done = watched<std::string>(deadline, [this, call, answer, then](Result<std::string> reply) {
+    checks_.answered(call, reply);
+    *answer = std::move(reply);
+    if (then) then();
+  });
+  if (request.kind != Request::Kind::Read) {
+    process_->node->propose(request.command(call), deadline, std::move(done));
+    return answer;
+  }
+  process_->node->read(deadline, [this, call, key = request.key, done](Result<> read) {
+    if (!read) return done(std::unexpected(read.error()));
+    checks_.read(call, contents.commands);
+    done(contents.values.at(key));
+  });
+  return answer;
+}
+
+Answer<ServerId> Member::add(const std::string& address, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  Answer<ServerId> answer;
+  process_->node->add(address, deadline, into(answer, deadline, "add " + address));
+  return answer;
+}
+
+Answer<void> Member::remove(ServerId id, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  Answer<void> answer;
+  process_->node->remove(id, deadline,
+                         into(answer, deadline, "remove " + std::to_string(id.value)));
+  return answer;
+}
+
+Answer<ServerId> Member::transfer(std::optional<ServerId> to, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
+  Answer<ServerId> answer;
+  process_->node->transfer(to, deadline, into(answer, deadline, what));
+  return answer;
+}
+
+}  // namespace raft::node::simulator

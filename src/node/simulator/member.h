@@ -1,0 +1,154 @@
+// A simulated member: the host of its node, with a folder that outlives each process.
+#pragma once
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/node.h"
+#include "node/simulator/checks.h"
+#include "node/simulator/network.h"
+#include "wal/memory_folder_test_support.h"
+
+namespace raft::node::simulator {
+
+enum class Crash : std::uint8_t {
+  Kill,      // the folder keeps what is unsynced, and peers are told
+  PowerCut,  // neither
+};
+
+// Empty until the call's callback has run.
+template <class T>
+using Answer = std::shared_ptr<std::optional<Result<T>>>;
+
+class Member final : private Host, private Endpoint {
+ public:
+  Member(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
+         Checks& checks);
+
+  static constexpr const char* hasCrashed = "It has crashed.";  // an error of start()
+
+  // Requires that it is down. A machine with or without freeze() is drawn.
+  Result<> start();
+  // A power cut also harms the folder of a member that is down.
+  void crash(Crash crash);
+  // It crashes after so many operations on its folder: from now on, or in the next job of `lane`.
+  void crashAfter(std::uint64_t operations, Crash crash, std::optional<Lane> lane = {});
+  void cancelCrash();
+  void pause(Duration duration);
+  // No job of that lane runs for a while. Requires that it is up.
+  void stall(Lane lane, Duration duration);
+  // It is down once its node has stopped.
+  void stop();
+
+  // These require isAwake(). `then` runs within the callback.
+  Answer<std::string> call(const Request& request, Duration timeout,
+                           const std::function<void()>& then = {});
+  Answer<ServerId> add(const std::string& address, Duration timeout);
+  Answer<void> remove(ServerId id, Duration timeout);
+  Answer<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
+
+  bool isUp() const { return process_ != nullptr; }
+  bool isAwake() const { return isUp() && pausedUntil_ <= timeline_.now(); }
+  // Of a member that is down: its last.
+  Status status() const { return isUp() ? process_->node->status() : lastStatus_; }
+  // The simulator's own, which need not be its id.
+  std::uint32_t number() const override { return number_; }
+  std::string name() const { return "m" + std::to_string(number_); }
+  bool hasReported(std::string_view words) const { return reports_.contains(words); }
+
+  Settings settings;  // of its next start
+  wal::MemoryFolder folder;
+  Contents contents = {};
+  Duration jobTime = 1ms;     // most jobs wait at most so long
+  Duration wallOffset = {};   // its wall clock is ahead by this
+  bool hasLongTurns = false;  // whether time passes within a turn
+  bool isChecked = true;      // false: it is no part of the cluster that the checks judge
+  bool mayStop = false;       // without stop()
+  bool mayDiffer = false;     // in its digest
+  std::function<void()> onDown = [] {};
+  // These see the bytes of its connections. `onSend` gets whole frames, and may change them.
+  std::function<void(std::string&)> onSend = [](std::string&) {};
+  std::function<void(LinkId, std::string_view)> onReceive = [](LinkId, std::string_view) {};
+
+ private:
+  struct Job {
+    std::function<void()> work;
+    std::function<void()> then;
+  };
+  struct Jobs {
+    std::deque<Job> waiting = {};
+    std::deque<std::function<void()>> done = {};
+    Time stalledUntil = {};
+  };
+  struct Due {
+    Time deadline;
+    Duration skipped;  // by the timeline before the call
+  };
+  // What a crash destroys.
+  struct Process {
+    std::unique_ptr<machine::Machine> machine = {};
+    std::unique_ptr<Node> node = {};
+    std::array<Jobs, 3> lanes = {};
+    std::map<std::uint64_t, Due> calls = {};  // without a callback so far
+    Time nextTurn = Time::max();
+    std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
+    bool isStopping = false;
+  };
+  struct PlannedCrash {
+    std::uint64_t operations;
+    Lane lane;
+  };
+
+  Time now() override;
+  Duration wallTime() override;
+  void dial(LinkId link, const std::string& address) override;
+  void send(LinkId link, std::string bytes) override;
+  void close(LinkId link) override;
+  void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
+  void report(const std::string& sentence) override;
+  void started(const Server& server) override;
+  void stepped(const Input& input, const Effects& effects, const Server& server) override;
+
+  Time pausedUntil() const override { return pausedUntil_; }
+  LinkId accepted() override;
+  void received(LinkId link, std::string_view bytes) override;
+  void closed(LinkId link, const std::string& why) override;
+
+  std::unique_ptr<machine::Machine> newMachine();
+  // An event of the present process. It waits for the end of a pause.
+  void post(Time time, std::function<void()> event);
+  void postWork(Lane lane);
+  void work(Lane lane);
+  void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
+  void turnAt(Time time);
+  void turn();
+  void exitAfterStop();
+  void end(bool isSilent);
+  template <class T>
+  Callback<T> watched(Time deadline, Callback<T> callback);
+  template <class T>
+  Callback<T> into(Answer<T>& answer, Time deadline, const std::string& what);
+  void checkInTime(const Due& due);
+
+  std::uint32_t number_;
+  Timeline& timeline_;
+  Network& network_;
+  Checks& checks_;
+  std::uint32_t ends_ = 0;  // of its processes
+  std::uint64_t calls_ = 0;
+  bool hasStartedServer_ = false;
+  Time pausedUntil_ = {};
+  Crash nextCrash_ = Crash::PowerCut;
+  std::optional<PlannedCrash> plannedCrash_ = {};
+  Status lastStatus_ = {};
+  std::string reports_ = {};
+  std::unique_ptr<Process> process_ = {};
+};
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,142 @@
+#include "node/simulator/network.h"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+namespace raft::node::simulator {
+
+void Network::leave(Endpoint& endpoint, bool isSilent) {
+  std::erase_if(listeners_, [&](const auto& each) { return each.second == &endpoint; });
+  std::vector<End> its;
+  for (const auto& [name, each] : open_) {
+    if (name.first == endpoint.number()) its.push_back(each);
+  }
+  for (const End each : its) {
+    forget(each);
+    end(each.other(), isSilent ? Ending::ToldIfItSends : Ending::Told);
+  }
+}
+
+void Network::dial(Endpoint& from, LinkId link, const std::string& address) {
+  Connection& connection = connections_.emplace_back(Connection{address, {}});
+  connection.sides[0] = {.endpoint = &from, .number = from.number(), .link = link};
+  if (!open_.emplace(std::pair(from.number(), link), End{&connection, 0}).second) {
+    timeline_.fail("a node dials with the number of an open link");
+  }
+  timeline_.after(timeline_.upTo(latency), [this, &connection] { connect(connection); });
+}
+
+void Network::connect(Connection& connection) {
+  Side& dialler = connection.sides[0];
+  if (!dialler.endpoint || dialler.ending != Ending::None) return;
+  const auto listener = listeners_.find(connection.address);
+  if (listener == listeners_.end()) {
+    return end({&connection, 0}, timeline_.oneIn(8) ? Ending::NeverTold : Ending::Told);
+  }
+  Endpoint& to = *listener->second;
+  const Time held = heldUntil(dialler.number, to);
+  if (held > timeline_.now()) {
+    return timeline_.at(held + timeline_.upTo(latency),
+                        [this, &connection] { connect(connection); });
+  }
+  connection.address.clear();
+  Side& side = connection.sides[1];
+  side.endpoint = &to;
+  side.number = to.number();
+  side.link = to.accepted();
+  open_.emplace(std::pair(side.number, side.link), End{&connection, 1});
+  schedule({&connection, 1});
+}
+
+void Network::send(Endpoint& from, LinkId link, std::string_view bytes) {
+  timeline_.mix(bytes);
+  const auto found = open_.find({from.number(), link});
+  if (found == open_.end()) return;
+  const End own = found->second;
+  if (own.own().ending == Ending::ToldIfItSends && timeline_.oneIn(4)) end(own, Ending::Told);
+  if (own.own().ending != Ending::None) return;
+  std::string& unsent = own.other().own().incoming;
+  unsent += bytes;
+  if (unsent.size() > maxUnsentBytes) {
+    end(own, Ending::Told);
+    end(own.other(), Ending::Told);
+  }
+  schedule(own.other());
+}
+
+void Network::close(Endpoint& from, LinkId link) {
+  const auto found = open_.find({from.number(), link});
+  if (found == open_.end()) return;
+  const End own = found->second;
+  forget(own);
+  if (own.other().own().ending == Ending::None) end(own.other(), Ending::Told);
+}
+
+void Network::hold(std::uint32_t from, std::uint32_t to, Duration duration) {
+  Time& until = held_[{from, to}];
+  until = std::max(until, timeline_.now() + duration);
+}
+
+void Network::breakOne() {
+  if (open_.empty()) return;
+  const auto place = static_cast<std::int64_t>(timeline_.random.below(open_.size()));
+  const End one = std::next(open_.begin(), place)->second;
+  constexpr std::array endings{Ending::Told, Ending::Told, Ending::ToldIfItSends,
+                               Ending::NeverTold};
+  end(one, timeline_.oneOf(endings));
+  end(one.other(), timeline_.oneOf(endings));
+  ++timeline_.tally["connections broken"];
+}
+
+void Network::end(End to, Ending ending) {
+  Side& side = to.own();
+  side.ending = ending;
+  // The rest had not left the sender.
+  if (timeline_.oneIn(2)) side.incoming.resize(timeline_.random.below(side.incoming.size() + 1));
+  schedule(to);
+}
+
+void Network::forget(End end) {
+  Side& side = end.own();
+  open_.erase({side.number, side.link});
+  side.endpoint = nullptr;
+  side.incoming = {};
+}
+
+void Network::schedule(End to) {
+  Side& side = to.own();
+  if (side.isDue || !side.endpoint) return;
+  if (side.incoming.empty() && side.ending != Ending::Told) return;
+  side.isDue = true;
+  const std::uint32_t from = to.other().own().number;
+  const Time free = std::max(timeline_.now(), heldUntil(from, *side.endpoint));
+  const Duration delay = timeline_.upTo(latency) + slowness[from] + slowness[side.number];
+  timeline_.at(free + delay, [this, to] { deliver(to); });
+}
+
+void Network::deliver(End to) {
+  Side& side = to.own();
+  side.isDue = false;
+  Endpoint* const endpoint = side.endpoint;
+  if (!endpoint) return;
+  if (heldUntil(to.other().own().number, *endpoint) > timeline_.now()) return schedule(to);
+  if (side.incoming.empty()) {
+    if (side.ending != Ending::Told) return;
+    forget(to);
+    const bool wasOpen = to.connection->address.empty();
+    return endpoint->closed(side.link, wasOpen ? "Connection reset by peer" : "Connection refused");
+  }
+  const std::uint64_t all = side.incoming.size();
+  const std::uint64_t size = timeline_.oneIn(8) ? 1 + timeline_.random.below(all) : all;
+  const std::string bytes = side.incoming.substr(0, size);
+  side.incoming.erase(0, size);
+  schedule(to);
+  endpoint->received(side.link, bytes);
+}
+
+Time Network::heldUntil(std::uint32_t from, const Endpoint& to) {
+  return std::max(held_[{from, to.number()}], to.pausedUntil());
+}
+
+}  // namespace raft::node::simulator

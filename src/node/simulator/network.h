@@ -1,0 +1,87 @@
+// Simulated connections: streams of bytes that are split anywhere, delayed, held up and broken.
+#pragma once
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "node/host.h"
+#include "node/simulator/timeline.h"
+
+namespace raft::node::simulator {
+
+// A member, as the network sees it.
+class Endpoint {
+ public:
+  virtual ~Endpoint() = default;
+  virtual std::uint32_t number() const = 0;
+  // It takes no events before this time.
+  virtual Time pausedUntil() const = 0;
+  virtual LinkId accepted() = 0;
+  virtual void received(LinkId link, std::string_view bytes) = 0;
+  virtual void closed(LinkId link, const std::string& why) = 0;
+};
+
+class Network {
+ public:
+  explicit Network(Timeline& timeline) : timeline_(timeline) {}
+
+  void listen(Endpoint& endpoint, const std::string& address) { listeners_[address] = &endpoint; }
+  // Ends its connections. The other sides of a silent one hear of that only if they send.
+  void leave(Endpoint& endpoint, bool isSilent);
+
+  // As in Host.
+  void dial(Endpoint& from, LinkId link, const std::string& address);
+  void send(Endpoint& from, LinkId link, std::string_view bytes);
+  void close(Endpoint& from, LinkId link);
+
+  // Nothing arrives in this direction for a while. As with TCP, it arrives afterwards.
+  void hold(std::uint32_t from, std::uint32_t to, Duration duration);
+  // Breaks any one connection. Each side may not notice.
+  void breakOne();
+
+  Duration latency = 1ms;                           // at most
+  std::map<std::uint32_t, Duration> slowness = {};  // more latency to and from a member
+
+ private:
+  enum class Ending : std::uint8_t { None, Told, ToldIfItSends, NeverTold };
+  struct Side {
+    Endpoint* endpoint = nullptr;  // null: not yet accepted, or closed
+    std::uint32_t number = 0;
+    LinkId link = 0;
+    std::string incoming = {};
+    bool isDue = false;            // an event will deliver to it
+    Ending ending = Ending::None;  // follows `incoming`
+  };
+  struct Connection {
+    std::string address;  // that was dialled; empty once it has answered
+    std::array<Side, 2> sides;
+  };
+  // One side of a connection. Side 0 has dialled.
+  struct End {
+    Connection* connection;
+    std::uint32_t side;
+
+    Side& own() const { return connection->sides[side]; }
+    End other() const { return {connection, 1 - side}; }
+  };
+
+  void connect(Connection& connection);
+  void schedule(End to);
+  void deliver(End to);
+  void end(End to, Ending ending);
+  void forget(End end);
+  // The time before which nothing from the other side reaches this one.
+  Time heldUntil(std::uint32_t from, const Endpoint& to);
+
+  Timeline& timeline_;
+  std::map<std::string, Endpoint*> listeners_ = {};
+  std::deque<Connection> connections_ = {};
+  std::map<std::pair<std::uint32_t, LinkId>, End> open_ = {};  // by member and link
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Time> held_ = {};
+};
+
+}  // namespace raft::node::simulator

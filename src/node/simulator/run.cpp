@@ -1,0 +1,183 @@
+#include "node/simulator/run.h"
+
+#include <algorithm>
+#include <array>
+#include <iostream>
+
+#include "node/simulator/faults.h"
+#include "raft/assert.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+constexpr Time endOfFaults = 6s;
+constexpr Duration timeToRecover = 15s;
+
+Settings drawSettings(Random random) {
+  return {.snapshotAfterBytes = std::uint64_t{300} << random.below(6),
+          .segmentBytes = std::uint64_t{512} << random.below(5),
+          .blockBytes = std::uint32_t{32} << random.below(4),
+          .commandsPerEntry = std::uint32_t{1} << random.below(5)};
+}
+
+std::uint32_t drawFounders(Random random) {
+  constexpr std::array sizes{1U, 2U, 3U, 3U, 3U, 3U, 4U, 5U};
+  return sizes[random.below(sizes.size())];
+}
+
+class Run {
+ public:
+  explicit Run(std::uint64_t seed)
+      : cluster_(seed, drawFounders(Random::stream(seed, 1, 0)),
+                 drawSettings(Random::stream(seed, 2, 0))) {
+    constexpr std::array latencies{300us, 3000us, 20'000us};
+    cluster_.network.latency = timeline_.oneOf(latencies);
+    timeline_.note("seed " + std::to_string(seed));
+  }
+
+  Outcome play() {
+    const std::uint64_t founders = cluster_.members.size();
+    Faults faults(cluster_, endOfFaults, [this](Member& member) { burst(member); });
+    keepCalling();
+    timeline_.run(endOfFaults.sinceOrigin());
+    recover();
+    const std::vector<Member*> members = belonging();
+    for (Member& member : cluster_.members) {
+      const bool belongs = std::ranges::count(members, &member) > 0;
+      if (belongs && member.number() > founders) ++timeline_.tally["members added"];
+      if (!belongs && member.mayStop) ++timeline_.tally["members removed"];
+    }
+    faults.endRestarts();
+    stopAll();
+    if (timeline_.failure().empty()) cluster_.checks.finish();
+    return {timeline_.failure(), timeline_.story(), timeline_.fingerprint(), timeline_.tally};
+  }
+
+  const std::string& story() const { return timeline_.story(); }
+
+ private:
+  void keepCalling() {
+    timeline_.after(timeline_.upTo(timeline_.oneIn(2) ? 10ms : 200ms), [this] {
+      if (timeline_.now() >= endOfFaults) return;
+      burst(timeline_.oneOf(cluster_.members));
+      keepCalling();
+    });
+  }
+
+  void burst(Member& member) {
+    for (std::uint64_t left = 1 + timeline_.random.below(3); left > 0; --left) call(member);
+  }
+
+  void call(Member& member) {
+    if (!member.isAwake() || timeline_.now() >= endOfFaults) return;
+    const Request request = drawRequest(member);
+    const Duration timeout = timeline_.upTo(timeline_.oneIn(8) ? 30ms : 4s);
+    member.call(request, timeout, [this, &member] {
+      if (timeline_.oneIn(5)) call(member);
+    });
+  }
+
+  Request drawRequest(const Member& member) {
+    using enum Request::Kind;
+    constexpr std::array kinds{Write, Append, Append, CompareAndSet, Read, Read};
+    Request request{timeline_.oneOf(kinds), timeline_.random.below(Contents::keys)};
+    request.value = std::to_string(++values_) + ",";
+    if (timeline_.oneIn(10)) request.value.append(timeline_.random.below(600), '.');
+    if (request.kind == CompareAndSet) request.expected = member.contents.values.at(request.key);
+    return request;
+  }
+
+  // The members that the leader lists.
+  std::vector<Member*> belonging() {
+    std::vector<Member*> found;
+    const Member* leader = cluster_.leader();
+    if (!leader) return found;
+    const std::vector<MemberStatus> listed = leader->status().members;
+    for (Member& member : cluster_.members) {
+      const ServerId id = member.status().id;
+      if (std::ranges::count(listed, id, &MemberStatus::id) > 0) found.push_back(&member);
+    }
+    return found;
+  }
+
+  void recover() {
+    std::string lack;
+    do {
+      timeline_.run(300ms);
+      lack = lackOfHealth();
+    } while (!lack.empty() && timeline_.failure().empty() &&
+             timeline_.now() < endOfFaults + timeToRecover);
+    if (lack.empty()) return;
+    for (const Member& member : cluster_.members) noteStatus(member);
+    timeline_.fail("long after the faults, " + lack);
+  }
+
+  // Empty if every member serves, and all have one state.
+  std::string lackOfHealth() {
+    const std::vector<Member*> members = belonging();
+    if (members.empty()) return "there is no leader";
+    for (Member& member : cluster_.members) {
+      const bool belongs = std::ranges::count(members, &member) > 0;
+      if (!belongs && Faults::mustBelong(member)) return member.name() + " is no member";
+    }
+    for (Member* member : members) {
+      for (const Request::Kind kind : {Request::Kind::Write, Request::Kind::Read}) {
+        if (!member->isAwake()) return member->name() + " is down";
+        const Answer<std::string> answer = member->call({.kind = kind}, 1s);
+        timeline_.runUntil([&] { return answer->has_value() || !member->isUp(); }, 2s);
+        const Result<std::string> reply = answer->value_or(unknown("It has ended."));
+        if (!reply) return member->name() + " does not serve: " + reply.error().message;
+      }
+    }
+    const auto isEqual = [&](const Member* one) { return one->contents == members[0]->contents; };
+    const auto allEqual = [&] { return std::ranges::all_of(members, isEqual); };
+    return timeline_.runUntil(allEqual, 1s) ? "" : "the states differ";
+  }
+
+  void noteStatus(const Member& member) {
+    const Status status = member.status();
+    std::string text = member.name() + " has id " + std::to_string(status.id.value) + ", term " +
+                       std::to_string(status.term.value) + ", commit index " +
+                       std::to_string(status.commitIndex.value) + ", applied " +
+                       std::to_string(status.lastApplied.value) + ", members";
+    for (const MemberStatus& each : status.members) {
+      text += " " + std::to_string(each.id.value) + "@" + each.address +
+              (each.isVoter ? "" : " (learner)") + (each.isConnected ? "" : " (away)");
+    }
+    timeline_.note(text + ". " + status.problem);
+  }
+
+  // Only a stop shows that no callback is left.
+  void stopAll() {
+    for (Member& member : cluster_.members) {
+      if (member.isUp() && timeline_.failure().empty()) member.stop();
+    }
+    for (const Member& member : cluster_.members) {
+      if (!member.isUp() || timeline_.runUntil([&] { return !member.isUp(); }, 5s)) continue;
+      timeline_.fail(member.name() + " does not stop");
+    }
+  }
+
+  Cluster cluster_;
+  Timeline& timeline_ = cluster_.timeline;
+  std::uint64_t values_ = 0;
+};
+
+const Run* running = nullptr;
+
+}  // namespace
+
+Outcome runSeed(std::uint64_t seed) {
+  Run run(seed);
+  running = &run;
+  const AssertionHandler before = setAssertionHandler([](const BrokenAssertion& broken) {
+    std::cerr << running->story() << "FAILURE: an assertion fails: " << broken.meaning << "\n";
+  });
+  Outcome outcome = run.play();
+  setAssertionHandler(before);
+  running = nullptr;
+  return outcome;
+}
+
+}  // namespace raft::node::simulator

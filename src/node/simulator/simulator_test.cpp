@@ -1,0 +1,217 @@
+// Nodes on the simulator: seeded runs, and directed tests.
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+
+#include <gmock/gmock.h>
+
+#include "node/simulator/fixture.h"
+#include "node/simulator/run.h"
+#include "raft/effort_test_support.h"
+
+namespace raft::node::simulator::simulator_test {
+namespace {
+
+using testing::HasSubstr;
+
+// RAFTLAB_SEED repeats one seed, and prints its story.
+TEST(Seeded, NoRunFails) {
+  const char* chosen = std::getenv("RAFTLAB_SEED");  // NOLINT(concurrency-mt-unsafe)
+  const std::uint64_t first = chosen ? std::strtoull(chosen, nullptr, 10) : 1;
+  const std::uint64_t runs = chosen ? 1 : scaled(250);
+  Tally all;
+  for (std::uint64_t seed = first; seed < first + runs; ++seed) {
+    const Outcome outcome = runSeed(seed);
+    if (chosen || !outcome.failure.empty()) std::cout << outcome.story;
+    ASSERT_EQ(outcome.failure, "") << "Repeat it with RAFTLAB_SEED=" << seed;
+    for (const auto& [name, count] : outcome.tally) all[name] += count;
+  }
+  std::cout << runs << " runs\n";
+  for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
+}
+
+TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
+  Tally all;
+  const auto lacks = [&](const char* name) { return all[name] < 3; };
+  std::vector<const char*> lacking{"snapshots taken",
+                                   "snapshots fetched",
+                                   "torn tails",
+                                   "failed writes of the log",
+                                   "full disks",
+                                   "connections broken",
+                                   "commands repeated",
+                                   "members added",
+                                   "members removed",
+                                   "members moved",
+                                   "clean stops",
+                                   "crashes in a start",
+                                   "crashes in a job of the log",
+                                   "crashes in a job of the machine",
+                                   "crashes in a transfer",
+                                   "calls not done",
+                                   "calls unknown"};
+  for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
+    for (const auto& [name, count] : runSeed(seed).tally) all[name] += count;
+    std::erase_if(lacking, std::not_fn(lacks));
+  }
+  EXPECT_THAT(lacking, testing::IsEmpty());
+  EXPECT_GT(all["calls answered"], all["calls"] / 2);
+}
+
+TEST(Seeded, OneSeedGivesOneRun) {
+  for (std::uint64_t seed = 1; seed <= scaled(10); ++seed) {
+    EXPECT_EQ(runSeed(seed).fingerprint, runSeed(seed).fingerprint) << seed;
+  }
+  EXPECT_NE(runSeed(1).fingerprint, runSeed(2).fingerprint);
+}
+
+TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
+  Member& member = follower();
+  member.crash(Crash::Kill);
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+  member.isChecked = false;
+  member.mayStop = true;
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(write(leader()));
+  timeline.run(5s);
+  EXPECT_THAT(member.status().problem, HasSubstr("folder"));
+  EXPECT_EQ(member.contents.commands, 0U);
+}
+
+TEST_F(Simulated, AMemberOfAnotherClusterIsRefused) {
+  Member& away = follower();
+  away.crash(Crash::Kill);
+  Member& stranger = cluster.newMember();
+  stranger.settings.address = away.settings.address;
+  stranger.settings.cluster = {away.settings.address, leader().settings.address};
+  stranger.isChecked = false;
+  stranger.mayStop = true;
+  ASSERT_TRUE(stranger.start());
+  timeline.run(5s);
+  EXPECT_TRUE(write(leader()));
+  EXPECT_TRUE(stranger.hasReported("another cluster"));
+  EXPECT_EQ(stranger.contents.commands, 0U);
+}
+
+TEST_F(Simulated, ADamagedLogRefusesToStartAndChangesNoByte) { expectRefusalOfDamage("log"); }
+
+TEST_F(Simulated, ADamagedSnapshotRefusesToStartAndChangesNoByte) {
+  expectRefusalOfDamage("snapshot");
+}
+
+TEST_F(Simulated, AFullDiskRefusesWritesWithASentenceAndRecovers) {
+  for (Member& member : cluster.members) member.folder.setCapacity(0);
+  Member& member = leader();
+  EXPECT_FALSE(write(member, std::string(5000, 'x')));
+  const Result<std::string> refused = write(member);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("the disk is full"));
+  EXPECT_THAT(member.status().problem, HasSubstr("the disk is full"));
+
+  for (Member& each : cluster.members) each.folder.setCapacity(UINT64_MAX);
+  timeline.run(5s);
+  EXPECT_TRUE(write(member));
+  EXPECT_EQ(member.status().problem, "");
+}
+
+TEST_F(Simulated, MachinesThatDifferAreReported) {
+  for (Member& member : cluster.members) member.mayDiffer = true;
+  Member& odd = follower();
+  odd.contents.values[1] = "odd";
+  writeUntilSnapshotAt(odd);
+  timeline.run(10s);
+  EXPECT_TRUE(odd.hasReported("differs"));
+  EXPECT_THAT(odd.status().problem, HasSubstr("differs"));
+}
+
+TEST_F(Simulated, WithoutALeaderACommandIsNotDone) {
+  Member& member = follower();
+  cluster.isolate(member, 60s);
+  ASSERT_TRUE(eventually([&] { return !member.status().leader; }));
+  const Result<std::string> reply = write(member);
+  ASSERT_FALSE(reply);
+  EXPECT_EQ(reply.error().kind, Error::Kind::NotDone);
+  EXPECT_THAT(reply.error().message, HasSubstr("leader"));
+}
+
+TEST_F(Simulated, AForwardedCommandWithoutAReplyIsUnknown) {
+  Member& member = follower();
+  for (const Member& other : cluster.members) {
+    cluster.network.hold(other.number(), member.number(), 60s);
+  }
+  const Result<std::string> reply = write(member, "forwarded");
+  ASSERT_FALSE(reply);
+  EXPECT_EQ(reply.error().kind, Error::Kind::Unknown);
+  EXPECT_EQ(read(leader()).value_or(""), "forwarded");
+}
+
+TEST_F(Simulated, ACleanStopTransfersLeadership) {
+  Member& old = leader();
+  old.stop();
+  const auto anotherLeads = [&] { return cluster.leader() && cluster.leader() != &old; };
+  EXPECT_TRUE(timeline.runUntil(anotherLeads, old.settings.electionTimeout / 3));
+  EXPECT_TRUE(stops(old));
+}
+
+TEST_F(Simulated, ARemovedFollowerAndARemovedLeaderStop) {
+  for (Member* member : {&follower(), &leader()}) {
+    member->mayStop = true;
+    EXPECT_TRUE(cluster.await(leader().remove(member->status().id, 5s)));
+    EXPECT_TRUE(stops(*member));
+    EXPECT_THAT(member->status().problem, HasSubstr("removed"));
+  }
+  EXPECT_TRUE(write(leader()));
+  EXPECT_EQ(leader().status().members.size(), 1U);
+}
+
+TEST_F(Simulated, AnAddedMemberFetchesASnapshotAndVotes) {
+  writeUntilSnapshotAt(leader());
+  Member& member = cluster.newMember();
+  ASSERT_TRUE(member.start());
+  EXPECT_EQ(cluster.await(follower().add(member.settings.address, 10s)).value_or(0), ServerId{4});
+  EXPECT_EQ(timeline.tally["snapshots fetched"], 1U);
+  EXPECT_EQ(cluster.await(member.transfer(4, 5s)).value_or(0), ServerId{4});
+  EXPECT_EQ(read(member).value_or(""), std::string(100, 'x'));
+}
+
+TEST_F(Simulated, TwoMembersThatHaveMovedFindEachOtherThroughAThird) {
+  Member& first = cluster.members[0];
+  Member& second = cluster.members[1];
+  Member& third = cluster.members[2];
+  third.folder.setCapacity(0);  // so no leader can commit the new addresses
+  third.call({.value = std::string(5000, 'x')}, 1s);
+  ASSERT_TRUE(eventually([&] { return third.hasReported("the disk is full"); }));
+  for (Member* member : {&first, &second}) {
+    member->crash(Crash::Kill);
+    member->settings.address = cluster.newAddress();
+  }
+  ASSERT_TRUE(first.start());
+  ASSERT_TRUE(second.start());
+  EXPECT_TRUE(eventually([&] { return first.status().members[1].isConnected; }));
+}
+
+TEST_F(Simulated, ACommandBeyondTheLimitIsRefusedAtOnce) {
+  const Time before = timeline.now();
+  const Result<std::string> reply = write(follower(), std::string(maxCommandBytes, 'x'));
+  ASSERT_FALSE(reply);
+  EXPECT_EQ(reply.error().kind, Error::Kind::NotDone);
+  EXPECT_LT(timeline.now() - before, 1ms);
+}
+
+TEST_F(Simulated, OneSlowMemberSlowsNobody) {
+  Member& slow = follower();
+  slow.jobTime = 2s;
+  cluster.network.slowness[slow.number()] = 200ms;
+  const Term term = leader().status().term;
+  for (int i = 0; i < 200; ++i) {
+    Member& member = cluster.members[(slow.number() + i % 2) % 3];
+    const Time before = timeline.now();
+    ASSERT_TRUE(write(member, std::string(100, 'x')));
+    ASSERT_LT(timeline.now() - before, 100ms);
+  }
+  EXPECT_LT(slow.contents.commands, leader().contents.commands);
+  EXPECT_EQ(leader().status().term, term);
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::simulator_test

@@ -1,0 +1,134 @@
+// The commands with which a client begins and ends.
+#include <array>
+
+#include "redis/commands/client.h"
+#include "redis/session.h"
+
+namespace raft::redis {
+
+namespace {
+
+constexpr std::string_view wrongPassword =
+    "WRONGPASS invalid username-password pair or user is disabled.";
+
+void ping(Args args, Reply& reply) {
+  if (args.size() > 2) return reply.error(wrongArity("ping"));
+  args.size() == 2 ? reply.bulk(args[1]) : reply.status("PONG");
+}
+
+void echo(Args args, Reply& reply) { reply.bulk(args[1]); }
+
+void selectDatabase(Args args, Reply& reply) {
+  const std::optional<std::int64_t> database = integerOf(args[1]);
+  if (!database) return reply.error(notAnInteger);
+  *database == 0 ? reply.ok() : reply.error("ERR DB index is out of range");
+}
+
+void quit(Session& session, Args, Reply& reply) {
+  session.close();
+  reply.ok();
+}
+
+void reset(Session& session, Args, Reply& reply) {
+  endTransaction(session);
+  session.client.name.clear();
+  session.client.protocol = Protocol::Resp2;
+  session.client.isAuthenticated = session.service().password.empty();
+  reply.status("RESET");
+}
+
+// Its time depends on the length of the guess alone.
+bool isPassword(std::string_view guess, std::string_view password) {
+  std::size_t difference = guess.size() ^ password.size();
+  for (std::size_t i = 0; i < guess.size(); ++i) {
+    difference |= static_cast<unsigned char>(guess[i] ^ password[i % password.size()]);
+  }
+  return difference == 0;
+}
+
+// There is one user, `default`.
+bool logIn(Session& session, std::string_view user, std::string_view guess) {
+  const std::string& password = session.service().password;
+  if (user != "default" || !(password.empty() || isPassword(guess, password))) return false;
+  session.client.isAuthenticated = true;
+  return true;
+}
+
+void auth(Session& session, Args args, Reply& reply) {
+  if (args.size() > 3) return reply.error(syntaxError);
+  if (args.size() == 2 && session.service().password.empty()) {
+    return reply.error(
+        "ERR AUTH <password> called without any password configured for the default user. Are you "
+        "sure your configuration is correct?");
+  }
+  const std::string_view user = args.size() == 3 ? args[1] : "default";
+  logIn(session, user, args.back()) ? reply.ok() : reply.error(wrongPassword);
+}
+
+// Carries out what follows the version in HELLO. Returns an error, or nothing.
+std::string takeHelloOptions(Session& session, Args options) {
+  Args login;
+  std::optional<std::string_view> name;
+  while (!options.empty()) {
+    if (is(options[0], "auth") && options.size() >= 3) {
+      login = options.subspan(1, 2);
+      options = options.subspan(3);
+    } else if (is(options[0], "setname") && options.size() >= 2) {
+      name = options[1];
+      if (!isPlainName(*name)) return std::string(badClientName);
+      options = options.subspan(2);
+    } else {
+      return "ERR Syntax error in HELLO option '" + std::string(options[0].substr(0, 128)) + "'";
+    }
+  }
+  if (!login.empty() && !logIn(session, login[0], login[1])) return std::string(wrongPassword);
+  if (!session.client.isAuthenticated) {
+    return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
+           "<proto> AUTH <user> <pass> option can be used to authenticate the client and select "
+           "the RESP protocol version at the same time";
+  }
+  if (name) session.client.name = *name;
+  return {};
+}
+
+void hello(Session& session, Args args, Reply& reply) {
+  const std::int64_t present = session.client.protocol == Protocol::Resp3 ? 3 : 2;
+  const std::optional<std::int64_t> version = args.size() > 1 ? integerOf(args[1]) : present;
+  if (!version) return reply.error("ERR Protocol version is not an integer or out of range");
+  if (*version != 2 && *version != 3) return reply.error("NOPROTO unsupported protocol version");
+  const std::string error = takeHelloOptions(session, args.size() > 2 ? args.subspan(2) : Args());
+  if (!error.empty()) return reply.error(error);
+  session.client.protocol = *version == 3 ? Protocol::Resp3 : Protocol::Resp2;
+
+  std::string greeting;
+  Reply fields(greeting, session.client.protocol);
+  fields.map(7);
+  for (const std::string_view word :
+       {{"server"}, {"redis"}, {"version"}, redisVersion, {"proto"}}) {
+    fields.bulk(word);
+  }
+  fields.integer(*version);
+  fields.bulk("id");
+  fields.integer(static_cast<std::int64_t>(session.client.id));
+  for (const char* word : {"mode", "standalone", "role", "master", "modules"}) fields.bulk(word);
+  fields.array(0);
+  reply.raw(greeting);
+}
+
+}  // namespace
+
+std::span<const Command> connectionCommands() {
+  constexpr int first = Command::NoScript | Command::Fast | Command::NoAuth;
+  static constexpr std::array<Command, 7> rows = {{
+      {"ping", -1, Command::Fast, 0, 0, 0, ping, "Answers, with or without a leader."},
+      {"echo", 2, Command::Fast, 0, 0, 0, echo, "Answers with its argument."},
+      {"select", 2, Command::Fast, 0, 0, 0, selectDatabase, "Accepts database 0, the only one."},
+      {"quit", -1, first, 0, 0, 0, quit, "Closes this connection."},
+      {"reset", 1, first, 0, 0, 0, reset, "Makes this connection as new."},
+      {"auth", -2, first, 0, 0, 0, auth, "Gives the password."},
+      {"hello", -1, first, 0, 0, 0, hello, "Chooses RESP2 or RESP3, and may give the password."},
+  }};
+  return rows;
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,87 @@
+#include "redis/commands/glob.h"
+
+#include <algorithm>
+
+namespace raft::redis {
+namespace {
+
+// Removes the rest of a set such as [a-c] from the pattern. Its end closes an open set.
+bool takeGlobSet(std::string_view& pattern, unsigned char byte) {
+  const bool isNegated = pattern.starts_with('^');
+  if (isNegated) pattern.remove_prefix(1);
+  bool found = false;
+  while (!pattern.empty() && pattern[0] != ']') {
+    const bool isEscape = pattern[0] == '\\' && pattern.size() >= 2;
+    const bool isRange = !isEscape && pattern.size() >= 3 && pattern[1] == '-';
+    if (isEscape) pattern.remove_prefix(1);
+    const auto one = static_cast<unsigned char>(pattern[0]);
+    const auto other = static_cast<unsigned char>(pattern[isRange ? 2 : 0]);
+    found = found || (std::min(one, other) <= byte && byte <= std::max(one, other));
+    pattern.remove_prefix(isRange ? 3 : 1);
+  }
+  if (!pattern.empty()) pattern.remove_prefix(1);
+  return found != isNegated;
+}
+
+// Removes the part of the pattern that stands for one byte. Returns whether that is this byte.
+bool takeGlobPart(std::string_view& pattern, char byte) {
+  char first = pattern[0];
+  pattern.remove_prefix(1);
+  if (first == '?') return true;
+  if (first == '[') return takeGlobSet(pattern, static_cast<unsigned char>(byte));
+  if (first == '\\' && !pattern.empty()) {
+    first = pattern[0];
+    pattern.remove_prefix(1);
+  }
+  return first == byte;
+}
+
+// After a mismatch, only the last star takes one more byte: what an earlier one could take, the
+// last one can take as well. So the steps are at most the product of the two sizes.
+std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
+                              std::uint64_t& steps) {
+  std::string_view afterStar;  // empty before the first star
+  std::string_view textAtStar;
+  while (!pattern.empty() || !text.empty()) {
+    const std::size_t before = pattern.size();
+    bool fits = true;
+    if (pattern.starts_with('*')) {
+      pattern.remove_prefix(1);
+      if (pattern.empty()) return true;
+      afterStar = pattern;
+      textAtStar = text;
+    } else if (text.empty()) {
+      return false;
+    } else {
+      fits = !pattern.empty() && takeGlobPart(pattern, text[0]);
+      text.remove_prefix(1);
+    }
+    const std::uint64_t taken = before - pattern.size();
+    if (taken > steps) return std::nullopt;
+    steps -= taken;
+    if (fits) continue;
+    if (afterStar.empty()) return false;
+    textAtStar.remove_prefix(1);
+    pattern = afterStar;
+    text = textAtStar;
+  }
+  return true;
+}
+
+}  // namespace
+
+std::optional<bool> matchWithin(std::string_view pattern, std::string_view text,
+                                std::uint64_t& spareSteps) {
+  if (text.empty()) return pattern.empty() || pattern == "*";  // as in Redis
+  std::uint64_t steps = spareSteps + freeStepsPerByte * text.size();
+  const std::optional<bool> result = matchGlob(pattern, text, steps);
+  spareSteps = result ? std::min(spareSteps, steps) : 0;
+  return result;
+}
+
+bool matches(std::string_view pattern, std::string_view text) {
+  std::uint64_t spareSteps = 1'000'000;
+  return matchWithin(pattern, text, spareSteps).value_or(false);
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,90 @@
+// The commands that take a string as a number. A missing key is 0, and a deadline stays.
+#include <array>
+#include <cerrno>
+#include <charconv>
+#include <cmath>
+#include <cstdlib>
+
+#include "redis/commands/strings.h"
+
+namespace raft::redis::strings {
+namespace {
+
+void addInteger(const Call& call, std::optional<std::int64_t> step) {
+  const Item* item = call.data.keys.find(call.args[1]);
+  const std::optional<std::int64_t> old = item != nullptr ? integerOf(item->value()) : 0;
+  if (!step || !old) return call.reply.error(notAnInteger);
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(*old, *step, &sum)) {
+    return call.reply.error("ERR increment or decrement would overflow");
+  }
+  call.data.keys.set(call.args[1], std::to_string(sum), item != nullptr ? item->deadline() : never);
+  call.reply.integer(sum);
+}
+
+// Enough for the largest long double with all its digits. Redis refuses longer numbers.
+constexpr std::size_t mostFloatBytes = 5119;
+// Of Run::work, for reading or writing a digit.
+constexpr std::uint64_t stepsPerDigit = 256;
+
+// Redis computes with a long double. That has 64 bits of precision on x86-64, and more on other
+// processors. Rounding to 64 bits lets members on both reply alike.
+long double roundedTo64Bits(long double number) {
+  int exponent = 0;
+  const long double fraction = std::frexp(number, &exponent);
+  return std::ldexp(std::nearbyint(std::ldexp(fraction, 64)), exponent - 64);
+}
+
+std::optional<long double> floatOf(std::string_view word) {
+  if (word.empty() || word.size() > mostFloatBytes || word[0] <= ' ') return std::nullopt;
+  const std::string text(word);
+  char* end = nullptr;
+  errno = 0;
+  const long double number = std::strtold(text.c_str(), &end);
+  const bool isOutOfRange = errno == ERANGE && (std::isinf(number) || number == 0);
+  if (end != text.c_str() + text.size() || isOutOfRange || std::isnan(number)) return std::nullopt;
+  return number;
+}
+
+// With at most 17 places after the point, and without an exponent.
+std::string decimalOf(long double number) {
+  std::array<char, mostFloatBytes> digits = {};
+  char* end = std::to_chars(digits.begin(), digits.end(), number, std::chars_format::fixed, 17).ptr;
+  std::string text(digits.begin(), end);
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text == "-0" ? "0" : text;
+}
+
+}  // namespace
+
+void incr(const Call& call) { addInteger(call, 1); }
+void decr(const Call& call) { addInteger(call, -1); }
+void incrby(const Call& call) { addInteger(call, integerOf(call.args[2])); }
+
+void decrby(const Call& call) {
+  const std::optional<std::int64_t> step = integerOf(call.args[2]);
+  if (!step) return call.reply.error(notAnInteger);
+  if (*step == INT64_MIN) return call.reply.error("ERR decrement would overflow");
+  addInteger(call, -*step);
+}
+
+void incrbyfloat(const Call& call) {
+  const Item* item = call.data.keys.find(call.args[1]);
+  const std::size_t oldDigits =
+      item != nullptr ? std::min(item->value().size(), mostFloatBytes) : 0;
+  if (!call.run.spend(stepsPerDigit * oldDigits, call.reply)) return;
+  const std::optional<long double> old = item != nullptr ? floatOf(item->value()) : 0;
+  const std::optional<long double> step = floatOf(call.args[2]);
+  if (!old || !step) return call.reply.error("ERR value is not a valid float");
+  const long double sum = roundedTo64Bits(*old) + roundedTo64Bits(*step);
+  if (!std::isfinite(sum)) return call.reply.error("ERR increment would produce NaN or Infinity");
+  // Three bits make about one digit, before the point or after it.
+  const auto newDigits = static_cast<std::uint64_t>(sum == 0 ? 0 : std::abs(std::ilogb(sum)) / 3);
+  if (!call.run.spend(stepsPerDigit * newDigits, call.reply)) return;
+  const std::string text = decimalOf(roundedTo64Bits(sum));
+  call.data.keys.set(call.args[1], text, item != nullptr ? item->deadline() : never);
+  call.reply.bulk(text);
+}
+
+}  // namespace raft::redis::strings

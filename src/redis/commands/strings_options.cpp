@@ -1,0 +1,178 @@
+// The commands for strings that take a condition or a deadline.
+#include <array>
+#include <charconv>
+
+#include "redis/commands/expiry.h"
+#include "redis/commands/strings.h"
+
+namespace raft::redis::strings {
+namespace {
+
+// The conditions from IfEqual on are followed by a word.
+enum class Condition : std::uint8_t {
+  None,
+  IfMissing,
+  IfPresent,
+  IfEqual,
+  IfNotEqual,
+  IfDigestEqual,
+  IfDigestNotEqual,
+};
+
+Condition conditionOf(std::string_view word) {
+  constexpr auto names =
+      std::to_array<std::string_view>({"nx", "xx", "ifeq", "ifne", "ifdeq", "ifdne"});
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (is(word, names[i])) return static_cast<Condition>(i + 1);
+  }
+  return Condition::None;
+}
+
+// A digest is the value's XXH3, in 16 hexadecimal digits.
+// If it returns nothing, it has replied with an error.
+std::optional<bool> hasDigest(const Call& call, const Item& item, std::string_view word) {
+  if (word.size() != 16) {
+    call.reply.error("ERR must be exactly 16 hexadecimal characters");
+    return std::nullopt;
+  }
+  if (!call.run.spend(item.value().size(), call.reply)) return std::nullopt;
+  std::uint64_t digest = 0;
+  const char* end = std::from_chars(word.begin(), word.end(), digest, 16).ptr;
+  return end == word.end() && digest == xxh3(item.value(), 0);
+}
+
+// `item` is null for a missing key, which equals nothing. It fails as hasDigest() does.
+std::optional<bool> meets(const Call& call, const Item* item, Condition condition,
+                          std::string_view word) {
+  using enum Condition;
+  if (condition == None) return true;
+  const bool isNegated =
+      condition == IfMissing || condition == IfNotEqual || condition == IfDigestNotEqual;
+  if (item == nullptr) return isNegated;
+  if (condition < IfEqual) return !isNegated;
+  if (condition < IfDigestEqual) return (item->value() == word) != isNegated;
+  const auto isEqual = hasDigest(call, *item, word);
+  if (!isEqual) return std::nullopt;
+  return *isEqual != isNegated;
+}
+
+std::optional<TimeForm> timeFormOf(std::string_view word) {
+  if (is(word, "ex")) return inSeconds;
+  if (is(word, "px")) return inMillis;
+  if (is(word, "exat")) return atSeconds;
+  if (is(word, "pxat")) return atMillis;
+  return std::nullopt;
+}
+
+struct Options {
+  Condition condition = Condition::None;
+  std::string_view compared = {};
+  std::optional<TimeForm> form = {};
+  std::string_view time = {};
+  bool hasNoTime = false;  // KEEPTTL of SET, PERSIST of GETEX
+  bool repliesWithOld = false;
+};
+
+// Nothing for a syntax error. An option may be repeated, and then its last word counts.
+std::optional<Options> optionsOf(Args words, std::string_view noTime) {
+  Options options;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const bool isLast = i + 1 == words.size();
+    if (const std::optional<TimeForm> form = timeFormOf(words[i])) {
+      if (isLast || options.form.value_or(*form) != *form) return std::nullopt;
+      options.form = form;
+      options.time = words[++i];
+    } else if (const Condition condition = conditionOf(words[i]); condition != Condition::None) {
+      if (options.condition != Condition::None && options.condition != condition) return {};
+      options.condition = condition;
+      if (condition < Condition::IfEqual) continue;
+      if (isLast) return std::nullopt;
+      options.compared = words[++i];
+    } else if (is(words[i], noTime)) {
+      options.hasNoTime = true;
+    } else if (is(words[i], "get")) {
+      options.repliesWithOld = true;
+    } else {
+      return std::nullopt;
+    }
+  }
+  if (options.form && options.hasNoTime) return std::nullopt;
+  return options;
+}
+
+void setWith(const Call& call, std::string_view value, const Options& options) {
+  Millis deadline = never;
+  if (options.form) {
+    const auto given = deadlineOf(call, options.time, *options.form, 1);
+    if (!given) return call.reply.error(given.error());
+    deadline = *given;
+  }
+  const Item* old = call.data.keys.find(call.args[1]);
+  const auto isMet = meets(call, old, options.condition, options.compared);
+  if (!isMet) return;
+  if (options.repliesWithOld) {
+    replyWithValue(call.reply, old);
+  } else {
+    *isMet ? call.reply.ok() : call.reply.null();
+  }
+  if (options.hasNoTime && old != nullptr) deadline = old->deadline();
+  if (*isMet) call.data.keys.set(call.args[1], value, deadline);
+}
+
+void deleteIf(const Call& call, Condition condition, std::string_view word) {
+  const auto isMet = meets(call, call.data.keys.find(call.args[1]), condition, word);
+  if (!isMet) return;
+  call.reply.integer(*isMet && call.data.keys.erase(call.args[1]) ? 1 : 0);
+}
+
+}  // namespace
+
+void set(const Call& call) {
+  if (call.args.size() == 3) {  // the usual case need not look at the old value
+    call.data.keys.set(call.args[1], call.args[2]);
+    return call.reply.ok();
+  }
+  const std::optional<Options> options = optionsOf(call.args.subspan(3), "keepttl");
+  if (!options) return call.reply.error(syntaxError);
+  setWith(call, call.args[2], *options);
+}
+
+void setex(const Call& call) {
+  setWith(call, call.args[3], {.form = inSeconds, .time = call.args[2]});
+}
+
+void psetex(const Call& call) {
+  setWith(call, call.args[3], {.form = inMillis, .time = call.args[2]});
+}
+
+void getex(const Call& call) {
+  const std::optional<Options> options = optionsOf(call.args.subspan(2), "persist");
+  if (!options || options->condition != Condition::None || options->repliesWithOld) {
+    return call.reply.error(syntaxError);
+  }
+  Keyspace& keys = call.data.keys;
+  const Item* item = keys.find(call.args[1]);
+  if (item == nullptr) return call.reply.null();
+  if (const std::optional<TimeForm> form = options->form) {
+    const auto deadline = deadlineOf(call, options->time, *form, 1);
+    if (!deadline) return call.reply.error(deadline.error());
+    call.reply.bulk(item->value());
+    return expireKey(keys, call.args[1], *deadline);
+  }
+  call.reply.bulk(item->value());
+  if (options->hasNoTime && item->deadline() != never) keys.setDeadline(call.args[1], never);
+}
+
+void delex(const Call& call) {
+  if (call.args.size() == 2) return deleteIf(call, Condition::None, "");
+  if (call.args.size() != 4) return call.reply.error(wrongArity("delex"));
+  const Condition condition = conditionOf(call.args[2]);
+  if (condition < Condition::IfEqual && call.data.keys.find(call.args[1]) != nullptr) {
+    return call.reply.error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+  }
+  deleteIf(call, condition, call.args[3]);
+}
+
+void delifeq(const Call& call) { deleteIf(call, Condition::IfEqual, call.args[2]); }
+
+}  // namespace raft::redis::strings

@@ -1,0 +1,85 @@
+#include "redis/keyspace/item.h"
+
+#include <algorithm>
+#include <new>
+
+#include <xxhash.h>
+
+#include "raft/assert.h"
+#include "raft/random.h"
+
+namespace raft::redis {
+
+std::uint64_t xxh3(std::string_view bytes, std::uint64_t seed) {
+  return XXH3_64bits_withSeed(bytes.empty() ? "" : bytes.data(), bytes.size(), seed);
+}
+
+ItemPointer Item::make(std::string_view key, std::string_view value) {
+  ItemPointer item = allocate(key, value, value.size());
+  item->valueHash_ = item->hashOfBlocks(0, value.size());
+  return item;
+}
+
+void Item::stamp(ItemPointer& item, Millis deadline, std::uint64_t revision) {
+  own(item, item->valueSize_);
+  item->deadline_ = deadline;
+  item->revision_ = revision;
+}
+
+void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes) {
+  const std::uint64_t oldSize = item->valueSize_;
+  const std::uint64_t begin = std::min(offset, oldSize);
+  const std::uint64_t end = offset + bytes.size();
+  const std::uint64_t newSize = std::max(oldSize, end);
+  own(item, newSize);
+  item->valueHash_ -= item->hashOfBlocks(begin, end);
+  char* value = item->text() + item->keySize_;
+  std::fill(value + begin, value + offset, '\0');
+  std::ranges::copy(bytes, value + offset);
+  item->valueSize_ = static_cast<std::uint32_t>(newSize);
+  item->valueHash_ += item->hashOfBlocks(begin, end);
+}
+
+std::uint64_t Item::digest() const {
+  return hashWith(hashWith(valueHash_, static_cast<std::uint64_t>(deadline_)), revision_);
+}
+
+ItemPointer Item::allocate(std::string_view key, std::string_view value, std::uint64_t capacity) {
+  RAFT_ASSERT(key.size() <= mostBytes && capacity <= mostBytes, "An item's sizes have 32 bits.");
+  ItemPointer item(new (::operator new(sizeof(Item) + key.size() + capacity)) Item);
+  item->keySize_ = static_cast<std::uint32_t>(key.size());
+  item->valueSize_ = static_cast<std::uint32_t>(value.size());
+  item->capacity_ = static_cast<std::uint32_t>(capacity);
+  std::ranges::copy(key, item->text());
+  std::ranges::copy(value, item->text() + key.size());
+  return item;
+}
+
+void Item::destroy(Item* item) { ::operator delete(item); }
+
+// Afterwards nobody else holds the item, and it has room for a value of this size.
+void Item::own(ItemPointer& item, std::uint64_t valueSize) {
+  if (valueSize <= item->capacity_ && !item.isShared()) return;
+  // A value that grows gets a quarter more, so that many appends take linear time.
+  const std::uint64_t roomy = std::min(mostBytes, std::uint64_t{item->valueSize_} * 5 / 4);
+  const std::uint64_t capacity =
+      valueSize > item->valueSize_ ? std::max(valueSize, roomy) : valueSize;
+  ItemPointer copy = allocate(item->key(), item->value(), capacity);
+  copy->deadline_ = item->deadline_;
+  copy->revision_ = item->revision_;
+  copy->valueHash_ = item->valueHash_;
+  item = std::move(copy);
+}
+
+// The hash of a value is a sum over its blocks, so a write hashes only the blocks that it touches.
+std::uint64_t Item::hashOfBlocks(std::uint64_t begin, std::uint64_t end) const {
+  constexpr std::uint64_t blockBytes = 1024;
+  end = std::min<std::uint64_t>(end, valueSize_);
+  std::uint64_t sum = 0;
+  for (std::uint64_t at = begin - begin % blockBytes; at < end; at += blockBytes) {
+    sum += hashWith(xxh3(value().substr(at, blockBytes), 0), at);
+  }
+  return sum;
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,62 @@
+#include "redis/lua/heap.h"
+
+#include <cstring>
+#include <new>
+
+#include <sys/mman.h>
+
+#include "raft/assert.h"
+
+namespace raft::redis::lua {
+namespace {
+
+static_assert(sizeof(void*) == 8, "the counts of a script's memory need the same width everywhere");
+
+constexpr std::uint64_t heapBytes = std::uint64_t{1} << 32;
+// The heap asks the system for so much at a time, and keeps so much between scripts.
+constexpr std::uint64_t heapStep = std::uint64_t{2} << 20;
+
+constexpr std::uint64_t roundUp(std::uint64_t number, std::uint64_t step) {
+  return (number + step - 1) / step * step;
+}
+
+}  // namespace
+
+// It reserves addresses alone, which cost no memory.
+Heap::Heap()
+    : mapping_(mmap(nullptr, 2 * heapBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) {
+  if (mapping_ == MAP_FAILED) throw std::bad_alloc();
+  const auto address = reinterpret_cast<std::uintptr_t>(mapping_);
+  base_ = static_cast<char*>(mapping_) + (roundUp(address, heapBytes) - address);
+}
+
+Heap::~Heap() { munmap(mapping_, 2 * heapBytes); }
+
+void* Heap::resize(void* block, std::uint64_t oldSize, std::uint64_t newSize) {
+  if (newSize <= oldSize) return block;
+  const bool isLast = block != nullptr && offsetOf(block) + roundUp(oldSize, 8) == end_;
+  const std::uint64_t begin = isLast ? offsetOf(block) : end_;
+  if (newSize > heapBytes - begin) throw std::bad_alloc();
+  end_ = begin + roundUp(newSize, 8);
+  if (end_ > writable_) {
+    const std::uint64_t more = roundUp(end_, heapStep) - writable_;
+    if (mprotect(base_ + writable_, more, PROT_READ | PROT_WRITE) != 0) throw std::bad_alloc();
+    writable_ += more;
+  }
+  if (block != nullptr && !isLast) std::memcpy(base_ + begin, block, oldSize);
+  return base_ + begin;
+}
+
+void Heap::saveImage() {
+  RAFT_ASSERT(end_ < imageRoom, "Lua's libraries fit into their room");
+  image_.assign(base_, end_);
+  end_ = imageRoom;
+}
+
+void Heap::restoreImage() {
+  if (end_ > heapStep) madvise(base_ + heapStep, writable_ - heapStep, MADV_DONTNEED);
+  image_.copy(base_, image_.size());
+  end_ = imageRoom;
+}
+
+}  // namespace raft::redis::lua

@@ -1,0 +1,326 @@
+// The basic functions and the libraries `coroutine` and `table`, as scripts get them.
+#include "redis/lua/library.h"
+
+#include <charconv>
+
+namespace raft::redis::lua {
+namespace {
+
+// Its upvalues: that of the library's function, the Entry, and the library's function.
+int callEntry(lua_State* state) {
+  const auto& entry = *static_cast<const Entry*>(lua_touserdata(state, lua_upvalueindex(2)));
+  const int count = lua_gettop(state);
+  std::uint64_t cost = price::libraryCall + atLeastZero(count) / 2;
+  for (int i = entry.firstRead; i <= std::min(entry.lastRead, count); ++i) {
+    const layout::Value value = layout::valueAt(state, i);
+    if (value.type == LUA_TSTRING) cost += 4 + price::scan(value.string().size);
+  }
+  charge(state, cost);
+  const int results = entry.function != nullptr ? entry.function(state) : original(state);
+  charge(state, 1 + atLeastZero(results) / 2);
+  return results;
+}
+
+// Replaces the library's function, or nil, on top of the stack.
+void meterFunction(lua_State* state, const Entry& entry) {
+  if (lua_getupvalue(state, -1, 1) == nullptr) lua_pushnil(state);
+  lua_pushlightuserdata(state, const_cast<Entry*>(&entry));
+  lua_pushvalue(state, -3);
+  lua_pushcclosure(state, callEntry, 3);
+  lua_replace(state, -2);
+}
+
+// The basic functions.
+
+// To name a variable in its message, Lua has read the failed function from its start.
+void chargeCaughtError(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  sandbox.charge(32 + price::scan(4 * sandbox.script.source.size()) +
+                 price::scan(layout::valueAt(state, -1).stringSize()));
+}
+
+int protectedCall(lua_State* state) {
+  luaL_checkany(state, 1);
+  const bool hasFailed = lua_pcall(state, lua_gettop(state) - 1, LUA_MULTRET, 0) != 0;
+  if (hasFailed) {
+    // As in Redis, the caller gets the text of an error reply.
+    if (lua_istable(state, 1) && pushField(state, -1, "err") == LUA_TSTRING) lua_replace(state, 1);
+    lua_settop(state, 1);
+    chargeCaughtError(state);
+  }
+  luaL_checkstack(state, 1, "too many results");
+  lua_pushboolean(state, hasFailed ? 0 : 1);
+  lua_insert(state, 1);
+  return lua_gettop(state);
+}
+
+// The handler runs after the stack is unwound. Lua's own would run it where the error is raised,
+// and within the meter's hook no instruction is counted.
+int protectedCallWithHandler(lua_State* state) {
+  luaL_checkany(state, 2);
+  lua_settop(state, 2);
+  lua_insert(state, 1);
+  const bool hasFailed = lua_pcall(state, 0, LUA_MULTRET, 0) != 0;
+  if (hasFailed) {
+    chargeCaughtError(state);
+    if (lua_pcall(state, 1, 1, 0) != 0) chargeCaughtError(state);
+  } else {
+    lua_remove(state, 1);
+  }
+  luaL_checkstack(state, 1, "too many results");
+  lua_pushboolean(state, hasFailed ? 0 : 1);
+  lua_insert(state, 1);
+  return lua_gettop(state);
+}
+
+int resumeCoroutine(lua_State* state) {
+  const int results = original(state);
+  if (lua_toboolean(state, -results) == 0) chargeCaughtError(state);
+  return results;
+}
+
+int raiseError(lua_State* state) {
+  const std::uint64_t level = atLeastZero(luaL_optint(state, 2, 1));
+  charge(state, price::slots(std::min<std::uint64_t>(level, LUAI_MAXCALLS)));
+  return original(state);
+}
+
+int toString(lua_State* state) {
+  luaL_checkany(state, 1);
+  if (luaL_callmeta(state, 1, "__tostring") == 0) pushDescription(state, 1);
+  return 1;
+}
+
+// It passes the empty slots between two keys.
+int nextPair(lua_State* state) {
+  const layout::Table& table = checkTable(state, 1);
+  Meter& meter = Meter::of(state);
+  lua_settop(state, 2);
+  const auto from = lua_isnil(state, 2) ? 0 : meter.chargeLookup(table, layout::valueAt(state, 2));
+  const int results = original(state);
+  const std::uint64_t to = meter.chargeLookup(table, layout::valueAt(state, -results));
+  meter.charge(price::slots(to - std::min(from, to)));
+  return results;
+}
+
+int rawGet(lua_State* state) {
+  luaL_checkany(state, 2);
+  Meter::of(state).chargeLookup(checkTable(state, 1), layout::valueAt(state, 2));
+  return original(state);
+}
+
+int changeTable(lua_State* state) {
+  const layout::Table& table = checkTable(state, 1);
+  refuseIfReadOnly(state, &table, 1);
+  Meter::of(state).expectGrowth(table);
+  return original(state);
+}
+
+int rawSet(lua_State* state) {
+  luaL_checkany(state, 2);
+  Meter::of(state).chargeLookup(checkTable(state, 1), layout::valueAt(state, 2));
+  return changeTable(state);
+}
+
+// Of the first argument. It pays for Lua's search as well.
+int lengthOfTable(lua_State* state) {
+  Meter::of(state).chargeLength(checkTable(state, 1));
+  return static_cast<int>(lua_objlen(state, 1));
+}
+
+// Lua's own overflows an int when it counts the results.
+int unpackTable(lua_State* state) {
+  const std::int64_t last = luaL_optint(state, 3, lengthOfTable(state));
+  if (last - luaL_optint(state, 2, 1) >= LUAI_MAXCSTACK) {
+    return luaL_error(state, "too many results to unpack");
+  }
+  return original(state);
+}
+
+int refuseMissingGlobal(lua_State* state) {
+  return luaL_error(state, "Script attempted to access nonexistent global variable '%s'",
+                    luaL_checkstring(state, 2));
+}
+
+constexpr Entry nextEntry = {"next", nextPair, 1, 0};
+constexpr auto basicEntries = std::to_array<Entry>({
+    {"assert", nullptr, 1, 0},
+    {"error", raiseError},
+    {"getmetatable", nullptr, 1, 0},
+    {"ipairs"},
+    nextEntry,
+    {"pairs"},
+    {"pcall", protectedCall, 1, 0},
+    {"rawequal", nullptr, 1, 0},
+    {"rawget", rawGet, 1, 0},
+    {"rawset", rawSet, 1, 0},
+    {"select", nullptr, 1, 1},
+    {"setmetatable", changeTable},
+    {"tonumber"},
+    {"tostring", toString, 1, 0},
+    {"type", nullptr, 1, 0},
+    {"unpack", unpackTable},
+    {"xpcall", protectedCallWithHandler, 1, 0},
+});
+
+constexpr auto coroutineEntries = std::to_array<Entry>({
+    {"create"},
+    {"resume", resumeCoroutine, 1, 0},
+    {"running"},
+    {"status"},
+    {"wrap"},
+    {"yield", nullptr, 1, 0},
+});
+
+// The library `table`.
+
+int joinTable(lua_State* state) {
+  const std::int64_t last = luaL_optint(state, 4, lengthOfTable(state));
+  const std::uint64_t separator = textAt(state, 2).size();
+  for (std::int64_t i = luaL_optint(state, 3, 1); i <= last; ++i) {
+    lua_rawgeti(state, 1, static_cast<int>(i));
+    const layout::Value value = layout::valueAt(state, -1);
+    lua_pop(state, 1);
+    if (value.type != LUA_TSTRING && value.type != LUA_TNUMBER) break;
+    charge(state, (value.type == LUA_TNUMBER ? price::numberAsText : 2) +
+                      price::scan(value.stringSize() + separator));
+  }
+  return original(state);
+}
+
+int insertIntoTable(lua_State* state) {
+  const std::int64_t length = lengthOfTable(state);
+  if (lua_gettop(state) == 3) {
+    const std::int64_t place = luaL_checkint(state, 2);
+    // Below 1, each move is a new key.
+    charge(state, atLeastZero(length - place) + 8 * atLeastZero(-place));
+  }
+  return changeTable(state);
+}
+
+int removeFromTable(lua_State* state) {
+  const int length = lengthOfTable(state);
+  const int place = luaL_optint(state, 2, length);
+  if (place >= 1) charge(state, atLeastZero(std::int64_t{length} - place));
+  return changeTable(state);
+}
+
+int isLess(lua_State* state) {
+  charge(state,
+         price::libraryCall + price::compare(std::min(layout::valueAt(state, 1).stringSize(),
+                                                      layout::valueAt(state, 2).stringSize())));
+  lua_pushboolean(state, lua_lessthan(state, 1, 2));
+  return 1;
+}
+
+// With a function to compare, each comparison is metered.
+int sortTable(lua_State* state) {
+  lengthOfTable(state);
+  if (lua_isnoneornil(state, 2)) {
+    lua_settop(state, 1);
+    lua_pushcfunction(state, isLess);
+  }
+  return changeTable(state);
+}
+
+int visitAllSlots(lua_State* state) {
+  charge(state, checkTable(state, 1).slots());
+  return original(state);
+}
+
+int useLength(lua_State* state) {
+  lengthOfTable(state);
+  return original(state);
+}
+
+constexpr auto tableEntries = std::to_array<Entry>({
+    {"concat", joinTable},
+    {"foreach", visitAllSlots},
+    {"foreachi", useLength},
+    {"getn", useLength},
+    {"insert", insertIntoTable},
+    {"maxn", visitAllSlots},
+    {"remove", removeFromTable},
+    {"sort", sortTable},
+});
+
+// pairs() and ipairs() return their upvalue. The globals are on top of the stack.
+void meterIterator(lua_State* state, const char* name, const Entry& entry) {
+  lua_getfield(state, -1, name);
+  lua_getupvalue(state, -1, 1);
+  meterFunction(state, entry);
+  lua_setupvalue(state, -2, 1);
+  lua_pop(state, 1);
+}
+
+}  // namespace
+
+void keepOnly(lua_State* state, std::span<const Entry> entries) {
+  lua_createtable(state, 0, static_cast<int>(entries.size()));
+  for (const Entry& entry : entries) {
+    lua_getfield(state, -2, entry.name);
+    meterFunction(state, entry);
+    lua_setfield(state, -2, entry.name);
+  }
+  lua_replace(state, -2);
+}
+
+void pushLibrary(lua_State* state, lua_CFunction open, std::span<const Entry> entries) {
+  lua_pushcfunction(state, open);
+  lua_call(state, 0, 1);
+  keepOnly(state, entries);
+}
+
+void pushDescription(lua_State* state, int index) {
+  const int type = lua_type(state, index);
+  if (type == LUA_TSTRING || type == LUA_TNUMBER) {
+    lua_pushvalue(state, index);
+    textAt(state, -1);
+  } else if (type == LUA_TNIL) {
+    lua_pushstring(state, "nil");
+  } else if (type == LUA_TBOOLEAN) {
+    lua_pushstring(state, lua_toboolean(state, index) != 0 ? "true" : "false");
+  } else if (type == LUA_TLIGHTUSERDATA) {
+    lua_pushstring(state, "userdata: (nil)");  // cjson.null is the only one
+  } else {
+    charge(state, price::numberAsText);
+    std::array<char, 20> digits = {};
+    const std::uint64_t offset = Meter::of(state).heap().offsetOf(lua_topointer(state, index));
+    std::to_chars(digits.data(), &digits.back(), offset, 16);
+    lua_pushfstring(state, "%s: 0x%s", lua_typename(state, type), digits.data());
+  }
+}
+
+void openLibraries(lua_State* state) {
+  static constexpr Entry nextIndexEntry = {"ipairs"};
+  pushLibrary(state, luaopen_base, basicEntries);
+  meterIterator(state, "pairs", nextEntry);
+  meterIterator(state, "ipairs", nextIndexEntry);
+  lua_getglobal(state, "coroutine");
+  keepOnly(state, coroutineEntries);
+  lua_setfield(state, -2, "coroutine");
+  pushLibrary(state, luaopen_table, tableEntries);
+  lua_setfield(state, -2, "table");
+  pushBitLibrary(state);
+  lua_setfield(state, -2, "bit");
+  pushMathLibrary(state);
+  lua_setfield(state, -2, "math");
+  pushStringLibrary(state);
+  lua_setfield(state, -2, "string");
+  pushJsonLibrary(state);
+  lua_setfield(state, -2, "cjson");
+  pushRedisLibrary(state);
+  lua_setfield(state, -2, "redis");
+  lua_pushstring(state, LUA_VERSION);
+  lua_setfield(state, -2, "_VERSION");
+  lua_pushvalue(state, -1);
+  lua_setfield(state, -2, "_G");
+
+  static constexpr auto metaEntries = std::to_array<Entry>({{"__index", refuseMissingGlobal}});
+  lua_newtable(state);
+  keepOnly(state, metaEntries);
+  lua_setmetatable(state, -2);
+  lua_replace(state, LUA_GLOBALSINDEX);
+}
+
+}  // namespace raft::redis::lua

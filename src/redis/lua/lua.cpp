@@ -1,0 +1,215 @@
+#include "redis/lua/lua.h"
+
+#include <clocale>
+#include <utility>
+
+#include "redis/lua/library.h"
+
+namespace raft::redis::lua {
+namespace {
+
+// A state with the libraries. It is never closed: it owns nothing outside its heap.
+class Interpreter {
+ public:
+  Interpreter() : state_(lua_newstate(allocateUnmetered, &heap_)) {
+    lua_gc(state_, LUA_GCSTOP, 0);
+    checkLayout(state_);
+    openLibraries(state_);
+    heap_.saveImage();
+  }
+
+  Heap& heap() { return heap_; }
+  lua_State* state() const { return state_; }
+
+ private:
+  static void* allocateUnmetered(void* heap, void* block, std::size_t oldSize, std::size_t size) {
+    return size == 0 ? nullptr : static_cast<Heap*>(heap)->resize(block, oldSize, size);
+  }
+
+  Heap heap_;
+  lua_State* state_;
+};
+
+// One use of the interpreter, which leaves it as new. Meanwhile the thread has the locale C, since
+// Lua compares strings, classifies bytes and writes numbers by the locale.
+class Use {
+ public:
+  explicit Use(Interpreter& interpreter) : interpreter_(interpreter) {
+    static const locale_t plain = newlocale(LC_ALL_MASK, "C", nullptr);
+    locale_ = uselocale(plain);
+  }
+  ~Use() {
+    uselocale(locale_);
+    interpreter_.heap().restoreImage();
+  }
+  Use(const Use&) = delete;
+  Use& operator=(const Use&) = delete;
+
+ private:
+  Interpreter& interpreter_;
+  locale_t locale_;
+};
+
+// The compiler walks a list of jumps for each jump that it adds to it.
+std::uint64_t priceOfJumps(std::string_view source) {
+  std::uint64_t jumps = 0;
+  std::size_t begin = 0;
+  for (std::size_t end = 0; end <= source.size(); ++end) {
+    if (end < source.size() && source[end] >= 'a' && source[end] <= 'z') continue;
+    const std::string_view word = source.substr(begin, end - begin);
+    if (word == "or" || word == "and" || word == "elseif" || word == "break") ++jumps;
+    begin = end + 1;
+  }
+  return jumps * jumps / 8;
+}
+
+// Feeds the compiler in small pieces, and charges for each.
+struct SourceReader {
+  std::string_view rest = {};
+  int top = 0;  // of the stack before compiling
+  std::uint64_t pieces = 0;
+
+  static const char* read(lua_State* state, void* reader, std::size_t* size) {
+    SourceReader& self = *static_cast<SourceReader*>(reader);
+    // Lua takes a chunk for bytecode by its first byte.
+    const std::string_view piece = self.pieces > 0 ? self.rest.substr(0, 64) : " ";
+    if (self.pieces > 0) self.rest.remove_prefix(piece.size());
+    // A name is searched in each unfinished function, and each has two slots of the stack.
+    charge(state, piece.size() * static_cast<std::uint64_t>(1 + lua_gettop(state) - self.top));
+    // One of them is the table of its constants, in which each is searched.
+    if (++self.pieces % 64 == 0) {
+      for (int i = self.top + 1; i <= lua_gettop(state); ++i) {
+        if (lua_istable(state, i)) Meter::of(state).chargeCollisions(checkTable(state, i));
+      }
+    }
+    *size = piece.size();
+    return piece.data();
+  }
+};
+
+// Pushes the script as a function, or raises the compiler's error.
+int compile(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  constexpr std::uint64_t priceOfNewState = 200;
+  sandbox.charge(priceOfNewState + price::scan(sandbox.script.source.size()));
+  sandbox.charge(priceOfJumps(sandbox.script.source));
+  SourceReader reader = {.rest = sandbox.script.source, .top = lua_gettop(state)};
+  if (lua_load(state, SourceReader::read, &reader, "@user_script") != 0) return lua_error(state);
+  sandbox.hasCompiled = true;
+  return 0;
+}
+
+void setWords(lua_State* state, const char* name, Args words) {
+  lua_createtable(state, static_cast<int>(words.size()), 0);
+  int index = 0;
+  for (const std::string_view word : words) {
+    pushText(state, word);
+    lua_rawseti(state, -2, ++index);
+  }
+  lua_setglobal(state, name);
+}
+
+// Lua calls it where an error is raised that no pcall awaits.
+int noteErrorLine(lua_State* state) {
+  lua_Debug frame = {};
+  for (int level = 1; level <= 4 && lua_getstack(state, level, &frame) != 0; ++level) {
+    lua_getinfo(state, "l", &frame);
+    if (frame.currentline <= 0) continue;
+    Sandbox::of(state).errorLine = frame.currentline;
+    break;
+  }
+  return 1;
+}
+
+// Writes the error on top of the stack.
+void writeError(lua_State* state, Reply& reply) {
+  const Sandbox& sandbox = Sandbox::of(state);
+  const bool isReply = lua_istable(state, -1);
+  if (!isReply) {
+    pushDescription(state, -1);
+  } else if (pushField(state, -1, "err") != LUA_TSTRING) {
+    lua_pushstring(state, "ERR unknown error");
+  }
+  const std::string_view text = textAt(state, -1);
+  charge(state, price::scan(2 * text.size()));
+  std::string error = (isReply ? "" : "ERR ") + std::string(text);
+  if (sandbox.errorLine > 0) {
+    error.append(" script: ").append(sandbox.script.sha).append(", on @user_script:");
+    error.append(std::to_string(sandbox.errorLine)).append(".");
+  }
+  reply.error(error);
+}
+
+// Leaves the reply in Sandbox::text.
+int compileAndRun(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  sandbox.random = {.seed = sandbox.call.run.random.next()};
+  lua_pushcfunction(state, noteErrorLine);
+  compile(state);
+  setWords(state, "KEYS", sandbox.script.keys);
+  setWords(state, "ARGV", sandbox.script.arguments);
+  const bool hasFailed = lua_pcall(state, 0, 1, -2) != 0;
+  sandbox.charge(1);
+  sandbox.text.clear();
+  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.run.limits.replyBytes);
+  hasFailed ? writeError(state, reply) : popAsReply(state, reply);
+  if (reply.isCut())
+    sandbox.text = "-ERR the script's reply is larger than --max-reply: return less\r\n";
+  return 0;
+}
+
+std::string limitError(Limit passed, const Run& run) {
+  const Limits& limits = run.limits;
+  std::string error = "ERR the script ";
+  if (passed == Limit::Memory) {
+    error += "allocates more than " +
+             std::to_string(std::min(limits.scriptBytes, Heap::mostBytes)) +
+             " bytes: make it smaller, or raise --script-memory.";
+  } else {
+    error += run.scriptInstructions > 0 ? "and those before it in the transaction take" : "takes";
+    error += " more than " + std::to_string(limits.scriptInstructions) +
+             " instructions: make it shorter, or raise --script-instructions.";
+  }
+  return error;
+}
+
+struct Outcome {
+  bool hasCompiled = false;
+  std::optional<std::string> error = {};  // of the compiler or of a limit
+  std::string reply = {};
+};
+
+Outcome inNewState(lua_CFunction job, const Script& script, const Call& call) {
+  const std::uint64_t limit = call.run.limits.scriptInstructions;
+  const std::uint64_t before = call.run.scriptInstructions;
+  if (before >= limit) return {.error = limitError(Limit::Instructions, call.run)};
+  // It holds nothing between scripts, so the stores of a thread can share it.
+  thread_local Interpreter interpreter;
+  const Use use(interpreter);
+  Sandbox sandbox(interpreter.state(), interpreter.heap(), limit - before, script, call);
+  const int status = sandbox.protect(job, nullptr);
+  Outcome outcome = {.hasCompiled = sandbox.hasCompiled, .reply = std::move(sandbox.text)};
+  if (sandbox.passed() != Limit::None) {
+    outcome.error = limitError(sandbox.passed(), call.run);
+    if (sandbox.hasCompiled) outcome.error->append(" Its writes so far remain.");
+  } else if (status != 0) {
+    outcome.error = "ERR Error compiling script (new function): ";
+    outcome.error->append(textAt(interpreter.state(), -1).substr(0, 1024));
+  }
+  call.run.scriptInstructions += sandbox.spent();
+  return outcome;
+}
+
+}  // namespace
+
+std::optional<std::string> check(std::string_view source, const Call& call) {
+  return inNewState(compile, {.source = source}, call).error;
+}
+
+bool run(const Script& script, const Call& call) {
+  const Outcome outcome = inNewState(compileAndRun, script, call);
+  outcome.error ? call.reply.error(*outcome.error) : call.reply.raw(outcome.reply);
+  return outcome.hasCompiled;
+}
+
+}  // namespace raft::redis::lua

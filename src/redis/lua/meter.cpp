@@ -1,0 +1,286 @@
+#include "redis/lua/meter.h"
+
+#include <limits>
+#include <string_view>
+#include <vector>
+
+#include "raft/assert.h"
+
+namespace raft::redis::lua {
+namespace {
+
+using layout::Instruction;
+using layout::Operation;
+using layout::Value;
+
+// Where the chain for the key begins among so many nodes.
+std::uint64_t chainOf(Value key, std::uint64_t nodes) {
+  if (key.type == LUA_TSTRING) return key.string().hash & (nodes - 1);
+  if (key.type == LUA_TBOOLEAN) return key.lowBits() & (nodes - 1);
+  std::uint32_t hash = key.lowBits();
+  if (key.type == LUA_TNUMBER) {
+    const auto high = static_cast<std::uint32_t>(std::bit_cast<std::uint64_t>(key.bits) >> 32);
+    hash = key.number() == 0 ? 0 : hash + high;
+  }
+  return hash % static_cast<std::uint32_t>((nodes - 1) | 1);
+}
+
+// How many keys Lua passes in all while it moves those of the table to so many nodes.
+std::uint64_t collisionsAmong(const layout::Table& table, std::uint64_t nodes) {
+  if (nodes <= 16) return 0;
+  std::vector<std::uint32_t> lengths(nodes);
+  std::uint64_t collisions = 0;
+  for (const layout::Node& node : std::span(table.nodes, table.nodeCount())) {
+    if (node.value.type != LUA_TNIL) collisions += lengths[chainOf(node.key(), nodes)]++;
+  }
+  return collisions;
+}
+
+bool isSameKey(Value a, Value b) {
+  if (a.type != b.type) return false;
+  if (a.type == LUA_TNUMBER) return a.number() == b.number();
+  return a.type == LUA_TBOOLEAN ? a.lowBits() == b.lowBits() : a.bits == b.bits;
+}
+
+// `place` is one that chargeLookup() has returned.
+bool holdsValueAt(const layout::Table& table, std::uint64_t place) {
+  const auto arraySize = static_cast<std::uint64_t>(table.arraySize);
+  if (place < arraySize) return table.array[place].type != LUA_TNIL;
+  return place < table.slots() && table.nodes[place - arraySize].value.type != LUA_TNIL;
+}
+
+// A string in arithmetic is parsed first.
+std::uint64_t priceAsNumber(Value value) {
+  return value.type == LUA_TSTRING ? 12 + price::scan(2 * value.string().size) : 0;
+}
+
+std::uint64_t priceOfJoining(std::span<const Value> values) {
+  std::uint64_t sum = 0;
+  for (const Value value : values) {
+    sum += value.type == LUA_TNUMBER ? price::numberAsText : 2 + price::copy(value.stringSize());
+  }
+  return sum;
+}
+
+// An instruction follows for each upvalue, which is searched among those of the registers.
+std::uint64_t priceOfClosure(const layout::Thread& thread) {
+  std::uint64_t upvalues = 0;
+  while (upvalues < LUAI_MAXUPVALUES &&
+         (thread.next[upvalues].operation() == Operation::Move ||
+          thread.next[upvalues].operation() == Operation::GetUpvalue)) {
+    ++upvalues;
+  }
+  return upvalues * (1 + static_cast<std::uint64_t>(thread.top - thread.registers) / 16);
+}
+
+// What the instruction costs beyond 1, unless it works on a table.
+std::uint64_t extraPrice(const layout::Thread& thread, Instruction instruction) {
+  const Value* a = &thread.registers[instruction.a()];
+  const std::uint32_t b = instruction.b();
+  const std::uint32_t c = instruction.c();
+  const auto slots = [](std::int64_t count) {
+    return price::slots(static_cast<std::uint64_t>(count));
+  };
+  switch (instruction.operation()) {
+    case Operation::Power:
+      return 3 + priceAsNumber(thread.operand(b)) + priceAsNumber(thread.operand(c));
+    case Operation::Add:
+    case Operation::Subtract:
+    case Operation::Multiply:
+    case Operation::Divide:
+    case Operation::Modulo:
+      return priceAsNumber(thread.operand(b)) + priceAsNumber(thread.operand(c));
+    case Operation::Negate: return priceAsNumber(thread.registers[b]);
+    case Operation::BeginFor:
+      return priceAsNumber(a[0]) + priceAsNumber(a[1]) + priceAsNumber(a[2]);
+    case Operation::Concatenate: return priceOfJoining({&thread.registers[b], c - b + 1});
+    case Operation::Less:
+    case Operation::LessOrEqual:
+      return price::compare(
+          std::min(thread.operand(b).stringSize(), thread.operand(c).stringSize()));
+    case Operation::LoadNil: return slots(b - instruction.a());
+    case Operation::Call:
+    case Operation::TailCall:
+    case Operation::SetList: return 1 + slots(b == 0 ? thread.top - a : b + c);
+    case Operation::Return:  // the call has cleared all registers
+      return slots(thread.top - thread.registers);
+    case Operation::Varargs:
+      return slots(b == 0 ? thread.frame->registers - thread.frame->function : b);
+    case Operation::Closure: return priceOfClosure(thread);
+    default: return 0;
+  }
+}
+
+// The field __index or __newindex of a metatable.
+Value metafieldOf(lua_State* state, Meter& meter, const layout::Table& metatable, bool isWrite) {
+  lua_pushstring(state, isWrite ? "__newindex" : "__index");
+  const std::uint64_t place = meter.chargeLookup(metatable, layout::valueAt(state, -1));
+  lua_pop(state, 1);
+  if (place == metatable.slots()) return {nullptr, LUA_TNIL};
+  return metatable.nodes[place - static_cast<std::uint64_t>(metatable.arraySize)].value;
+}
+
+}  // namespace
+
+Meter::Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes)
+    : state_(state),
+      heap_(heap),
+      instructions_(std::min(instructions, mostInstructions - 1)),
+      left_(instructions_),
+      bytes_(std::min(bytes, Heap::mostBytes)) {
+  lua_setallocf(state, allocate, this);
+  lua_sethook(state, beforeInstruction, LUA_MASKCOUNT, 1);
+}
+
+int Meter::protect(lua_CFunction function, void* argument) {
+  if (setjmp(exit_) != 0) return LUA_ERRRUN;
+  return lua_cpcall(state_, function, argument);
+}
+
+void Meter::stop(Limit limit) {
+  if (passed_ == Limit::None) {
+    passed_ = limit;
+    if (!mayJump_) std::ranges::fill(input_, '\0');
+  }
+  left_ = 0;  // so the next charge jumps, if this one may not
+  if (mayJump_) std::longjmp(exit_, 1);
+}
+
+void* Meter::allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize) {
+  if (newSize <= oldSize) return newSize == 0 ? nullptr : block;
+  Meter& self = *static_cast<Meter*>(meter);
+  self.noteNewString();
+  self.needRoom(newSize);
+  // Memory that is touched for the first time is slow.
+  self.spend(1 + 2 * price::copy(newSize));
+  if (block == nullptr && self.growingCount_ > 0) self.chargeGrowth(newSize);
+  void* resized = self.heap_.resize(block, oldSize, newSize);
+  self.newest_ = newSize > sizeof(layout::String) ? resized : nullptr;
+  return resized;
+}
+
+// If the new block holds nodes, Lua has counted all slots of a table, and now moves each key.
+void Meter::chargeGrowth(std::uint64_t bytes) {
+  const std::uint64_t nodes = bytes / sizeof(layout::Node);
+  if (bytes % sizeof(layout::Node) != 0 || !std::has_single_bit(nodes)) return;
+  for (const layout::Table* table : std::span(growing_).first(growingCount_)) {
+    spend(price::slots(table->slots() + nodes) + table->nodeCount());
+    spend(collisionsAmong(*table, nodes));
+  }
+}
+
+void Meter::chargeCollisions(const layout::Table& table) {
+  const std::uint64_t nodes = table.nodeCount();
+  charge(nodes / 2 + collisionsAmong(table, nodes) + collisionsAmong(table, 2 * nodes));
+}
+
+// Lua hashes at most 32 bytes of a string, so similar ones can fill one bucket. The last block is a
+// string exactly if it is the first of the bucket that it names.
+void Meter::noteNewString() {
+  if (newest_ == nullptr) return;
+  const auto* string = static_cast<const layout::String*>(newest_);
+  const layout::Strings& strings = *layout::threadOf(state_).strings;
+  if (strings.buckets[string->hash & (strings.size - 1)] != string) return;
+  std::uint64_t length = 0;
+  for (; string != nullptr; string = string->next) ++length;
+  noteChain(length);
+  spend(length);
+}
+
+std::uint64_t Meter::chargeLookup(const layout::Table& table, Value key) {
+  if (key.type == LUA_TNIL) return table.slots();
+  if (key.type == LUA_TNUMBER && key.number() >= 1 && key.number() <= table.arraySize) {
+    const auto index = static_cast<std::uint64_t>(key.number());
+    if (static_cast<double>(index) == key.number()) return index - 1;
+  }
+  std::uint64_t length = 0;
+  const layout::Node* node = &table.nodes[chainOf(key, table.nodeCount())];
+  for (; node != nullptr && !isSameKey(node->key(), key); node = node->next) ++length;
+  noteChain(length);
+  charge((table.logOfNodes < 14 ? 1 : 4) * (1 + length));  // large tables miss the caches
+  if (node == nullptr) return table.slots();
+  return static_cast<std::uint64_t>(table.arraySize + (node - table.nodes));
+}
+
+// Lua searches by halves. Beyond a full array it first doubles an index until that has no value;
+// and if the index overflows, it counts from 1.
+void Meter::chargeLength(const layout::Table& table) {
+  charge(1);
+  if (table.arraySize > 0 && table.array[table.arraySize - 1].type == LUA_TNIL) return;
+  for (double index = table.arraySize + 1;
+       holdsValueAt(table, chargeLookup(table, Value::of(index))); index *= 2) {
+    if (2 * index > std::numeric_limits<int>::max() - 2) return charge(table.slots());
+    charge(1);
+  }
+}
+
+// Follows __index or __newindex from table to table, as Lua is about to.
+void Meter::chargeIndexing(lua_State* state, Value object, Value key, bool isWrite) {
+  for (std::uint64_t i = 0; i < mostMetatables && object.type == LUA_TTABLE; ++i) {
+    const layout::Table& table = object.table();
+    const std::uint64_t place = chargeLookup(table, key);
+    if (isWrite) {
+      refuseIfReadOnly(state, &table, 0);
+      growing_[i] = &table;
+      growingCount_ = i + 1;
+    }
+    if (table.metatable == nullptr || holdsValueAt(table, place)) return;
+    charge(2);
+    object = metafieldOf(state, *this, *table.metatable, isWrite);
+  }
+}
+
+void Meter::beforeInstruction(lua_State* state, lua_Debug*) {
+  Meter& meter = of(state);
+  const layout::Thread& thread = layout::threadOf(state);
+  const Instruction instruction = thread.next[-1];
+  meter.growingCount_ = 0;
+  meter.charge(1 + extraPrice(thread, instruction));
+  switch (instruction.operation()) {
+    case Operation::GetTable:
+    case Operation::Self:
+      return meter.chargeIndexing(state, thread.registers[instruction.b()],
+                                  thread.operand(instruction.c()), false);
+    case Operation::SetTable:
+      return meter.chargeIndexing(state, thread.registers[instruction.a()],
+                                  thread.operand(instruction.b()), true);
+    case Operation::SetGlobal:
+      return refuseIfReadOnly(state, lua_topointer(state, LUA_GLOBALSINDEX), 0);
+    case Operation::Length:
+      if (const Value value = thread.registers[instruction.b()]; value.type == LUA_TTABLE) {
+        meter.chargeLength(value.table());
+      }
+      return;
+    default: return;
+  }
+}
+
+void refuseIfReadOnly(lua_State* state, const void* table, int level) {
+  if (!Meter::of(state).heap().isInImage(table)) return;
+  luaL_where(state, level);
+  lua_pushstring(state, "Attempt to modify a readonly table");
+  lua_concat(state, 2);
+  lua_error(state);
+}
+
+void checkLayout(lua_State* state) {
+  constexpr std::string_view sample = "return 'five!'";
+  const int top = lua_gettop(state);
+  luaL_loadbuffer(state, sample.data(), sample.size(), "");
+  lua_createtable(state, 3, 4);
+  lua_pushnumber(state, 7);
+  lua_setfield(state, -2, "five!");
+  const layout::Thread& thread = layout::threadOf(state);
+  static constexpr const char* promise = "the Lua library is a plain Lua 5.1";
+  RAFT_ASSERT(thread.top - thread.registers == top + 2, promise);
+  RAFT_ASSERT(thread.frame->registers == thread.registers, promise);
+  RAFT_ASSERT(std::has_single_bit(thread.strings->size), promise);
+  const auto* function = static_cast<const layout::Function*>(lua_topointer(state, -2));
+  const Value key = function->prototype->constants[0];
+  const layout::Table& table = layout::valueAt(state, -1).table();
+  RAFT_ASSERT(key.stringSize() == 5 && table.slots() == 7, promise);
+  RAFT_ASSERT(table.nodes[chainOf(key, 4)].value.number() == 7, promise);
+  lua_settop(state, top);
+}
+
+}  // namespace raft::redis::lua

@@ -1,0 +1,129 @@
+// Counts a script's work and memory, and stops it at its limits.
+//
+// The unit of work is one plain instruction of Lua. Whatever takes more time counts as several. The
+// prices decide which scripts pass, so a changed price changes what stored entries do.
+#pragma once
+#include <algorithm>
+#include <array>
+#include <csetjmp>
+#include <cstdint>
+#include <span>
+
+#include <lua.hpp>
+
+#include "redis/lua/heap.h"
+#include "redis/lua/layout.h"
+
+namespace raft::redis::lua {
+
+namespace price {
+constexpr std::uint64_t copy(std::uint64_t bytes) { return bytes / 64; }
+// To look at each byte.
+constexpr std::uint64_t scan(std::uint64_t bytes) { return bytes / 8; }
+// To move or pass values on the stack or in a table.
+constexpr std::uint64_t slots(std::uint64_t count) { return count / 4; }
+// Lua compares the parts between zero bytes one by one.
+constexpr std::uint64_t compare(std::uint64_t bytes) { return bytes / 2; }
+constexpr std::uint64_t numberAsText = 32;
+constexpr std::uint64_t libraryCall = 3;
+}  // namespace price
+
+enum class Limit : std::uint8_t { None, Instructions, Memory };
+
+class Meter {
+ public:
+  // It becomes the allocator of `state`, which lies in `heap`, and watches its instructions.
+  Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes);
+  Meter(const Meter&) = delete;
+  Meter& operator=(const Meter&) = delete;
+
+  static Meter& of(lua_State* state) {
+    void* meter = nullptr;
+    lua_getallocf(state, &meter);
+    return *static_cast<Meter*>(meter);
+  }
+
+  // Calls `function` as lua_cpcall() does, and returns its status. At a limit, the meter jumps back
+  // here, past every pcall and coroutine, and leaves the state unusable. Lua's errors are jumps as
+  // well. So no function below this one may hold an object with a destructor while it calls Lua or
+  // the meter.
+  int protect(lua_CFunction function, void* argument);
+
+  void charge(std::uint64_t instructions) {
+    mayJump_ = true;
+    spend(instructions);
+  }
+  // Stops unless so many more bytes would fit.
+  void needRoom(std::uint64_t bytes) {
+    if (bytes > room()) stop(Limit::Memory);
+  }
+  // For a function that holds memory of its own: until the next charge(), a limit does not jump.
+  // It fills `input` with zeros, which ends a parser.
+  void holdJumps(std::span<char> input) {
+    mayJump_ = false;
+    input_ = input;
+  }
+
+  // Charges for `#table`.
+  void chargeLength(const layout::Table& table);
+  // Charges for finding the key. Returns its place in the order of next(), or table.slots().
+  std::uint64_t chargeLookup(const layout::Table& table, layout::Value key);
+  // Charges for object[key], with its metatables. A write to a read-only table is an error.
+  void chargeIndexing(lua_State* state, layout::Value object, layout::Value key, bool isWrite);
+  // Charges for the collisions among the table's keys, now and when it has grown.
+  void chargeCollisions(const layout::Table& table);
+  // The table may get a key before the next instruction. If it then grows, that is charged.
+  void expectGrowth(const layout::Table& table) {
+    growing_[0] = &table;
+    growingCount_ = 1;
+  }
+
+  Limit passed() const { return passed_; }
+  std::uint64_t spent() const { return instructions_ - left_; }
+  std::uint64_t room() const { return bytes_ - std::min(bytes_, heap_.used()); }
+  const Heap& heap() const { return heap_; }
+
+ private:
+  static constexpr std::uint64_t mostInstructions = std::uint64_t{1} << 40;
+  static constexpr std::uint64_t mostMetatables = 100;  // that Lua follows for one key
+
+  static void* allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize);
+  static void beforeInstruction(lua_State* state, lua_Debug*);
+
+  void spend(std::uint64_t instructions) {
+    const std::uint64_t cost = std::min(instructions, mostInstructions) * factor_;
+    if (cost > left_) return stop(Limit::Instructions);
+    left_ -= cost;
+  }
+  void stop(Limit limit);
+  void noteChain(std::uint64_t length) { factor_ = std::max(factor_, 1 + length / 16); }
+  void noteNewString();
+  void chargeGrowth(std::uint64_t bytes);
+
+  lua_State* state_;
+  Heap& heap_;
+  std::uint64_t instructions_;
+  std::uint64_t left_;
+  std::uint64_t bytes_;
+  // Keys with equal hashes slow down every search. The longest chain so far raises all prices.
+  std::uint64_t factor_ = 1;
+  std::array<const layout::Table*, mostMetatables> growing_ = {};
+  std::uint64_t growingCount_ = 0;
+  const void* newest_ = nullptr;  // the last block, if it can be a string
+  bool mayJump_ = true;
+  std::span<char> input_ = {};
+  Limit passed_ = Limit::None;
+  std::jmp_buf exit_ = {};
+};
+
+inline void charge(lua_State* state, std::uint64_t instructions) {
+  Meter::of(state).charge(instructions);
+}
+
+// The libraries and the globals are read-only. `level` is that of luaL_where().
+void refuseIfReadOnly(lua_State* state, const void* table, int level);
+
+// Ends the process if the library does not fit lua_layout.h.
+void checkLayout(lua_State* state);
+
+}  // namespace raft::redis::lua

@@ -1,0 +1,199 @@
+// The library `redis`.
+#include <utility>
+
+#include "redis/lua/library.h"
+#include "redis/session.h"
+
+namespace raft::redis::lua {
+namespace {
+
+int raiseReply(lua_State* state, std::string_view error) {
+  pushTagged(state, "err", error);
+  return lua_error(state);
+}
+
+// Fills Sandbox::words with the arguments. Returns an error, or nothing.
+std::string_view readWords(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  sandbox.words.clear();
+  const int count = lua_gettop(state);
+  if (count == 0) return "ERR Please specify at least one argument for this redis lib call";
+  std::uint64_t bytes = 0;
+  for (int i = 1; i <= count; ++i) {
+    if (lua_type(state, i) == LUA_TNUMBER) {
+      std::array<char, 40> buffer = {};
+      sandbox.charge(4);
+      pushText(state, numberText(lua_tonumber(state, i), buffer));
+      lua_replace(state, i);
+    } else if (lua_type(state, i) != LUA_TSTRING) {
+      return "ERR Lua redis lib command arguments must be strings or integers";
+    }
+    bytes += sandbox.words.emplace_back(textAt(state, i)).size();
+  }
+  sandbox.charge(8 + 8 * sandbox.words.size() + 4 * price::copy(bytes));
+  if (bytes <= sandbox.call.run.limits.requestBytes) return {};
+  return "ERR the script's command is larger than --max-request: use smaller values";
+}
+
+// The row for Sandbox::words, or why the script may not call it.
+std::expected<const Command*, std::string_view> allowedCommand(const Sandbox& sandbox) {
+  const auto command = resolve(sandbox.words);
+  if (!command) {
+    return std::unexpected(command.error().starts_with("ERR unknown")
+                               ? "ERR Unknown Redis command called from script"
+                               : "ERR Wrong number of args calling Redis command from script");
+  }
+  const Command& row = **command;
+  if (row.has(Command::NoScript) || std::holds_alternative<Command::Serve>(row.handler)) {
+    return std::unexpected("ERR This Redis command is not allowed from script");
+  }
+  if (row.has(Command::Writes) && sandbox.script.isReadOnly) {
+    return std::unexpected("ERR Write commands are not allowed from read-only scripts.");
+  }
+  return &row;
+}
+
+// Leaves its reply in Sandbox::text.
+void runCommand(Sandbox& sandbox, const Command& command) {
+  const Call& call = sandbox.call;
+  sandbox.text.clear();
+  Reply reply(sandbox.text, sandbox.protocol, sandbox.room());
+  const std::uint64_t workBefore = call.run.work;
+  execute(command, {sandbox.words, reply, call.data, call.run}, sandbox.script.mayGrow);
+  if (reply.isCut()) sandbox.needRoom(sandbox.room() + 1);
+  sandbox.charge(1 + price::copy(call.run.work - workBefore + 2 * sandbox.text.size()));
+  // A script that has begun to write must not fail halfway for the memory limit.
+  if (command.has(Command::Writes) && !sandbox.text.starts_with("-OOM")) {
+    sandbox.script.mayGrow = true;
+  }
+}
+
+template <bool raises>
+int callCommand(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  const std::string_view error = readWords(state);
+  const auto command = error.empty() ? allowedCommand(sandbox) : std::unexpected(error);
+  bool hasFailed = true;
+  if (command) {
+    runCommand(sandbox, **command);
+    std::string_view reply = sandbox.text;
+    hasFailed = reply.starts_with('-');
+    lua_settop(state, 0);
+    pushReply(state, reply);
+  } else {
+    sandbox.charge(32);
+    pushTagged(state, "err", command.error());
+  }
+  return raises && hasFailed ? lua_error(state) : 1;
+}
+
+int hashText(lua_State* state) {
+  if (lua_gettop(state) != 1) return raiseReply(state, "ERR wrong number of arguments");
+  charge(state, 64);
+  const std::string_view text = textAt(state, 1);
+  std::string& hash = Sandbox::of(state).text;
+  hash = sha1Hex(text);
+  pushText(state, hash);
+  return 1;
+}
+
+bool pushErrorUnlessOneString(lua_State* state) {
+  if (lua_gettop(state) == 1 && lua_type(state, 1) == LUA_TSTRING) return false;
+  pushTagged(state, "err", "ERR wrong number or type of arguments");
+  return true;
+}
+
+int makeStatusReply(lua_State* state) {
+  if (!pushErrorUnlessOneString(state)) pushTagged(state, "ok", textAt(state, 1));
+  return 1;
+}
+
+// The first of several words is the error's code. A single word gets the code ERR.
+int makeErrorReply(lua_State* state) {
+  if (pushErrorUnlessOneString(state)) return 1;
+  std::string_view text = lua_tostring(state, 1);
+  if (text.starts_with('-')) text.remove_prefix(1);
+  while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
+  std::string& error = Sandbox::of(state).text;
+  error.assign(text.contains(' ') ? "" : "ERR ").append(text);
+  pushTagged(state, "err", error);
+  return 1;
+}
+
+int setProtocol(lua_State* state) {
+  if (lua_gettop(state) != 1)
+    return raiseReply(state, "ERR redis.setresp() requires one argument.");
+  const lua_Integer version = lua_tointeger(state, 1);
+  if (version != 2 && version != 3) return raiseReply(state, "ERR RESP version must be 2 or 3.");
+  Sandbox::of(state).protocol = version == 2 ? Protocol::Resp2 : Protocol::Resp3;
+  return 0;
+}
+
+// The text is dropped: each member would log it, and again at each restart.
+int checkLog(lua_State* state) {
+  if (lua_gettop(state) < 2) {
+    return raiseReply(state, "ERR redis.log() requires two arguments or more.");
+  }
+  if (lua_isnumber(state, 1) == 0) {
+    return raiseReply(state, "ERR First argument must be a number (log level).");
+  }
+  const lua_Integer level = lua_tointeger(state, 1);
+  return level < 0 || level > 3 ? raiseReply(state, "ERR Invalid debug level.") : 0;
+}
+
+// Every member runs the script, so each write is replicated, whatever these two are told.
+int replicateCommands(lua_State* state) {
+  lua_pushboolean(state, 1);
+  return 1;
+}
+
+int checkReplication(lua_State* state) {
+  if (lua_gettop(state) != 1) {
+    return raiseReply(state, "ERR redis.set_repl() requires one argument.");
+  }
+  const lua_Integer flags = lua_tointeger(state, 1);
+  if (flags >= 0 && flags <= 3) return 0;
+  return raiseReply(
+      state, "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
+}
+
+constexpr auto redisEntries = std::to_array<Entry>({
+    {"call", callCommand<true>, 1, 0},
+    {"error_reply", makeErrorReply},
+    {"log", checkLog, 1, 1},
+    {"pcall", callCommand<false>, 1, 0},
+    {"replicate_commands", replicateCommands},
+    {"set_repl", checkReplication},
+    {"setresp", setProtocol},
+    {"sha1hex", hashText},
+    {"status_reply", makeStatusReply},
+});
+
+constexpr auto redisConstants = std::to_array<std::pair<const char*, int>>({
+    {"LOG_DEBUG", 0},
+    {"LOG_VERBOSE", 1},
+    {"LOG_NOTICE", 2},
+    {"LOG_WARNING", 3},
+    {"REPL_NONE", 0},
+    {"REPL_AOF", 1},
+    {"REPL_SLAVE", 2},
+    {"REPL_REPLICA", 2},
+    {"REPL_ALL", 3},
+    {"REDIS_VERSION_NUM", 0x070206},
+});
+
+}  // namespace
+
+void pushRedisLibrary(lua_State* state) {
+  lua_newtable(state);
+  keepOnly(state, redisEntries);
+  for (const auto& [name, value] : redisConstants) {
+    lua_pushinteger(state, value);
+    lua_setfield(state, -2, name);
+  }
+  static_assert(redisVersion == "7.2.6");
+  lua_pushlstring(state, redisVersion.data(), redisVersion.size());
+  lua_setfield(state, -2, "REDIS_VERSION");
+}
+
+}  // namespace raft::redis::lua

@@ -1,0 +1,217 @@
+// Converts between replies and Lua's values.
+#include <charconv>
+#include <cmath>
+
+#include "redis/lua/library.h"
+
+namespace raft::redis::lua {
+namespace {
+
+// Replaces the value on top of the stack with {[name] = value}.
+void tagTop(lua_State* state, const char* name) {
+  lua_createtable(state, 0, 1);
+  lua_insert(state, -2);
+  lua_setfield(state, -2, name);
+}
+
+void pushAggregate(lua_State* state, char type, std::int64_t size, std::string_view& bytes) {
+  luaL_checkstack(state, 6, "a reply is nested too deeply");
+  lua_createtable(state, type == '*' ? static_cast<int>(size) : 0, 0);
+  for (std::int64_t i = 1; i <= size; ++i) {
+    if (type == '*') lua_pushinteger(state, i);
+    pushReply(state, bytes);
+    if (type == '%') pushReply(state, bytes);
+    if (type == '~') lua_pushboolean(state, 1);
+    lua_rawset(state, -3);
+  }
+  if (type != '*') tagTop(state, type == '%' ? "map" : "set");
+}
+
+// The fraction is dropped. What is out of range becomes the lowest integer, as in Redis on x86.
+std::int64_t truncated(double number) {
+  return std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number)
+                                   : std::numeric_limits<std::int64_t>::min();
+}
+
+class ReplyWriter {
+ public:
+  ReplyWriter(lua_State* state, Reply& reply)
+      : state_(state), sandbox_(Sandbox::of(state)), reply_(reply) {}
+
+  // Writes the value on top of the stack, and pops it.
+  void pop(int depth) {
+    const int below = lua_gettop(state_) - 1;
+    const layout::Value value = layout::valueAt(state_, -1);
+    sandbox_.charge(3 + 4 * price::copy(value.stringSize()));
+    if (depth > mostDepth || lua_checkstack(state_, 8) == 0) {
+      reply_.error("ERR reached lua stack limit");
+    } else if (value.type == LUA_TSTRING) {
+      reply_.bulk(textAt(state_, -1));
+    } else if (value.type == LUA_TNUMBER) {
+      reply_.integer(truncated(value.number()));
+    } else if (value.type == LUA_TBOOLEAN && sandbox_.protocol == Protocol::Resp3) {
+      reply_.boolean(lua_toboolean(state_, -1) != 0);
+    } else if (value.type == LUA_TBOOLEAN && lua_toboolean(state_, -1) != 0) {
+      reply_.integer(1);
+    } else if (value.type != LUA_TTABLE) {
+      reply_.null();
+    } else if (!writeTagged() && !writeVerbatim() && !writeCollection(depth + 1)) {
+      writeArray(depth + 1);
+    }
+    lua_settop(state_, below);
+  }
+
+ private:
+  static constexpr int mostDepth = 500;
+
+  // Pushes the field of the table on top, if it has this type.
+  bool has(const char* name, int type) {
+    if (pushField(state_, -1, name) == type) return true;
+    lua_pop(state_, 1);
+    return false;
+  }
+
+  std::string_view line() {
+    sandbox_.charge(price::scan(2 * textAt(state_, -1).size()));
+    return textAt(state_, -1);
+  }
+
+  bool writeTagged() {
+    if (has("err", LUA_TSTRING)) {
+      reply_.error(line());
+    } else if (has("ok", LUA_TSTRING)) {
+      reply_.status(line());
+    } else if (has("double", LUA_TNUMBER)) {
+      std::array<char, 40> buffer = {};
+      const double number = lua_tonumber(state_, -1);
+      reply_.real(number == 0 && std::signbit(number) ? "-0" : numberText(number, buffer));
+    } else if (has("big_number", LUA_TSTRING)) {
+      const std::string_view text = line();
+      std::string digits(text);
+      std::ranges::replace(digits, '\r', ' ');
+      std::ranges::replace(digits, '\n', ' ');
+      reply_.bigNumber(digits);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  bool writeVerbatim() {
+    const int table = lua_gettop(state_);
+    if (has("verbatim_string", LUA_TTABLE) && pushField(state_, -1, "format") == LUA_TSTRING &&
+        pushField(state_, -2, "string") == LUA_TSTRING) {
+      std::array<char, 3> format = {' ', ' ', ' '};
+      textAt(state_, -2).copy(format.data(), format.size());
+      reply_.verbatim({format.data(), format.size()}, line());
+      return true;
+    }
+    lua_settop(state_, table);
+    return false;
+  }
+
+  bool writeCollection(int depth) {
+    const bool isMap = has("map", LUA_TTABLE);
+    if (!isMap && !has("set", LUA_TTABLE)) return false;
+    sandbox_.charge(2 * layout::valueAt(state_, -1).table().slots());
+    std::uint64_t size = 0;
+    for (lua_pushnil(state_); lua_next(state_, -2) != 0; lua_pop(state_, 1)) ++size;
+    isMap ? reply_.map(size) : reply_.set(size);
+    for (lua_pushnil(state_); lua_next(state_, -2) != 0;) {
+      lua_pushvalue(state_, -2);
+      pop(depth);
+      isMap ? pop(depth) : lua_pop(state_, 1);
+    }
+    return true;
+  }
+
+  // It ends before the first nil.
+  void writeArray(int depth) {
+    int size = 0;
+    for (lua_rawgeti(state_, -1, 1); !lua_isnil(state_, -1); lua_rawgeti(state_, -1, ++size + 1)) {
+      lua_pop(state_, 1);
+      sandbox_.charge(1);
+    }
+    lua_pop(state_, 1);
+    reply_.array(static_cast<std::uint64_t>(size));
+    for (int i = 1; i <= size; ++i) {
+      lua_rawgeti(state_, -1, i);
+      pop(depth);
+    }
+  }
+
+  lua_State* state_;
+  Sandbox& sandbox_;
+  Reply& reply_;
+};
+
+}  // namespace
+
+void pushTagged(lua_State* state, const char* name, std::string_view text) {
+  pushText(state, text);
+  tagTop(state, name);
+}
+
+int pushField(lua_State* state, int table, const char* name) {
+  charge(state, 2);
+  lua_pushstring(state, name);
+  lua_rawget(state, table - 1);
+  return lua_type(state, -1);
+}
+
+void pushReply(lua_State* state, std::string_view& bytes) {
+  charge(state, 2);
+  const char type = bytes[0];
+  const std::string_view line = bytes.substr(1, bytes.find('\r') - 1);
+  bytes.remove_prefix(line.size() + 3);
+  const std::int64_t number = integerOf(line).value_or(0);
+  if (type == '+' || type == '-' || type == '(') {
+    pushTagged(state, type == '+' ? "ok" : type == '-' ? "err" : "big_number", line);
+  } else if (type == ':') {
+    lua_pushnumber(state, static_cast<double>(number));
+  } else if (type == ',') {
+    double real = 0;
+    std::from_chars(line.begin(), line.end(), real);
+    lua_pushnumber(state, real);
+    tagTop(state, "double");
+  } else if (type == '_') {
+    lua_pushnil(state);
+  } else if (type == '#' || number < 0) {
+    lua_pushboolean(state, line == "t" ? 1 : 0);
+  } else if (type == '$' || type == '=') {
+    const std::string_view text = bytes.substr(0, static_cast<std::size_t>(number));
+    bytes.remove_prefix(text.size() + 2);
+    if (type == '$') return pushText(state, text);
+    pushTagged(state, "string", text.substr(4));
+    pushText(state, text.substr(0, 3));
+    lua_setfield(state, -2, "format");
+    tagTop(state, "verbatim_string");
+  } else {
+    pushAggregate(state, type, number, bytes);
+  }
+}
+
+void popAsReply(lua_State* state, Reply& reply) { ReplyWriter(state, reply).pop(0); }
+
+std::string_view numberText(double number, std::array<char, 40>& buffer) {
+  char* const begin = buffer.data();
+  const auto write = [&](auto... what) {
+    return std::string_view(begin, std::to_chars(begin, &buffer.back(), what...).ptr);
+  };
+  if (std::isnan(number)) return "nan";
+  if (std::isinf(number)) return number < 0 ? "-inf" : "inf";
+  if (std::abs(number) <= 0x1p62 && number == std::floor(number)) return write(truncated(number));
+  const std::string_view text = write(number, std::chars_format::scientific);
+  const std::size_t e = text.find('e');
+  const auto digits = std::ranges::count_if(text.substr(0, e), [](char c) { return c >= '0'; });
+  int magnitude = 0;
+  std::from_chars(&text[e + 2], text.end(), magnitude);
+  const auto zeros = (text[e + 1] == '-' ? -magnitude : magnitude) + 1 - digits;
+  if (zeros < 0 && (zeros > -7 || magnitude < 4)) return write(number, std::chars_format::fixed);
+  if (zeros >= 0 && zeros <= 7) {
+    return {begin, std::fill_n(std::remove(begin, begin + e, '.'), zeros, '0')};
+  }
+  return {begin, std::to_chars(begin + e + 2, &buffer.back(), magnitude).ptr};
+}
+
+}  // namespace raft::redis::lua

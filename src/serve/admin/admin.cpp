@@ -1,0 +1,197 @@
+// The subcommand `admin`: it sends RAFT commands to a running member.
+#include "serve/admin/admin.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+#include "serve/flags/settings_file.h"
+#include "serve/flags/subcommand.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr const char* adminFooter = R"(
+Verbs:
+  status            each member's role, term, lag and disk; it needs no majority
+  add HOST:PORT     admit the member with this --peer, which was started with --wait-for-add
+  remove NUMBER     take a member out for good
+  transfer [NUMBER] let that member lead, or any other than the leader
+  backup FILE       save all data, for `raftlab serve --restore FILE`
+
+Examples:
+  raftlab admin status
+  raftlab admin --server db2:7001 --password-file password --tls-ca ca.pem remove 3
+
+More: docs/operating.md.
+Exit codes: 0 done, 1 refused or no leader, 2 a bad flag or no connection, 3 it may still happen.)";
+
+constexpr int exitUnknown = 3;
+// Longer than a member's default --timeout, so that its own answer comes first.
+constexpr Duration adminPatience = std::chrono::seconds(30);
+
+int showStatus(const Admin& admin) {
+  const Result<RespReply> json = admin.ask({"RAFT", "STATUS", "JSON"});
+  const Result<RespReply> shown = json && !admin.json ? admin.ask({"RAFT", "STATUS"}) : json;
+  if (!shown) return admin.fail(shown.error());
+  std::string lines;
+  for (std::string_view rest = shown->text; !rest.empty();) {
+    const std::size_t end = std::min(rest.find('\n'), rest.size());
+    lines += (lines.empty() ? "" : "\n") + text::printable(rest.substr(0, end));
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+  }
+  const auto status = nlohmann::json::parse(json->text, nullptr, false);
+  const bool hasLeader = status.contains("leader") && !status["leader"].is_null();
+  const int code = admin.succeed(lines, lines);
+  return hasLeader ? code : exitFailure;
+}
+
+// A repeated RAFT ADD waits for the same change, and a large state takes many timeouts.
+int addMember(const Admin& admin) {
+  const RespClient::Words command = {"RAFT", "ADD", admin.operands[0]};
+  Result<RespReply> id = admin.ask(command);
+  while (!id && id.error().message.starts_with("The change has begun") && !isAskedToStop()) {
+    complain("The new member does not vote yet. Still waiting; Ctrl-C ends only the wait.");
+    id = admin.ask(command);
+  }
+  if (!id) return admin.fail(id.error());
+  return admin.succeed(fmt::format("{} is member {}, and votes.", command[2], id->text),
+                       fmt::format(R"({{"added":{}}})", id->text));
+}
+
+int removeByNumber(const Admin& admin) {
+  const std::string& id = admin.operands[0];
+  const Result<RespReply> removed = admin.ask({"RAFT", "REMOVE", id});
+  if (!removed) return admin.fail(removed.error());
+  return admin.succeed(fmt::format("Member {} is removed.", id),
+                       fmt::format(R"({{"removed":{}}})", id));
+}
+
+int transferTo(const Admin& admin) {
+  RespClient::Words command = {"RAFT", "TRANSFER"};
+  command.insert(command.end(), admin.operands.begin(), admin.operands.end());
+  const Result<RespReply> leader = admin.ask(command);
+  if (!leader) return admin.fail(leader.error());
+  return admin.succeed(fmt::format("Member {} leads.", leader->text),
+                       fmt::format(R"({{"leader":{}}})", leader->text));
+}
+
+struct Verb {
+  std::string_view name;
+  std::string_view operand;  // in brackets if it is optional
+  int (*run)(const Admin&);
+};
+
+constexpr auto adminVerbs = std::to_array<Verb>({
+    {"status", "", showStatus},
+    {"add", "HOST:PORT", addMember},
+    {"remove", "NUMBER", removeByNumber},
+    {"transfer", "[NUMBER]", transferTo},
+    {"backup", "FILE", saveBackup},
+});
+
+Result<Verb> verbOf(const std::vector<std::string>& words) {
+  std::vector<std::string> names;
+  names.reserve(adminVerbs.size());
+  for (const Verb& verb : adminVerbs) names.emplace_back(verb.name);
+  if (words.empty()) return notDone("`admin` needs one of: " + text::orList(names));
+  const auto* verb = std::ranges::find(adminVerbs, words[0], &Verb::name);
+  if (verb == adminVerbs.end()) {
+    return notDone("`admin` has no verb " + text::quoted(words[0]) +
+                   text::suggestion(words[0], names, "one of: " + text::orList(names)));
+  }
+  const std::size_t most = verb->operand.empty() ? 1 : 2;
+  const std::size_t least = verb->operand.starts_with('[') ? 1 : most;
+  if (words.size() >= least && words.size() <= most) return *verb;
+  return notDone(
+      fmt::format("`{}` takes {}", verb->name, most == 1 ? "nothing more" : verb->operand));
+}
+
+struct AdminFlags {
+  ServerAccess access = {.address = "127.0.0.1:7001"};
+  Tls tls = {};
+  bool json = false;
+  std::vector<std::string> words = {};
+};
+
+// Connects, and shows that the member takes this client's commands.
+Result<std::unique_ptr<RespClient>> connectAsAdmin(const ServerAccess& access) {
+  auto client = RespClient::open(access, adminPatience);
+  const Result<RespReply> pong =
+      client ? (*client)->call({"PING"}, adminPatience) : std::unexpected(client.error());
+  if (pong && !pong->isError()) return client;
+  if (pong && pong->text.starts_with("NOAUTH")) {
+    return notDone(access.address + " needs a password. Give --password-file.");
+  }
+  if (pong) return notDone(access.address + " answers: " + pong->text);
+  if (!pong.error().message.starts_with("No reply")) return notDone(pong.error().message);
+  return notDone(pong.error().message +
+                 " --server must name the --listen of a running member; if that has TLS, give "
+                 "--tls-ca.");
+}
+
+int runAdmin(AdminFlags flags) {
+  const Result<Verb> verb = verbOf(flags.words);
+  if (!verb) return refuseToRun(verb.error().message);
+  const Tls& tls = flags.tls;
+  if (tls.certificate.empty() != tls.key.empty() || (tls.ca.empty() && !tls.key.empty())) {
+    return refuseToRun("a certificate needs all of --tls-certificate, --tls-key and --tls-ca");
+  }
+  if (!tls.ca.empty()) flags.access.tls = tls;
+  catchStopSignals();
+  const auto client = connectAsAdmin(flags.access);
+  const int code =
+      client ? verb->run({**client, {flags.words.begin() + 1, flags.words.end()}, flags.json})
+             : refuseToRun(client.error().message);
+  return code != exitSuccess && isAskedToStop() ? exitInterrupted : code;
+}
+
+}  // namespace
+
+Result<RespReply> Admin::ask(const RespClient::Words& command) const {
+  Result<RespReply> reply = server.call(command, adminPatience);
+  if (!reply || !reply->isError()) return reply;
+  const std::string why = reply->text.substr(reply->text.find(' ') + 1);
+  if (why.starts_with("unknown command")) return notDone("This server has no command RAFT.");
+  return reply->text.starts_with("UNKNOWN") ? unknown(why) : notDone(why);
+}
+
+int Admin::succeed(const std::string& sentence, const std::string& jsonObject) const {
+  const bool isWritten = std::puts((json ? jsonObject : sentence).c_str()) >= 0;
+  return isWritten && std::fflush(stdout) == 0 ? exitSuccess
+                                               : refuseToRun("cannot write the output");
+}
+
+int Admin::fail(const Error& error) const {
+  const bool mayHappen = error.kind == Error::Kind::Unknown;
+  if (json) {
+    const nlohmann::json object = {{"error", error.message}, {"mayHappen", mayHappen}};
+    succeed({}, object.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace));
+  } else {
+    complain(error.message);
+  }
+  return mayHappen ? exitUnknown : exitFailure;
+}
+
+Subcommand adminSubcommand() {
+  const auto flags = std::make_shared<AdminFlags>();
+  Tls& tls = flags->tls;
+  return {
+      .name = "admin",
+      .summary = "Show or change the members of a running cluster, or back it up",
+      .footer = adminFooter,
+      .flags = {memberFlag("server", flags->access.address, "The --listen of any member"),
+                passwordFlag(flags->access.password, "Send the password in this file"),
+                pathFlag("tls-ca", "FILE", tls.ca, "Use TLS, and trust this authority"),
+                pathFlag("tls-certificate", "FILE", tls.certificate, "Show this certificate"),
+                pathFlag("tls-key", "FILE", tls.key, "Its private key"),
+                switchFlag("json", flags->json, "Print one object of JSON, also for a refusal")},
+      .run = [flags] { return runAdmin(*flags); },
+      .operands = &flags->words};
+}
+
+}  // namespace raft::serve

@@ -1,0 +1,63 @@
+#include "serve/admin/folder_text.h"
+
+#include <array>
+#include <cstdio>
+#include <ctime>
+
+#include <fmt/core.h>
+
+#include "serve/flags/subcommand.h"
+#include "text/text.h"
+
+namespace raft::serve {
+
+std::string clusterIdText(std::uint64_t cluster) { return fmt::format("{:016x}", cluster); }
+
+std::string rosterLines(const node::Roster& roster) {
+  const node::Member& self = roster.self;
+  std::string lines = self.id == ServerId{0}
+                          ? fmt::format("Member:      not admitted yet, at {}\n", self.address)
+                          : fmt::format("Member:      {} at {}\n", self.id.value, self.address);
+  if (roster.cluster != 0) {
+    lines += fmt::format("Cluster:     {}{}\n", clusterIdText(roster.cluster),
+                         node::isRefounded(roster.cluster) ? ", from a recovery or a backup" : "");
+  }
+  std::string others;
+  for (const node::Member& member : roster.members) {
+    if (member.id == self.id || member.state == node::Member::State::Removed) continue;
+    others +=
+        fmt::format("{}{} at {}", others.empty() ? "" : ", ", member.id.value, member.address);
+  }
+  return lines + fmt::format("Others:      {}\n", others.empty() ? "none" : others);
+}
+
+std::string logLines(const node::LogSummary& log) {
+  const std::string last =
+      log.lastIndex == Index{0}
+          ? "none"
+          : fmt::format("{}, of term {}", log.lastIndex.value, log.lastTerm.value);
+  return fmt::format("Term:        {}\nLast entry:  {}\n", log.term.value, last);
+}
+
+std::string timeOfBackup(const wal::BackupHeader& header) {
+  const auto seconds = static_cast<std::time_t>(header.milliseconds / 1000);
+  std::tm parts = {};
+  if (::gmtime_r(&seconds, &parts) == nullptr) return "an unknown time";
+  std::array<char, 64> text = {};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
+}
+
+std::string backupSummary(const wal::BackupHeader& header) {
+  return fmt::format("{} of cluster {}, taken at {}", text::counted(header.keys, "key"),
+                     clusterIdText(header.cluster), timeOfBackup(header));
+}
+
+bool writeOutput(const std::string& lines) {
+  if (std::fputs(text::printable(lines).c_str(), stdout) >= 0 && std::fflush(stdout) == 0) {
+    return true;
+  }
+  complain("cannot write the output");
+  return false;
+}
+
+}  // namespace raft::serve

@@ -1,0 +1,275 @@
+// The subcommand `inspect`: it verifies a data folder or a backup, and changes nothing.
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <utility>
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+#include "node/snapshot_stream.h"
+#include "runtime/posix_folder.h"
+#include "serve/admin/backup_on_disk.h"
+#include "serve/admin/folder_text.h"
+#include "serve/admin/status_text.h"
+#include "serve/flags/subcommand.h"
+#include "serve/member/checked_store.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+using InspectJson = nlohmann::ordered_json;
+using FolderVerdict = node::Inspection::Verdict;
+using wal::SurveyedFile;
+
+constexpr const char* inspectFooter = R"(
+Examples:
+  raftlab inspect raftlab-data              the member, its files, and all damage
+  raftlab inspect --json monday.backup      the same for a backup, as one object
+
+More: docs/data-folder.md.
+Exit codes: 0 whole, 1 damaged, or a start refuses it for another reason, 2 neither a data folder
+nor a backup, or it cannot be read.)";
+
+constexpr const char* adviceOnDamage =
+    "Damaged: a start refuses this folder. Do not edit or delete single files. If a majority of "
+    "the members runs, remove this member with `raftlab admin remove`, and let it join with an "
+    "empty folder. Otherwise run `raftlab recover` on the whole folder of another member, or "
+    "restore a backup.";
+
+// What is printed, in both forms.
+struct Findings {
+  InspectJson json = InspectJson::object();
+  std::string lines = {};
+  int code = exitSuccess;
+
+  void addNote(const std::string& sentence) {
+    json["notes"].push_back(sentence);
+    lines += "\n" + text::wrapped(sentence, 100);
+    if (!lines.ends_with('\n')) lines += "\n";
+  }
+  void conclude(const char* verdict, int exitCode, const std::string& sentence) {
+    json["verdict"] = verdict;
+    code = exitCode;
+    addNote(sentence);
+  }
+};
+
+Findings unreadable(const std::string& sentence) {
+  return {{{"verdict", "none"}, {"error", sentence}}, sentence, exitBadInput};
+}
+
+InspectJson numberOrNull(std::optional<std::uint64_t> number) {
+  return number ? InspectJson(*number) : InspectJson();
+}
+
+InspectJson entryOrNull(Index index) {
+  return index == Index{0} ? InspectJson() : InspectJson(index.value);
+}
+
+void listDamage(Findings& out, const std::vector<wal::Damage>& all) {
+  out.json["damage"] = InspectJson::array();
+  if (!all.empty()) out.lines += "\n";
+  for (const wal::Damage& each : all) {
+    out.json["damage"].push_back({{"file", each.file},
+                                  {"offset", numberOrNull(each.offset)},
+                                  {"harmless", each.isHarmless},
+                                  {"message", each.sentence}});
+    out.lines += each.sentence + (each.isHarmless ? " A start does not read it.\n" : "\n");
+  }
+}
+
+std::string contentsOfSegment(const SurveyedFile& file) {
+  std::string said = file.hasCheckpoint ? "a checkpoint, " : "";
+  if (file.last == Index{0}) return said + "no entries";
+  if (file.first == file.last) return said + fmt::format("entry {}", file.last.value);
+  return said + fmt::format("entries {} to {}", file.first.value, file.last.value);
+}
+
+std::string contentsOfFile(const SurveyedFile& file) {
+  using enum SurveyedFile::Kind;
+  if (file.kind == Member) return "who the member is";
+  if (file.kind == Unfinished) return "unfinished; a start does not read it";
+  if (file.kind == Other) return "no file of a member";
+  std::string said = file.kind == Segment
+                         ? contentsOfSegment(file)
+                         : fmt::format("the state up to entry {}", file.last.value);
+  if (!file.isNeeded) return said + "; no longer needed";
+  if (file.tornAt) {
+    said += fmt::format("; a torn tail at offset {}, which a start leaves out", *file.tornAt);
+  }
+  if (file.repairedAt) {
+    said += fmt::format("; a start repairs the last record, at offset {}", *file.repairedAt);
+  }
+  return said;
+}
+
+void listFiles(Findings& out, const std::vector<SurveyedFile>& files) {
+  constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other"};
+  std::size_t width = 0;
+  for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
+  out.lines += fmt::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");
+  for (const SurveyedFile& file : files) {
+    const bool hasSize = file.kind != SurveyedFile::Kind::Other;
+    out.json["files"].push_back({{"name", file.name},
+                                 {"kind", kinds.at(std::to_underlying(file.kind))},
+                                 {"bytes", hasSize ? InspectJson(file.bytes) : InspectJson()},
+                                 {"needed", file.isNeeded},
+                                 {"checkpoint", file.hasCheckpoint},
+                                 {"firstEntry", entryOrNull(file.first)},
+                                 {"lastEntry", entryOrNull(file.last)},
+                                 {"tornAt", numberOrNull(file.tornAt)},
+                                 {"repairedAt", numberOrNull(file.repairedAt)}});
+    std::string name = file.name;
+    std::ranges::replace(name, '\n', '?');
+    out.lines += fmt::format("{:{}}  {:>10}  {}\n", name, width,
+                             hasSize ? sizeInWords(file.bytes) : "", contentsOfFile(file));
+  }
+}
+
+void describeMember(Findings& out, const node::Inspection& found) {
+  for (const char* key : {"member", "address", "cluster", "members", "term", "lastEntry",
+                          "lastEntryTerm", "snapshot"}) {
+    out.json[key] = nullptr;
+  }
+  if (found.member) {
+    const node::Roster& roster = found.member->roster;
+    out.lines += rosterLines(roster);
+    out.json["member"] = roster.self.id.value;
+    out.json["address"] = roster.self.address;
+    out.json["cluster"] = clusterIdText(roster.cluster);
+    out.json["members"] = InspectJson::array();
+    for (const node::Member& each : roster.members) {
+      if (each.state == node::Member::State::Removed) continue;
+      out.json["members"].push_back({{"id", each.id.value}, {"address", each.address}});
+    }
+  }
+  if (!found.log) return;
+  out.lines += logLines(*found.log);
+  out.json["term"] = found.log->term.value;
+  out.json["lastEntry"] = found.log->lastIndex.value;
+  out.json["lastEntryTerm"] = found.log->lastTerm.value;
+  out.json["snapshot"] = entryOrNull(found.log->snapshotIndex);
+}
+
+void concludeOnFolder(Findings& out, const node::Inspection& found, const wal::Folder& folder) {
+  const FolderVerdict verdict = found.verdict();
+  if (verdict == FolderVerdict::Damaged || !found.member) {
+    out.conclude("damaged", exitFailure, adviceOnDamage);
+  } else if (verdict == FolderVerdict::Whole) {
+    out.conclude("whole", exitSuccess, "Whole: a start accepts this folder.");
+  } else {
+    out.conclude(verdict == FolderVerdict::Removed ? "removed" : "unfinished", exitFailure,
+                 "A start refuses " + node::whyNoStart(folder, *found.member));
+  }
+}
+
+Findings inspectFolder(const std::string& path) {
+  const auto folder = runtime::PosixFolder::openUnlocked(path);
+  if (!folder) return unreadable(folder.error());
+  const bool wasInUse = (*folder)->isLockedByAnother();
+  CheckedStore store(!wasInUse);  // a running member needs the machine's memory itself
+  wal::Result<node::Inspection> found = node::inspect(**folder, store);
+  const bool isInUse = wasInUse || (*folder)->isLockedByAnother();
+  if (found && isInUse) found = node::confirmDamage(**folder, store, std::move(*found));
+  if (!found) return unreadable(found.error());
+  for (const wal::Damage& each : found->survey.damage) {
+    if (!each.sentence.ends_with(": Permission denied.")) continue;
+    return unreadable(each.sentence + " Run this as the member's user.");
+  }
+  if (found->verdict() == FolderVerdict::Empty) {
+    return unreadable(path + " is no data folder: it has no member file, log or snapshot.");
+  }
+  Findings out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
+                  fmt::format("Folder:      {}\n", path)};
+  describeMember(out, *found);
+  listFiles(out, found->survey.files);
+  listDamage(out, found->survey.damage);
+  if (isInUse) out.addNote("The folder is in use, so its files may have changed since.");
+  if ((*folder)->isReadOnly()) out.addNote("The folder is read-only here. A member must write it.");
+  if (store.isForeign()) {
+    out.addNote(
+        "Its snapshot is that of another program than raftlab-server. Only that can start.");
+  }
+  concludeOnFolder(out, *found, **folder);
+  return out;
+}
+
+std::vector<std::string> damageOfBackup(const wal::BackupFile& backup, const std::string& path) {
+  machine::MachineOf<redis::Store> store;
+  const wal::Result<bool> isLoaded =
+      node::loadBlocks(*backup.blocks, [&](SnapshotSource& source) { return store.load(source); });
+  if (isLoaded && *isLoaded) return {};
+  if (isLoaded) return {path + " has data that this program cannot read."};
+  std::vector<std::string> all = wal::damagedBlocks(*backup.blocks);
+  return all.empty() ? std::vector{isLoaded.error()} : all;
+}
+
+Findings inspectBackup(const std::string& path) {
+  const wal::Result<BackupPlace> place = BackupPlace::of(path);
+  if (!place) return unreadable(place.error());
+  const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
+  if (!isBackup) return unreadable(isBackup.error());
+  if (!*isBackup) return unreadable(path + " is neither a backup nor a data folder.");
+  Findings out = {{{"path", path}, {"kind", "backup"}}, fmt::format("Backup:      {}\n", path)};
+  const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
+  if (backup) {
+    const wal::BackupHeader& header = backup->header;
+    out.json["cluster"] = clusterIdText(header.cluster);
+    out.json["taken"] = timeOfBackup(header);
+    out.json["keys"] = header.keys;
+    out.json["bytes"] = header.fileBytes();
+    out.lines += fmt::format("Contents:    {}\nSize:        {}\n", backupSummary(header),
+                             sizeInWords(header.fileBytes()));
+  }
+  std::vector<wal::Damage> all;
+  for (std::string& each : backup ? damageOfBackup(*backup, path) : std::vector{backup.error()}) {
+    all.push_back(wal::Damage::of(*place->folder, std::move(each)));
+    all.back().file = place->name;
+  }
+  listDamage(out, all);
+  if (all.empty()) {
+    out.conclude("whole", exitSuccess, "Whole: `raftlab serve --restore` accepts this file.");
+  } else {
+    out.conclude("damaged", exitFailure, "Damaged: a restore refuses this file. Use another copy.");
+  }
+  return out;
+}
+
+Findings inspectPath(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::file_status status = std::filesystem::status(path, error);
+  if (is_regular_file(status)) return inspectBackup(path);
+  if (status.type() != std::filesystem::file_type::not_found) return inspectFolder(path);
+  return unreadable(text::quoted(path) + " does not exist. Name a member's --data, or a backup.");
+}
+
+struct InspectFlags {
+  bool json = false;
+  std::vector<std::string> paths = {};
+};
+
+int runInspect(const InspectFlags& flags) {
+  if (flags.paths.size() != 1) return refuseToRun("`inspect` takes one data folder or backup file");
+  const Findings found = inspectPath(flags.paths[0]);
+  if (!flags.json && found.code == exitBadInput) return refuseToRun(found.lines);
+  const std::string output =
+      flags.json ? found.json.dump(-1, ' ', true, InspectJson::error_handler_t::replace) + "\n"
+                 : found.lines;
+  return writeOutput(output) ? found.code : exitBadInput;
+}
+
+}  // namespace
+
+Subcommand inspectSubcommand() {
+  const auto flags = std::make_shared<InspectFlags>();
+  return {.name = "inspect",
+          .summary = "Verify a data folder or a backup, without changing it",
+          .footer = inspectFooter,
+          .flags = {switchFlag("json", flags->json, "Print one object of JSON")},
+          .run = [flags] { return runInspect(*flags); },
+          .operands = &flags->paths};
+}
+
+}  // namespace raft::serve

@@ -1,0 +1,140 @@
+// The subcommand `recover`: it makes the folder of a survivor a new cluster of one.
+#include <array>
+#include <cstdio>
+#include <filesystem>
+#include <utility>
+
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "node/rescue.h"
+#include "redis/protocol/words.h"
+#include "runtime/posix_folder.h"
+#include "serve/admin/backup_on_disk.h"
+#include "serve/admin/folder_text.h"
+#include "serve/flags/subcommand.h"
+#include "serve/member/checked_store.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr const char* recoverFooter = R"(
+Use it only if a majority of the members is lost for good. Stop all that are left, and compare them.
+
+Examples:
+  raftlab inspect raftlab-data              at each survivor
+  raftlab recover --data raftlab-data       at the one with the newest last entry
+
+More: docs/operating.md.
+Exit codes: 0 recovered, 1 declined, damaged or failed, 2 a bad flag, no data folder, a folder in
+use, or neither a terminal nor --yes.)";
+
+constexpr const char* whatRecoveryRisks = R"(
+This makes the folder a new cluster of one, with a new id. It cannot be undone.
+- Writes that only the other members had are lost, even if they were acknowledged.
+- All entries of this log take effect, even those that were never acknowledged.
+- The other members can never join with their folders. Stop them first: if a majority of them
+  returns, it continues as the old cluster, with other data.
+
+If the others can return, start them instead: that loses nothing. If several members survive, run
+`raftlab inspect` on each. The best is the one whose last entry has the highest term and, among
+those, the highest number (§5.4.1).
+
+)";
+
+struct RecoverFlags {
+  std::string data = {};
+  bool yes = false;
+};
+
+// Locks the folder, and creates none.
+wal::Result<std::unique_ptr<runtime::PosixFolder>> openSurvivor(const std::string& path) {
+  auto folder = runtime::PosixFolder::openUnlocked(path);
+  if (!folder) return folder;
+  if ((*folder)->isLockedByAnother()) {
+    return std::unexpected(path + " is in use. Stop its member first. Nothing was changed.");
+  }
+  if ((*folder)->isReadOnly())
+    return std::unexpected(path + " is read-only. Recover a copy of it.");
+  // The new files are for their owner alone, so the member could not read those of another user.
+  struct stat member = {};
+  if (::stat((*folder)->pathOf("member").c_str(), &member) == 0 && member.st_uid != ::geteuid()) {
+    return std::unexpected(fmt::format(
+        "{0} belongs to user {1}. Run this as that user, or chown it (docs/operating.md).", path,
+        member.st_uid));
+  }
+  return runtime::PosixFolder::open(path);
+}
+
+bool answersYes() {
+  if (!writeOutput("Type yes to recover from this folder: ")) return false;
+  std::array<char, 256> line = {};
+  const bool hasLine = std::fgets(line.data(), line.size(), stdin) != nullptr;
+  return hasLine && redis::is(text::trimmed(line.data()), "yes");
+}
+
+int failToRecover(const std::string& sentence) {
+  complain(sentence);
+  return exitFailure;
+}
+
+int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
+                  std::uint64_t keys) {
+  const node::Member self = survivor.roster.self;
+  const bool isRemoved = self.state == node::Member::State::Removed;
+  const std::string summary = fmt::format(
+      "Folder:      {}\n{}{}Keys:        {}\n{}{}", flags.data, rosterLines(survivor.roster),
+      logLines(node::LogSummary::of(survivor.log.state())), keys,
+      isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
+      whatRecoveryRisks);
+  if (!writeOutput(summary)) return exitBadInput;
+  if (!flags.yes && ::isatty(STDIN_FILENO) == 0) {
+    return refuseToRun(
+        "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
+  }
+  if (!flags.yes && !answersYes()) return failToRecover("Nothing was changed.");
+  const auto cluster = node::recoverAlone(folder, std::move(survivor), drawSeed());
+  if (!cluster) return failToRecover(cluster.error() + " Run `raftlab recover` again.");
+  writeOutput(
+      fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
+                  "Start it as before. Then start each new member with an empty folder, and with\n"
+                  "--join {} in place of --cluster.\n",
+                  self.id.value, clusterIdText(*cluster), self.address));
+  return exitSuccess;
+}
+
+int runRecover(const RecoverFlags& flags) {
+  if (flags.data.empty()) return refuseToRun("`recover` needs --data, the folder of a survivor");
+  const auto folder = openSurvivor(flags.data);
+  if (!folder) return refuseToRun(folder.error());
+  if (const auto file = node::readRosterFile(**folder); file && !*file) {
+    return refuseToRun(flags.data + " is no data folder: it has no member file, log or snapshot.");
+  }
+  CheckedStore store;
+  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store);
+  if (!survivor) {
+    return failToRecover(survivor.error() +
+                         " Nothing was changed. Recover another survivor, or restore a backup.");
+  }
+  if (store.isForeign()) {
+    return refuseToRun(
+        flags.data + " has the data of another program than raftlab-server. Nothing was changed.");
+  }
+  return askAndRecover(flags, **folder, std::move(*survivor), store.keys());
+}
+
+}  // namespace
+
+Subcommand recoverSubcommand() {
+  const auto flags = std::make_shared<RecoverFlags>();
+  return {.name = "recover",
+          .summary = "After a lost majority, make a survivor's folder a new cluster",
+          .footer = recoverFooter,
+          .flags = {pathFlag("data", "DIR", flags->data, "The folder of a stopped member"),
+                    switchFlag("yes", flags->yes, "Do not ask")},
+          .run = [flags] { return runRecover(*flags); }};
+}
+
+}  // namespace raft::serve

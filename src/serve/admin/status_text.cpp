@@ -1,0 +1,127 @@
+#include "serve/admin/status_text.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+using StatusRow = std::array<std::string, 7>;
+
+std::string clusterName(const Status& status) { return fmt::format("{:016x}", status.cluster); }
+
+StatusRow statusRowOf(const MemberStatus& member) {
+  StatusRow row = {std::to_string(member.id.value),
+                   text::printable(member.address),
+                   member.answers ? "answers" : "no answer",
+                   "-",
+                   member.lag ? std::to_string(*member.lag) : "-",
+                   "-",
+                   "-"};
+  if (const std::optional<MemberReport>& report = member.report) {
+    row[2] =
+        member.isVoter || report->role == RoleName::Leader ? roleWord(report->role) : "learner";
+    row[3] = std::to_string(report->term.value);
+    row[5] = sizeInWords(report->diskBytes);
+    row[6] = sizeInWords(report->freeBytes);
+  }
+  return row;
+}
+
+std::string tableOfMembers(const std::vector<MemberStatus>& members) {
+  std::vector<StatusRow> rows = {{"member", "address", "role", "term", "lag", "disk", "free"}};
+  for (const MemberStatus& member : members) rows.push_back(statusRowOf(member));
+  std::array<std::size_t, std::tuple_size_v<StatusRow>> widths = {};
+  for (const StatusRow& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+  }
+  std::string table;
+  for (const StatusRow& row : rows) {
+    for (std::size_t i = 0; i + 1 < row.size(); ++i) {
+      table += fmt::format("{:<{}}  ", row[i], widths[i]);
+    }
+    table += row.back() + "\n";
+  }
+  return table;
+}
+
+nlohmann::ordered_json jsonOfMember(const MemberStatus& member) {
+  nlohmann::ordered_json json = {{"id", member.id.value},
+                                 {"address", member.address},
+                                 {"voter", member.isVoter},
+                                 {"answers", member.answers}};
+  for (const char* key : {"role", "term", "lag", "applied", "diskBytes", "freeBytes", "problem"}) {
+    json[key] = nullptr;
+  }
+  if (member.lag) json["lag"] = *member.lag;
+  if (const std::optional<MemberReport>& report = member.report) {
+    json["role"] = roleWord(report->role);
+    json["term"] = report->term.value;
+    json["applied"] = report->lastApplied.value;
+    json["diskBytes"] = report->diskBytes;
+    json["freeBytes"] = report->freeBytes;
+    if (!report->problem.empty()) json["problem"] = report->problem;
+  }
+  return json;
+}
+
+}  // namespace
+
+std::string statusAsText(const Status& status) {
+  if (status.members.empty()) return text::printable(status.problem) + "\n";
+  std::string out =
+      fmt::format("This is member {} of cluster {}.", status.id.value, clusterName(status));
+  if (const std::optional<ServerId> leader = answeringLeader(status)) {
+    out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
+  }
+  if (!status.problem.empty()) out += "\n" + text::printable(status.problem);
+  out += "\n\n" + tableOfMembers(status.members);
+  for (const MemberStatus& member : status.members) {
+    if (!member.report || member.report->problem.empty()) continue;
+    if (member.report->problem == status.problem) continue;
+    out += fmt::format("Member {} says: {}\n", member.id.value,
+                       text::printable(member.report->problem));
+  }
+  return out;
+}
+
+std::string statusAsJson(const Status& status) {
+  nlohmann::ordered_json json = {{"cluster", clusterName(status)},
+                                 {"id", status.id.value},
+                                 {"term", status.term.value},
+                                 {"leader", nullptr},
+                                 {"problem", nullptr},
+                                 {"members", nlohmann::ordered_json::array()}};
+  if (const auto leader = answeringLeader(status)) json["leader"] = leader->value;
+  if (!status.problem.empty()) json["problem"] = status.problem;
+  for (const MemberStatus& member : status.members) json["members"].push_back(jsonOfMember(member));
+  return json.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+std::optional<ServerId> answeringLeader(const Status& status) {
+  const auto isSilent = [&](const MemberStatus& each) {
+    return each.id == status.leader && !each.answers;
+  };
+  return std::ranges::any_of(status.members, isSilent) ? std::nullopt : status.leader;
+}
+
+const char* roleWord(RoleName role) {
+  if (role == RoleName::Leader) return "leader";
+  return role == RoleName::Follower ? "follower" : "candidate";
+}
+
+std::string sizeInWords(std::uint64_t bytes) {
+  constexpr std::array units = {"KiB", "MiB", "GiB", "TiB"};
+  if (bytes < 1024) return fmt::format("{} B", bytes);
+  double size = static_cast<double>(bytes) / 1024;
+  std::size_t unit = 0;
+  for (; size >= 1024 && unit + 1 < units.size(); ++unit) size /= 1024;
+  return fmt::format("{:.1f} {}", size, units.at(unit));
+}
+
+}  // namespace raft::serve

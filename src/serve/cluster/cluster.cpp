@@ -1,0 +1,290 @@
+// The subcommand `cluster`: members as processes of this machine, their story, and typed commands.
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <sstream>
+#include <utility>
+
+#include <fmt/core.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include "raft/quorum.h"
+#include "serve/cluster/member_process.h"
+#include "serve/cluster/plan.h"
+#include "serve/cluster/ports.h"
+#include "serve/cluster/story.h"
+#include "serve/flags/subcommand.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr const char* clusterFooter = R"(
+Examples:
+  raftlab cluster                           three members, for clients at ports 7001 to 7003
+  raftlab cluster --servers 5 --port 9001 --data five
+  RAFTLAB_ELECTION_TIMEOUT=3s raftlab cluster
+
+While it runs, type `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all members, and the data
+stays. The next start finds it, with its --servers and --port. Members reach each other 1000 ports
+above those for clients, or 1000 below if there is no room. They take the variables of `serve`.
+Each shows a page and metrics 100 ports above its port for clients, or at a free port if that one is
+taken. More: docs/server.md.
+Exit codes: 0 stopped, 1 the members have failed, 2 a bad flag, folder or port, 130 ended by a
+second signal.)";
+
+constexpr const char* typedCommands = "`kill N`, `start N`, `status` or `quit`";
+
+// A job in the background must leave the terminal's input to its shell.
+bool isInBackground() {
+  const pid_t foreground = ::tcgetpgrp(STDIN_FILENO);
+  return foreground > 0 && foreground != ::getpgrp();
+}
+
+// "leader in term 2, committed up to entry 5".
+std::string roleAt(std::uint64_t port) {
+  const std::string info = askForRaftInfo(port);
+  const auto field = [&](const std::string& name) {
+    const std::size_t at = info.find("raft_" + name + ":");
+    if (at == std::string::npos) return std::string();
+    const std::size_t begin = info.find(':', at) + 1;
+    return text::printable(info.substr(begin, info.find('\r', begin) - begin));
+  };
+  if (field("role").empty()) return info.empty() ? "runs, but does not answer" : "runs";
+  return fmt::format("{} in term {}, committed up to entry {}", field("role"), field("term"),
+                     field("commit_index"));
+}
+
+class LocalCluster {
+ public:
+  LocalCluster(ClusterPlan plan, std::string data)
+      : plan_(std::move(plan)), data_(std::move(data)) {
+    for (const PlannedMember& planned : plan_.members) {
+      members_.push_back({.number = members_.size() + 1, .planned = planned});
+    }
+  }
+
+  int run() {
+    for (Slot& member : members_) start(member);
+    const auto isStarting = [](const Slot& each) { return each.isAlive() && !each.hasListened; };
+    while (!isAskedToStop() && std::ranges::any_of(members_, isStarting)) awaitNews(-1);
+    if (!isAskedToStop() && !isAnyAlive()) {
+      writeError(story_.take());
+      return refuseToRun("no member has started");
+    }
+    show(introduction());
+    hasBegun_ = true;
+    while (!isAskedToStop() && !isToQuit_) {
+      show(story_.take());
+      if (!isAnyAlive() && input_.descriptor() < 0) {
+        complain("no member runs any more");
+        return exitFailure;
+      }
+      const bool readsInput = !isInBackground();
+      awaitNews(readsInput ? input_.descriptor() : -1);
+      if (!readsInput || isInBackground()) continue;
+      for (const std::string& line : input_.read()) obey(line);
+    }
+    return stopAll();
+  }
+
+ private:
+  using State = MemberProcess::State;
+  struct Slot {
+    std::uint64_t number;
+    PlannedMember planned;
+    std::unique_ptr<MemberProcess> process = {};
+    State told = State::Ended;  // what the story has said of it
+    bool hasListened = false;
+    std::uint64_t httpPort = 0;
+    bool isAlive() const { return told != State::Ended; }
+  };
+
+  bool isAnyAlive() const { return std::ranges::any_of(members_, &Slot::isAlive); }
+
+  // Without a reader, as after `| head`, the cluster stops.
+  void show(const std::string& lines) {
+    if (std::fputs(lines.c_str(), stdout) < 0 || std::fflush(stdout) != 0) isToQuit_ = true;
+  }
+
+  static std::string rowOf(const Slot& member) {
+    const std::string process =
+        member.isAlive() ? fmt::format("process {}", member.process->pid()) : "down";
+    return fmt::format("  member {}  port {}  {}", member.number, member.planned.port, process);
+  }
+
+  static std::string pageOf(const Slot& member) {
+    return "http://" + loopbackAt(member.httpPort) + "/";
+  }
+
+  std::string introduction() const {
+    std::string out =
+        fmt::format("A cluster of {} on 127.0.0.1, with {} data in {}:\n", members_.size(),
+                    plan_.hasOldData ? "the earlier" : "its", text::printable(data_));
+    for (const Slot& member : members_) out += rowOf(member) + "\n";
+    std::string pages;
+    for (const Slot& member : members_) pages += pageOf(member) + " ";
+    out += "Watch it in a browser, at any member:\n" + text::wrapped(pages, 80, 2);
+    return out + fmt::format(
+                     "In another terminal, try: redis-cli -p {} set x 10\n"
+                     "Here, type {}. Ctrl-C stops all; the data stays.\n\n",
+                     members_[members_.size() / 2].planned.port, typedCommands);
+  }
+
+  void start(Slot& member) {
+    const std::uint64_t before =
+        std::exchange(member.httpPort, freeHttpPortFor(member.planned.port));
+    std::vector<std::string> flags = member.planned.flags;
+    flags.insert(flags.end(), {"--http", loopbackAt(member.httpPort), "--log-format", "text"});
+    Result<std::unique_ptr<MemberProcess>> process = MemberProcess::start(flags);
+    if (!process)
+      return story_.add(fmt::format("Member {}: {}", member.number, process.error().message));
+    member.process = std::move(*process);
+    member.told = State::Running;
+    member.hasListened = false;
+    if (!hasBegun_) return;
+    story_.add(fmt::format("Member {} is process {} now.", member.number, member.process->pid()));
+    if (member.httpPort == before) return;
+    story_.add(fmt::format("Member {} has its page at {} now.", member.number, pageOf(member)));
+  }
+
+  // Waits for the members, for that descriptor, or for a signal. A pause wakes nobody.
+  void awaitNews(int input) {
+    constexpr int millisecondsBetweenLooks = 100;
+    std::vector<pollfd> all = {{input, POLLIN, 0}};
+    for (const Slot& member : members_) {
+      if (member.isAlive()) all.push_back({member.process->descriptor(), POLLIN, 0});
+    }
+    ::poll(all.data(), all.size(), millisecondsBetweenLooks);
+    collectNews();
+  }
+
+  // A member logs before it sends. So after a round without lines, the story has the cause of each
+  // of its lines.
+  void collectNews() {
+    constexpr int mostRounds = 100;
+    for (int round = 0; round < mostRounds && readLogs();) ++round;
+    for (Slot& member : members_) {
+      if (member.isAlive() && member.process->state() != member.told) tellState(member);
+    }
+  }
+
+  bool readLogs() {
+    bool hasRead = false;
+    for (Slot& member : members_) {
+      if (!member.isAlive()) continue;
+      for (const LogLine& line : member.process->update()) {
+        member.hasListened = member.hasListened || line.sentence.starts_with(listeningSentence);
+        story_.addLine(member.number, line);
+        hasRead = true;
+      }
+    }
+    return hasRead;
+  }
+
+  void tellState(Slot& member) {
+    const MemberProcess& process = *member.process;
+    member.told = process.state();
+    const std::string name = fmt::format("Member {} (process {})", member.number, process.pid());
+    if (member.told == State::Running) return story_.add(name + " resumes.");
+    if (member.told == State::Paused) return story_.add(name + " pauses.");
+    const std::string how =
+        process.endSignal() != 0  ? fmt::format("crashes, by signal {}", process.endSignal())
+        : process.exitCode() != 0 ? fmt::format("fails, with exit code {}", process.exitCode())
+                                  : "stops";
+    story_.addEnd(member.number,
+                  fmt::format("{} {}. To restart it, type `start {}`.", name, how, member.number));
+    const auto alive = static_cast<std::uint32_t>(std::ranges::count_if(members_, &Slot::isAlive));
+    const std::uint32_t needed = majority(static_cast<std::uint32_t>(members_.size()));
+    if (alive + 1 != needed) return;
+    story_.add(
+        fmt::format("That leaves {} of {}, and a majority is {}. Commands fail until more "
+                    "members run.",
+                    alive, members_.size(), needed));
+  }
+
+  void obey(const std::string& line) {
+    std::istringstream words(line);
+    std::string verb;
+    std::string rest;
+    if (isToQuit_ || !(words >> verb)) return;
+    std::getline(words, rest);
+    show(story_.take());
+    if (verb == "quit" || verb == "exit") {
+      isToQuit_ = true;
+    } else if (verb == "status") {
+      for (const Slot& member : members_) show(statusOf(member));
+    } else if (verb == "kill" || verb == "start") {
+      const std::uint64_t number = text::parseCount(text::trimmed(rest)).value_or(0);
+      if (number == 0 || number > members_.size()) {
+        return show(fmt::format("`{}` needs the number of a member, from 1 to {}.\n", verb,
+                                members_.size()));
+      }
+      verb == "kill" ? kill(members_[number - 1]) : restart(members_[number - 1]);
+    } else {
+      show(fmt::format("Type {}. Commands of Redis go to a client, such as redis-cli -p {}.\n",
+                       typedCommands, members_[0].planned.port));
+    }
+  }
+
+  static std::string statusOf(const Slot& member) {
+    if (!member.isAlive()) return rowOf(member) + "\n";
+    const bool isPaused = member.told == State::Paused;
+    return rowOf(member) + "  " + (isPaused ? "paused" : roleAt(member.planned.port)) + "\n";
+  }
+
+  void kill(Slot& member) {
+    if (!member.isAlive()) return show(fmt::format("Member {} is down already.\n", member.number));
+    member.process->kill();
+    while (member.isAlive()) awaitNews(-1);
+  }
+
+  void restart(Slot& member) {
+    if (member.isAlive()) return show(fmt::format("Member {} runs already.\n", member.number));
+    start(member);
+  }
+
+  // The elections of members that stop are no news, but a failure is.
+  int stopAll() {
+    show(story_.take());
+    std::erase_if(members_, [](const Slot& each) { return !each.isAlive(); });
+    for (const Slot& member : members_) member.process->askToStop();
+    while (isAnyAlive()) awaitNews(-1);
+    const bool hasFailed = std::ranges::any_of(members_, [](const Slot& each) {
+      const int signal = each.process->endSignal();  // SIGTERM: it had no handler yet
+      return signal != 0 ? signal != SIGTERM : each.process->exitCode() != exitSuccess;
+    });
+    if (hasFailed) show(story_.take());
+    show(
+        fmt::format("\nAll members have stopped. The data stays in {}.\n", text::printable(data_)));
+    return hasFailed ? exitFailure : exitSuccess;
+  }
+
+  const ClusterPlan plan_;
+  const std::string data_;
+  std::vector<Slot> members_;
+  ClusterStory story_;
+  LineReader input_{STDIN_FILENO};
+  bool hasBegun_ = false;
+  bool isToQuit_ = false;
+};
+
+}  // namespace
+
+Subcommand clusterSubcommand() {
+  const auto wish = std::make_shared<ClusterWish>();
+  const auto run = [wish] {
+    catchStopSignals();
+    Result<ClusterPlan> plan = planCluster(*wish);
+    if (!plan) return refuseToRun(plan.error().message);
+    return LocalCluster(std::move(*plan), wish->data).run();
+  };
+  return {.name = "cluster",
+          .summary = "Run a whole cluster on this machine, and tell its story",
+          .footer = clusterFooter,
+          .flags = clusterFlags(*wish),
+          .run = run};
+}
+
+}  // namespace raft::serve

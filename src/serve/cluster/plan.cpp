@@ -1,0 +1,206 @@
+#include "serve/cluster/plan.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include <arpa/inet.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "node/words.h"
+#include "serve/cluster/ports.h"
+#include "serve/flags/settings_file.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr std::uint64_t mostLocalServers = 25;
+// A settings file with the keys `servers` and `port`.
+constexpr const char* planFile = "cluster.conf";
+
+class LoopbackSocket {
+ public:
+  explicit LoopbackSocket(std::uint64_t port) {
+    address_.sin_family = AF_INET;
+    address_.sin_port = htons(static_cast<std::uint16_t>(port));
+    address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  }
+  LoopbackSocket(const LoopbackSocket&) = delete;
+  LoopbackSocket& operator=(const LoopbackSocket&) = delete;
+  ~LoopbackSocket() { ::close(socket_); }
+
+  // Returns 0, or the error.
+  int bind() {
+    const int yes = 1;
+    ::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+    return ::bind(socket_, address(), sizeof address_) == 0 ? 0 : errno;
+  }
+
+  // After bind().
+  std::uint64_t port() {
+    socklen_t size = sizeof address_;
+    ::getsockname(socket_, reinterpret_cast<sockaddr*>(&address_), &size);
+    return ntohs(address_.sin_port);
+  }
+
+  // Returns what arrives until the other side closes, or is silent for a second.
+  std::string ask(std::string_view request) {
+    const timeval patience = {.tv_sec = 1, .tv_usec = 0};
+    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    if (::connect(socket_, address(), sizeof address_) != 0) return {};
+    ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
+    std::string reply(std::size_t{64} << 10, '\0');
+    reply.resize(std::max<ssize_t>(::recv(socket_, reply.data(), reply.size(), MSG_WAITALL), 0));
+    return reply;
+  }
+
+ private:
+  const sockaddr* address() const { return reinterpret_cast<const sockaddr*>(&address_); }
+
+  const int socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  sockaddr_in address_ = {};
+};
+
+Flag optionalCountFlag(std::string name, std::optional<std::uint64_t>& out, std::uint64_t usual,
+                       std::uint64_t most, const std::string& help) {
+  const auto value = std::make_shared<std::uint64_t>(usual);
+  Flag flag = countFlag(std::move(name), *value, {1, most}, help);
+  flag.set = [&out, value, set = flag.set](const std::string& given) {
+    Result<> result = set(given);
+    out = *value;
+    return result;
+  };
+  return flag;
+}
+
+std::string memberFolder(const std::string& data, std::uint64_t number) {
+  return std::filesystem::path(data) / node::words("member-", number);
+}
+
+// The servers and the port of the last start, if there was one.
+Result<ClusterWish> lastWishIn(const std::string& data) {
+  const std::filesystem::path folder = data;
+  ClusterWish last;
+  std::error_code ignored;  // opening the folder reports it
+  if (std::filesystem::is_regular_file(folder / "member", ignored)) {
+    return notDone("'" + data + "' is the folder of one member. Start that with `raftlab serve`, " +
+                   "or name another folder with --data.");
+  }
+  const std::string path = folder / planFile;
+  if (std::filesystem::exists(path, ignored)) {
+    const std::vector<Flag> flags = clusterFlags(last);
+    GivenValues values;
+    Result<> result = addSettingsFile({path, "--data"}, flags, values);
+    if (result) result = setFlags(flags, values);
+    if (!result) return std::unexpected(result.error());
+  }
+  if (!last.servers && std::filesystem::exists(memberFolder(data, 1), ignored)) {
+    return notDone("'" + data + "' has members, but '" + path + "' does not say how many. Write " +
+                   "a line such as `servers = 3` there, or name another folder with --data.");
+  }
+  return last;
+}
+
+Result<> checkPortsAreFree(std::uint64_t first, std::uint64_t servers) {
+  if (first + servers - 1 > highestPort) {
+    return notDone(node::words("--port: ", servers, " members need the ports ", first, " to ",
+                               first + servers - 1, ", and the highest port is ", highestPort,
+                               "."));
+  }
+  for (std::uint64_t port = first; port < first + servers; ++port) {
+    for (const std::uint64_t each : {port, peerPortFor(port)}) {
+      const int error = LoopbackSocket(each).bind();
+      if (error == 0) continue;
+      const std::string use =
+          each == port ? "" : node::words(", where members reach the one of port ", port);
+      const char* const advice =
+          error == EADDRINUSE ? "Stop the program that has it, which may be this cluster, or choose"
+                              : "Choose";
+      return notDone(node::words("Cannot listen at port ", each, use, ": ",
+                                 std::generic_category().message(error), ". ", advice,
+                                 " other ports with --port."));
+    }
+  }
+  return {};
+}
+
+wal::Result<> writePlan(runtime::PosixFolder& folder, std::uint64_t servers, std::uint64_t port) {
+  const std::string draft = node::words(planFile, ".new");
+  const auto file = folder.create(draft);
+  if (!file) return std::unexpected(file.error());
+  wal::Result<> result =
+      (*file)->write(0, node::words("servers = ", servers, "\nport = ", port, "\n"));
+  if (result) result = (*file)->sync();
+  if (result) result = folder.rename(draft, planFile);
+  return result ? folder.sync() : result;
+}
+
+std::vector<PlannedMember> planMembers(const std::string& data, std::uint64_t first,
+                                       std::uint64_t servers) {
+  std::map<std::string, std::uint64_t> ports;  // founders are numbered in the order of addresses
+  for (std::uint64_t port = first; port < first + servers; ++port) {
+    ports[loopbackAt(peerPortFor(port))] = port;
+  }
+  std::string all;
+  for (const auto& [peer, port] : ports) all += (all.empty() ? "" : ",") + peer;
+  std::vector<PlannedMember> members;
+  members.reserve(servers);
+  for (const auto& [peer, port] : ports) {
+    members.push_back({port,
+                       {"--data", memberFolder(data, members.size() + 1), "--listen",
+                        loopbackAt(port), "--peer", peer, "--cluster", all}});
+  }
+  return members;
+}
+
+}  // namespace
+
+std::vector<Flag> clusterFlags(ClusterWish& out) {
+  return {optionalCountFlag("servers", out.servers, defaultServers, mostLocalServers,
+                            "How many members"),
+          optionalCountFlag("port", out.port, defaultFirstPort, highestPort,
+                            "The first member's port for clients"),
+          pathFlag("data", "DIR", out.data, "The folder for all members")};
+}
+
+Result<ClusterPlan> planCluster(const ClusterWish& wish) {
+  const Result<ClusterWish> last = lastWishIn(wish.data);
+  if (!last) return std::unexpected(last.error());
+  const std::uint64_t servers = wish.servers.value_or(last->servers.value_or(defaultServers));
+  const std::uint64_t port = wish.port.value_or(last->port.value_or(defaultFirstPort));
+  if (const std::uint64_t before = last->servers.value_or(servers); before != servers) {
+    return notDone(node::words("--servers: '", wish.data, "' has a cluster of ", before, ", not ",
+                               servers, ". Leave out --servers to start that one, or name another ",
+                               "folder with --data."));
+  }
+  if (Result<> free = checkPortsAreFree(port, servers); !free) return std::unexpected(free.error());
+  auto folder = runtime::PosixFolder::open(wish.data);
+  if (!folder && folder.error().contains(" is in use by ")) {
+    return notDone("'" + wish.data + "' is in use by a cluster that runs. Stop that one, or name " +
+                   "another folder with --data.");
+  }
+  if (!folder) return notDone(folder.error());
+  if (auto written = writePlan(**folder, servers, port); !written) return notDone(written.error());
+  return ClusterPlan{planMembers(wish.data, port, servers), last->servers.has_value(),
+                     std::move(*folder)};
+}
+
+std::uint64_t freeHttpPortFor(std::uint64_t port) {
+  const std::uint64_t usual = port + httpPortDistance;
+  if (usual <= highestPort && LoopbackSocket(usual).bind() == 0) return usual;
+  LoopbackSocket any(0);
+  any.bind();  // if it fails, the member refuses the port 0
+  return any.port();
+}
+
+std::string askForRaftInfo(std::uint64_t port) {
+  return LoopbackSocket(port).ask("INFO raft\r\nQUIT\r\n");
+}
+
+}  // namespace raft::serve

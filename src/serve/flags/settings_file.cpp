@@ -1,0 +1,189 @@
+#include "serve/flags/settings_file.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <cstdio>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+#include <unistd.h>
+
+#include "node/words.h"
+#include "serve/flags/subcommand.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr std::size_t mostTextFileBytes = std::size_t{64} << 10;
+constexpr std::string_view variablePrefix = "RAFTLAB_";
+
+std::vector<std::string> namesOfFlags(const std::vector<Flag>& flags) {
+  std::vector<std::string> names(flags.size());
+  std::ranges::transform(flags, names.begin(), &Flag::name);
+  return names;
+}
+
+std::string variableOf(std::string name) {
+  for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
+  return node::words(variablePrefix, name);
+}
+
+// "MAX_CLIENTS" is "max-clients".
+std::string flagNameOf(std::string_view spelling) {
+  std::string name(spelling);
+  for (char& c : name) {
+    c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return name;
+}
+
+// Text that was copied from a web page has no-break spaces. Those in quotes stay.
+std::string withPlainBlanks(std::string line) {
+  constexpr std::string_view noBreak = "\xc2\xa0";
+  for (std::size_t at = 0; (at = line.find(noBreak)) < line.find_first_of("\"'");) {
+    line.replace(at, noBreak.size(), " ");
+  }
+  return line;
+}
+
+// What follows the equals sign. A comment begins with a # after a blank.
+Result<std::string> valueInLine(std::string_view rest) {
+  const std::string_view value = text::trimmed(rest);
+  if (!value.starts_with('"') && !value.starts_with('\'')) {
+    return std::string(text::trimmed(rest.substr(0, std::min(rest.find(" #"), rest.find("\t#")))));
+  }
+  const std::size_t end = value.find(value[0], 1);
+  if (end == std::string_view::npos) return notDone("the closing quote is missing");
+  const std::string_view after = text::trimmed(value.substr(end + 1));
+  if (after.empty() || after.starts_with('#')) return std::string(value.substr(1, end - 1));
+  return notDone(text::quoted(after) + " follows the closing quote: expected one value");
+}
+
+// Adds the setting of a line that is no comment.
+Result<> addSettingsLine(std::string_view line, const std::string& place,
+                         const std::vector<std::string>& keys, GivenValues& values) {
+  const std::size_t equals = line.find('=');
+  if (equals == std::string_view::npos) {
+    return notDone(text::quoted(line) + " has no '=': expected a line such as max-clients = 100");
+  }
+  const std::string_view spelling = text::trimmed(line.substr(0, equals));
+  const std::string key = flagNameOf(spelling);
+  if (std::ranges::count(keys, key) == 0) {
+    return notDone("unknown key " + text::quoted(spelling) +
+                   text::suggestion(key, keys, "one of: " + text::orList(keys)));
+  }
+  const Result<std::string> value = valueInLine(line.substr(equals + 1));
+  if (!value) return notDone(key + ": " + value.error().message);
+  if (values.try_emplace(key, GivenValue{*value, place + ": " + key}).second) return {};
+  return notDone(key + " is given more than once");
+}
+
+Result<std::string> readShortFile(const std::string& path) {
+  const auto close = [](std::FILE* open) { return std::fclose(open); };
+  const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "re"));
+  std::string bytes(mostTextFileBytes + 1, '\0');
+  if (file) bytes.resize(std::fread(bytes.data(), 1, bytes.size(), file.get()));
+  if (!file || std::ferror(file.get()) != 0) {
+    const std::string cause = std::generic_category().message(errno);
+    return notDone("cannot read '" + path + "': " + cause);
+  }
+  if (bytes.size() <= mostTextFileBytes) return bytes;
+  return notDone("'" + path + "' is too long: expected at most 64 KiB");
+}
+
+}  // namespace
+
+void addEnvironment(const std::vector<Flag>& flags, GivenValues& values) {
+  const std::vector<std::string> names = namesOfFlags(flags);
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view both = *entry;
+    const std::string variable(both.substr(0, both.find('=')));
+    if (!variable.starts_with(variablePrefix) || both.size() <= variable.size() + 1) continue;
+    const std::string name = flagNameOf(variable.substr(variablePrefix.size()));
+    const std::optional<std::string> near =
+        name == "password" ? "password-file" : text::nearest(name, names);
+    if (std::ranges::count(names, name) != 0 && variable == variableOf(name)) {
+      values.try_emplace(name, GivenValue{std::string(both.substr(variable.size() + 1)), variable});
+    } else if (near) {  // other programs of Raftlab have variables, too
+      complain(variable + " is no setting, and is ignored; did you mean " + variableOf(*near) +
+               "?");
+    }
+  }
+}
+
+Result<> addSettingsFile(const GivenValue& path, const std::vector<Flag>& flags,
+                         GivenValues& values) {
+  const Result<std::vector<std::string>> lines = readTextLines(path.text);
+  if (!lines) return notDone(path.place + ": " + lines.error().message);
+  const std::vector<std::string> keys = namesOfFlags(flags);
+  GivenValues inFile;
+  for (std::size_t i = 0; i < lines->size(); ++i) {
+    const std::string line(text::trimmed(withPlainBlanks((*lines)[i])));
+    if (line.empty() || line.starts_with('#')) continue;
+    const std::string place = node::words(path.text, ":", i + 1);
+    const Result<> added = addSettingsLine(line, place, keys, inFile);
+    if (!added) return notDone(place + ": " + added.error().message);
+  }
+  values.merge(inFile);
+  return {};
+}
+
+Result<> setFlags(const std::vector<Flag>& flags, const GivenValues& values) {
+  for (const Flag& flag : flags) {
+    const auto given = values.find(flag.name);
+    if (given == values.end()) continue;
+    const auto& [value, place] = given->second;
+    if (value.empty()) return notDone(place + " needs a value");
+    const Result<> set = flag.set(value);
+    if (!set) return notDone(place + ": " + set.error().message);
+  }
+  return {};
+}
+
+Result<std::vector<std::string>> readTextLines(const std::string& path) {
+  const Result<std::string> bytes = readShortFile(path);
+  if (!bytes) return std::unexpected(bytes.error());
+  if (bytes->contains('\0')) {
+    return notDone("'" + path + "' is in UTF-16, or is no text: save it as UTF-8");
+  }
+  constexpr std::string_view byteOrderMark = "\xef\xbb\xbf";
+  std::string_view rest = *bytes;
+  while (rest.starts_with(byteOrderMark)) rest.remove_prefix(byteOrderMark.size());
+  std::vector<std::string> lines;
+  while (!rest.empty()) {
+    rest.remove_prefix(lines.emplace_back(rest.substr(0, rest.find_first_of("\r\n"))).size());
+    if (rest.starts_with('\r')) rest.remove_prefix(1);
+    if (rest.starts_with('\n')) rest.remove_prefix(1);
+  }
+  return lines;
+}
+
+Result<std::string> readPassword(const std::string& path) {
+  Result<std::vector<std::string>> lines = readTextLines(path);
+  if (!lines) return std::unexpected(lines.error());
+  std::erase_if(*lines, [](const std::string& line) { return text::trimmed(line).empty(); });
+  const auto wrong = [&](const char* what) { return notDone("'" + path + "' " + what); };
+  if (lines->empty()) return wrong("is empty: expected a password on one line");
+  if (lines->size() > 1) return wrong("has several lines: expected a password on one line");
+  const std::string& password = lines->front();
+  if (text::trimmed(password) != password) {
+    return wrong("has a blank before or after the password: remove it");
+  }
+  if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
+  return password;
+}
+
+Flag passwordFlag(std::string& out, std::string help) {
+  const auto set = [&out](const std::string& path) -> Result<> {
+    const Result<std::string> password = readPassword(path);
+    if (!password) return std::unexpected(password.error());
+    out = *password;
+    return {};
+  };
+  return {"password-file", "FILE", std::move(help), set};
+}
+
+}  // namespace raft::serve

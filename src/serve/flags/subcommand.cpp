@@ -1,0 +1,53 @@
+#include "serve/flags/subcommand.h"
+
+#include <atomic>
+#include <csignal>
+#include <cstdio>
+
+#include <unistd.h>
+
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+std::atomic<bool> hasStopSignal = false;
+
+void noteStopSignal(int) {
+  if (hasStopSignal.exchange(true)) ::_exit(exitInterrupted);
+}
+
+}  // namespace
+
+Invocation& invocation() {
+  static Invocation typed;
+  return typed;
+}
+
+std::string programVersion() { return "raftlab-server " RAFTLAB_VERSION; }
+
+void writeError(const std::string& lines) { static_cast<void>(std::fputs(lines.c_str(), stderr)); }
+
+void complain(std::string_view sentence) {
+  const auto& [program, subcommand] = invocation();
+  const std::string command = subcommand.empty() ? program : program + " " + subcommand;
+  writeError(text::printable(command) + ": " + text::printable(sentence) + "\n");
+}
+
+int refuseToRun(std::string_view sentence) {
+  complain(sentence);
+  return exitBadInput;
+}
+
+void catchStopSignals() {
+  struct sigaction action = {};
+  action.sa_handler = noteStopSignal;
+  action.sa_flags = SA_RESTART;
+  ::sigaction(SIGINT, &action, nullptr);
+  ::sigaction(SIGTERM, &action, nullptr);
+  static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
+}
+
+bool isAskedToStop() { return hasStopSignal; }
+
+}  // namespace raft::serve

@@ -1,0 +1,177 @@
+#include "serve/http/metrics.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include "raft/server.h"
+
+namespace raft::serve {
+namespace {
+
+// No label has a user's text, so nothing needs an escape.
+class MetricsWriter {
+ public:
+  // Begins a metric. add() gives it its values.
+  void begin(std::string_view name, std::string_view type, std::string_view help) {
+    name_ = name;
+    text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, type);
+  }
+  void add(std::string_view afterName, auto value) {
+    text_ += fmt::format("{}{} {}\n", name_, afterName, value);
+  }
+
+  void gauge(std::string_view name, std::uint64_t value, std::string_view help) {
+    begin(name, "gauge", help);
+    add("", value);
+  }
+  void counter(std::string_view name, std::uint64_t value, std::string_view help) {
+    begin(name, "counter", help);
+    add("", value);
+  }
+  void histogram(std::string_view name, const Histogram& values, std::string_view help) {
+    constexpr double microsecondsPerSecond = 1e6;
+    begin(name, "histogram", help);
+    std::uint64_t count = 0;
+    for (std::size_t i = 0; i < Histogram::bounds.size(); ++i) {
+      const double bound = static_cast<double>(Histogram::bounds[i]) / microsecondsPerSecond;
+      count += values.counts[i];
+      add(fmt::format("_bucket{{le=\"{}\"}}", bound), count);
+    }
+    count += values.counts.back();
+    add("_bucket{le=\"+Inf\"}", count);
+    add("_sum", std::chrono::duration<double>(values.sum).count());
+    add("_count", count);
+  }
+
+  const std::string& text() const { return text_; }
+
+ private:
+  std::string text_;
+  std::string_view name_;
+};
+
+void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts& counts) {
+  out.gauge("raftlab_member_id", status.id.value, "This member's number; 0 before it is added.");
+  out.begin("raftlab_role", "gauge", "1 for this member's role, else 0.");
+  out.add("{role=\"follower\"}", status.role == RoleName::Follower ? 1 : 0);
+  out.add("{role=\"candidate\"}", status.role == RoleName::Candidate ? 1 : 0);
+  out.add("{role=\"leader\"}", status.role == RoleName::Leader ? 1 : 0);
+  out.gauge("raftlab_term", status.term.value, "This member's term.");
+  out.gauge("raftlab_leader_id", status.leader.value_or(0).value, "The leader's number, or 0.");
+  out.counter("raftlab_leader_changes_total", counts.leaderChanges,
+              "Terms in which this member has known a leader.");
+  out.gauge("raftlab_problem", status.problem.empty() ? 0 : 1,
+            "1 if this member has no leader, cannot write, or differs from another.");
+  out.gauge("raftlab_commit_index", status.commitIndex.value, "The last committed entry.");
+  out.gauge("raftlab_applied_index", status.lastApplied.value, "The last applied entry.");
+  out.gauge("raftlab_snapshot_index", status.snapshotIndex.value, "The snapshot's last entry.");
+  out.histogram("raftlab_commit_duration_seconds", counts.commits,
+                "From a leader's taking an entry to its commit.");
+}
+
+void writeMemberMetrics(MetricsWriter& out, const Status& status) {
+  const auto label = [](const MemberStatus& member) {
+    return fmt::format("{{member=\"{}\"}}", member.id.value);
+  };
+  out.begin("raftlab_member_voter", "gauge", "1 if that member votes, else 0.");
+  for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
+  out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");
+  for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
+  out.begin("raftlab_member_lag_entries", "gauge", "Committed entries that that member lacks.");
+  for (const MemberStatus& each : status.members) {
+    if (each.lag) out.add(label(each), *each.lag);
+  }
+}
+
+void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts& counts) {
+  const auto self = std::ranges::find(status.members, status.id, &MemberStatus::id);
+  const std::optional<MemberReport> report =
+      self != status.members.end() ? self->report : std::nullopt;
+  out.begin("raftlab_disk_used_bytes", "gauge", "The size of the data folder.");
+  if (report) out.add("", report->diskBytes);
+  out.begin("raftlab_disk_free_bytes", "gauge", "The free space on its disk.");
+  if (report) out.add("", report->freeBytes);
+  out.histogram("raftlab_sync_duration_seconds", counts.syncs, "To write the log and sync it.");
+  out.counter("raftlab_write_failures_total", counts.failedWrites, "Failed writes of the log.");
+  out.begin("raftlab_snapshots_total", "counter",
+            "Snapshots that have replaced a part of the log.");
+  out.add("{source=\"own\"}", counts.savedSnapshots);
+  out.add("{source=\"leader\"}", counts.receivedSnapshots);
+}
+
+void writeStoreMetrics(MetricsWriter& out, const Sample& sample) {
+  out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
+  out.gauge("raftlab_data_bytes", sample.dataBytes, "The data, as --max-memory counts it.");
+  out.gauge("raftlab_data_limit_bytes", sample.mostDataBytes, "--max-memory; 0 is no limit.");
+  out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
+  out.counter("raftlab_refused_clients_total", sample.refusedClients,
+              "Connections beyond --max-clients.");
+  out.counter("raftlab_commands_total", sample.commands, "Commands that have had a reply.");
+  out.begin("raftlab_failed_requests_total", "counter", "Requests that the cluster did not serve.");
+  out.add("{kind=\"clusterdown\"}", sample.failed.notDone);
+  out.add("{kind=\"unknown\"}", sample.failed.unknown);
+}
+
+void writeProcessMetrics(MetricsWriter& out) {
+  out.begin("raftlab_build_info", "gauge", "1, with the version as a label.");
+  out.add("{version=\"" RAFTLAB_VERSION "\"}", 1);
+  out.begin("process_resident_memory_bytes", "gauge", "The memory of the process.");
+  std::uint64_t allPages = 0;
+  std::uint64_t residentPages = 0;
+  if (std::ifstream("/proc/self/statm") >> allPages >> residentPages) {
+    out.add("", residentPages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
+  }
+}
+
+}  // namespace
+
+void Histogram::observe(Duration time) {
+  const std::int64_t microseconds = std::chrono::ceil<std::chrono::microseconds>(time).count();
+  ++counts[static_cast<std::size_t>(std::ranges::lower_bound(bounds, microseconds) -
+                                    bounds.begin())];
+  sum += time;
+}
+
+void StepMeter::started(Time now, const raft::Server& server) {
+  if (next_) next_->started(now, server);
+}
+
+void StepMeter::stepped(Time now, const Input& input, const Effects& effects,
+                        const raft::Server& after) {
+  if (next_) next_->stepped(now, input, effects, after);
+  if (after.currentTerm != termWithLeader_ && after.leader()) {
+    termWithLeader_ = after.currentTerm;
+    ++counts_.leaderChanges;
+  }
+  if (effects.more->compaction == Compaction::Done) ++counts_.savedSnapshots;
+  if (effects.more->restore) ++counts_.receivedSnapshots;
+  if (std::holds_alternative<WriteFailed>(input)) ++counts_.failedWrites;
+  if (!after.isLeader()) return uncommitted_.clear();
+  if (effects.proposed && std::holds_alternative<Accepted>(*effects.proposed)) {
+    uncommitted_.emplace_back(after.log.lastIndex(), now);
+  }
+  while (!uncommitted_.empty() && uncommitted_.front().first <= after.commitIndex) {
+    counts_.commits.observe(now - uncommitted_.front().second);
+    uncommitted_.pop_front();
+  }
+}
+
+void StepMeter::synced(Duration took) {
+  if (next_) next_->synced(took);
+  counts_.syncs.observe(took);
+}
+
+std::string metricsText(const Status& status, const Sample& sample) {
+  MetricsWriter out;
+  writeRaftMetrics(out, status, sample.steps);
+  writeMemberMetrics(out, status);
+  writeDiskMetrics(out, status, sample.steps);
+  writeStoreMetrics(out, sample);
+  writeProcessMetrics(out);
+  return out.text();
+}
+
+}  // namespace raft::serve

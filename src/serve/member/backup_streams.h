@@ -1,0 +1,40 @@
+// RAFT BACKUP, which freezes the store and replies the size of its backup file, and RAFT BACKUP
+// NEXT, which replies the next piece of that file, or null after the last.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "serve/member/operations.h"
+
+namespace raft::serve {
+
+// A connection has at most one backup. A thread of its own encodes it, one piece ahead. The
+// member's loop calls all functions.
+class BackupStreams {
+ public:
+  // Any thread may call it, to have the loop run a function.
+  using Post = std::function<void(std::function<void()>)>;
+
+  explicit BackupStreams(Post post);
+  BackupStreams(const BackupStreams&) = delete;
+  // Waits for the threads. Operations that are open get no reply.
+  ~BackupStreams();
+
+  void operate(const Operation& operation);
+  // Frees that client's backup, if it has one. It does not wait.
+  void abandon(std::uint64_t client);
+
+ private:
+  struct FrozenStore;
+  class Stream;
+  void begin(const Operation& operation);
+
+  Post post_;
+  std::vector<std::shared_ptr<Stream>> running_;  // until their threads have ended
+  std::map<std::uint64_t, std::shared_ptr<Stream>> ofClient_;
+};
+
+}  // namespace raft::serve

@@ -1,0 +1,100 @@
+#include "serve/member/info.h"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include "raft/quorum.h"
+#include "serve/admin/status_text.h"
+
+namespace raft::serve {
+
+namespace {
+
+using redis::Fields;
+using std::to_string;
+
+std::string portOf(const std::string& address) { return address.substr(address.rfind(':') + 1); }
+
+Fields raftFields(const Status& status) {
+  Fields fields = {{"raft_id", to_string(status.id.value)},
+                   {"raft_role", roleWord(status.role)},
+                   {"raft_term", to_string(status.term.value)},
+                   {"raft_leader", to_string(status.leader.value_or(0).value)},
+                   {"raft_commit_index", to_string(status.commitIndex.value)},
+                   {"raft_last_applied", to_string(status.lastApplied.value)},
+                   {"raft_snapshot_index", to_string(status.snapshotIndex.value)},
+                   {"raft_members", to_string(status.members.size())},
+                   {"raft_problem", status.problem}};
+  for (const MemberStatus& member : status.members) {
+    fields.emplace_back(fmt::format("raft_member{}", member.id.value),
+                        fmt::format("address={},voter={:d},connected={:d}", member.address,
+                                    member.isVoter, member.isConnected));
+  }
+  return fields;
+}
+
+Fields memoryFields(const Settings& settings, const redis::Data& data) {
+  return {{"used_memory", to_string(data.bytes())},
+          {"maxmemory", to_string(settings.limits.memoryBytes)},
+          {"maxmemory_policy", "noeviction"},
+          {"number_of_cached_scripts", to_string(data.scripts.size())}};
+}
+
+Fields keyspaceFields(const redis::Keyspace& keys) {
+  if (keys.size() == 0) return {};
+  return {{"db0", fmt::format("keys={},expires={},avg_ttl=0", keys.size(), keys.expiring())}};
+}
+
+}  // namespace
+
+std::vector<redis::InfoSection> infoOf(const Settings& settings, const redis::Service& service,
+                                       const Counts& counts, const Status& status,
+                                       const redis::Store* store) {
+  return {{"Server",
+           {{"redis_version", std::string(redis::redisVersion)},
+            {"raftlab_version", RAFTLAB_VERSION},
+            {"redis_mode", "standalone"},
+            {"arch_bits", to_string(8 * sizeof(void*))},
+            {"process_id", to_string(::getpid())},
+            {"tcp_port", portOf(settings.listen)},
+            {"uptime_in_seconds", to_string(counts.seconds)}}},
+          {"Clients",
+           {{"connected_clients", to_string(service.sessions.size())},
+            {"maxclients", to_string(settings.maxClients)},
+            {"blocked_clients", "0"}}},
+          {"Memory", store != nullptr ? memoryFields(settings, store->data()) : Fields()},
+          {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
+          {"Stats",
+           {{"total_connections_received", to_string(counts.connections)},
+            {"total_commands_processed", to_string(service.commands)},
+            {"rejected_connections", to_string(counts.refusedConnections)}}},
+          // Each member takes writes, so to a client each is a master.
+          {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
+          {"Cluster", {{"cluster_enabled", "0"}}},
+          {"Raft", raftFields(status)},
+          {"Keyspace", store != nullptr ? keyspaceFields(store->data().keys) : Fields()}};
+}
+
+Fields configurationOf(const Settings& settings) {
+  return {{"appendfsync", "always"},
+          {"appendonly", "yes"},
+          {"cluster-enabled", "no"},
+          {"databases", "1"},
+          {"maxclients", to_string(settings.maxClients)},
+          {"maxmemory", to_string(settings.limits.memoryBytes)},
+          {"maxmemory-policy", "noeviction"},
+          {"notify-keyspace-events", ""},
+          {"port", portOf(settings.listen)},
+          {"proto-max-bulk-len", to_string(settings.limits.requestBytes)},
+          {"save", ""},
+          {"timeout", "0"}};
+}
+
+std::uint64_t majorityOf(const Status& status) {
+  const auto voters = std::ranges::count_if(status.members, &MemberStatus::isVoter);
+  return majority(static_cast<std::uint32_t>(voters));
+}
+
+}  // namespace raft::serve

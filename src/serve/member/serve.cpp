@@ -1,0 +1,220 @@
+// The subcommand `serve`: one member, until a signal or the member itself ends it.
+#include <algorithm>
+#include <memory>
+
+#include <poll.h>
+#include <sys/resource.h>
+
+#include "node/words.h"
+#include "runtime/address.h"
+#include "serve/cluster/ports.h"
+#include "serve/flags/settings_file.h"
+#include "serve/flags/subcommand.h"
+#include "serve/member/log.h"
+#include "serve/member/server.h"
+#include "serve/member/story.h"
+#include "text/text.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr const char* serveFooter = R"(
+Examples:
+  raftlab serve                             a cluster of one, for clients at port 7001
+  raftlab serve --data one --peer 127.0.0.1:8001 --cluster 127.0.0.1:8001,127.0.0.1:8002
+  raftlab serve --data new --listen 127.0.0.1:7003 --join 127.0.0.1:8001
+  raftlab serve --settings member.conf      lines such as: max-memory = 4GiB
+
+The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
+key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
+1000 bytes, and a KiB 1024. More: docs/server.md.
+Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
+or port, 130 ended by a second signal.)";
+
+// What the flags set. complete() makes Settings of it.
+struct ServeFlags {
+  Settings settings = {.member = {.data = "raftlab-data"}};
+  Tls peerTls = {};
+  bool noScripts = false;
+  bool waitsForAdd = false;
+  bool logsJson = false;
+};
+
+Flag logFormatFlag(bool& isJson) {
+  const auto set = [&isJson](const std::string& format) -> Result<> {
+    isJson = format == "json";
+    if (isJson || format == "text") return {};
+    return notDone(text::quoted(format) + " is no format of the log: expected text or json");
+  };
+  return {"log-format", "FORMAT", "text, or json for an object on each line (default: text)", set};
+}
+
+std::vector<Flag> flagsOf(ServeFlags& out) {
+  using std::chrono::hours;
+  using std::chrono::milliseconds;
+  constexpr std::uint64_t kib = 1024;
+  constexpr std::uint64_t gib = kib << 20;
+  constexpr std::uint64_t tib = kib << 30;
+  Settings& all = out.settings;
+  Options& member = all.member;
+  redis::Limits& limits = all.limits;
+  return {
+      pathFlag("data", "DIR", member.data, "This member's folder"),
+      listenFlag("listen", all.listen, "Where clients connect"),
+      memberFlag("peer", member.address,
+                 "Where members reach it (default: 127.0.0.1, client port + 1000)"),
+      membersFlag("cluster", member.cluster, "The --peer of all founders (default: only this one)"),
+      membersFlag("join", member.join, "Join the running cluster of these members"),
+      switchFlag("wait-for-add", out.waitsForAdd,
+                 "Join the cluster in which `admin add` names this one"),
+      pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup"),
+      listenFlag("http", all.http, "Where to show metrics, probes and a page"),
+      logFormatFlag(out.logsJson),
+      passwordFlag(all.password, "Clients must send the password in this file"),
+      switchFlag("insecure", all.insecure,
+                 "Go beyond loopback without a password, or without TLS for members"),
+      switchFlag("no-scripts", out.noScripts, "Refuse Lua scripts"),
+      countFlag("max-clients", all.maxClients, {1, 1'000'000}, "The most connections of clients"),
+      sizeFlag("max-request", limits.requestBytes, {kib, mostRequestBytes},
+               "The largest command, transaction or value"),
+      sizeFlag("max-reply", limits.replyBytes, {kib, gib},
+               "The largest reply, and the most unread ones"),
+      sizeFlag("max-memory", limits.memoryBytes, {0, tib}, "The most data; 0 is no limit"),
+      countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},
+                "The most instructions of one script"),
+      sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "The most memory of one script"),
+      timeFlag("timeout", member.timeout, {milliseconds(1), hours(1)},
+               "How long a command waits for a leader and a majority"),
+      timeFlag("election-timeout", member.electionTimeout, {milliseconds(10), hours(1)},
+               "An election follows a silence of 1 to 2 times this"),
+      sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
+               "Take a snapshot after this much log"),
+      pathFlag("tls-certificate", "FILE", all.tls.certificate, "TLS for clients: the certificate"),
+      pathFlag("tls-key", "FILE", all.tls.key, "Its private key"),
+      pathFlag("tls-ca", "FILE", all.tls.ca, "Clients must show a certificate of this authority"),
+      listenFlag("peer-listen", member.listen, "Where to listen for members (default: at --peer)"),
+      pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
+               "TLS between members: this one's certificate"),
+      pathFlag("peer-key", "FILE", out.peerTls.key, "Its private key"),
+      pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
+}
+
+bool namesAnyFile(const Tls& tls) {
+  return !tls.certificate.empty() || !tls.key.empty() || !tls.ca.empty();
+}
+
+// Checks the flags that belong together, and fills in the defaults that depend on other flags.
+Result<Settings> complete(const ServeFlags& flags) {
+  Settings settings = flags.settings;
+  const Tls& tls = settings.tls;
+  if (namesAnyFile(tls) && (tls.certificate.empty() || tls.key.empty())) {
+    return notDone("TLS for clients needs both --tls-certificate and --tls-key");
+  }
+  Options& member = settings.member;
+  if (const Tls& peer = flags.peerTls; namesAnyFile(peer)) {
+    if (peer.certificate.empty() || peer.key.empty() || peer.ca.empty()) {
+      return notDone(
+          "TLS between members needs all of --peer-certificate, --peer-key and --peer-ca");
+    }
+    member.tls = peer;
+  }
+  if (member.address.empty()) {
+    member.address = loopbackAt(peerPortFor(runtime::parseAddress(settings.listen)->port));
+  }
+  if (member.address == settings.listen) {
+    return notDone("--listen and --peer are both " + settings.listen + ": each needs its own port");
+  }
+  const auto isHttp = [&](const std::string& other) { return other == settings.http; };
+  if (isHttp(settings.listen) || isHttp(member.address)) {
+    return notDone("--http is " + settings.http + ", as --listen or --peer: it needs its own port");
+  }
+  const bool namesMembers = !member.cluster.empty() || !member.join.empty();
+  if (flags.waitsForAdd && namesMembers) {
+    return notDone("--wait-for-add goes with neither --cluster nor --join");
+  }
+  if (!settings.restore.empty() && (namesMembers || flags.waitsForAdd)) {
+    return notDone(
+        "--restore founds a cluster of one, so it goes with none of --cluster, --join and "
+        "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
+  }
+  if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
+  member.insecure = settings.insecure;
+  settings.scripts = !flags.noScripts;
+  return settings;
+}
+
+// Raises the limit of open files. Returns how many clients fit below it, at most `wanted`.
+std::uint64_t makeRoomForClients(std::uint64_t wanted) {
+  constexpr std::uint64_t reserved = 256;  // so that clients leave files for the log and members
+  rlimit files = {};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= wanted + reserved) return wanted;
+  const rlimit raised = {std::min<rlim_t>(wanted + reserved, files.rlim_max), files.rlim_max};
+  if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) files = raised;
+  const std::uint64_t fit = files.rlim_cur - std::min<rlim_t>(reserved, files.rlim_cur / 2);
+  if (fit >= wanted) return wanted;
+  logSentence(node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open ",
+                          "only ", files.rlim_cur, " files. Raise that limit (ulimit -n)."));
+  return fit;
+}
+
+std::string whyNotServing(const std::string& why, const Options& member) {
+  const bool hasOwnListen = !member.listen.empty();
+  const std::string& address = hasOwnListen ? member.listen : member.address;
+  const bool isPeerPort = why.starts_with("Cannot listen at " + address + ":");
+  const char* const flag = hasOwnListen ? "--peer-listen: " : "--peer: ";
+  return (isPeerPort ? flag : "") + withFlagNames(why);
+}
+
+int refuseToServe(const std::string& why, bool logsJson) {
+  if (!logsJson) return refuseToRun(why);
+  logEvent("stop", why);
+  return exitBadInput;
+}
+
+// The log has the reason already.
+int exitCodeOf(const Status& stopped) {
+  const auto isSelf = [&](const MemberStatus& each) { return each.id == stopped.id; };
+  const bool isRemoved = stopped.id != ServerId{0} && std::ranges::none_of(stopped.members, isSelf);
+  return isRemoved ? exitSuccess : exitFailure;
+}
+
+int serveUntilStopped(Settings settings, bool logsJson) {
+  catchStopSignals();
+  settings.maxClients = makeRoomForClients(settings.maxClients);
+  Options& member = settings.member;
+  member.log = [](const std::string& sentence) { logSentence(withFlagNames(sentence)); };
+  member.listener =
+      listenForStory([](const auto& fact) { logEvent(storyKind(fact), storySentence(fact)); });
+  const Result<std::unique_ptr<Server>> server = Server::open(settings);
+  if (!server) return refuseToServe(whyNotServing(server.error().message, member), logsJson);
+  if (!settings.http.empty()) logSentence(node::words(httpSentence, settings.http, "."));
+  logSentence(
+      node::words(listeningSentence, settings.listen, ". The data is in ", member.data, "."));
+  constexpr int millisecondsBetweenLooks = 100;
+  while (!isAskedToStop()) {
+    if (const Status status = (*server)->status(); status.isStopped) return exitCodeOf(status);
+    ::poll(nullptr, 0, millisecondsBetweenLooks);
+  }
+  logSentence(stoppingSentence);
+  return exitSuccess;
+}
+
+}  // namespace
+
+Subcommand serveSubcommand() {
+  const auto flags = std::make_shared<ServeFlags>();
+  const auto run = [flags] {
+    const Result<Settings> settings = complete(*flags);
+    if (flags->logsJson) logAsJson();
+    if (!settings) return refuseToServe(settings.error().message, flags->logsJson);
+    return serveUntilStopped(*settings, flags->logsJson);
+  };
+  return {.name = "serve",
+          .summary = "Run one member of a store for Redis clients",
+          .footer = serveFooter,
+          .flags = flagsOf(*flags),
+          .hasSettings = true,
+          .run = run};
+}
+
+}  // namespace raft::serve

@@ -1,0 +1,235 @@
+#include "serve/member/server.h"
+
+#include <map>
+#include <optional>
+#include <random>
+
+#include "runtime/guest.h"
+#include "runtime/listener.h"
+#include "serve/admin/backup_on_disk.h"
+#include "serve/flags/flag.h"
+#include "serve/http/monitor.h"
+#include "serve/member/backup_streams.h"
+#include "serve/member/client.h"
+#include "serve/member/info.h"
+
+namespace raft::serve {
+
+namespace {
+
+using Endpoints = std::vector<asio::ip::tcp::endpoint>;
+
+constexpr int ticksPerSecond = 10;
+
+Result<Endpoints> endpointsForClients(const Settings& settings) {
+  const Result<runtime::Address> address = runtime::parseAddress(settings.listen);
+  if (!address) return notDone("In --listen, " + address.error().message);
+  const auto ips =
+      address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
+  if (!ips) {
+    return notDone("Cannot listen at " + settings.listen + ": " + ips.error().message +
+                   ". Correct --listen.");
+  }
+  Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
+  if (runtime::areLoopback(endpoints) || !settings.password.empty() || settings.insecure) {
+    return endpoints;
+  }
+  return notDone(
+      "Other machines can reach " + settings.listen + ", and any of them could read " +
+      "and change the data. Give --password-file, or --insecure if you trust the network.");
+}
+
+// Null without TLS.
+Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
+  if (files.certificate.empty()) return nullptr;
+  Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files);
+  if (loaded) return std::make_unique<asio::ssl::context>(loaded->release());
+  return notDone(withTlsFlagNames(loaded.error().message));
+}
+
+// All but the constructor, the destructor and status() runs on the member's loop.
+class RunningServer final : public Server, private runtime::Guest {
+ public:
+  RunningServer(Settings settings, Endpoints endpoints, std::unique_ptr<asio::ssl::context> tls)
+      : settings_(std::move(settings)), endpoints_(std::move(endpoints)), tls_(std::move(tls)) {
+    shared_.service = {.password = settings_.password,
+                       .scripts = settings_.scripts,
+                       .limits = settings_.limits,
+                       .configuration = configurationOf(settings_),
+                       .info = [this] { return info(); },
+                       .majority = [this] { return majorityOf(shared_.member->status()); },
+                       .closed = [this](std::uint64_t id) { clients_.at(id).proceed(); }};
+    shared_.tls = tls_.get();
+    shared_.random.seed = std::random_device()();
+    shared_.done = [this](std::uint64_t id) {
+      backups_->abandon(id);
+      asio::post(*loop_, [this, id] { clients_.erase(id); });
+    };
+  }
+  RunningServer(const RunningServer&) = delete;
+  ~RunningServer() override {
+    if (member_) member_->stop();
+  }
+
+  Result<> start() {
+    const auto make = [] { return std::make_unique<machine::MachineOf<redis::Store>>(); };
+    Options options = settings_.member;
+    if (!settings_.http.empty()) {
+      Result<std::unique_ptr<HttpServer>> http = HttpServer::open(settings_.http);
+      if (!http) return std::unexpected(http.error());
+      monitor_ = std::make_unique<Monitor>(std::move(*http));
+      options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
+    }
+    auto member = runtime::openWithGuest(options, make, this);
+    if (!member) return std::unexpected(member.error());
+    member_ = std::move(*member);
+    if (monitor_) monitor_->start(*member_);
+    return {};
+  }
+
+  Status status() const override { return member_->status(); }
+
+ private:
+  Result<> arrive(asio::io_context& loop, runtime::Member& member, Peek peek) override {
+    loop_ = &loop;
+    shared_.member = &member;
+    peek_ = std::move(peek);
+    const auto failing = [this](std::error_code error) {
+      report("This member cannot accept clients: " + error.message() + ". It keeps trying.");
+    };
+    listener_ = std::make_unique<runtime::Listener>(
+        loop, runtime::Listener::Handlers{std::bind_front(&RunningServer::accept, this), failing});
+    if (const std::error_code error = listener_->listen(endpoints_)) {
+      const char* advice = error.value() == EADDRINUSE
+                               ? "Stop the program that has this port, or give --listen another."
+                               : "Give --listen another address.";
+      return notDone("Cannot listen for clients at " + settings_.listen + ": " + error.message() +
+                     ". " + advice);
+    }
+    timer_ = std::make_unique<asio::steady_timer>(loop);
+    awaitTick();
+    backups_ = std::make_unique<BackupStreams>(
+        [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); });
+    shared_.backups = backups_.get();
+    return restore();
+  }
+
+  // It follows the listening, so that a port in use founds no cluster.
+  Result<> restore() const {
+    if (settings_.restore.empty()) return {};
+    const Result<std::string> restored = restoreBackup(settings_.restore, settings_.member);
+    if (!restored) return std::unexpected(restored.error());
+    report(*restored);
+    return {};
+  }
+
+  void leave() override {
+    listener_.reset();
+    timer_.reset();
+    backups_.reset();
+    for (auto& [id, client] : clients_) client.disconnect();
+    clients_.clear();
+  }
+
+  void accept(runtime::Socket socket) {
+    if (clients_.size() < settings_.maxClients) {
+      const std::uint64_t id = ++counts_.connections;
+      clients_.try_emplace(id, shared_, id, std::move(socket));
+      return;
+    }
+    ++counts_.refusedConnections;
+    std::error_code ignored;
+    constexpr std::string_view refusal = "-ERR max number of clients reached\r\n";
+    if (!tls_) socket.write_some(asio::buffer(refusal), ignored);
+  }
+
+  void awaitTick() {
+    timer_->expires_after(std::chrono::milliseconds(1000 / ticksPerSecond));
+    timer_->async_wait([this](std::error_code) {
+      awaitTick();
+      expireKeys();
+      if (monitor_) publishSample();
+      if (++ticks_ % ticksPerSecond != 0) return;
+      for (auto& [id, client] : clients_) client.watch();
+    });
+  }
+
+  // Only entries let keys expire. So while no client writes, the leader does.
+  void expireKeys() {
+    const redis::Store* store = peekAtStore();
+    if (isExpiring_ || store == nullptr) return;
+    const redis::Keyspace& keys = store->data().keys;
+    if (keys.nextDeadline() >= std::max(clockNow(), keys.now())) return;
+    if (shared_.member->status().role != RoleName::Leader) return;
+    isExpiring_ = true;
+    const auto done = [this](const Result<std::string>& answer) {
+      isExpiring_ = false;
+      if (answer) expireKeys();  // an entry frees only so many
+    };
+    shared_.member->propose(redis::beginRequest({}), done, {});
+  }
+
+  // While another thread has the store, its last figures stay.
+  void publishSample() {
+    if (const redis::Store* store = peekAtStore()) {
+      sample_.keys = store->data().keys.size();
+      sample_.dataBytes = store->data().bytes();
+    }
+    sample_.mostDataBytes = settings_.limits.memoryBytes;
+    sample_.steps = meter_->counts();
+    sample_.failed = shared_.failed;
+    sample_.clients = clients_.size();
+    sample_.refusedClients = counts_.refusedConnections;
+    sample_.commands = shared_.service.commands;
+    monitor_->publish(sample_);
+  }
+
+  const redis::Store* peekAtStore() const {
+    const machine::Machine* machine = peek_();
+    return machine != nullptr ? &storeOf(*machine) : nullptr;
+  }
+
+  std::vector<redis::InfoSection> info() {
+    const auto running = std::chrono::steady_clock::now() - began_;
+    counts_.seconds = std::chrono::floor<std::chrono::seconds>(running).count();
+    return infoOf(settings_, shared_.service, counts_, shared_.member->status(), peekAtStore());
+  }
+
+  void report(const std::string& sentence) const {
+    if (settings_.member.log) settings_.member.log(sentence);
+  }
+
+  const Settings settings_;
+  const Endpoints endpoints_;
+  const std::unique_ptr<asio::ssl::context> tls_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  Client::Shared shared_ = {};
+  asio::io_context* loop_ = nullptr;
+  Peek peek_ = {};
+  std::unique_ptr<runtime::Listener> listener_ = {};
+  std::unique_ptr<asio::steady_timer> timer_ = {};
+  std::unique_ptr<BackupStreams> backups_ = {};
+  std::map<std::uint64_t, Client> clients_ = {};
+  Counts counts_ = {};
+  std::uint64_t ticks_ = 0;
+  bool isExpiring_ = false;
+  std::shared_ptr<runtime::Member> member_ = {};
+  // For --http.
+  Sample sample_ = {};
+  std::shared_ptr<StepMeter> meter_ = {};
+  std::unique_ptr<Monitor> monitor_ = {};  // it ends before the member
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Server>> Server::open(const Settings& settings) {
+  Result<Endpoints> endpoints = endpointsForClients(settings);
+  if (!endpoints) return std::unexpected(endpoints.error());
+  auto tls = tlsForClients(settings.tls);
+  if (!tls) return std::unexpected(tls.error());
+  auto server = std::make_unique<RunningServer>(settings, std::move(*endpoints), std::move(*tls));
+  if (Result<> started = server->start(); !started) return std::unexpected(started.error());
+  return server;
+}
+
+}  // namespace raft::serve
