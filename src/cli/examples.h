@@ -126,7 +126,7 @@ It runs the program raftlab-server. More: docs/operating.md.)";
 inline constexpr const char* inspectExamples = R"(
   raftlab inspect raftlab-data              its segments, snapshots and damage; it changes nothing
 
-It runs the program raftlab-server. More: docs/data-folder.md.)";
+It runs the program raftlab-server. More: docs/operating.md.)";
 
 inline constexpr const char* recoverExamples = R"(
   raftlab recover --data raftlab-data       says what may be lost, and asks
@@ -137,7 +137,7 @@ inline constexpr const char* tormentExamples = R"(
   raftlab torment --time 5min --seed 7      kills, pauses, partitions and more, and a verdict
   raftlab torment --help                    its flags and faults
 
-It runs the program raftlab-server. More: docs/torment.md.)";
+It runs the program raftlab-server. More: docs/checking.md.)";
 
 inline constexpr const char* helpExamples = R"(
   raftlab help run                          the flags of a subcommand, and examples)";

@@ -1,4 +1,4 @@
-// Runs Lua. What a script does follows from its text and its Call alone (docs/scripts.md).
+// Runs Lua. What a script does follows from its text and its Call alone (docs/server.md).
 #pragma once
 #include <cstddef>
 #include <optional>

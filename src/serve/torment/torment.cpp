@@ -23,7 +23,7 @@ Examples:
   raftlab torment --servers 5 --faults kill,partition,members
 
 The faults: kill, pause, partition, one-way, delay, reset, members, transfer and bit-flip; clock,
-with libfaketime; power-cut and full-disk, as root. More: docs/torment.md.
+with libfaketime; power-cut and full-disk, as root. More: docs/checking.md.
 Exit codes: 0 passed, 1 failed, 2 a bad flag or folder, 3 inconclusive, 130 interrupted.)";
 
 struct TormentFlags {
