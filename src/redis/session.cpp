@@ -4,7 +4,7 @@ namespace raft::redis {
 
 namespace {
 
-// How much proceed() does at a time.
+// How much processInput() does at a time.
 constexpr std::size_t enoughRequestBytes = std::size_t{128} << 10;
 constexpr std::size_t enoughReplyBytes = std::size_t{128} << 10;
 
@@ -24,26 +24,27 @@ bool runsAtOnceInMulti(const Command& command) {
 
 // A web page can make a browser send a request to loopback, with commands in its body.
 bool looksLikeHttp(Args args) {
-  return is(args[0], "post") || is(args[0], "host:") ||
+  return equalsIgnoreCase(args[0], "post") || equalsIgnoreCase(args[0], "host:") ||
          (args.size() == 3 && args[2].starts_with("HTTP/"));
 }
 
 }  // namespace
 
-Session::Session(Service& service, std::uint64_t id, std::string address) : service_(service) {
+RespSession::RespSession(ServerContext& service, std::uint64_t id, std::string address)
+    : service_(service) {
   client = {.id = id, .address = std::move(address), .isAuthenticated = service.password.empty()};
   service_.sessions[id] = this;
 }
 
-void Session::receive(std::string_view bytes) {
+void RespSession::receive(std::string_view bytes) {
   if (isClosed_) return;
   input_ += bytes;
   needsInput_ = false;
 }
 
-std::optional<Session::Request> Session::proceed(std::string& out) {
-  if (!canProceed()) return std::nullopt;
-  Request request = {.onlyReads = true};
+std::optional<PendingRequest> RespSession::processInput(std::string& out) {
+  if (!canProcessInput()) return std::nullopt;
+  PendingRequest request = {.isReadOnly = true};
   const std::size_t enough = out.size() + enoughReplyBytes;
   while (!isClosed_ && out.size() < enough && request.bytes.size() < enoughRequestBytes) {
     const std::size_t at = isWaiting() ? open_.back().end : answered_;
@@ -75,27 +76,28 @@ std::optional<Session::Request> Session::proceed(std::string& out) {
 }
 
 // Adds the command that was just read to the request, if it belongs there.
-bool Session::gather(const Command& command, Request& request) {
+bool RespSession::gather(const Command& command, PendingRequest& request) {
   // Within a pipeline, a PING travels along. That saves a request for each.
   const bool joins = isWaiting() && std::holds_alternative<Command::Answer>(command.handler);
   if (!(needsStore(command) || joins) || transaction || !refusalOf(command).empty()) return false;
   if (!isWaiting()) {
     request.bytes = beginRequest({.protocol = client.protocol, .limits = service_.limits});
-    request.bytes.reserve(request.bytes.size() + std::min(backlog(), enoughRequestBytes));
+    request.bytes.reserve(request.bytes.size() + std::min(unansweredBytes(), enoughRequestBytes));
   }
   appendCommand(request.bytes, parser_.words());
-  if (std::holds_alternative<Command::Write>(command.handler)) request.onlyReads = false;
+  if (std::holds_alternative<Command::Write>(command.handler)) request.isReadOnly = false;
   return true;
 }
 
 // Answers the command that was just read, without the store.
-void Session::answer(const std::expected<const Command*, std::string>& command, std::string& out) {
+void RespSession::answer(const std::expected<const Command*, std::string>& command,
+                         std::string& out) {
   const Args args = parser_.words();
   if (!command && looksLikeHttp(args)) return close();
-  ++service_.commands;
+  ++service_.commandsProcessed;
   Reply reply(out, client.protocol);
   const std::string refusal = command ? refusalOf(**command) : command.error();
-  if (!refusal.empty() && is(args[0], "exec")) {
+  if (!refusal.empty() && equalsIgnoreCase(args[0], "exec")) {
     endTransaction(*this);
     const std::string why = refusal.starts_with("ERR ") ? refusal.substr(4) : refusal;
     reply.error("EXECABORT Transaction discarded because of: " + why);
@@ -114,7 +116,7 @@ void Session::answer(const std::expected<const Command*, std::string>& command, 
 }
 
 // Empty if this client may use the command.
-std::string Session::refusalOf(const Command& command) const {
+std::string RespSession::refusalOf(const Command& command) const {
   if (!client.isAuthenticated && !command.has(Command::NoAuth)) {
     return "NOAUTH Authentication required.";
   }
@@ -128,7 +130,7 @@ std::string Session::refusalOf(const Command& command) const {
   return {};
 }
 
-void Session::queue(const Command& command, Transaction& open, Reply& reply) const {
+void RespSession::queue(const Command& command, Transaction& open, Reply& reply) const {
   const Args args = parser_.words();
   open.bytes += parser_.length() + bytesOfAQueuedCommand;
   if (open.bytes > service_.limits.requestBytes) {
@@ -146,21 +148,21 @@ void Session::queue(const Command& command, Transaction& open, Reply& reply) con
 }
 
 // The request for the command that was just read, if it needs one of its own.
-std::optional<Session::Request> Session::beginAlone(const Command& command) {
+std::optional<PendingRequest> RespSession::beginAlone(const Command& command) {
   if (!refusalOf(command).empty()) return std::nullopt;
   if (std::holds_alternative<Command::Operate>(command.handler)) {
-    Request request = {.operation = {parser_.words().begin(), parser_.words().end()}};
-    request.operation[1] = lowerCase(request.operation[1]);
+    PendingRequest request = {.adminCommand = {parser_.words().begin(), parser_.words().end()}};
+    request.adminCommand[1] = lowerCase(request.adminCommand[1]);
     return request;
   }
   if (command.name != "exec" || !transaction || transaction->hasFailed || hasLostWatch) {
     return std::nullopt;
   }
   const RequestHeader header = {client.protocol, service_.limits, true, watches};
-  return Request{.bytes = beginRequest(header) + transaction->commands};
+  return PendingRequest{.bytes = beginRequest(header) + transaction->commands};
 }
 
-void Session::complete(std::string_view answer, std::string& out) {
+void RespSession::complete(std::string_view answer, std::string& out) {
   std::size_t done = 0;
   for (; done < open_.size() && !answer.empty(); ++done) {
     const std::string_view name = open_[done].command->name;
@@ -173,7 +175,7 @@ void Session::complete(std::string_view answer, std::string& out) {
       out += takeReply(answer);
     }
   }
-  service_.commands += done;
+  service_.commandsProcessed += done;
   if (done < open_.size()) {
     parser_ = {};  // it has read ahead
     needsInput_ = false;
@@ -183,7 +185,7 @@ void Session::complete(std::string_view answer, std::string& out) {
   noteAnswered(end);
 }
 
-void Session::completeExec(std::string_view answer, std::string& out) {
+void RespSession::completeExec(std::string_view answer, std::string& out) {
   const auto queued = std::move(transaction).value_or(Transaction()).queued;
   endTransaction(*this);
   const std::string_view first = takeReply(answer);
@@ -203,7 +205,7 @@ void Session::completeExec(std::string_view answer, std::string& out) {
   }
 }
 
-void Session::fail(bool mayHappen, std::string_view why, std::string& out) {
+void RespSession::fail(bool mayHappen, std::string_view why, std::string& out) {
   Reply reply(out, client.protocol);
   for (const Open& open : open_) {
     const Command& command = *open.command;
@@ -213,17 +215,17 @@ void Session::fail(bool mayHappen, std::string_view why, std::string& out) {
     if (command.name == "watch") hasLostWatch = true;
     reply.error((mayHappen && writes ? "UNKNOWN " : "CLUSTERDOWN ") + std::string(why));
   }
-  service_.commands += open_.size();
+  service_.commandsProcessed += open_.size();
   const std::size_t end = open_.back().end;
   open_.clear();
   noteAnswered(end);
 }
 
-void Session::noteAnswered(std::size_t end) {
+void RespSession::noteAnswered(std::size_t end) {
   answered_ = end;
   if (answered_ < input_.size()) {
     // A client that never pauses would otherwise make the input grow for ever.
-    if (answered_ > std::max(backlog(), mostIdleInputBytes)) {
+    if (answered_ > std::max(unansweredBytes(), mostIdleInputBytes)) {
       input_.erase(0, std::exchange(answered_, 0));
     }
     return;

@@ -16,20 +16,20 @@ class Sessions : public testing::Test {
   std::string talk(std::string_view bytes) { return member.talk(session, bytes); }
   // The replies on a new connection, and "closed" if it is.
   std::string alone(std::string_view bytes) {
-    Session other(member.service, 2, "127.0.0.1:2");
+    RespSession other(member.service, 2, "127.0.0.1:2");
     const std::string replies = member.talk(other, bytes);
     return other.isClosed() ? replies + "closed" : replies;
   }
   std::string failing(std::string_view bytes, bool mayHappen) {
     std::string out;
     session.receive(bytes);
-    EXPECT_TRUE(session.proceed(out));
+    EXPECT_TRUE(session.processInput(out));
     session.fail(mayHappen, "Why.", out);
     return out;
   }
 
   DirectMember member;
-  Session session{member.service, 1, "127.0.0.1:1"};
+  RespSession session{member.service, 1, "127.0.0.1:1"};
 };
 
 TEST_F(Sessions, GiveTheSameRepliesAtEverySplitOfTheBytes) {
@@ -96,15 +96,15 @@ TEST_F(Sessions, RunEachCommandOnceWhenTheStoreStopsEarly) {
 
 TEST_F(Sessions, SendARequestAgainThatAnotherHasCrowdedOutOfItsEntry) {
   talk("watch a\r\nmulti\r\nincr n\r\n");
-  Session other(member.service, 2, "127.0.0.1:2");
+  RespSession other(member.service, 2, "127.0.0.1:2");
   other.receive("eval 'while true do end' 0\r\n");
   session.receive("exec\r\n");
   std::string out;
   const Context entry = {.index = ++member.entries};
-  EXPECT_THAT(member.store.apply(entry, other.proceed(out).value_or(Session::Request()).bytes),
+  EXPECT_THAT(member.store.apply(entry, other.processInput(out).value_or(PendingRequest()).bytes),
               HasSubstr("instructions"));
   session.complete(
-      member.store.apply(entry, session.proceed(out).value_or(Session::Request()).bytes), out);
+      member.store.apply(entry, session.processInput(out).value_or(PendingRequest()).bytes), out);
   EXPECT_EQ(out, "");
   alone("set a 1\r\n");
   EXPECT_EQ(talk("get n\r\n"), "*-1\r\n$-1\r\n");

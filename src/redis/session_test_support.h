@@ -19,20 +19,20 @@ inline std::string inResp(std::initializer_list<std::string_view> words) {
 }
 
 struct DirectMember {
-  Service service = {.configuration = {{"save", ""}, {"appendonly", "yes"}},
-                     .info =
-                         [] {
-                           return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}};
-                         },
-                     .majority = [] { return 2; },
-                     .closed = [](std::uint64_t) {}};
+  ServerContext service = {.configuration = {{"save", ""}, {"appendonly", "yes"}},
+                           .info =
+                               [] {
+                                 return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}};
+                               },
+                           .majority = [] { return 2; },
+                           .closed = [](std::uint64_t) {}};
   Store store = {};
   Millis clock = 1'000'000;
   std::uint64_t entries = 0;
   std::uint64_t reads = 0;
 
-  std::string answer(const Session::Request& request) {
-    if (request.onlyReads) {
+  std::string answer(const PendingRequest& request) {
+    if (request.isReadOnly) {
       ++reads;
       if (auto answer = store.read(request.bytes, clock, entries)) return *answer;
     }
@@ -41,11 +41,11 @@ struct DirectMember {
   }
 
   // Returns all replies that these bytes lead to.
-  std::string talk(Session& session, std::string_view bytes) {
+  std::string talk(RespSession& session, std::string_view bytes) {
     std::string out;
     session.receive(bytes);
-    while (session.canProceed()) {
-      if (const auto request = session.proceed(out)) session.complete(answer(*request), out);
+    while (session.canProcessInput()) {
+      if (const auto request = session.processInput(out)) session.complete(answer(*request), out);
     }
     return out;
   }

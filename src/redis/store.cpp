@@ -72,7 +72,7 @@ bool mayNeedMemory(RequestReader& request) {
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(RequestReader& request, const Data& data, Answer& answer) {
+bool beginTransaction(RequestReader& request, const Database& data, Answer& answer) {
   const bool isRefused = isFull(data, request.header().limits) && mayNeedMemory(request);
   const bool hasChanged = std::ranges::any_of(request.header().watches, [&](const Watch& watch) {
     return data.keys.hasChanged(watch.key, watch.revision, watch.existed);

@@ -21,7 +21,7 @@ class Store {
   // lets a key expire, so none returns, whatever the clocks do.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed) const;
 
-  const Data& data() const { return data_; }
+  const Database& data() const { return data_; }
 
   struct Frozen {
     Keyspace::Frozen keys;
@@ -34,7 +34,7 @@ class Store {
   std::uint64_t digest() const { return data_.keys.digest() ^ data_.scripts.digest(); }
 
  private:
-  Data data_ = {};
+  Database data_ = {};
   // No snapshot needs these, since each comes after a whole entry.
   Index entry_ = 0;
   std::uint64_t workOfEntry_ = 0;

@@ -61,7 +61,7 @@ const Command* findCommand(std::string_view name) {
   }();
   if (name.size() > longestName) return nullptr;
   for (const Command* command : byLength.at(name.size())) {
-    if (is(name, command->name)) return command;
+    if (equalsIgnoreCase(name, command->name)) return command;
   }
   return nullptr;
 }
@@ -82,8 +82,9 @@ std::expected<const Command*, std::string> resolve(Args args) {
   if (command == nullptr) return std::unexpected(unknownCommand(args));
   if (isContainer(*command) && args.size() > 1) {
     const std::string prefix = std::string(command->name) + '|';
-    if (is(args[1], "help") && args.size() > 2) return std::unexpected(wrongArity(prefix + "help"));
-    if (is(args[1], "help")) return &helpRow;
+    if (equalsIgnoreCase(args[1], "help") && args.size() > 2)
+      return std::unexpected(wrongArity(prefix + "help"));
+    if (equalsIgnoreCase(args[1], "help")) return &helpRow;
     command = findCommand(prefix + std::string(args[1].substr(0, longestName)));
     if (command == nullptr) {
       return std::unexpected("ERR unknown subcommand '" + quotable(args[1]) + "'. Try " +
@@ -102,7 +103,7 @@ std::string wrongArity(std::string_view name) {
   return "ERR wrong number of arguments for '" + std::string(name) + "' command";
 }
 
-bool isFull(const Data& data, const Limits& limits, bool mayGrow) {
+bool isFull(const Database& data, const Limits& limits, bool mayGrow) {
   // Enough for all that a transaction brings, but not for copies without end.
   const std::uint64_t excess = mayGrow ? 4 * limits.requestBytes : 0;
   return limits.memoryBytes != 0 && data.bytes() > limits.memoryBytes + excess;

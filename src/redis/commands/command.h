@@ -18,7 +18,7 @@
 namespace raft::redis {
 
 // The replicated state.
-struct Data {
+struct Database {
   Keyspace keys = {};
   ScriptCache scripts = {};
 
@@ -61,7 +61,7 @@ struct Run {
 struct Query {
   Args args;
   Reply& reply;
-  const Data& data;
+  const Database& data;
   Run& run;
 
   // The key's item, or null. It notes when that expires.
@@ -81,18 +81,19 @@ struct Query {
 struct Call {
   Args args;
   Reply& reply;
-  Data& data;
+  Database& data;
   Run& run;
 };
 
-class Session;
+class RespSession;
 
 struct Command {
   // Each handler writes exactly one reply.
-  using Answer = void (*)(Args, Reply&);           // needs no state
-  using Read = void (*)(const Query&);             // needs a read index
-  using Write = void (*)(const Call&);             // needs an entry
-  using Serve = void (*)(Session&, Args, Reply&);  // needs the connection; no script may call it
+  using Answer = void (*)(Args, Reply&);  // needs no state
+  using Read = void (*)(const Query&);    // needs a read index
+  using Write = void (*)(const Call&);    // needs an entry
+  using Serve = void (*)(RespSession&, Args,
+                         Reply&);  // needs the connection; no script may call it
 
   struct Operate {};  // the server carries it out, and answers later
 
@@ -156,7 +157,7 @@ void execute(const Command& command, const Call& call, bool mayGrow = false);
 void execute(const Command& command, const Query& query);
 
 // Whether the data is beyond its limit. With `mayGrow`, whether it is far beyond.
-bool isFull(const Data& data, const Limits& limits, bool mayGrow = false);
+bool isFull(const Database& data, const Limits& limits, bool mayGrow = false);
 
 constexpr std::string_view outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 

@@ -19,17 +19,17 @@ void ping(Args args, Reply& reply) {
 void echo(Args args, Reply& reply) { reply.bulk(args[1]); }
 
 void selectDatabase(Args args, Reply& reply) {
-  const std::optional<std::int64_t> database = integerOf(args[1]);
+  const std::optional<std::int64_t> database = parseInteger(args[1]);
   if (!database) return reply.error(notAnInteger);
   *database == 0 ? reply.ok() : reply.error("ERR DB index is out of range");
 }
 
-void quit(Session& session, Args, Reply& reply) {
+void quit(RespSession& session, Args, Reply& reply) {
   session.close();
   reply.ok();
 }
 
-void reset(Session& session, Args, Reply& reply) {
+void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
   session.client.name.clear();
   session.client.protocol = Protocol::Resp2;
@@ -47,14 +47,14 @@ bool isPassword(std::string_view guess, std::string_view password) {
 }
 
 // There is one user, `default`.
-bool logIn(Session& session, std::string_view user, std::string_view guess) {
+bool logIn(RespSession& session, std::string_view user, std::string_view guess) {
   const std::string& password = session.service().password;
   if (user != "default" || !(password.empty() || isPassword(guess, password))) return false;
   session.client.isAuthenticated = true;
   return true;
 }
 
-void auth(Session& session, Args args, Reply& reply) {
+void auth(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) return reply.error(syntaxError);
   if (args.size() == 2 && session.service().password.empty()) {
     return reply.error(
@@ -66,14 +66,14 @@ void auth(Session& session, Args args, Reply& reply) {
 }
 
 // Carries out what follows the version in HELLO. Returns an error, or nothing.
-std::string takeHelloOptions(Session& session, Args options) {
+std::string takeHelloOptions(RespSession& session, Args options) {
   Args login;
   std::optional<std::string_view> name;
   while (!options.empty()) {
-    if (is(options[0], "auth") && options.size() >= 3) {
+    if (equalsIgnoreCase(options[0], "auth") && options.size() >= 3) {
       login = options.subspan(1, 2);
       options = options.subspan(3);
-    } else if (is(options[0], "setname") && options.size() >= 2) {
+    } else if (equalsIgnoreCase(options[0], "setname") && options.size() >= 2) {
       name = options[1];
       if (!isPlainName(*name)) return std::string(badClientName);
       options = options.subspan(2);
@@ -91,9 +91,9 @@ std::string takeHelloOptions(Session& session, Args options) {
   return {};
 }
 
-void hello(Session& session, Args args, Reply& reply) {
+void hello(RespSession& session, Args args, Reply& reply) {
   const std::int64_t present = session.client.protocol == Protocol::Resp3 ? 3 : 2;
-  const std::optional<std::int64_t> version = args.size() > 1 ? integerOf(args[1]) : present;
+  const std::optional<std::int64_t> version = args.size() > 1 ? parseInteger(args[1]) : present;
   if (!version) return reply.error("ERR Protocol version is not an integer or out of range");
   if (*version != 2 && *version != 3) return reply.error("NOPROTO unsupported protocol version");
   const std::string error = takeHelloOptions(session, args.size() > 2 ? args.subspan(2) : Args());

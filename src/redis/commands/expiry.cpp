@@ -23,13 +23,13 @@ struct ExpireIf {
 std::expected<ExpireIf, std::string> expireOptionsOf(Args words) {
   ExpireIf only;
   for (const std::string_view word : words) {
-    if (is(word, "nx")) {
+    if (equalsIgnoreCase(word, "nx")) {
       only.hasNone = true;
-    } else if (is(word, "xx")) {
+    } else if (equalsIgnoreCase(word, "xx")) {
       only.hasOne = true;
-    } else if (is(word, "gt")) {
+    } else if (equalsIgnoreCase(word, "gt")) {
       only.isLater = true;
-    } else if (is(word, "lt")) {
+    } else if (equalsIgnoreCase(word, "lt")) {
       only.isEarlier = true;
     } else {
       return std::unexpected("ERR Unsupported option " + std::string(word.substr(0, 128)));
@@ -85,7 +85,7 @@ void ttlCommand(const Query& query) {
 
 std::expected<Millis, std::string> deadlineOf(const Call& call, std::string_view word,
                                               TimeForm form, std::int64_t least) {
-  const std::optional<std::int64_t> number = integerOf(word);
+  const std::optional<std::int64_t> number = parseInteger(word);
   if (!number) return std::unexpected(std::string(notAnInteger));
   Millis deadline = 0;
   if (*number < least || __builtin_mul_overflow(*number, form.unit, &deadline) ||

@@ -79,25 +79,26 @@ bool refusesNames(Args args, Reply& reply) {
   return args.size() > 1002;
 }
 
-void commandInfo(Session&, Args args, Reply& reply) {
+void commandInfo(RespSession&, Args args, Reply& reply) {
   if (refusesNames(args, reply)) return;
   const Rows rows = rowsNamed(args.size() > 2 ? args.subspan(2) : Args());
   reply.array(rows.size());
   for (const Command* row : rows) row != nullptr ? describe(*row, reply) : reply.null();
 }
 
-void commandDocs(Session&, Args args, Reply& reply) {
+void commandDocs(RespSession&, Args args, Reply& reply) {
   if (refusesNames(args, reply)) return;
   Rows rows = rowsNamed(args.subspan(2));
   std::erase(rows, nullptr);
   document(rows, reply);
 }
 
-void commandCount(Session&, Args, Reply& reply) { reply.integer(std::ssize(allRows(false))); }
+void commandCount(RespSession&, Args, Reply& reply) { reply.integer(std::ssize(allRows(false))); }
 
-void commandList(Session&, Args args, Reply& reply) {
+void commandList(RespSession&, Args args, Reply& reply) {
   Rows rows = allRows(true);
-  if (args.size() == 5 && is(args[2], "filterby") && is(args[3], "pattern")) {
+  if (args.size() == 5 && equalsIgnoreCase(args[2], "filterby") &&
+      equalsIgnoreCase(args[3], "pattern")) {
     const std::string pattern = lowerCase(args[4]);
     std::erase_if(rows, [&](const Command* row) { return !matches(pattern, row->name); });
   } else if (args.size() != 2) {
@@ -107,7 +108,7 @@ void commandList(Session&, Args args, Reply& reply) {
   for (const Command* row : rows) reply.bulk(row->name);
 }
 
-void commandGetKeys(Session&, Args args, Reply& reply) {
+void commandGetKeys(RespSession&, Args args, Reply& reply) {
   const Args words = args.subspan(2);
   if (findCommand(words[0]) == nullptr) return reply.error("ERR Invalid command specified");
   const auto row = resolve(words);
@@ -115,7 +116,7 @@ void commandGetKeys(Session&, Args args, Reply& reply) {
   std::int64_t first = (*row)->firstKey;
   std::int64_t last = (*row)->lastKey < 0 ? std::ssize(words) + (*row)->lastKey : (*row)->lastKey;
   if ((*row)->has(Command::MovableKeys)) {
-    const std::int64_t count = integerOf(words[2]).value_or(-1);
+    const std::int64_t count = parseInteger(words[2]).value_or(-1);
     if (count < 0 || count > std::ssize(words) - 3) {
       return reply.error("ERR Invalid arguments specified for command");
     }

@@ -38,7 +38,8 @@ void dbsizeCommand(const Query& query) {
 
 void randomkeyCommand(const Query& query) {
   // It is costly only while there are expired keys to pass.
-  if (query.data.keys.expired() > 0 && !query.run.spend(Run::littleWork + 1, query.reply)) return;
+  if (query.data.keys.expiredCount() > 0 && !query.run.spend(Run::littleWork + 1, query.reply))
+    return;
   std::uint64_t passed = 0;
   const Item* item = query.data.keys.draw(query.run.random, passed);
   query.run.work += stepsPerKey * passed;
@@ -66,7 +67,7 @@ std::optional<FoundKeys> searchKeys(const Query& query, const KeySearch& search)
   FoundKeys found;
   bool gaveUp = false;
   std::uint64_t spareSteps = sparePatternSteps;
-  const bool wantsStrings = is(search.type, stringTypeName);
+  const bool wantsStrings = equalsIgnoreCase(search.type, stringTypeName);
   found.cursor = query.data.keys.scan(search.cursor, search.count, [&](const Item& item) {
     query.run.work += stepsPerKey + freeStepsPerByte * item.key().size();
     if (gaveUp || !wantsStrings) return;
@@ -76,7 +77,7 @@ std::optional<FoundKeys> searchKeys(const Query& query, const KeySearch& search)
     query.run.holdsUntil = std::min(query.run.holdsUntil, item.deadline());
     found.keys.push_back(item.key());
   });
-  query.run.work += stepsPerKey * std::min(search.count, query.data.keys.expired()) +
+  query.run.work += stepsPerKey * std::min(search.count, query.data.keys.expiredCount()) +
                     4 * (sparePatternSteps - spareSteps);
   if (!gaveUp) return found;
   query.reply.error(
@@ -113,12 +114,12 @@ std::expected<KeySearch, std::string_view> keySearchOf(Args args) {
   KeySearch search = {.cursor = *cursor};
   for (Args rest = args.subspan(2); !rest.empty(); rest = rest.subspan(2)) {
     if (rest.size() < 2) return std::unexpected(syntaxError);
-    if (is(rest[0], "match")) {
+    if (equalsIgnoreCase(rest[0], "match")) {
       search.pattern = rest[1];
-    } else if (is(rest[0], "type")) {
+    } else if (equalsIgnoreCase(rest[0], "type")) {
       search.type = rest[1];
-    } else if (is(rest[0], "count")) {
-      const std::optional<std::int64_t> count = integerOf(rest[1]);
+    } else if (equalsIgnoreCase(rest[0], "count")) {
+      const std::optional<std::int64_t> count = parseInteger(rest[1]);
       if (!count || *count < 1) return std::unexpected(count ? syntaxError : notAnInteger);
       search.count = static_cast<std::uint64_t>(*count);
     } else {
@@ -169,12 +170,13 @@ void renamenxCommand(const Call& call) {
 std::expected<bool, std::string_view> copyReplaces(Args options) {
   bool replaces = false;
   for (std::size_t i = 0; i < options.size(); ++i) {
-    if (is(options[i], "replace")) {
+    if (equalsIgnoreCase(options[i], "replace")) {
       replaces = true;
       continue;
     }
-    if (!is(options[i], "db") || i + 1 == options.size()) return std::unexpected(syntaxError);
-    const std::optional<std::int64_t> database = integerOf(options[++i]);
+    if (!equalsIgnoreCase(options[i], "db") || i + 1 == options.size())
+      return std::unexpected(syntaxError);
+    const std::optional<std::int64_t> database = parseInteger(options[++i]);
     if (!database) return std::unexpected(notAnInteger);
     if (*database < INT32_MIN || *database > INT32_MAX) {
       return std::unexpected(
@@ -201,7 +203,8 @@ void copyCommand(const Call& call) {
 
 void flushCommand(const Call& call) {
   const Args args = call.args;
-  if (args.size() > 2 || (args.size() == 2 && !is(args[1], "sync") && !is(args[1], "async"))) {
+  if (args.size() > 2 || (args.size() == 2 && !equalsIgnoreCase(args[1], "sync") &&
+                          !equalsIgnoreCase(args[1], "async"))) {
     return call.reply.error(syntaxError);
   }
   call.data.keys.clear();

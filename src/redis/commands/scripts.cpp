@@ -81,7 +81,7 @@ template <ScriptBy by, bool isReadOnly>
 void evalScript(const Call& call) {
   constexpr std::string_view noScript = "NOSCRIPT No matching script. Please use EVAL.";
   if (by == ScriptBy::Sha && call.args[1].size() != 40) return call.reply.error(noScript);
-  const std::optional<std::int64_t> count = integerOf(call.args[2]);
+  const std::optional<std::int64_t> count = parseInteger(call.args[2]);
   const Args words = call.args.subspan(3);
   if (!count) return call.reply.error(notAnInteger);
   if (*count < 0) return call.reply.error("ERR Number of keys can't be negative");
@@ -124,7 +124,8 @@ void scriptExists(const Query& query) {
 
 void scriptFlush(const Call& call) {
   const Args mode = call.args.subspan(2);
-  if (mode.size() > 1 || (mode.size() == 1 && !is(mode[0], "sync") && !is(mode[0], "async"))) {
+  if (mode.size() > 1 || (mode.size() == 1 && !equalsIgnoreCase(mode[0], "sync") &&
+                          !equalsIgnoreCase(mode[0], "async"))) {
     return call.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   }
   call.data.scripts = {};

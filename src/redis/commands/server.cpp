@@ -16,12 +16,13 @@ void tellTime(const Query& query) {
   query.reply.bulk(std::to_string(now % 1000 * 1000));
 }
 
-void info(Session& session, Args args, Reply& reply) {
+void info(RespSession& session, Args args, Reply& reply) {
   std::string text;
   for (const InfoSection& section : session.service().info()) {
     const std::string name = lowerCase(section.name);
     const auto chooses = [&](std::string_view word) {
-      return is(word, name) || is(word, "all") || is(word, "default") || is(word, "everything");
+      return equalsIgnoreCase(word, name) || equalsIgnoreCase(word, "all") ||
+             equalsIgnoreCase(word, "default") || equalsIgnoreCase(word, "everything");
     };
     if (args.size() > 1 && !std::ranges::any_of(args.subspan(1), chooses)) continue;
     text += (text.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
@@ -34,7 +35,7 @@ void info(Session& session, Args args, Reply& reply) {
   reply.verbatim("txt", text);
 }
 
-void configGet(Session& session, Args args, Reply& reply) {
+void configGet(RespSession& session, Args args, Reply& reply) {
   std::vector<std::string> patterns;
   for (const std::string_view word : args.subspan(2)) patterns.push_back(lowerCase(word));
   Fields found = session.service().configuration;
@@ -50,7 +51,7 @@ void configGet(Session& session, Args args, Reply& reply) {
 }
 
 // Each member takes writes, so to a client each is a master.
-void role(Session&, Args, Reply& reply) {
+void role(RespSession&, Args, Reply& reply) {
   reply.array(3);
   reply.bulk("master");
   reply.integer(0);
@@ -59,8 +60,8 @@ void role(Session&, Args, Reply& reply) {
 
 // Checks the last two arguments of WAIT and WAITAOF, or writes an error.
 bool takesReplicasAndTimeout(Args args, Reply& reply) {
-  const std::optional<std::int64_t> timeout = integerOf(args.back());
-  const std::string_view error = !integerOf(args[args.size() - 2]) ? notAnInteger
+  const std::optional<std::int64_t> timeout = parseInteger(args.back());
+  const std::string_view error = !parseInteger(args[args.size() - 2]) ? notAnInteger
                                  : !timeout     ? "ERR timeout is not an integer or out of range"
                                  : *timeout < 0 ? "ERR timeout is negative"
                                                 : "";
@@ -69,16 +70,16 @@ bool takesReplicasAndTimeout(Args args, Reply& reply) {
 }
 
 // A majority has synced each write before its reply. One of them counts as the master.
-std::int64_t replicasWithEachWrite(Session& session) {
+std::int64_t replicasWithEachWrite(RespSession& session) {
   return static_cast<std::int64_t>(session.service().majority()) - 1;
 }
 
-void waitForReplicas(Session& session, Args args, Reply& reply) {
+void waitForReplicas(RespSession& session, Args args, Reply& reply) {
   if (takesReplicasAndTimeout(args, reply)) reply.integer(replicasWithEachWrite(session));
 }
 
-void waitForSyncs(Session& session, Args args, Reply& reply) {
-  const std::optional<std::int64_t> local = integerOf(args[1]);
+void waitForSyncs(RespSession& session, Args args, Reply& reply) {
+  const std::optional<std::int64_t> local = parseInteger(args[1]);
   if (!local) return reply.error(notAnInteger);
   if (*local != 0 && *local != 1) {
     return reply.error("ERR value is out of range, value must between 0 and 1");

@@ -39,8 +39,8 @@ std::string_view rangeOf(std::string_view value, std::int64_t first, std::int64_
 }
 
 void getrange(const Query& query) {
-  const std::optional<std::int64_t> first = integerOf(query.args[2]);
-  const std::optional<std::int64_t> last = integerOf(query.args[3]);
+  const std::optional<std::int64_t> first = parseInteger(query.args[2]);
+  const std::optional<std::int64_t> last = parseInteger(query.args[3]);
   if (!first || !last) return query.reply.error(notAnInteger);
   const Item* item = query.find(query.args[1]);
   query.reply.bulk(item != nullptr ? rangeOf(item->value(), *first, *last) : "");
@@ -120,7 +120,7 @@ void append(const Call& call) {
 }
 
 void setrange(const Call& call) {
-  const std::optional<std::int64_t> offset = integerOf(call.args[2]);
+  const std::optional<std::int64_t> offset = parseInteger(call.args[2]);
   if (!offset) return call.reply.error(notAnInteger);
   if (*offset < 0) return call.reply.error("ERR offset is out of range");
   const Item* item = call.data.keys.find(call.args[1]);

@@ -12,7 +12,7 @@ namespace {
 
 void addInteger(const Call& call, std::optional<std::int64_t> step) {
   const Item* item = call.data.keys.find(call.args[1]);
-  const std::optional<std::int64_t> old = item != nullptr ? integerOf(item->value()) : 0;
+  const std::optional<std::int64_t> old = item != nullptr ? parseInteger(item->value()) : 0;
   if (!step || !old) return call.reply.error(notAnInteger);
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*old, *step, &sum)) {
@@ -60,10 +60,10 @@ std::string decimalOf(long double number) {
 
 void incr(const Call& call) { addInteger(call, 1); }
 void decr(const Call& call) { addInteger(call, -1); }
-void incrby(const Call& call) { addInteger(call, integerOf(call.args[2])); }
+void incrby(const Call& call) { addInteger(call, parseInteger(call.args[2])); }
 
 void decrby(const Call& call) {
-  const std::optional<std::int64_t> step = integerOf(call.args[2]);
+  const std::optional<std::int64_t> step = parseInteger(call.args[2]);
   if (!step) return call.reply.error(notAnInteger);
   if (*step == INT64_MIN) return call.reply.error("ERR decrement would overflow");
   addInteger(call, -*step);

@@ -23,7 +23,7 @@ Condition conditionOf(std::string_view word) {
   constexpr auto names =
       std::to_array<std::string_view>({"nx", "xx", "ifeq", "ifne", "ifdeq", "ifdne"});
   for (std::size_t i = 0; i < names.size(); ++i) {
-    if (is(word, names[i])) return static_cast<Condition>(i + 1);
+    if (equalsIgnoreCase(word, names[i])) return static_cast<Condition>(i + 1);
   }
   return Condition::None;
 }
@@ -57,10 +57,10 @@ std::optional<bool> meets(const Call& call, const Item* item, Condition conditio
 }
 
 std::optional<TimeForm> timeFormOf(std::string_view word) {
-  if (is(word, "ex")) return inSeconds;
-  if (is(word, "px")) return inMillis;
-  if (is(word, "exat")) return atSeconds;
-  if (is(word, "pxat")) return atMillis;
+  if (equalsIgnoreCase(word, "ex")) return inSeconds;
+  if (equalsIgnoreCase(word, "px")) return inMillis;
+  if (equalsIgnoreCase(word, "exat")) return atSeconds;
+  if (equalsIgnoreCase(word, "pxat")) return atMillis;
   return std::nullopt;
 }
 
@@ -88,9 +88,9 @@ std::optional<Options> optionsOf(Args words, std::string_view noTime) {
       if (condition < Condition::IfEqual) continue;
       if (isLast) return std::nullopt;
       options.compared = words[++i];
-    } else if (is(words[i], noTime)) {
+    } else if (equalsIgnoreCase(words[i], noTime)) {
       options.hasNoTime = true;
-    } else if (is(words[i], "get")) {
+    } else if (equalsIgnoreCase(words[i], "get")) {
       options.repliesWithOld = true;
     } else {
       return std::nullopt;

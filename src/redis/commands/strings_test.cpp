@@ -36,7 +36,7 @@ class DataCommands : public testing::Test {
   }
   void wait(Millis time) { data.keys.advance(data.keys.now() + time, 1); }
 
-  Data data;
+  Database data;
   Limits limits;
   std::uint64_t workSoFar = 0;
   redis::Run run;

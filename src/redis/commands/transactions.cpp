@@ -14,20 +14,20 @@ constexpr std::size_t mostWatchedBytes = std::size_t{512} << 10;
 constexpr std::string_view tooManyWatches =
     "ERR a connection watches at most 4096 keys, of 512 KiB together";
 
-void multi(Session& session, Args, Reply& reply) {
+void multi(RespSession& session, Args, Reply& reply) {
   if (session.transaction) return reply.error("ERR MULTI calls can not be nested");
   session.transaction.emplace();
   reply.ok();
 }
 
 // The session sends a transaction that can run to the store, and calls this for the others.
-void refuseExec(Session& session, Args, Reply& reply) {
+void refuseExec(RespSession& session, Args, Reply& reply) {
   if (!session.transaction) return reply.error("ERR EXEC without MULTI");
   endTransaction(session);
   reply.error("EXECABORT Transaction discarded because of previous errors.");
 }
 
-void discard(Session& session, Args, Reply& reply) {
+void discard(RespSession& session, Args, Reply& reply) {
   if (!session.transaction) return reply.error("ERR DISCARD without MULTI");
   endTransaction(session);
   reply.ok();
@@ -43,7 +43,7 @@ void watch(const Query& query) {
   query.reply.raw('+' + wire::bytesOf(watches));
 }
 
-void unwatch(Session& session, Args, Reply& reply) {
+void unwatch(RespSession& session, Args, Reply& reply) {
   session.watches.clear();
   session.hasLostWatch = false;
   reply.ok();
@@ -63,7 +63,7 @@ bool addWatches(std::vector<Watch>& watches, std::vector<Watch> added) {
 
 }  // namespace
 
-void noteWatched(Session& session, std::string_view stored, Reply& reply) {
+void noteWatched(RespSession& session, std::string_view stored, Reply& reply) {
   auto added =
       stored.starts_with('+') ? wire::valueOf<std::vector<Watch>>(stored.substr(1)) : std::nullopt;
   if (added && addWatches(session.watches, std::move(*added))) return reply.ok();
@@ -71,7 +71,7 @@ void noteWatched(Session& session, std::string_view stored, Reply& reply) {
   added ? reply.error(tooManyWatches) : reply.raw(stored);
 }
 
-void endTransaction(Session& session) {
+void endTransaction(RespSession& session) {
   session.transaction.reset();
   session.watches.clear();
   session.hasLostWatch = false;

@@ -66,7 +66,7 @@ Millis Keyspace::nextDeadline() const {
 }
 
 Millis Keyspace::nextLiveDeadline() const {
-  return expiring() == 0 ? never : byDeadline_.at(expired()).deadline();
+  return expiringCount() == 0 ? never : byDeadline_.at(expiredCount()).deadline();
 }
 
 const Item* Keyspace::find(std::string_view key) const {
@@ -160,7 +160,7 @@ std::uint64_t Keyspace::digest() const {
   return digest;
 }
 
-std::uint64_t Keyspace::expired() const { return byDeadline_.countBelow(rankOfTime(now())); }
+std::uint64_t Keyspace::expiredCount() const { return byDeadline_.countBelow(rankOfTime(now())); }
 
 // The one place where an item comes or goes.
 ItemPointer Keyspace::exchange(ItemTree::Place place, const ItemPointer& item) {

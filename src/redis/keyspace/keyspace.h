@@ -73,10 +73,10 @@ class Keyspace {
   bool hasChanged(std::string_view key, std::uint64_t revision, bool existed) const;
 
   // Of keys that have not expired, and of those among them that have a deadline.
-  std::uint64_t size() const { return stored_.items.size() - expired(); }
-  std::uint64_t expiring() const { return byDeadline_.size() - expired(); }
+  std::uint64_t size() const { return stored_.items.size() - expiredCount(); }
+  std::uint64_t expiringCount() const { return byDeadline_.size() - expiredCount(); }
   // Of keys that have expired and are not freed yet.
-  std::uint64_t expired() const;
+  std::uint64_t expiredCount() const;
   // The memory that it needs, by a formula of its contents. An expired key counts until freed.
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t digest() const;

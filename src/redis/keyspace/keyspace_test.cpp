@@ -145,7 +145,7 @@ class Model {
     }
     ASSERT_TRUE(found == map_);
     ASSERT_EQ(keys_.size(), map_.size());
-    ASSERT_EQ(keys_.expiring(), std::ranges::count_if(map_, [](const auto& each) {
+    ASSERT_EQ(keys_.expiringCount(), std::ranges::count_if(map_, [](const auto& each) {
                 return each.second.deadline != never;
               }));
     checkWatches();

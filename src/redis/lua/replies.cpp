@@ -164,7 +164,7 @@ void pushReply(lua_State* state, std::string_view& bytes) {
   const char type = bytes[0];
   const std::string_view line = bytes.substr(1, bytes.find('\r') - 1);
   bytes.remove_prefix(line.size() + 3);
-  const std::int64_t number = integerOf(line).value_or(0);
+  const std::int64_t number = parseInteger(line).value_or(0);
   if (type == '+' || type == '-' || type == '(') {
     pushTagged(state, type == '+' ? "ok" : type == '-' ? "err" : "big_number", line);
   } else if (type == ':') {

@@ -52,7 +52,7 @@ bool takeInlineWord(std::string_view& text, std::string& out) {
 // The number in a line such as "$12\r".
 std::optional<std::int64_t> numberOfLine(std::string_view line) {
   if (line.size() < 2 || !line.ends_with('\r')) return std::nullopt;
-  return integerOf(line.substr(1, line.size() - 2));
+  return parseInteger(line.substr(1, line.size() - 2));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ Outcome play(std::string_view bytes, std::size_t piece, bool hasPassword) {
   raft::redis::DirectMember member;
   member.service.limits = {.requestBytes = 2048, .scriptInstructions = 20'000};
   if (hasPassword) member.service.password = "p";
-  raft::redis::Session session(member.service, 1, "127.0.0.1:1");
+  raft::redis::RespSession session(member.service, 1, "127.0.0.1:1");
   std::string replies;
   for (std::size_t at = 0; at < bytes.size(); at += piece) {
     replies += member.talk(session, bytes.substr(at, piece));

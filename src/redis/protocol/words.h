@@ -30,12 +30,12 @@ inline std::string upperCase(std::string_view text) {
 }
 
 // Whether `word` is `lower` in any case.
-inline bool is(std::string_view word, std::string_view lower) {
+inline bool equalsIgnoreCase(std::string_view word, std::string_view lower) {
   return std::ranges::equal(word, lower, [](char a, char b) { return lowerCase(a) == b; });
 }
 
 // Takes only the shortest way to write a number: no plus, no space, no leading zero.
-inline std::optional<std::int64_t> integerOf(std::string_view text) {
+inline std::optional<std::int64_t> parseInteger(std::string_view text) {
   if (text.size() > 20) return std::nullopt;  // without reading a long value
   if (text.starts_with("-0") || (text.starts_with('0') && text.size() > 1)) return std::nullopt;
   std::int64_t value = 0;

@@ -72,7 +72,7 @@ bool answersYes() {
   if (!writeOutput("Type yes to recover from this folder: ")) return false;
   std::array<char, 256> line = {};
   const bool hasLine = std::fgets(line.data(), line.size(), stdin) != nullptr;
-  return hasLine && redis::is(text::trimmed(line.data()), "yes");
+  return hasLine && redis::equalsIgnoreCase(text::trimmed(line.data()), "yes");
 }
 
 int failToRecover(const std::string& sentence) {

@@ -26,7 +26,7 @@ Taken takeRespReply(std::string_view& bytes, RespReply& reply, int depth = 0) {
   reply = {static_cast<ReplyKind>(type + 1), std::string(bytes.substr(1, end - 1))};
   bytes.remove_prefix(end + 2);
   if (reply.kind < ReplyKind::Bulk) return Taken::Whole;
-  const std::int64_t size = redis::integerOf(std::exchange(reply.text, {})).value_or(-2);
+  const std::int64_t size = redis::parseInteger(std::exchange(reply.text, {})).value_or(-2);
   if (size < 0) {
     reply.kind = ReplyKind::Null;
     return size == -1 ? Taken::Whole : Taken::Malformed;

@@ -135,7 +135,7 @@ BackupStreams::~BackupStreams() = default;
 void BackupStreams::operate(const Operation& operation) {
   const std::vector<std::string>& words = operation.words;
   if (words.size() == 2) return begin(operation);
-  if (words.size() > 3 || !redis::is(words[2], "next")) {
+  if (words.size() > 3 || !redis::equalsIgnoreCase(words[2], "next")) {
     return operation.finish([](redis::Reply& reply) { reply.error(redis::syntaxError); });
   }
   const auto found = ofClient_.find(operation.client);

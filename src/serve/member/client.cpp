@@ -68,8 +68,8 @@ bool Client::hasRoom() const {
 void Client::proceed() {
   if (isDone_ || std::exchange(isProceeding_, true)) return;
   const std::size_t before = out_.size();
-  while (session_.canProceed() && hasRoom() && out_.size() == before) {
-    if (auto request = session_.proceed(out_)) begin(std::move(*request));
+  while (session_.canProcessInput() && hasRoom() && out_.size() == before) {
+    if (auto request = session_.processInput(out_)) begin(std::move(*request));
   }
   isProceeding_ = false;
   connection_->send(std::exchange(out_, {}));
@@ -78,9 +78,9 @@ void Client::proceed() {
 }
 
 void Client::settle() {
-  const bool hasWork = session_.canProceed() || session_.isWaiting();
-  if (session_.canProceed() && hasRoom()) connection_->defer();  // others come first
-  connection_->pause(hasWork && !session_.isClosed() && session_.backlog() > mostBacklog);
+  const bool hasWork = session_.canProcessInput() || session_.isWaiting();
+  if (session_.canProcessInput() && hasRoom()) connection_->defer();  // others come first
+  connection_->pause(hasWork && !session_.isClosed() && session_.unansweredBytes() > mostBacklog);
   if (hasWork || unsent() != 0) return;
   if (hasEnded_) {
     isDone_ = true;
@@ -91,8 +91,8 @@ void Client::settle() {
   }
 }
 
-void Client::begin(redis::Session::Request request) {
-  if (!request.operation.empty()) {
+void Client::begin(redis::PendingRequest request) {
+  if (!request.adminCommand.empty()) {
     const auto finish = [this](const Operation::Write& write) {
       std::string answer;
       const std::size_t place = redis::beginReply(answer);
@@ -101,11 +101,11 @@ void Client::begin(redis::Session::Request request) {
       redis::endReply(answer, place);
       end(answer);
     };
-    return operate({std::move(request.operation), *shared_.member, finish, session_.client.id,
+    return operate({std::move(request.adminCommand), *shared_.member, finish, session_.client.id,
                     *shared_.backups});
   }
   request_ = std::move(request.bytes);
-  request.onlyReads ? read() : propose();
+  request.isReadOnly ? read() : propose();
 }
 
 void Client::read() {
@@ -141,7 +141,7 @@ void Client::end(const Result<std::string>& answer) {
 // A client that is merely slow is made to wait. But one that writes all its commands before it
 // reads would then wait for ever.
 void Client::watch() {
-  const bool isBlocked = session_.canProceed() && !hasRoom();
+  const bool isBlocked = session_.canProcessInput() && !hasRoom();
   const bool isLeaving = (session_.isClosed() || hasEnded_) && !session_.isWaiting();
   idleSeconds_ = isBlocked || isLeaving ? idleSeconds_ + 1 : 0;
   if (idleSeconds_ <= secondsOfPatience) return;

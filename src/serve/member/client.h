@@ -26,7 +26,7 @@ inline const redis::Store& storeOf(const machine::Machine& machine) {
 class Client {
  public:
   struct Shared {
-    redis::Service service = {};
+    redis::ServerContext service = {};
     runtime::Member* member = nullptr;
     BackupStreams* backups = nullptr;
     asio::ssl::context* tls = nullptr;  // null: plain TCP
@@ -48,7 +48,7 @@ class Client {
 
  private:
   void receive(std::string_view bytes);
-  void begin(redis::Session::Request request);
+  void begin(redis::PendingRequest request);
   void read();
   void propose();
   void end(const Result<std::string>& answer);
@@ -57,7 +57,7 @@ class Client {
   bool hasRoom() const;
 
   Shared& shared_;
-  redis::Session session_;
+  redis::RespSession session_;
   std::shared_ptr<runtime::Connection> connection_;
   std::string out_ = {};
   std::string request_ = {};

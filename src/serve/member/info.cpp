@@ -35,7 +35,7 @@ Fields raftFields(const Status& status) {
   return fields;
 }
 
-Fields memoryFields(const Settings& settings, const redis::Data& data) {
+Fields memoryFields(const Settings& settings, const redis::Database& data) {
   return {{"used_memory", to_string(data.bytes())},
           {"maxmemory", to_string(settings.limits.memoryBytes)},
           {"maxmemory_policy", "noeviction"},
@@ -44,14 +44,14 @@ Fields memoryFields(const Settings& settings, const redis::Data& data) {
 
 Fields keyspaceFields(const redis::Keyspace& keys) {
   if (keys.size() == 0) return {};
-  return {{"db0", fmt::format("keys={},expires={},avg_ttl=0", keys.size(), keys.expiring())}};
+  return {{"db0", fmt::format("keys={},expires={},avg_ttl=0", keys.size(), keys.expiringCount())}};
 }
 
 }  // namespace
 
-std::vector<redis::InfoSection> infoOf(const Settings& settings, const redis::Service& service,
-                                       const Counts& counts, const Status& status,
-                                       const redis::Store* store) {
+std::vector<redis::InfoSection> infoOf(const Settings& settings,
+                                       const redis::ServerContext& service, const Counts& counts,
+                                       const Status& status, const redis::Store* store) {
   return {{"Server",
            {{"redis_version", std::string(redis::redisVersion)},
             {"raftlab_version", RAFTLAB_VERSION},
@@ -68,7 +68,7 @@ std::vector<redis::InfoSection> infoOf(const Settings& settings, const redis::Se
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats",
            {{"total_connections_received", to_string(counts.connections)},
-            {"total_commands_processed", to_string(service.commands)},
+            {"total_commands_processed", to_string(service.commandsProcessed)},
             {"rejected_connections", to_string(counts.refusedConnections)}}},
           // Each member takes writes, so to a client each is a master.
           {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},

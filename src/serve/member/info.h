@@ -17,9 +17,9 @@ struct Counts {
 };
 
 // `store` is null while the member loads a snapshot.
-std::vector<redis::InfoSection> infoOf(const Settings& settings, const redis::Service& service,
-                                       const Counts& counts, const Status& status,
-                                       const redis::Store* store);
+std::vector<redis::InfoSection> infoOf(const Settings& settings,
+                                       const redis::ServerContext& service, const Counts& counts,
+                                       const Status& status, const redis::Store* store);
 
 // Under Redis's names, since clients and tools ask for those.
 redis::Fields configurationOf(const Settings& settings);

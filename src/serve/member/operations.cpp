@@ -14,7 +14,7 @@ void refuseOperation(const Operation& operation, std::string_view error) {
 
 void tellStatus(const Operation& operation) {
   const std::vector<std::string>& words = operation.words;
-  const bool asJson = words.size() == 3 && redis::is(words[2], "json");
+  const bool asJson = words.size() == 3 && redis::equalsIgnoreCase(words[2], "json");
   if (words.size() > 2 && !asJson) return refuseOperation(operation, redis::syntaxError);
   const Status status = operation.member.status();
   operation.finish([&](redis::Reply& reply) {
@@ -31,7 +31,7 @@ Callback<ServerId> replyWithMember(const Operation& operation) {
 
 // Nothing after a refusal.
 std::optional<ServerId> memberOperand(const Operation& operation) {
-  const std::int64_t number = redis::integerOf(operation.words[2]).value_or(0);
+  const std::int64_t number = redis::parseInteger(operation.words[2]).value_or(0);
   if (operation.words.size() == 3 && number >= 1 && number <= ServerSet::maxServers) {
     return static_cast<std::uint32_t>(number);
   }

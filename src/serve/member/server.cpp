@@ -180,7 +180,7 @@ class RunningServer final : public Server, private runtime::Guest {
     sample_.failed = shared_.failed;
     sample_.clients = clients_.size();
     sample_.refusedClients = counts_.refusedConnections;
-    sample_.commands = shared_.service.commands;
+    sample_.commands = shared_.service.commandsProcessed;
     monitor_->publish(sample_);
   }
 
