@@ -63,6 +63,8 @@ raftlab_floor(raft INSTALL HOT server.cpp rules.cpp append_entries.cpp hooks.cpp
               HEADERS server.h codec.h fields.h invariants.h)
 raftlab_floor(kv INSTALL HEADERS machine.h LINKS raft)
 raftlab_floor(text INSTALL COMPONENT linear)
+# Headers alone, which no installed header includes: nobody links it, and it is not installed.
+raftlab_floor(posix)
 raftlab_floor(linear INSTALL COMPONENT linear HEADERS client_history.h LINKS text)
 raftlab_floor(trace INSTALL LINKS text raft
               HEADERS json.h narrator.h notation.h observer.h story.h)
