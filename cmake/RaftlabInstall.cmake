@@ -31,7 +31,7 @@ if(RAFTLAB_BUILD_RUNTIME AND PROJECT_IS_TOP_LEVEL)
 endif()
 configure_package_config_file(cmake/raftlab-config.cmake.in raftlab-config.cmake
                               INSTALL_DESTINATION ${package_dir})
-# A program that asks for one release works with every later one (docs/installing.md).
+# A program that asks for one release works with every later one (docs/upgrading.md).
 write_basic_package_version_file(raftlab-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/raftlab-config.cmake"
               "${PROJECT_BINARY_DIR}/raftlab-config-version.cmake" DESTINATION ${package_dir}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes the blocks from docs/hunting-at-scale.md and runs them, as far as one host can.
+"""Takes the blocks from docs/hunting.md and runs them, as far as one host can.
 
 Usage: scale_test.py <path of raftlab>
 Exit code 77: a tool is not there, the last line says which.
@@ -20,7 +20,7 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PAGE = ROOT / "docs/hunting-at-scale.md"
+PAGE = ROOT / "docs/hunting.md"
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 SSHD = shutil.which("sshd", path="/usr/sbin:/usr/local/sbin:" + os.environ["PATH"])
 SKIPPED = 77

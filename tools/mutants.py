@@ -18,8 +18,8 @@ the test of tests/curves_test.py that fails.
 
 Results are kept in build/mutants/known.json until a source changes, so a measurement that was
 broken off goes on where it was. `--seeds N` ends each hunt after N worlds. `--write` writes the
-results into docs/mutants.md, which keeps those of all other mutants. Exit code 1: nothing found a
-mutant, or a patch does not apply.
+results into docs/generated/mutants.md, which keeps those of all other mutants. Exit code 1:
+nothing found a mutant, or a patch does not apply.
 """
 import argparse
 import difflib
@@ -372,7 +372,7 @@ def main():
         if name not in known:
             near = difflib.get_close_matches(name, known, 1)
             sys.exit(f"mutants: there is no mutant '{name}' in mutants/; " +
-                     (f"did you mean '{near[0]}'?" if near else "see docs/mutants.md"))
+                     (f"did you mean '{near[0]}'?" if near else "see docs/generated/mutants.md"))
     chosen = [known[name] for name in arguments.names] or list(known.values())
     if arguments.build:
         folder, wrong = build(chosen[0], "raftlab")
@@ -391,7 +391,7 @@ def main():
         measured = {mutant.name: result for mutant, result in results if result}
         unknown = mutants_page.write(ROOT, list(known.values()), measured, SCENARIO_SEEDS)
         if unknown:
-            sys.exit("mutants: docs/mutants.md stays as it is, for it lacks results of "
+            sys.exit("mutants: docs/generated/mutants.md stays as it is, for it lacks results of "
                      f"{', '.join(unknown)}: measure these, too")
     sys.exit(0 if all(found(result) for _, result in results) else 1)
 

@@ -1,4 +1,4 @@
-"""The page docs/mutants.md: what finds each mutant (mutants.py)."""
+"""The page docs/generated/mutants.md: what finds each mutant (mutants.py)."""
 import re
 import textwrap
 
@@ -44,8 +44,8 @@ HEAD = """# Mutants
 
 A mutant is the program with one planted mistake. This page is for people who want to know which
 mistakes Raftlab's tests and hunts find. Each mistake is a patch of the real sources in
-[`mutants/`](../mutants). `./dev mutants --write` measures them and writes this page.
-The runtime has [mutants of its own](testing.md#the-runtimes-simulator).
+[`mutants/`](../../mutants). `./dev mutants --write` measures them and writes this page.
+The runtime has [mutants of its own](../testing.md#the-runtimes-simulator).
 
 Five independent methods search for each mistake of the protocol:
 
@@ -61,7 +61,7 @@ Five independent methods search for each mistake of the protocol:
 HEAD_OF_MISTAKES = """## The mistakes
 
 The source of a mistake is the rule that it breaks, or a report from a real system or a course.
-[The challenge](tutorial.md#watch-an-election) is the exercise that Raftlab began with."""
+[The challenge](../tutorial.md#watch-an-election) is the exercise that Raftlab began with."""
 
 
 HEAD_OF_TESTS = """## Tests and scenarios
@@ -72,12 +72,12 @@ one of them."""
 
 HEAD_OF_HUNTS = """## Hunts
 
-Each column shows what `raftlab hunt --first` finds with only this [judge](hunting.md#a-finding),
+Each column shows what `raftlab hunt --first` finds with only this [judge](../hunting.md#a-finding),
 and after how many runs. An assertion of the core ends any hunt. The processor time includes the
 shrinking; it depends on the machine, so it is only a guide.
 
 *Steps* is the length of the scenario that the hunt for properties shrinks. In brackets is that of
-the written one in [`mutants/stories/`](../mutants/stories)."""
+the written one in [`mutants/stories/`](../../mutants/stories)."""
 
 
 HEAD_OF_UNSEEN = """## Mistakes that no property finds
@@ -91,16 +91,16 @@ HEAD_OF_RARE = "These violate none in {runs} runs, and may in more:"
 HEAD_OF_CHECKERS = """## Who checks the checkers?
 
 A mistake in a checker, the simulator or the hunter hides mistakes of the protocol, and no hunt
-finds it. So each mistake in [`mutants/checkers/`](../mutants/checkers) has a directed test that
+finds it. So each mistake in [`mutants/checkers/`](../../mutants/checkers) has a directed test that
 fails with it."""
 
 
 HEAD_OF_TIMING = """## Late elections
 
-With a mistake in [`mutants/timing/`](../mutants/timing), a cluster keeps its promises, but
-elections take longer or fail more often. A [measured](measure.md) curve then differs from that of
-the paper, of the thesis or of a small model, and a test of
-[`tests/curves_test.py`](../tests/curves_test.py) fails."""
+With a mistake in [`mutants/timing/`](../../mutants/timing), a cluster keeps its promises, but
+elections take longer or fail more often. A [measured](../measure.md) curve then differs from that
+of the paper, of the thesis or of a small model, and a test of
+[`tests/curves_test.py`](../../tests/curves_test.py) fails."""
 
 
 def items(texts):
@@ -111,7 +111,7 @@ def items(texts):
 
 def described(mutants):
     """What their patches say."""
-    return items(f"[{each.name}](../mutants/{each.where}): {each.header['What']}" +
+    return items(f"[{each.name}](../../mutants/{each.where}): {each.header['What']}" +
                  (f" Source: {each.header['Seen']}" if "Seen" in each.header else "")
                  for each in mutants)
 
@@ -157,9 +157,9 @@ def text_of(mutants, cells, scenario_seeds):
 
 
 def write(root, mutants, results, scenario_seeds):
-    """Writes docs/mutants.md. `results` are by name. Of all other mutants, the page keeps what it
-    says. Returns the names of those that neither knows: then it writes nothing."""
-    page = root / "docs" / "mutants.md"
+    """Writes docs/generated/mutants.md. `results` are by name. Of all other mutants, the page
+    keeps what it says. Returns the names of those that neither knows: then it writes nothing."""
+    page = root / "docs" / "generated" / "mutants.md"
     cells = measured_before(page.read_text(encoding="utf-8"))
     cells.update((each.name, judged(each, results[each.name]))
                  for each in mutants if each.name in results)

@@ -7,14 +7,14 @@ import unittest
 import mutants
 import mutants_page
 
-PAGE = (mutants.ROOT / "docs/mutants.md").read_text("utf-8")
+PAGE = (mutants.ROOT / "docs/generated/mutants.md").read_text("utf-8")
 
 
 def written(page, results):
     """What write() returns, and the page after it."""
     with tempfile.TemporaryDirectory() as folder:
-        path = pathlib.Path(folder) / "docs/mutants.md"
-        path.parent.mkdir()
+        path = pathlib.Path(folder) / "docs/generated/mutants.md"
+        path.parent.mkdir(parents=True)
         path.write_text(page, "utf-8")
         unknown = mutants_page.write(pathlib.Path(folder), mutants.all_mutants(), results,
                                      mutants.SCENARIO_SEEDS)

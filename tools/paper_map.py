@@ -1,4 +1,4 @@
-"""Builds docs/paper-map.md: each rule of the paper, its code, and the tests that name it.
+"""Builds docs/generated/paper-map.md: each rule of the paper, its code, and the tests that name it.
 
 usage: paper_map.py           writes the page
        paper_map.py --check   fails if a rule has no code or no test, or the page is not up to date
@@ -22,7 +22,7 @@ from dataclasses import dataclass, field
 from cpp_text import outline
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PAGE = "docs/paper-map.md"
+PAGE = "docs/generated/paper-map.md"
 BOXES = ("RequestVote|AppendEntries|AllServers|Followers|Candidates|Leaders"
          "|ClientRequest|RegisterClient|InstallSnapshot"
          "|PreVote|Stickiness|CheckQuorum|Transfer|ConflictHints|Membership|Reads")
@@ -180,7 +180,7 @@ def shown(result, key):
             if name and f"`{name}`" not in names:
                 names.append(f"`{name}`")
         for path, names in by_file.items():
-            link = f"{kind} in [{path.removeprefix('src/')}](../{path})"
+            link = f"{kind} in [{path.removeprefix('src/')}](../../{path})"
             lines += item(f"{link}: {', '.join(names)}" if names else link, "  ")
     return lines
 
@@ -240,7 +240,7 @@ def main(arguments, root=ROOT):
             print(f"{PAGE}:1: not up to date; expected: what `./dev map` writes")
             return 1
         return 1 if complaints else 0
-    target.parent.mkdir(exist_ok=True)
+    target.parent.mkdir(parents=True, exist_ok=True)
     target.write_text(text, "utf-8")
     print(f"paper_map: wrote {PAGE}, {len(complaints)} complaints")
     return 0

@@ -112,7 +112,7 @@ class PaperMap(unittest.TestCase):
             page.write_text(page.read_text() + "x\n")
             with contextlib.redirect_stdout(io.StringIO()) as out:
                 self.assertEqual(paper_map.main(["--check"], root), 1)
-            self.assertIn("docs/paper-map.md:1: not up to date", out.getvalue())
+            self.assertIn("docs/generated/paper-map.md:1: not up to date", out.getvalue())
 
 
 if __name__ == "__main__":
