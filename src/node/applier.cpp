@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/snapshot_stream.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -83,11 +82,11 @@ void Applier::save() {
       lastSaved_ = index;
       bytesSinceSnapshot_ -= std::min(bytes, bytesSinceSnapshot_);
       planSnapshot(**size);
-      host_.report(words("Saved a snapshot of ", **size, " bytes, up to entry ", index, "."));
+      host_.report(event::SnapshotSaved{index, **size});
     } else {
       saveNotBefore_ = host_.now() + timeoutsAfterFailure * settings_.electionTimeout;
       if (!hasFailedToSave_) {
-        host_.report(words("This member cannot save a snapshot: ", size->error()));
+        reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, size->error());
       }
     }
     hasFailedToSave_ = !*size;
@@ -101,7 +100,7 @@ void Applier::save() {
 void Applier::load() {
   isLent_ = true;
   const Index index = std::exchange(restore_, 0);
-  const auto size = std::make_shared<Size>();
+  const auto size = std::make_shared<Result<std::uint64_t>>();
   const auto work = [this, size, index] { *size = loadSnapshot(folder_, index, state_); };
   const auto then = [this, size, index] {
     if (!*size) return events_.broken(size->error());  // and the machine stays out of use
@@ -109,7 +108,7 @@ void Applier::load() {
     lastApplied_ = index;
     bytesSinceSnapshot_ = 0;
     planSnapshot(**size);
-    host_.report(words("Loaded the leader's snapshot, up to entry ", index, "."));
+    host_.report(event::SnapshotLoaded{index});
     restore_ == Index{0} ? events_.loaded() : load();
   };
   host_.run(Lane::Machine, work, then);

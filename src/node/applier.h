@@ -12,6 +12,7 @@
 
 #include "machine/replicated.h"
 #include "node/host.h"
+#include "node/result.h"
 #include "node/settings.h"
 #include "wal/folder.h"
 
@@ -23,7 +24,7 @@ class Applier {
     std::function<void(Index, const machine::Replicated::Applied&, std::vector<std::string>&)>
         applied;  // with the replies
     std::function<void()> loaded;
-    std::function<void(const std::string& why)> broken;
+    std::function<void(const Error&)> broken;
   };
 
   // `state` has the snapshot up to `index`, which has `snapshotBytes`.

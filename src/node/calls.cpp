@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/words.h"
-
 namespace raft::node {
 
 namespace {
@@ -76,14 +74,14 @@ void Proposals::noteSkipped(std::uint64_t sequence) {
     const Batch batch = takeFirst();
     for (const Call& call : batch.calls) {
       if (!call.done) continue;
-      call.done(
-          unknown("The command was applied, but its reply is lost: this member was behind, "
-                  "and got a snapshot in place of that entry."));
+      call.done(unknown(Error::Code::ReplyLost,
+                        "The command was applied, but its reply is lost: this member was behind, "
+                        "and got a snapshot in place of that entry."));
     }
   }
 }
 
-void Proposals::expire(Time now, const std::string& why) {
+void Proposals::expire(Time now, const Reason& why) {
   std::vector<Callback<std::string>> unsent;
   std::vector<Callback<std::string>> sent;
   nextDeadline_ = Time::max();
@@ -105,8 +103,12 @@ void Proposals::expire(Time now, const std::string& why) {
     batch.calls.clear();
   }
   std::erase_if(batches_, [](const Batch& batch) { return batch.calls.empty(); });
-  for (const auto& done : sent) done(unknown(words("The command may still be applied. ", why)));
-  for (const auto& done : unsent) done(notDone(words("The command was not applied. ", why)));
+  for (const auto& done : sent) {
+    done(unknown(why.code, "The command may still be applied. " + why.text));
+  }
+  for (const auto& done : unsent) {
+    done(notDone(why.code, "The command was not applied. " + why.text));
+  }
 }
 
 void Reads::add(Time deadline, Callback<> done) {
@@ -137,7 +139,7 @@ void Reads::serve(Index applied) {
   }
 }
 
-void Reads::expire(Time now, const std::string& why) {
+void Reads::expire(Time now, const Reason& why) {
   std::vector<Callback<>> ended;
   nextDeadline_ = Time::max();
   for (Call& read : reads_) {
@@ -145,7 +147,7 @@ void Reads::expire(Time now, const std::string& why) {
     if (read.done) nextDeadline_ = std::min(nextDeadline_, read.deadline);
   }
   std::erase_if(reads_, [](const Call& read) { return !read.done; });
-  for (const auto& done : ended) done(notDone(words("The read was not done. ", why)));
+  for (const auto& done : ended) done(notDone(why.code, "The read was not done. " + why.text));
 }
 
 }  // namespace raft::node

@@ -9,6 +9,7 @@
 
 #include "machine/replicated.h"
 #include "node/node.h"
+#include "node/words.h"
 
 namespace raft::node {
 
@@ -35,7 +36,7 @@ class Proposals {
   // A snapshot has replaced the entries of the batches up to this one.
   void noteSkipped(std::uint64_t sequence);
   // Ends the calls whose deadline is `now` or earlier.
-  void expire(Time now, const std::string& why);
+  void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
 
  private:
@@ -75,7 +76,7 @@ class Reads {
   void noteAnswer(std::uint64_t ticket, Index index);
   // The machine has applied this index, and may be read.
   void serve(Index applied);
-  void expire(Time now, const std::string& why);
+  void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
 
  private:

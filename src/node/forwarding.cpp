@@ -15,44 +15,48 @@ constexpr std::uint64_t mostReads = maxWaitingBytes / bytesOfACall;
 // Finding the calls that are late takes a look at all of them, so it happens only so often.
 constexpr Duration expiryPause = std::chrono::milliseconds(5);
 
-constexpr const char* tooMany = "Too many calls wait at this member. Try again later.";
+std::unexpected<Error> refuse(const Reason& why) { return notDone(why.code, why.text); }
+
+std::unexpected<Error> overloaded() {
+  return notDone(Error::Code::Overloaded, "Too many calls wait at this member. Try again later.");
+}
 
 }  // namespace
 
-// Why this member takes no calls. Empty if it does.
-std::string RunningNode::refusal() const {
-  if (phase_ == Phase::Running) return {};
-  if (stoppedBecause_.empty()) return "This member has stopped.";
-  return words("This member has stopped. ", stoppedBecause_);
+// Why this member takes no more calls.
+Reason RunningNode::refusal() const {
+  return {Error::Code::Stopped,
+          sentenceOf(event::Stopped{stoppedBecause_.code, stoppedBecause_.text})};
 }
 
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
-  if (phase_ != Phase::Running) return done(notDone(refusal()));
+  if (phase_ != Phase::Running) return done(refuse(refusal()));
   if (command.size() > maxCommandBytes) {
-    return done(notDone(words("The command has ", command.size(), " bytes, and the limit is ",
-                              maxCommandBytes, ".")));
+    return done(
+        notDone(Error::Code::TooLarge, words("The command has ", command.size(),
+                                             " bytes, and the limit is ", maxCommandBytes, ".")));
   }
-  if (!log_.problem().empty()) {
-    return done(notDone(words("This member cannot write: ", log_.problem())));
-  }
-  if (proposals_.bytes() + command.size() > maxWaitingBytes) return done(notDone(tooMany));
+  if (!log_.problem().empty()) return done(refuse(whyNotWriting()));
+  if (proposals_.bytes() + command.size() > maxWaitingBytes) return done(overloaded());
   proposals_.add(std::move(command), deadline, std::move(done));
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
-  if (phase_ != Phase::Running) return done(notDone(refusal()));
-  if (reads_.size() >= mostReads) return done(notDone(tooMany));
+  if (phase_ != Phase::Running) return done(refuse(refusal()));
+  if (reads_.size() >= mostReads) return done(overloaded());
   reads_.add(deadline, std::move(done));
 }
 
 void RunningNode::add(std::string address, Time deadline, Callback<ServerId> done) {
-  if (phase_ != Phase::Running) return done(notDone(refusal()));
-  if (!isPrintableAddress(address)) return done(notDone("An address is HOST:PORT."));
+  if (phase_ != Phase::Running) return done(refuse(refusal()));
+  if (!isPrintableAddress(address)) {
+    return done(notDone(Error::Code::BadAddress, "An address is HOST:PORT."));
+  }
   wishes_.add(std::move(address), deadline, std::move(done));
 }
 
 void RunningNode::remove(ServerId id, Time deadline, Callback<> done) {
-  if (phase_ != Phase::Running) return done(notDone(refusal()));
+  if (phase_ != Phase::Running) return done(refuse(refusal()));
   wishes_.remove(id, deadline, [done = std::move(done)](const Result<ServerId>& result) {
     done(result ? Result<>() : Result<>(std::unexpected(result.error())));
   });
@@ -60,8 +64,10 @@ void RunningNode::remove(ServerId id, Time deadline, Callback<> done) {
 }
 
 void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) {
-  if (phase_ != Phase::Running) return done(notDone(refusal()));
-  if (to && !ServerSet::canHold(*to)) return done(notDone(words("There is no member ", *to, ".")));
+  if (phase_ != Phase::Running) return done(refuse(refusal()));
+  if (to && !ServerSet::canHold(*to)) {
+    return done(notDone(Error::Code::NoSuchMember, words("There is no member ", *to, ".")));
+  }
   wishes_.transfer(to.value_or(0), deadline, std::move(done));
   tickAt_ = askAgainAt_ = {};
 }
@@ -72,11 +78,11 @@ Time RunningNode::nextExpiry() const {
   return std::max(first, expiredAt_ + expiryPause);
 }
 
-void RunningNode::expireCalls(Time now, const std::string& why) {
+void RunningNode::expireCalls(Time now, const Reason& why) {
   expiredAt_ = host_.now();
   proposals_.expire(now, why);
   reads_.expire(now, why);
-  wishes_.expire(now, why);
+  wishes_.expire(now, why, settings_.names);
 }
 
 RunningNode::Route RunningNode::route() const {

@@ -46,7 +46,7 @@ struct QuietHost final : Host {
     jobs.push_back(std::move(work));
     jobs.push_back(std::move(then));
   }
-  void report(const std::string&) override {}
+  void report(const Event&) override {}
 };
 
 // Makes values of any type from the fuzzer's bytes. Most are near those that a member would send.

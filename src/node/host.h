@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "node/event.h"
 #include "raft/server.h"
 
 namespace raft::node {
@@ -44,8 +45,10 @@ class Host {
   // Calls `work` on the lane. Afterwards, `then` is an event of the node.
   virtual void run(Lane lane, std::function<void()> work, std::function<void()> then) = 0;
 
-  // A sentence for an operator: a change of role, members or snapshot, or a trouble.
-  virtual void report(const std::string& sentence) = 0;
+  // Logs an event for the operator.
+  virtual void report(const Event& event) = 0;
+  // Whether the last operation on the folder that failed did so for lack of space.
+  virtual bool isDiskFull() const { return false; }
   // As last measured. It does not wait for the disk.
   virtual DiskUsage diskUsage() { return {}; }
   // For checkers: the node's server has started, or has taken a step.
@@ -54,6 +57,11 @@ class Host {
   // Whether the effects in stepped() must have facts. These say who leads, so report() does not.
   virtual bool wantsFacts() const { return false; }
 };
+
+inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation,
+                              const std::string& cause) {
+  host.report(event::DiskFailed{operation, cause, host.isDiskFull()});
+}
 
 constexpr std::uint64_t maxUnsentBytes = std::uint64_t{96} << 20;
 

@@ -45,7 +45,7 @@ wal::Result<> readLikeAStart(wal::Folder& folder, machine::Machine& machine, Ins
   if (!log->state().snapshot.exists()) return {};
   machine::Replicated state(machine);
   const auto loaded = loadSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
-  if (!loaded) return std::unexpected(withoutAdvice(loaded.error()));
+  if (!loaded) return std::unexpected(loaded.error().message);
   return {};
 }
 

@@ -91,15 +91,15 @@ void Links::shakeHands(LinkId id, Link& link, const Hello& hello) {
     greet(link, own);
   }
   if (!verdict.why.empty()) {
-    const std::string who = isPrintableAddress(hello.from.address) ? hello.from.address : "a peer";
-    reportOnce(words("This member does not talk to ", who, ": ", verdict.why, "."));
-    if (verdict.kind == Kind::Replaced) disowned_ = words(who, " refuses it: ", verdict.why);
+    const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
+    reportOnce(event::PeerRefused{address, verdict.why});
+    if (verdict.kind == Kind::Replaced) disowned_ = words(address, " refuses it: ", verdict.why);
   }
   if (link.kind == Kind::Peer && !wasPeer) {
     if (to(link.peer.id) == 0) reported_.clear();
     if (lost_.contains(link.peer.id)) {
       lost_.erase(link.peer.id);
-      host_.report(words("The connection to member ", link.peer.id, " is back."));
+      host_.report(event::ConnectionRestored{link.peer.id});
     }
     redials_.erase(link.dialled);
     chosen_[link.peer.id] = id;  // an older one may lead to a process that is gone
@@ -151,11 +151,11 @@ void Links::noteClosed(LinkId id, const std::string& why) {
   if (link.kind == Kind::Peer) {
     if (to(link.peer.id) != 0) return;
     lost_.insert(link.peer.id);
-    reportOnce(words("The connection to member ", link.peer.id, " is lost: ", why, "."));
+    reportOnce(event::ConnectionLost{link.peer.id, why});
   } else if (link.dialled.empty()) {
-    reportOnce(words("A connection from a stranger is closed: ", why, "."));
+    reportOnce(event::StrangerDisconnected{why});
   } else {
-    reportOnce(words("No member answers at ", link.dialled, ": ", why, "."));
+    reportOnce(event::DialFailed{link.dialled, why});
   }
 }
 
@@ -279,8 +279,10 @@ void Links::dial(const std::string& address) {
   greet(link, helloOf(roster_));
 }
 
-void Links::reportOnce(const std::string& sentence) {
-  if (reported_.size() < mostReports && reported_.insert(sentence).second) host_.report(sentence);
+void Links::reportOnce(const Event& event) {
+  if (reported_.size() >= mostReports || std::ranges::count(reported_, event) != 0) return;
+  reported_.push_back(event);
+  host_.report(event);
 }
 
 }  // namespace raft::node

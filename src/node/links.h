@@ -80,7 +80,7 @@ class Links {
   void dial(const std::string& address);
   void close(LinkId id, const std::string& why);
   void choose();
-  void reportOnce(const std::string& sentence);
+  void reportOnce(const Event& event);
 
   Host& host_;
   const Settings& settings_;
@@ -90,8 +90,8 @@ class Links {
   std::map<LinkId, Link> links_ = {};
   std::map<ServerId, LinkId> chosen_ = {};
   std::map<std::string, Redial> redials_ = {};
-  std::set<std::string> reported_ = {};  // since the last successful handshake
-  ServerSet lost_ = {};                  // the members whose loss was reported
+  std::vector<Event> reported_ = {};  // since the last successful handshake
+  ServerSet lost_ = {};               // the members whose loss was reported
   std::string disowned_ = {};
   std::string envelope_ = {};  // memory for encoding
 };

@@ -3,7 +3,6 @@
 #include <memory>
 #include <utility>
 
-#include "node/words.h"
 #include "wal/member_file.h"
 
 namespace raft::node {
@@ -65,7 +64,7 @@ void LogQueue::perform(Job& job) {
 }
 
 void LogQueue::succeed(const Job& job) {
-  if (!std::exchange(problem_, {}).empty()) host_.report("This member can write its log again.");
+  if (!std::exchange(problem_, {}).empty()) host_.report(event::LogWritableAgain{});
   isWitnessed_ = job.writes.empty();
   if (job.writes.empty()) return;
   durable_ = job.writes.back().id;
@@ -75,7 +74,9 @@ void LogQueue::succeed(const Job& job) {
 
 // The server asks for one new write with all that the failed and the queued ones had.
 void LogQueue::fail(Job& job) {
-  if (problem_.empty()) host_.report(words("This member cannot write: ", job.result.error()));
+  if (problem_.empty()) {
+    reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error());
+  }
   problem_ = job.result.error();
   if (!memberFile_) memberFile_ = std::move(job.memberFile);
   if (job.writes.empty()) return;

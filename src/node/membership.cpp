@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -134,8 +133,8 @@ Wishes::Ending Wishes::pursueAdd(Wish& wish, const View& view) {
   const std::vector<Member> newcomers = view.links.newcomers();
   const Member* newcomer = memberAt(newcomers, wish.address);
   if (member && newcomer && member->identity != newcomer->identity && !wish.isBegun) {
-    return notDone(
-        words("Member ", member->id, " has the address ", wish.address, ". Remove it first."));
+    return notDone(Error::Code::ChangeRefused, words("Member ", member->id, " has the address ",
+                                                     wish.address, ". Remove it first."));
   }
   wish.isBegun |= member || newcomer;
   if (!member || view.links.to(member->id) == 0) {
@@ -148,13 +147,17 @@ Wishes::Ending Wishes::pursueAdd(Wish& wish, const View& view) {
 
 Wishes::Ending Wishes::pursueRemove(Wish& wish, const View& view, const Actions* actions) {
   const Member* member = machine::find(view.roster.members, wish.id);
-  if (!member) return notDone(words("This member knows no member ", wish.id, "."));
+  if (!member) {
+    return notDone(Error::Code::NoSuchMember, words("This member knows no member ", wish.id, "."));
+  }
   if (member->state == State::Removed) return wish.id;
   wish.isBegun |= member->state == State::Leaving;
   if (member->state == State::Leaving || !actions) return std::nullopt;
   // Without a leader, this member may just have started, and not have met the others yet.
   if (!wish.isBegun && view.server.leader()) {
-    if (std::string why = whyNeeded(view, wish.id); !why.empty()) return notDone(std::move(why));
+    if (std::string why = whyNeeded(view, wish.id); !why.empty()) {
+      return notDone(Error::Code::ChangeRefused, std::move(why));
+    }
   }
   wish.isBegun |= actions->submit(machine::Dismiss{wish.id});
   return std::nullopt;
@@ -167,9 +170,11 @@ Wishes::Ending Wishes::pursueTransfer(Wish& wish, const View& view, const Action
   const bool isToAny = wish.id == ServerId{0};
   if (isToAny ? *leader != wish.firstLeader : *leader == wish.id) return *leader;
   const ServerSet others = view.server.configuration.allVoters() - ServerSet{*leader};
-  if (!wish.isBegun && isToAny && others.empty()) return notDone("The leader is the only voter.");
+  if (!wish.isBegun && isToAny && others.empty()) {
+    return notDone(Error::Code::ChangeRefused, "The leader is the only voter.");
+  }
   if (!wish.isBegun && !isToAny && !others.contains(wish.id)) {
-    return notDone(words("Member ", wish.id, " is no voter."));
+    return notDone(Error::Code::ChangeRefused, words("Member ", wish.id, " is no voter."));
   }
   // This member may just have started, so it waits for them until the deadline.
   wish.isUnanswered = ((isToAny ? others : ServerSet{wish.id}) & inReach(view)).empty();
@@ -186,15 +191,21 @@ void Wishes::pursue(const View& view, const Actions* actions) {
   });
 }
 
-void Wishes::expire(Time now, const std::string& why) {
+void Wishes::expire(Time now, const Reason& why, const OptionNames& names) {
   endIf([&](const Wish& wish) -> Ending {
     if (wish.deadline > now) return std::nullopt;
-    if (wish.isBegun) return unknown(words("The change has begun, and may still complete. ", why));
-    if (wish.isUnanswered)
-      return notDone("Nothing has changed: the voter to lead does not answer.");
-    if (wish.kind != Kind::Add) return notDone(words("Nothing has changed. ", why));
-    return notDone(words("No new member has answered at ", wish.address,
-                         ". It must run with an empty folder, and without `cluster`. ", why));
+    if (wish.isBegun) {
+      return unknown(Error::Code::ChangeInProgress,
+                     "The change has begun, and may still complete. " + why.text);
+    }
+    if (wish.isUnanswered) {
+      return notDone(Error::Code::Unreachable,
+                     "Nothing has changed: the voter to lead does not answer.");
+    }
+    if (wish.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);
+    return notDone(Error::Code::Unreachable, words("No new member has answered at ", wish.address,
+                                                   ". It must run with an empty folder, and ",
+                                                   names.waitForAdd, ". ", why.text));
   });
 }
 

@@ -11,6 +11,7 @@
 
 #include "node/links.h"
 #include "node/node.h"
+#include "node/words.h"
 
 namespace raft::node {
 
@@ -49,7 +50,7 @@ class Wishes {
   std::vector<std::string> invited() const;
   // Ends those that are fulfilled or impossible. With `actions`, asks for the others again.
   void pursue(const View& view, const Actions* actions);
-  void expire(Time now, const std::string& why);
+  void expire(Time now, const Reason& why, const OptionNames& names);
   Time nextDeadline() const;
   bool empty() const { return wishes_.empty(); }
 

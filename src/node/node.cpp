@@ -44,24 +44,27 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
       links_(host, settings_, roster_, random_.next()),
-      applier_(host, folder, settings_, std::move(recovered.state),
-               durable_.snapshot.lastIncludedIndex, recovered.snapshotBytes, random_.next(),
-               {.applied = std::bind_front(&RunningNode::noteApplied, this),
-                .loaded = [this] { noteLoaded(); },
-                .broken = [this](const std::string& why) { close(why); }}),
+      applier_(
+          host, folder, settings_, std::move(recovered.state), durable_.snapshot.lastIncludedIndex,
+          recovered.snapshotBytes, random_.next(),
+          {.applied = std::bind_front(&RunningNode::noteApplied, this),
+           .loaded = [this] { noteLoaded(); },
+           .broken = [this](const Error& error) { close(withRemedy(error, settings_.names)); }}),
       log_(host, folder, std::move(recovered.log), settings_.electionTimeout,
            [this](const Input& input) { step(input); }),
-      transfers_(host, folder, settings_, links_,
-                 {.fetched = [this](const Envelope& install) { step(install); },
-                  .unreadable =
-                      [this](Index index, const std::string& why) {
-                        if (needsFile(index)) close(words(why, " ", howToReplace));
-                      }}),
+      transfers_(
+          host, folder, settings_, links_,
+          {.fetched = [this](const Envelope& install) { step(install); },
+           .unreadable =
+               [this](Index index, const std::string& why) {
+                 if (!needsFile(index)) return;
+                 close({Error::Code::Damaged, words(why, " ", howToReplace(settings_.names))});
+               }}),
       proposals_(settings_.commandsPerEntry) {
   if (roster_.self.id != ServerId{0}) {
     startServer();
   } else {
-    host_.report("This member waits to be admitted to a cluster.");
+    host_.report(event::AwaitingAdmission{});
   }
 }
 
@@ -70,7 +73,7 @@ void RunningNode::startServer() {
                           serverSettings(settings_), random_.next(), host_.now(),
                           std::exchange(durable_, {}));
   effects_.listening = host_.wantsFacts();
-  host_.report(words("This is member ", server_.id, " at ", settings_.address, "."));
+  host_.report(event::Started{server_.id, settings_.address});
   host_.started(server_);
 }
 
@@ -120,7 +123,7 @@ bool RunningNode::deliver(LinkId link, ServerId from, const Packet& packet) {
     } else if constexpr (std::same_as<Kind, AskBlock> || std::same_as<Kind, Block>) {
       transfers_.receive(link, it);
     } else if constexpr (std::same_as<Kind, Digest>) {
-      if (digests_.noteOf(from, it)) host_.report(digests_.problem());
+      if (const auto diverged = digests_.noteOf(from, it)) host_.report(*diverged);
     } else if constexpr (std::same_as<Kind, Report>) {
       reports_.note(from, it);
     }
@@ -155,12 +158,12 @@ void RunningNode::noteApplied(Index index, const machine::Replicated::Applied& a
   } else if (applied.effect == Effect::Members) {
     adoptTable();
   } else if (applied.effect == Effect::Unreadable) {
-    host_.report(words("Entry ", index, " is of no known kind, and is skipped."));
+    host_.report(event::EntrySkipped{index});
   } else if (applied.effect == Effect::Compare) {
     hasUncompared_ = false;
     const Digest digest{index, applier_.state().machine().digest().value_or(0)};
     for (const ServerId peer : links_.connected()) links_.send(links_.to(peer), digest);
-    if (digests_.noteOwn(digest)) host_.report(digests_.problem());
+    if (const auto diverged = digests_.noteOwn(digest)) host_.report(*diverged);
   }
 }
 
@@ -210,9 +213,10 @@ void RunningNode::work() {
   if (now >= tickAt_) tick();
   proposeAppended();
   if (roster_.self.state == Member::State::Removed) {
-    close(words("Member ", server_.id, " was removed from its cluster."));
+    close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
   } else if (!links_.disowned().empty() && server_.log.lastIndex() == Index{0}) {
-    close(words("This member has an empty log, and ", links_.disowned(), ". ", howToReplace));
+    close({Error::Code::Replaced, words("This member has an empty log, and ", links_.disowned(),
+                                        ". ", howToReplace(settings_.names))});
   } else if (phase_ == Phase::Stopping) {
     goOnStopping();
   }
@@ -241,15 +245,15 @@ void RunningNode::goOnStopping() {
                             server_.currentTerm != reportedLeader_.first;
   if (hasSuccessor) handOver(0);
   const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && route_.exists());
-  if (isDone || host_.now() >= stopAt_) close({});
+  if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }
 
-// `why` is empty after stop().
-void RunningNode::close(const std::string& why) {
+// `why` has no text after stop().
+void RunningNode::close(const Reason& why) {
   if (!isActive()) return;
   phase_ = Phase::Closing;
   stoppedBecause_ = why;
-  host_.report(refusal());
+  host_.report(event::Stopped{why.code, why.text});
   expireCalls(Time::max(), refusal());
 }
 

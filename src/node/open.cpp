@@ -15,51 +15,58 @@ namespace {
 using std::chrono::hours;
 using std::chrono::milliseconds;
 
-std::unexpected<std::string> damaged(const std::string& what) {
-  return std::unexpected(words(what, " Nothing was changed. ", howToReplace));
+std::unexpected<Error> damaged(const std::string& what, const OptionNames& names) {
+  return notDone(Error::Code::Damaged, words(what, " Nothing was changed. ", howToReplace(names)));
 }
 
-wal::Result<> checkSettings(const Settings& settings) {
+Result<> checkSettings(const Settings& settings) {
   std::vector<std::string> addresses = settings.cluster;
   addresses.insert(addresses.end(), settings.join.begin(), settings.join.end());
   addresses.push_back(settings.address);
   if (!std::ranges::all_of(addresses, isPrintableAddress)) {
-    return std::unexpected(words("An address is HOST:PORT, without blanks, and has at most ",
-                                 maxAddressBytes, " characters."));
+    return notDone(Error::Code::BadAddress,
+                   words("An address is HOST:PORT, without blanks, and has at most ",
+                         maxAddressBytes, " characters."));
   }
   if (settings.electionTimeout < milliseconds(1) || settings.electionTimeout > hours(1)) {
-    return std::unexpected("The election timeout must be from 1 ms to 1 hour.");
+    return notDone(Error::Code::BadOption, "The election timeout must be from 1 ms to 1 hour.");
   }
   if (settings.snapshotAfterBytes > std::uint64_t{1} << 40) {
-    return std::unexpected("snapshotAfterBytes must be at most 2^40.");
+    return notDone(Error::Code::BadOption, "snapshotAfterBytes must be at most 2^40.");
   }
   return {};
 }
 
-wal::Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Folder& folder) {
+Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Folder& folder) {
   const auto file = readRosterFile(folder);
-  if (!file) return damaged(file.error());
+  if (!file) return damaged(file.error(), settings.names);
   const std::uint64_t identity = Random::stream(seed, 0, 0).next() | 1;
   const std::optional<RosterFile>& stored = *file;
-  if (!stored) return firstRoster(settings, identity);
-  if (std::string why = whyNoStart(folder, *stored); !why.empty()) return std::unexpected(why);
+  if (!stored) {
+    const auto first = firstRoster(settings, identity);
+    return first ? Result<Roster>(*first) : notDone(Error::Code::BadOption, first.error());
+  }
+  if (std::string why = whyNoStart(folder, *stored); !why.empty()) {
+    const bool isUnfinished = stored->unfinished != Unfinished::Nothing;
+    return notDone(isUnfinished ? Error::Code::Unfinished : Error::Code::Removed, why);
+  }
   Roster roster = stored->roster;
   roster.self.address = settings.address;
   if (Member* listed = machine::find(roster.members, roster.self.id)) *listed = roster.self;
   return roster;
 }
 
-wal::Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Folder& folder,
-                               machine::Machine& machine) {
-  wal::Result<Roster> roster = readRoster(settings, seed, folder);
+Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Folder& folder,
+                          machine::Machine& machine) {
+  Result<Roster> roster = readRoster(settings, seed, folder);
   if (!roster) return std::unexpected(roster.error());
   wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
-  if (!log) return damaged(log.error());
+  if (!log) return damaged(log.error(), settings.names);
   Recovered recovered{std::move(*roster), std::move(*log), machine::Replicated(machine), 0};
   const Snapshot& snapshot = recovered.log.state().snapshot;
   if (!snapshot.exists()) return recovered;
   const auto size = loadSnapshot(folder, snapshot.lastIncludedIndex, recovered.state);
-  if (!size) return std::unexpected(size.error());
+  if (!size) return notDone(size.error().code, withRemedy(size.error(), settings.names).text);
   recovered.snapshotBytes = *size;
   return recovered;
 }
@@ -81,10 +88,12 @@ wal::Result<> begin(wal::Folder& folder, Recovered& recovered) {
 
 Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t seed, Host& host,
                                          wal::Folder& folder, machine::Machine& machine) {
-  if (const wal::Result<> valid = checkSettings(settings); !valid) return notDone(valid.error());
-  wal::Result<Recovered> recovered = recover(settings, seed, folder, machine);
-  if (!recovered) return notDone(recovered.error());
-  if (const wal::Result<> begun = begin(folder, *recovered); !begun) return notDone(begun.error());
+  if (Result<> valid = checkSettings(settings); !valid) return std::unexpected(valid.error());
+  Result<Recovered> recovered = recover(settings, seed, folder, machine);
+  if (!recovered) return std::unexpected(recovered.error());
+  if (const wal::Result<> begun = begin(folder, *recovered); !begun) {
+    return notDone(Error::Code::FolderUnusable, begun.error());
+  }
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }
 

@@ -86,7 +86,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   }
   if (log.baseIndex() != Index{0}) {
     const auto loaded = loadSnapshot(folder, log.baseIndex(), survivor.state);
-    if (!loaded) return std::unexpected(withoutAdvice(loaded.error()));
+    if (!loaded) return std::unexpected(loaded.error().message);
   }
   std::vector<std::string> replies;
   for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {

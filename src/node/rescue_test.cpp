@@ -34,7 +34,7 @@ struct IdleHost final : Host {
   void send(LinkId, std::string) override {}
   void close(LinkId) override {}
   void run(Lane, std::function<void()>, std::function<void()>) override {}
-  void report(const std::string&) override {}
+  void report(const Event&) override {}
 };
 
 Settings oldSettings() { return {.address = "b:1", .cluster = {"a:1", "b:1", "c:1"}}; }

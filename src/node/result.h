@@ -12,8 +12,43 @@ struct Error {
     NotDone,  // it has not happened and never will, so it is safe to repeat
     Unknown,  // it may have happened, or may still happen
   };
+  // The cause. A later release may add codes at the end.
+  enum class Code : std::uint8_t {
+    Other,
+    // Of calls.
+    Timeout,
+    NoLeader,
+    Overloaded,        // too many calls wait at this member
+    TooLarge,          // the command exceeds node::maxCommandBytes
+    ReplyLost,         // the command was applied, but this member has no reply
+    ChangeInProgress,  // add(), remove() or transfer() has begun; repeat it to wait longer
+    ChangeRefused,     // the cluster cannot make that change as it is now
+    NoSuchMember,
+    Unreachable,    // the member to add, or to lead, does not answer
+    WouldDeadlock,  // a call cannot wait on the member's own thread
+    Stopped,
+    // Of the member.
+    CannotWrite,  // its log
+    Diverged,     // its state differs from that of another member
+    Removed,      // from its cluster
+    Replaced,     // the cluster knows another data folder under its id
+    Exception,    // from the state machine, a callback or a read's function
+    // Mostly of open().
+    BadOption,
+    BadAddress,
+    BadTls,
+    Insecure,      // other machines could reach the port, and there is no TLS
+    CannotListen,  // for other members, at `listen` or `address`
+    FolderInUse,
+    FolderUnusable,  // it cannot be created, opened or written
+    DiskFull,
+    Damaged,          // a file of the data folder
+    SnapshotRefused,  // by the state machine's load()
+    Unfinished,       // a recovery or a restore of the data folder
+  };
   Kind kind = Kind::NotDone;
-  std::string message = {};  // a sentence with the cause
+  std::string message = {};  // a sentence with the cause, for people; any release may reword it
+  Code code = Code::Other;
 };
 
 // A value or an Error. Write `if (result) use(*result); else show(result.error().message);`.
@@ -27,6 +62,12 @@ inline std::unexpected<Error> notDone(std::string why) {
 }
 inline std::unexpected<Error> unknown(std::string why) {
   return std::unexpected(Error{Error::Kind::Unknown, std::move(why)});
+}
+inline std::unexpected<Error> notDone(Error::Code code, std::string why) {
+  return std::unexpected(Error{Error::Kind::NotDone, std::move(why), code});
+}
+inline std::unexpected<Error> unknown(Error::Code code, std::string why) {
+  return std::unexpected(Error{Error::Kind::Unknown, std::move(why), code});
 }
 
 }  // namespace raft

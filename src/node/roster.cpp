@@ -121,13 +121,15 @@ bool isPrintableAddress(std::string_view address) {
 std::expected<Roster, std::string> firstRoster(const Settings& settings, std::uint64_t identity) {
   Roster roster{.self = {.identity = identity, .address = settings.address}};
   if (settings.cluster.empty()) return roster;
+  const OptionNames& names = settings.names;
   if (!settings.join.empty()) {
-    return std::unexpected("A member with an empty folder takes `cluster` or `join`, not both.");
+    return std::unexpected(words("A member with an empty folder takes ", names.cluster, " or ",
+                                 names.join, ", not both."));
   }
   std::vector<std::string> addresses = settings.cluster;
   std::ranges::sort(addresses);
   if (const auto twice = std::ranges::adjacent_find(addresses); twice != addresses.end()) {
-    return std::unexpected(words("The cluster names ", *twice, " twice."));
+    return std::unexpected(words(names.founders, " names ", *twice, " twice."));
   }
   if (addresses.size() > ServerSet::maxServers) {
     return std::unexpected(words("A cluster has at most ", ServerSet::maxServers, " members."));
@@ -138,8 +140,9 @@ std::expected<Roster, std::string> firstRoster(const Settings& settings, std::ui
     if (address == settings.address) roster.self.id = roster.founders;
   }
   if (roster.self.id == ServerId{0}) {
-    return std::unexpected(words("The cluster does not name this member's address, ",
-                                 settings.address, ". Add it, or use `join` for a new member."));
+    return std::unexpected(words(names.founders, " does not name this member's ", names.ownAddress,
+                                 ", ", settings.address, ". Add it, or use ", names.join,
+                                 " for a new member."));
   }
   put(roster, Member(roster.self));
   return roster;

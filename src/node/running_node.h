@@ -84,7 +84,7 @@ class RunningNode final : public Node {
   void followRoster();
   void work();
   void goOnStopping();
-  void close(const std::string& why);
+  void close(const Reason& why);
 
   // upkeep.cpp
   void tick();
@@ -94,7 +94,7 @@ class RunningNode final : public Node {
   bool needsFile(Index snapshot) const;
 
   // forwarding.cpp
-  std::string refusal() const;
+  Reason refusal() const;
   Route route() const;
   void forward();
   bool submit(const machine::Request& request);
@@ -105,17 +105,19 @@ class RunningNode final : public Node {
   bool confirm(LinkId link, std::uint64_t ticket);
   void answerQuestions(const Effects& effects);
   void handOver(ServerId to);
-  void expireCalls(Time now, const std::string& why);
+  void expireCalls(Time now, const Reason& why);
   Time nextExpiry() const;
 
   // status.cpp
   View view() const { return {roster_, table_, applier_.lastApplied(), server_, links_}; }
-  std::string problem() const;
+  Reason problem() const;
   MemberReport ownReport() const;
   std::optional<std::uint64_t> lagOf(ServerId member) const;
   void sendReport();
-  std::string whyNoLeader() const;
-  std::string whyLate() const;
+  Reason whyNotWriting() const;
+  std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
+  Reason whyNoLeader() const;
+  Reason whyLate() const;
   void reportChanges();
 
   const Settings settings_;
@@ -145,7 +147,7 @@ class RunningNode final : public Node {
   std::deque<Question> questions_ = {};
 
   Phase phase_ = Phase::Running;
-  std::string stoppedBecause_ = {};
+  Reason stoppedBecause_ = {Error::Code::Stopped};
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
   Time askAgainAt_ = {};  // for the entries about members

@@ -14,6 +14,24 @@ constexpr std::uint64_t maxAddressBytes = 270;
 // Of the calls that wait at one member. Each counts as its command and 100 bytes.
 constexpr std::uint64_t maxWaitingBytes = std::uint64_t{128} << 20;
 
+// How messages name the options and the manual. A program whose users set the options by flags or
+// in a file gives its own names.
+struct OptionNames {
+  std::string prefix = "the option ";  // before a name: "In the option `join`, ..."
+  std::string address = "`address`";
+  std::string listen = "`listen`";
+  std::string cluster = "`cluster`";
+  std::string join = "`join`";
+  std::string insecure = "`insecure`";
+  std::string tls = "`tls`";
+  std::string tlsFilePrefix = "tls.";    // before "ca", "certificate" and "key"
+  std::string founders = "The cluster";  // "The cluster names a:1 twice."
+  std::string ownAddress = "address";    // "... does not name this member's address"
+  std::string waitForAdd =
+      "without `cluster`";                 // "... with an empty folder, and without `cluster`"
+  std::string manual = "docs/runtime.md";  // it has the section "Replace a member"
+};
+
 struct Settings {
   std::string address = {};  // at which the others reach this member
   // With an empty folder: the members that found a cluster, this one included. Later, these and
@@ -32,6 +50,8 @@ struct Settings {
   std::uint64_t segmentBytes = std::uint64_t{16} << 20;
   std::uint32_t blockBytes = 256 * 1024;
   std::uint32_t commandsPerEntry = 256;
+
+  OptionNames names = {};
 };
 
 }  // namespace raft::node

@@ -72,16 +72,16 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
   return (*writer)->finish();
 }
 
-wal::Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
-                                        machine::Replicated& state) {
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state) {
   const auto reader = wal::SnapshotReader::open(folder, index);
-  if (!reader) return std::unexpected(words(reader.error(), " ", howToReplace));
+  if (!reader) return notDone(Error::Code::Damaged, reader.error());
   const wal::Result<bool> isLoaded =
       loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
-  if (!isLoaded) return std::unexpected(words(isLoaded.error(), " ", howToReplace));
+  if (!isLoaded) return notDone(Error::Code::Damaged, isLoaded.error());
   if (*isLoaded) return (*reader)->size();
-  return std::unexpected(words(folder.pathOf(""), ": the state machine refuses the snapshot up to ",
-                               "entry ", index, ". Is this the program that wrote it?"));
+  return notDone(Error::Code::SnapshotRefused,
+                 words(folder.pathOf(""), ": the state machine refuses the snapshot up to ",
+                       "entry ", index, ". Is this the program that wrote it?"));
 }
 
 // All blocks are checked first: a user's load() need not expect a stream that ends early.

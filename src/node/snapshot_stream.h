@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "machine/replicated.h"
+#include "node/result.h"
 #include "wal/folder.h"
 #include "wal/snapshot_file.h"
 
@@ -12,8 +13,8 @@ namespace raft::node {
 // Both return the size of the snapshot.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
                                         const machine::Machine::Frozen& save);
-wal::Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
-                                        machine::Replicated& state);
+// The error is Damaged or SnapshotRefused.
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state);
 // Checks all blocks, and then gives their bytes to `load`. Returns what that returns.
 wal::Result<bool> loadBlocks(wal::SnapshotReader& reader,
                              const std::function<bool(SnapshotSource&)>& load);

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "node/words.h"
-
 namespace raft::node {
 
 namespace {
@@ -39,10 +37,7 @@ void SnapshotTransfers::fetch(LinkId link, const Envelope& install) {
   giveUp();
   if (host_.now() < fetchNotBefore_) return;
   fetch_ = std::make_unique<Fetch>(Fetch{link, install, index, host_.now()});
-  if (!hasFailedToStore_) {
-    host_.report(
-        words("Fetches the snapshot up to entry ", index, " from member ", install.from, "."));
-  }
+  if (!hasFailedToStore_) host_.report(event::SnapshotFetchStarted{index, install.from});
   for (std::uint64_t number = 0; number < blocksInFlight; ++number) {
     links_.send(link, AskBlock{index, number});
   }
@@ -83,7 +78,7 @@ void SnapshotTransfers::write(File& file, Index index, const std::string& bytes,
 void SnapshotTransfers::noteWritten(const wal::Result<>& result, std::uint64_t blocks) {
   if (!result) {
     if (!hasFailedToStore_) {
-      host_.report(words("This member cannot store the leader's snapshot: ", result.error()));
+      reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error());
     }
     hasFailedToStore_ = true;
     fetchNotBefore_ = host_.now() + timeoutsOfPatience * settings_.electionTimeout;

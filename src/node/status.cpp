@@ -6,17 +6,14 @@
 
 namespace raft::node {
 
-namespace {
-
-std::string listOf(const ServerSet& servers) {
-  std::string list;
-  for (const ServerId id : servers) list += words(list.empty() ? "" : ", ", id);
-  return list;
+std::string sentenceOf(const NoQuorum& count) {
+  return words(count.answering, " of ", count.voters, count.hasLearners ? " voters" : " members",
+               count.answering == 1 ? " answers" : " answer", "; a majority is ",
+               majority(count.voters), ", §5.2.");
 }
 
-}  // namespace
-
 Status RunningNode::status() const {
+  Reason why = problem();
   Status status{.id = server_.id,
                 .role = roleOf(server_),
                 .term = server_.currentTerm,
@@ -25,9 +22,11 @@ Status RunningNode::status() const {
                 .lastApplied = applier_.lastApplied(),
                 .snapshotIndex = server_.snapshot.lastIncludedIndex,
                 .isStopped = isStopped(),
-                .problem = problem(),
-                .cluster = roster_.cluster};
+                .problem = std::move(why.text),
+                .cluster = roster_.cluster,
+                .problemCode = why.code};
   const ServerSet answering = links_.answering();
+  if (why.code == Error::Code::NoLeader) status.noQuorum = noQuorum(answering);
   status.members.reserve(roster_.members.size());
   const Leader* leader = server_.as<Leader>();
   for (const Member& member : roster_.members) {
@@ -49,17 +48,24 @@ Status RunningNode::status() const {
   return status;
 }
 
-std::string RunningNode::problem() const {
+Reason RunningNode::problem() const {
   if (!isActive()) return stoppedBecause_;
-  if (!log_.problem().empty()) return words("This member cannot write: ", log_.problem());
-  if (!digests_.problem().empty()) return digests_.problem();
-  return route().exists() ? std::string() : whyNoLeader();
+  if (!log_.problem().empty()) return whyNotWriting();
+  if (const auto& diverged = digests_.divergence()) {
+    return {Error::Code::Diverged, sentenceOf(*diverged)};
+  }
+  return route().exists() ? Reason() : whyNoLeader();
+}
+
+Reason RunningNode::whyNotWriting() const {
+  const event::DiskFailed failed{event::DiskFailed::Operation::WriteLog, log_.problem()};
+  return {Error::Code::CannotWrite, sentenceOf(failed)};
 }
 
 MemberReport RunningNode::ownReport() const {
   const DiskUsage disk = host_.diskUsage();
   return {roleOf(server_), server_.currentTerm, applier_.lastApplied(),
-          disk.bytes,      disk.freeBytes,      problem()};
+          disk.bytes,      disk.freeBytes,      problem().text};
 }
 
 std::optional<std::uint64_t> RunningNode::lagOf(ServerId member) const {
@@ -81,46 +87,48 @@ void RunningNode::sendReport() {
   reports_.keepOnly(links_.reporting());
 }
 
-std::string RunningNode::whyNoLeader() const {
+std::optional<NoQuorum> RunningNode::noQuorum(const ServerSet& answering) const {
+  const ServerSet voters = server_.configuration.voters;
+  if (voters.empty()) return std::nullopt;
+  const std::uint32_t reached = (voters & (answering | ServerSet{server_.id})).size();
+  if (reached >= majority(voters.size())) return std::nullopt;
+  return NoQuorum{reached, voters.size(), !server_.configuration.learners.empty()};
+}
+
+Reason RunningNode::whyNoLeader() const {
   if (server_.id == ServerId{0}) {
-    return "No cluster has admitted this member yet. That needs a leader, and an address that no "
-           "other member has.";
+    return {Error::Code::NoLeader,
+            "No cluster has admitted this member yet. That needs a leader, and an address that no "
+            "other member has."};
   }
   if (!links_.disowned().empty() && links_.connected().empty()) {
-    return words("This member has no leader: ", links_.disowned(), ". ", howToReplace);
+    return {Error::Code::Replaced, words("This member has no leader: ", links_.disowned(), ". ",
+                                         howToReplace(settings_.names))};
   }
-  const ServerSet voters = server_.configuration.voters;
-  const std::uint32_t reached = (voters & (links_.answering() | ServerSet{server_.id})).size();
-  if (voters.empty() || reached >= majority(voters.size())) return "No leader is known yet.";
-  return words("There is no leader: ", reached, " of ", voters.size(),
-               server_.configuration.learners.empty() ? " members" : " voters",
-               reached == 1 ? " answers" : " answer", "; a majority is ", majority(voters.size()),
-               ", §5.2.");
+  const std::optional<NoQuorum> count = noQuorum(links_.answering());
+  return {Error::Code::NoLeader,
+          count ? "There is no leader: " + sentenceOf(*count) : "No leader is known yet."};
 }
 
 // Why a call has not ended by its deadline.
-std::string RunningNode::whyLate() const {
-  if (!log_.problem().empty()) return words("This member cannot write: ", log_.problem());
+Reason RunningNode::whyLate() const {
+  if (!log_.problem().empty()) return whyNotWriting();
   if (!route().exists()) return whyNoLeader();
-  if (!applier_.isFree())
-    return "Its deadline passed while this member saved or loaded a snapshot.";
-  return "Its deadline has passed.";
+  if (applier_.isFree()) return {Error::Code::Timeout, "Its deadline has passed."};
+  return {Error::Code::Timeout,
+          "Its deadline passed while this member saved or loaded a snapshot."};
 }
 
 void RunningNode::reportChanges() {
   const std::optional<ServerId> leader = server_.leader();
   if (leader && reportedLeader_ != std::pair(server_.currentTerm, *leader)) {
     reportedLeader_ = {server_.currentTerm, *leader};
-    if (!effects_.listening) {
-      host_.report(words("Member ", *leader, " leads term ", server_.currentTerm, "."));
-    }
+    if (!effects_.listening) host_.report(event::LeaderElected{*leader, server_.currentTerm});
   }
   const Configuration& now = server_.configuration;
   if (now == reportedConfiguration_ || server_.configurationIndex > server_.commitIndex) return;
   reportedConfiguration_ = now;
-  const std::string learners =
-      now.learners.empty() ? "" : words("; learners: ", listOf(now.learners));
-  host_.report(words("Voters: ", listOf(now.allVoters()), learners, "."));
+  host_.report(event::ConfigurationCommitted{now.allVoters(), now.learners});
 }
 
 }  // namespace raft::node

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "node/result.h"
 #include "raft/fact.h"
 #include "raft/types.h"
 
@@ -35,6 +36,19 @@ struct MemberStatus {
   std::optional<std::uint64_t> lag = {};
 };
 
+namespace node {
+
+// Too few voters answer to elect a leader.
+struct NoQuorum {
+  std::uint32_t answering = 0;  // this member included, if it votes
+  std::uint32_t voters = 0;
+  bool hasLearners = false;
+};
+// "1 of 3 members answers; a majority is 2, §5.2."
+std::string sentenceOf(const NoQuorum& count);
+
+}  // namespace node
+
 struct Status {
   ServerId id = 0;  // 0: no cluster has admitted it yet
   RoleName role = RoleName::Follower;
@@ -48,7 +62,9 @@ struct Status {
   // A sentence for an operator: why it has stopped, cannot write, differs from another member, or
   // has no leader. Empty if all is well.
   std::string problem = {};
-  std::uint64_t cluster = 0;  // its id; 0: it has none yet
+  std::uint64_t cluster = 0;                     // its id; 0: it has none yet
+  Error::Code problemCode = Error::Code::Other;  // of `problem`, unless that is empty
+  std::optional<node::NoQuorum> noQuorum = {};   // if that is the problem
 };
 
 }  // namespace raft

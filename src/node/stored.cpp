@@ -52,10 +52,6 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file) {
                " was removed from its cluster. To return, let it join with an empty folder.");
 }
 
-std::string withoutAdvice(const std::string& sentence) {
-  return sentence.substr(0, sentence.rfind(words(" ", howToReplace)));
-}
-
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
                               std::uint64_t segmentBytes) {
   wal::Result<wal::Log> log =

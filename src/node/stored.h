@@ -24,9 +24,6 @@ wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
 // Why no member starts with this whole file, and what to do. Empty if one does.
 std::string whyNoStart(const wal::Folder& folder, const RosterFile& file);
 
-// The error of loadSnapshot() without its advice, which is that for a start.
-std::string withoutAdvice(const std::string& sentence);
-
 // Refuses a log with which the member's server cannot start.
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
                               std::uint64_t segmentBytes);

@@ -75,7 +75,8 @@ void RunningNode::removeOldSnapshots() {
   removedBefore_ = oldest;
   const auto result = std::make_shared<wal::Result<>>();
   const auto then = [this, result] {
-    if (!*result) host_.report(words("An old snapshot stays: ", result->error()));
+    if (*result) return;
+    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
   };
   host_.run(
       Lane::Machine,

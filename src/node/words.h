@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "node/result.h"
+#include "node/settings.h"
 #include "raft/types.h"
 
 namespace raft::node {
@@ -25,8 +27,21 @@ std::string words(const auto&... parts) {
 // Torment looks for these words in a log.
 constexpr std::string_view stateDiffers = "The state of this member differs from that of member ";
 
-constexpr std::string_view howToReplace =
-    "If this lasts, remove the member from the cluster at another member, and let it join with an "
-    "empty folder (docs/runtime.md, \"Replace a member\").";
+// Why a call fails or a member is unwell. The code and the sentence become part of an Error.
+struct Reason {
+  Error::Code code = Error::Code::Other;
+  std::string text = {};  // empty: there is none
+};
+
+inline std::string howToReplace(const OptionNames& names) {
+  return words("If this lasts, remove the member from the cluster at another member, and let it ",
+               "join with an empty folder (", names.manual, ", \"Replace a member\").");
+}
+
+// The error as a running or starting member tells it: damage comes with its remedy.
+inline Reason withRemedy(const Error& error, const OptionNames& names) {
+  if (error.code != Error::Code::Damaged) return {error.code, error.message};
+  return {error.code, words(error.message, " ", howToReplace(names))};
+}
 
 }  // namespace raft::node

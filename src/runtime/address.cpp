@@ -10,8 +10,6 @@
 #include <arpa/inet.h>
 #include <netdb.h>
 
-#include "node/settings.h"
-
 namespace raft::runtime {
 namespace {
 
@@ -41,8 +39,9 @@ std::optional<Address> parseHost(const std::string& host) {
 std::unexpected<Error> noAddress(std::string text, const std::string& why) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
-  return notDone("'" + text + "' " + why +
-                 ". Write an address as db1:8001, 127.0.0.1:8001 or [::1]:8001.");
+  return notDone(
+      Error::Code::BadAddress,
+      "'" + text + "' " + why + ". Write an address as db1:8001, 127.0.0.1:8001 or [::1]:8001.");
 }
 
 }  // namespace
@@ -64,11 +63,13 @@ Result<Address> parseAddress(const std::string& text) {
   return *address;
 }
 
-Result<Address> parseMemberAddress(const std::string& text) {
+Result<Address> parseMemberAddress(const std::string& text, const node::OptionNames& names) {
   Result<Address> address = parseAddress(text);
   if (address && address->isWildcard) {
-    return notDone("'" + text + "' names no host that others can reach. Give the member's own " +
-                   "name or IP address; only the option `listen` takes a wildcard.");
+    return notDone(Error::Code::BadAddress,
+                   "'" + text + "' names no host that others can reach. Give the member's own " +
+                       "name or IP address; only " + names.prefix + names.listen +
+                       " takes a wildcard.");
   }
   return address;
 }
@@ -78,7 +79,7 @@ Result<std::vector<std::string>> resolveHost(const std::string& host) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* first = nullptr;
   if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &first); error != 0) {
-    return notDone(::gai_strerror(error));
+    return notDone(Error::Code::BadAddress, ::gai_strerror(error));
   }
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(first, ::freeaddrinfo);
   std::vector<std::string> found;
@@ -88,7 +89,7 @@ Result<std::vector<std::string>> resolveHost(const std::string& host) {
                                     NI_NUMERICHOST);
     if (error == 0 && std::ranges::count(found, ip.data()) == 0) found.emplace_back(ip.data());
   }
-  if (found.empty()) return notDone("The name has no IP address");
+  if (found.empty()) return notDone(Error::Code::BadAddress, "The name has no IP address");
   return found;
 }
 

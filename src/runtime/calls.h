@@ -29,7 +29,7 @@ class Calls {
       arrived_.push_back(std::move(call));
       return arrived_.size() == 1;
     }
-    call->fail({Error::Kind::NotDone, refusal_});
+    call->fail({Error::Kind::NotDone, refusal_, Error::Code::Stopped});
     lock.unlock();
     call->finish();
     return false;
@@ -73,7 +73,8 @@ class Calls {
       for (std::unique_ptr<Call>& call : *calls) {
         if (!call) continue;  // begin() was interrupted after this one
         const bool mayHappen = calls == &open_ && call->effect == Effect::Changes;
-        call->fail({mayHappen ? Error::Kind::Unknown : Error::Kind::NotDone, why});
+        call->fail(
+            {mayHappen ? Error::Kind::Unknown : Error::Kind::NotDone, why, Error::Code::Stopped});
         ended_.push_back(std::move(call));
       }
       calls->clear();

@@ -40,18 +40,22 @@ std::uint64_t freshSeed() {
   return std::uniform_int_distribution<std::uint64_t>()(device);
 }
 
-Result<> checkAddresses(const std::string& option, const std::vector<std::string>& addresses) {
+Result<> checkAddresses(const std::string& option, const std::vector<std::string>& addresses,
+                        const node::OptionNames& names) {
   for (const std::string& text : addresses) {
-    const Result<Address> address = parseMemberAddress(text);
-    if (!address) return notDone("In the option `" + option + "`, " + address.error().message);
+    const Result<Address> address = parseMemberAddress(text, names);
+    if (!address) return inOption(names, option, address.error());
   }
   return {};
 }
 
 Result<> checkOptions(const Options& options) {
-  if (options.data.empty()) return notDone("The option `data` is empty. Name a folder.");
-  const Result<> cluster = checkAddresses("cluster", options.cluster);
-  return cluster ? checkAddresses("join", options.join) : cluster;
+  if (options.data.empty()) {
+    return notDone(Error::Code::BadOption, "The option `data` is empty. Name a folder.");
+  }
+  const node::OptionNames& names = options.names;
+  const Result<> cluster = checkAddresses(names.cluster, options.cluster, names);
+  return cluster ? checkAddresses(names.join, options.join, names) : cluster;
 }
 
 class Loop final : public Member,
@@ -61,6 +65,8 @@ class Loop final : public Member,
  public:
   explicit Loop(const Options& options)
       : log_(options.log),
+        onEvent_(options.onEvent),
+        names_(options.names),
         listener_(options.listener),
         timeout_(TimeLimit(options.timeout).valueOr({})) {}
   ~Loop() override {
@@ -80,14 +86,16 @@ class Loop final : public Member,
     }
     machine_ = make();
     auto folder = PosixFolder::open(options.data);
-    if (!folder) return notDone(folder.error());
+    if (!folder) return std::unexpected(folder.error());
     folder_ = std::move(*folder);
     const node::Settings settings = {.address = options.address,
                                      .cluster = options.cluster,
                                      .join = options.join,
                                      .electionTimeout = options.electionTimeout,
-                                     .snapshotAfterBytes = options.snapshotAfterBytes};
+                                     .snapshotAfterBytes = options.snapshotAfterBytes,
+                                     .names = names_};
     auto node = node::Node::open(settings, freshSeed(), *this, *folder_, *machine_);
+    if (!node && isDiskFull()) node.error().code = Error::Code::DiskFull;
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);
     diskUsage_ = folder_->usage();
@@ -115,8 +123,8 @@ class Loop final : public Member,
 
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
     submit(Calls::Effect::Changes, std::move(done),
-           [address = std::move(address), end = endOf(timeout)](auto& node, auto ended) {
-             const Result<Address> parsed = parseMemberAddress(address);
+           [this, address = std::move(address), end = endOf(timeout)](auto& node, auto ended) {
+             const Result<Address> parsed = parseMemberAddress(address, names_);
              if (!parsed) return ended(std::unexpected(parsed.error()));
              node.add(address, end, std::move(ended));
            });
@@ -173,14 +181,16 @@ class Loop final : public Member,
       then();
     });
   }
-  void report(const std::string& sentence) override {
+  void report(const node::Event& event) override {
     try {
-      if (log_) log_(sentence);
+      if (log_) log_(node::sentenceOf(event));
+      if (onEvent_) onEvent_(event);
     } catch (...) {
       stopForCallback();
     }
   }
   node::DiskUsage diskUsage() override { return diskUsage_; }
+  bool isDiskFull() const override { return folder_->isDiskFull(); }
   bool wantsFacts() const override { return listener_ != nullptr; }
   void started(const Server& server) override {
     if (listener_) listener_->started(now(), server);
@@ -208,7 +218,8 @@ class Loop final : public Member,
       reader(*machine_);
       return {};
     } catch (...) {
-      return notDone("The function of the read has thrown: " + textOfException());
+      return notDone(Error::Code::Exception,
+                     "The function of the read has thrown: " + textOfException());
     }
   }
 
@@ -261,13 +272,12 @@ class Loop final : public Member,
     lanes_.stop();
     node_.reset();
     folder_.reset();
-    if (!problem_.empty()) report("This member has stopped. " + problem_);
+    if (!problem_.empty()) report(node::event::Stopped{Error::Code::Exception, problem_});
     Status last = status();
     last.isStopped = true;
     last.role = RoleName::Follower;
     publish(std::move(last));
-    const std::string problem = status().problem;
-    calls_.close("This member has stopped." + (problem.empty() ? "" : " " + problem));
+    calls_.close(node::sentenceOf(node::event::Stopped{.cause = status().problem}));
     finishCalls();
     dismissGuest();
   }
@@ -277,7 +287,11 @@ class Loop final : public Member,
   }
 
   void publish(Status status) {
-    if (!problem_.empty()) status.problem = problem_;
+    if (!problem_.empty()) {
+      status.problem = problem_;
+      status.problemCode = Error::Code::Exception;
+      status.noQuorum.reset();
+    }
     const std::lock_guard lock(statusMutex_);
     std::swap(status_, status);
   }
@@ -296,6 +310,8 @@ class Loop final : public Member,
   }
 
   const std::function<void(const std::string&)> log_;
+  const std::function<void(const node::Event&)> onEvent_;
+  const node::OptionNames names_;
   const std::shared_ptr<StepListener> listener_;
   const Duration timeout_;
   std::unique_ptr<Network> network_;
@@ -334,7 +350,8 @@ Result<std::shared_ptr<Member>> openWithGuest(const Options& options,
     }
     return loop;
   } catch (...) {
-    return notDone("The member of '" + options.data + "' cannot start: " + textOfException());
+    return notDone(Error::Code::Exception,
+                   "The member of '" + options.data + "' cannot start: " + textOfException());
   }
 }
 

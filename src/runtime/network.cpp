@@ -21,8 +21,8 @@ constexpr int maxEventsPerWait = 64;
 
 class AsioNetwork final : public Network {
  public:
-  AsioNetwork(Events& events, Resolve resolve, TlsContext tls)
-      : events_(events), resolve_(std::move(resolve)) {
+  AsioNetwork(Events& events, Resolve resolve, TlsContext tls, node::OptionNames names)
+      : events_(events), resolve_(std::move(resolve)), names_(std::move(names)) {
     if (tls) tls_ = std::make_unique<asio::ssl::context>(tls.release());
     mailbox_->network = this;
   }
@@ -34,7 +34,7 @@ class AsioNetwork final : public Network {
 
   void dial(node::LinkId link, const std::string& text) override {
     Connection& connection = add(link, Socket(io_));
-    const Result<Address> address = parseMemberAddress(text);
+    const Result<Address> address = parseMemberAddress(text, names_);
     if (!address) return connection.fail(address.error().message);
     if (address->isNumeric) {
       return connection.connect(*address, endpointsOf({address->host}, address->port));
@@ -97,8 +97,7 @@ class AsioNetwork final : public Network {
         .accepted = [this](Socket socket) { add(events_.accepted(), std::move(socket)).accept(); },
         .failing =
             [this](std::error_code error) {
-              events_.report("This member cannot accept connections: " + error.message() +
-                             ". It keeps trying.");
+              events_.report(node::event::AcceptFailed{error.message()});
             }};
   }
 
@@ -140,6 +139,7 @@ class AsioNetwork final : public Network {
 
   Events& events_;
   Resolve resolve_;
+  node::OptionNames names_;
   std::unique_ptr<asio::ssl::context> tls_;
   asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
@@ -152,44 +152,54 @@ class AsioNetwork final : public Network {
 };
 
 Result<std::vector<tcp::endpoint>> endpointsToListenAt(const std::string& text,
-                                                       const Network::Resolve& resolve) {
+                                                       const Network::Resolve& resolve,
+                                                       const node::OptionNames& names) {
   const Result<Address> address = parseAddress(text);
-  if (!address) return notDone("In the option `listen`, " + address.error().message);
+  if (!address) return inOption(names, names.listen, address.error());
   if (address->isNumeric) return endpointsOf({address->host}, address->port);
   const Ips ips = resolve(address->host);
   if (ips) return endpointsOf(*ips, address->port);
-  return notDone("Cannot listen at " + text + ": " + ips.error().message +
-                 ". Correct the name, or set `listen` to an IP address of this machine.");
+  return notDone(Error::Code::CannotListen, "Cannot listen at " + text + ": " +
+                                                ips.error().message +
+                                                ". Correct the name, or set " + names.listen +
+                                                " to an IP address of this machine.");
 }
 
-std::unexpected<Error> cannotListen(const std::string& where, std::error_code error) {
-  const char* advice = error.value() == EADDRNOTAVAIL
-                           ? "Correct the address, or set `listen` to one that this machine has."
-                       : error.value() == EADDRINUSE
-                           ? "Stop the program that has this port, or choose another port."
-                           : "Choose another address.";
-  return notDone("Cannot listen at " + where + ": " + error.message() + ". " + advice);
+std::unexpected<Error> cannotListen(const std::string& where, std::error_code error,
+                                    const node::OptionNames& names) {
+  const std::string advice =
+      error.value() == EADDRNOTAVAIL
+          ? "Correct the address, or set " + names.listen + " to one that this machine has."
+      : error.value() == EADDRINUSE ? "Stop the program that has this port, or choose another port."
+                                    : "Choose another address.";
+  return notDone(Error::Code::CannotListen,
+                 "Cannot listen at " + where + ": " + error.message() + ". " + advice);
 }
 
 }  // namespace
 
 Result<std::unique_ptr<Network>> Network::open(const Options& options, Events& events,
                                                Resolve resolve) {
-  const Result<Address> own = parseMemberAddress(options.address);
-  if (!own) return notDone("In the option `address`, " + own.error().message);
+  const node::OptionNames& names = options.names;
+  const Result<Address> own = parseMemberAddress(options.address, names);
+  if (!own) return inOption(names, names.address, own.error());
   Result<TlsContext> tls = TlsContext(nullptr, SSL_CTX_free);
-  if (options.tls) tls = loadTls(*options.tls, *own);
+  if (options.tls) tls = loadTls(*options.tls, *own, names.tlsFilePrefix);
   if (!tls) return std::unexpected(tls.error());
 
   const std::string& where = options.listen.empty() ? options.address : options.listen;
-  const auto endpoints = endpointsToListenAt(where, resolve);
+  const auto endpoints = endpointsToListenAt(where, resolve, names);
   if (!endpoints) return std::unexpected(endpoints.error());
   if (!options.tls && !options.insecure && !areLoopback(*endpoints)) {
-    return notDone("Other machines can reach " + where + ", and without TLS any of them could " +
-                   "read and change the state. Set `tls`, or `insecure` if you trust the network.");
+    return notDone(Error::Code::Insecure,
+                   "Other machines can reach " + where + ", and without TLS any of them could " +
+                       "read and change the state. Set " + names.tls + ", or " + names.insecure +
+                       " if you trust the network.");
   }
-  auto network = std::make_unique<AsioNetwork>(events, std::move(resolve), std::move(*tls));
-  if (const std::error_code error = network->listen(*endpoints)) return cannotListen(where, error);
+  auto network = std::make_unique<AsioNetwork>(events, std::move(resolve), std::move(*tls), names);
+  if (const std::error_code error = network->listen(*endpoints)) {
+    return cannotListen(where, error, names);
+  }
   return network;
 }
 

@@ -30,7 +30,7 @@ struct Side : Network::Events {
   void closed(node::LinkId link, const std::string& why) override {
     EXPECT_TRUE(ends.emplace(link, why).second);
   }
-  void report(const std::string& sentence) override { reports.push_back(sentence); }
+  void report(const node::Event& event) override { reports.push_back(node::sentenceOf(event)); }
 
   void send(node::LinkId link, const std::string& to, const std::string& text) const {
     network->dial(link, to);

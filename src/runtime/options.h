@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "node/event.h"
 #include "node/settings.h"
 #include "raft/input.h"
 #include "raft/types.h"
@@ -63,6 +64,10 @@ struct Options {
   std::function<void(const std::string&)> log = {};
   // With a listener, `log` leaves it to the listener to say who leads.
   std::shared_ptr<StepListener> listener = {};
+  // Takes the events of which `log` gets the sentences, on the same thread.
+  std::function<void(const node::Event&)> onEvent = {};
+  // How errors and events name these options.
+  node::OptionNames names = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

@@ -29,11 +29,18 @@ auto uninterrupted(Call call) {
   return result;
 }
 
+bool isOutOfSpace(int error) { return error == ENOSPC || error == EDQUOT; }
+
 std::unexpected<std::string> cannot(const char* action, const std::string& path, int error) {
   std::string cause = std::generic_category().message(error);
-  if (error == ENOSPC || error == EDQUOT) cause = "the disk is full (" + cause + ")";
+  if (isOutOfSpace(error)) cause = "the disk is full (" + cause + ")";
   if (error == ECANCELED) cause = "the member is stopping";
   return std::unexpected(std::string("Cannot ") + action + " " + path + ": " + cause + ".");
+}
+
+std::unexpected<Error> unusable(const char* action, const std::string& path, int error) {
+  return notDone(isOutOfSpace(error) ? Error::Code::DiskFull : Error::Code::FolderUnusable,
+                 cannot(action, path, error).error());
 }
 
 // Returns 0, or the error.
@@ -45,16 +52,16 @@ int syncFolderAt(const std::filesystem::path& path) {
   return error;
 }
 
-wal::Result<> createFolders(const std::filesystem::path& path) {
+Result<> createFolders(const std::filesystem::path& path) {
   std::filesystem::path folder;
   for (const std::filesystem::path& part : path) {
     folder /= part;
     const int error = ::mkdir(folder.c_str(), S_IRWXU) < 0 ? errno : 0;
-    if (error != 0 && error != EEXIST) return cannot("create the folder", folder, error);
+    if (error != 0 && error != EEXIST) return unusable("create the folder", folder, error);
     // Another process may have created it a moment ago, so its name is synced in any case. But the
     // parent of an old folder need not be readable.
     const int syncError = syncFolderAt(folder / "..");
-    if (error == 0 && syncError != 0) return cannot("sync the parent of", folder, syncError);
+    if (error == 0 && syncError != 0) return unusable("sync the parent of", folder, syncError);
   }
   return {};
 }
@@ -63,29 +70,29 @@ wal::Result<> createFolders(const std::filesystem::path& path) {
 
 class PosixFolder::OpenFile final : public wal::File {
  public:
-  static wal::Result<std::unique_ptr<wal::File>> open(const PosixFolder& folder,
-                                                      const std::string& name, int flags) {
+  static wal::Result<std::unique_ptr<wal::File>> open(PosixFolder& folder, const std::string& name,
+                                                      int flags) {
     const int descriptor = uninterrupted([&] {
       return ::openat(folder.descriptor_, name.c_str(), flags | O_CLOEXEC, S_IRUSR | S_IWUSR);
     });
     const int error = errno;
     if (descriptor >= 0) return std::make_unique<OpenFile>(folder, name, descriptor);
-    return cannot((flags & O_CREAT) != 0 ? "create" : "open", folder.pathOf(name), error);
+    return folder.fail((flags & O_CREAT) != 0 ? "create" : "open", folder.pathOf(name), error);
   }
 
-  OpenFile(const PosixFolder& folder, const std::string& name, int descriptor)
-      : isAbandoned_(folder.isAbandoned_), path_(folder.pathOf(name)), descriptor_(descriptor) {}
+  OpenFile(PosixFolder& folder, const std::string& name, int descriptor)
+      : folder_(folder), path_(folder.pathOf(name)), descriptor_(descriptor) {}
   OpenFile(const OpenFile&) = delete;
   OpenFile& operator=(const OpenFile&) = delete;
   ~OpenFile() override { ::close(descriptor_); }
 
   wal::Result<> write(std::uint64_t offset, std::string_view bytes) override {
     while (!bytes.empty()) {
-      if (isAbandoned_) return cannot("write", path_, ECANCELED);
+      if (folder_.isAbandoned_) return folder_.fail("write", path_, ECANCELED);
       const ssize_t count = uninterrupted([&] {
         return ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
       });
-      if (count <= 0) return cannot("write", path_, count < 0 ? errno : EIO);
+      if (count <= 0) return folder_.fail("write", path_, count < 0 ? errno : EIO);
       offset += count;
       bytes.remove_prefix(count);
     }
@@ -95,11 +102,11 @@ class PosixFolder::OpenFile final : public wal::File {
   wal::Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     std::string bytes(size, '\0');
     for (std::uint64_t done = 0; done < bytes.size();) {
-      if (isAbandoned_) return cannot("read", path_, ECANCELED);
+      if (folder_.isAbandoned_) return folder_.fail("read", path_, ECANCELED);
       const ssize_t count = uninterrupted([&] {
         return ::pread(descriptor_, &bytes[done], size - done, static_cast<off_t>(offset + done));
       });
-      if (count < 0) return cannot("read", path_, errno);
+      if (count < 0) return folder_.fail("read", path_, errno);
       if (count == 0) bytes.resize(done);
       done += count;
     }
@@ -108,34 +115,36 @@ class PosixFolder::OpenFile final : public wal::File {
 
   wal::Result<std::uint64_t> size() override {
     struct stat status = {};
-    if (::fstat(descriptor_, &status) < 0) return cannot("read the size of", path_, errno);
+    if (::fstat(descriptor_, &status) < 0) return folder_.fail("read the size of", path_, errno);
     return status.st_size;
   }
 
   wal::Result<> sync() override {
-    if (isAbandoned_) return cannot("sync", path_, ECANCELED);
+    if (folder_.isAbandoned_) return folder_.fail("sync", path_, ECANCELED);
     if (uninterrupted([&] { return ::fdatasync(descriptor_); }) == 0) return {};
-    return cannot("sync", path_, errno);
+    return folder_.fail("sync", path_, errno);
   }
 
  private:
-  const std::atomic<bool>& isAbandoned_;
+  PosixFolder& folder_;
   std::string path_;
   int descriptor_;
 };
 
-wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::open(const std::string& path) {
-  if (path.empty()) return std::unexpected("The path of the data folder is empty.");
-  if (wal::Result<> created = createFolders(path); !created)
-    return std::unexpected(created.error());
+Result<std::unique_ptr<PosixFolder>> PosixFolder::open(const std::string& path) {
+  if (path.empty()) {
+    return notDone(Error::Code::FolderUnusable, "The path of the data folder is empty.");
+  }
+  if (Result<> created = createFolders(path); !created) return std::unexpected(created.error());
   const int descriptor = uninterrupted([&] { return ::open(path.c_str(), folderFlags); });
-  if (descriptor < 0) return cannot("open the folder", path, errno);
+  if (descriptor < 0) return unusable("open the folder", path, errno);
   std::unique_ptr<PosixFolder> folder(new PosixFolder(path, descriptor));
   if (uninterrupted([&] { return ::flock(descriptor, LOCK_EX | LOCK_NB); }) == 0) return folder;
-  if (errno != EWOULDBLOCK) return cannot("lock the folder", path, errno);
-  return std::unexpected("The folder " + path +
-                         " is in use by another member. Stop that one, or give each member a "
-                         "folder of its own.");
+  if (errno != EWOULDBLOCK) return unusable("lock the folder", path, errno);
+  return notDone(Error::Code::FolderInUse,
+                 "The folder " + path +
+                     " is in use by another member. Stop that one, or give each member a "
+                     "folder of its own.");
 }
 
 wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::openUnlocked(const std::string& path) {
@@ -143,6 +152,12 @@ wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::openUnlocked(const std::s
   const int descriptor = uninterrupted([&] { return ::open(folder.c_str(), folderFlags); });
   if (descriptor < 0) return cannot("open the folder", folder, errno);
   return std::unique_ptr<PosixFolder>(new PosixFolder(path, descriptor));
+}
+
+std::unexpected<std::string> PosixFolder::fail(const char* action, const std::string& path,
+                                               int error) {
+  isDiskFull_ = isOutOfSpace(error);
+  return cannot(action, path, error);
 }
 
 bool PosixFolder::isLockedByAnother() const {
@@ -173,7 +188,7 @@ node::DiskUsage PosixFolder::usage() {
 wal::Result<std::vector<std::string>> PosixFolder::list() {
   dirent** entries = nullptr;
   const int count = ::scandirat(descriptor_, ".", &entries, nullptr, nullptr);
-  if (count < 0) return cannot("list", path_, errno);
+  if (count < 0) return fail("list", path_, errno);
   std::vector<std::string> names;
   for (int i = 0; i < count; ++i) {
     const std::string_view name = entries[i]->d_name;
@@ -197,19 +212,19 @@ wal::Result<std::unique_ptr<wal::File>> PosixFolder::create(const std::string& n
 wal::Result<> PosixFolder::rename(const std::string& from, const std::string& to) {
   if (::renameat(descriptor_, from.c_str(), descriptor_, to.c_str()) == 0) return {};
   const int error = errno;
-  return cannot("rename", pathOf(from) + " to " + to, error);
+  return fail("rename", pathOf(from) + " to " + to, error);
 }
 
 wal::Result<> PosixFolder::remove(const std::string& name) {
   if (::unlinkat(descriptor_, name.c_str(), 0) == 0 || errno == ENOENT) return {};
   const int error = errno;
-  return cannot("remove", pathOf(name), error);
+  return fail("remove", pathOf(name), error);
 }
 
 wal::Result<> PosixFolder::sync() {
-  if (isAbandoned_) return cannot("sync", path_, ECANCELED);
+  if (isAbandoned_) return fail("sync", path_, ECANCELED);
   if (uninterrupted([&] { return ::fsync(descriptor_); }) == 0) return {};
-  return cannot("sync", path_, errno);
+  return fail("sync", path_, errno);
 }
 
 std::string PosixFolder::pathOf(const std::string& name) const {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/host.h"
+#include "node/result.h"
 #include "wal/folder.h"
 
 namespace raft::runtime {
@@ -15,7 +16,8 @@ class PosixFolder final : public wal::Folder {
  public:
   // Creates the folder and its parents if they are missing, durably and for their owner alone.
   // Locks the folder until the destructor or the end of the process. Refuses one that is locked.
-  static wal::Result<std::unique_ptr<PosixFolder>> open(const std::string& path);
+  // The error is FolderInUse, DiskFull or FolderUnusable.
+  static Result<std::unique_ptr<PosixFolder>> open(const std::string& path);
   // Creates nothing, and takes no lock. An empty path is the working folder.
   static wal::Result<std::unique_ptr<PosixFolder>> openUnlocked(const std::string& path);
   PosixFolder(const PosixFolder&) = delete;
@@ -33,6 +35,8 @@ class PosixFolder final : public wal::Folder {
 
   // What cannot be measured counts as 0. Any thread may call it.
   node::DiskUsage usage();
+  // Whether the last operation that failed did so for lack of space. Any thread may call it.
+  bool isDiskFull() const { return isDiskFull_; }
 
   wal::Result<std::vector<std::string>> list() override;
   wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override;
@@ -45,10 +49,12 @@ class PosixFolder final : public wal::Folder {
  private:
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
+  std::unexpected<std::string> fail(const char* action, const std::string& path, int error);
 
   std::string path_;
   int descriptor_;
   std::atomic<bool> isAbandoned_ = false;
+  std::atomic<bool> isDiskFull_ = false;
 };
 
 }  // namespace raft::runtime

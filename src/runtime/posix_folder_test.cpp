@@ -32,7 +32,9 @@ TEST_F(OnDisk, TheFolderAndItsParentsAreForTheirOwnerAlone) {
 }
 
 TEST_F(OnDisk, ASecondMemberIsRefusedUntilTheFirstHasGone) {
-  EXPECT_THAT(PosixFolder::open(path + "/").error(), HasSubstr("is in use by another member"));
+  EXPECT_EQ(PosixFolder::open(path).error().code, Error::Code::FolderInUse);
+  EXPECT_THAT(PosixFolder::open(path + "/").error().message,
+              HasSubstr("is in use by another member"));
   EXPECT_TRUE(fs::is_empty(path));
   folder.reset();
   EXPECT_TRUE(PosixFolder::open(path));
@@ -54,7 +56,7 @@ TEST_F(OnDisk, AnErrorNamesThePathTheActionAndTheCause) {
   EXPECT_EQ(folder->openToRead("none").error(),
             "Cannot open " + path + "/none: No such file or directory.");
   ASSERT_TRUE(folder->create("file"));
-  EXPECT_EQ(PosixFolder::open(path + "/file").error(),
+  EXPECT_EQ(PosixFolder::open(path + "/file").error().message,
             "Cannot open the folder " + path + "/file: Not a directory.");
 }
 

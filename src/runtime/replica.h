@@ -157,7 +157,8 @@ class Replica {
   template <class T>
   Result<T> wait(const auto& begin) const {
     if (member_->ownsThisThread()) {
-      return notDone("A call cannot wait on the member's own thread. Give it a callback.");
+      return notDone(Error::Code::WouldDeadlock,
+                     "A call cannot wait on the member's own thread. Give it a callback.");
     }
     std::promise<Result<T>> promise;
     std::future<Result<T>> future = promise.get_future();

@@ -22,8 +22,9 @@ std::string takeOpenSslReason() {
 
 std::unexpected<Error> badTlsFile(const std::string& option, const std::string& path,
                                   const std::string& expected) {
-  return notDone("Cannot use '" + path + "' as tls." + option + ": " + takeOpenSslReason() +
-                 ". Give a PEM file with " + expected + ".");
+  return notDone(Error::Code::BadTls, "Cannot use '" + path + "' as " + option + ": " +
+                                          takeOpenSslReason() + ". Give a PEM file with " +
+                                          expected + ".");
 }
 
 // Verifies the member's own certificate as another member will. Returns an X509_V_ code.
@@ -41,20 +42,21 @@ int verifyOwnCertificate(SSL_CTX* context, const Address& own, int purpose) {
   return X509_verify_cert(check.get()) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check.get());
 }
 
-Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, bool needsCertificate = true) {
+Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, const std::string& prefix,
+                      bool needsCertificate = true) {
   // Otherwise OpenSSL asks the terminal for the password of an encrypted key.
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   const bool verifies = SSL_CTX_get_verify_mode(context) != SSL_VERIFY_NONE;
   if (verifies && SSL_CTX_load_verify_locations(context, files.ca.c_str(), nullptr) != 1) {
-    return badTlsFile("ca", files.ca, "the authority's certificate");
+    return badTlsFile(prefix + "ca", files.ca, "the authority's certificate");
   }
   if (!needsCertificate && files.certificate.empty()) return {};
   if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) {
-    return badTlsFile("certificate", files.certificate, "this member's certificate");
+    return badTlsFile(prefix + "certificate", files.certificate, "this member's certificate");
   }
   if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1 ||
       SSL_CTX_check_private_key(context) != 1) {
-    return badTlsFile("key", files.key,
+    return badTlsFile(prefix + "key", files.key,
                       "the key of '" + files.certificate + "', without a password");
   }
   return {};
@@ -62,33 +64,36 @@ Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, bool needsCertificate 
 
 }  // namespace
 
-Result<TlsContext> loadTls(const Tls& files, const Address& own) {
+Result<TlsContext> loadTls(const Tls& files, const Address& own, const std::string& prefix) {
   ERR_clear_error();
   TlsContext context(SSL_CTX_new(TLS_method()), SSL_CTX_free);
   if (!context || SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION) != 1) {
-    return notDone("OpenSSL cannot set up TLS 1.3: " + takeOpenSslReason() + ".");
+    return notDone(Error::Code::BadTls,
+                   "OpenSSL cannot set up TLS 1.3: " + takeOpenSslReason() + ".");
   }
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   SSL_CTX_set_num_tickets(context.get(), 0);  // no session resumes, so each shows certificates
-  if (Result<> loaded = loadTlsFiles(context.get(), files); !loaded) {
+  if (Result<> loaded = loadTlsFiles(context.get(), files, prefix); !loaded) {
     return std::unexpected(loaded.error());
   }
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const int verdict = verifyOwnCertificate(context.get(), own, purpose);
     if (verdict == X509_V_OK) continue;
     ERR_clear_error();
-    return notDone("Other members would refuse the certificate '" + files.certificate +
-                   "': " + X509_verify_cert_error_string(verdict) + ". It must be signed by '" +
-                   files.ca + "', name " + own.host + ", and be valid for servers and clients.");
+    return notDone(Error::Code::BadTls, "Other members would refuse the certificate '" +
+                                            files.certificate +
+                                            "': " + X509_verify_cert_error_string(verdict) +
+                                            ". It must be signed by '" + files.ca + "', name " +
+                                            own.host + ", and be valid for servers and clients.");
   }
   return context;
 }
 
-Result<TlsContext> loadTlsForClients(const Tls& files) {
+Result<TlsContext> loadTlsForClients(const Tls& files, const std::string& prefix) {
   ERR_clear_error();
   TlsContext context(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
   if (!context || SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION) != 1) {
-    return notDone("OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
+    return notDone(Error::Code::BadTls, "OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
   }
   if (!files.ca.empty()) {
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
@@ -96,18 +101,19 @@ Result<TlsContext> loadTlsForClients(const Tls& files) {
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context.get(), 0);
-  if (Result<> loaded = loadTlsFiles(context.get(), files); !loaded) {
+  if (Result<> loaded = loadTlsFiles(context.get(), files, prefix); !loaded) {
     return std::unexpected(loaded.error());
   }
   return context;
 }
 
-Result<TlsContext> loadTlsOfClient(const Tls& files) {
+Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix) {
   ERR_clear_error();
   TlsContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
-  if (!context) return notDone("OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
+  if (!context)
+    return notDone(Error::Code::BadTls, "OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
-  if (Result<> loaded = loadTlsFiles(context.get(), files, false); !loaded) {
+  if (Result<> loaded = loadTlsFiles(context.get(), files, prefix, false); !loaded) {
     return std::unexpected(loaded.error());
   }
   return context;

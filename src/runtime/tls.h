@@ -12,15 +12,17 @@ namespace raft::runtime {
 
 using TlsContext = std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)>;
 
+// Errors name a file as the `prefix` followed by "ca", "certificate" or "key".
+
 // For TLS 1.3 in which both sides show a certificate of the authority. Refuses files with which
 // other members would refuse the member at `own`.
-Result<TlsContext> loadTls(const Tls& files, const Address& own);
+Result<TlsContext> loadTls(const Tls& files, const Address& own, const std::string& prefix);
 
 // For TLS 1.2 or 1.3 with clients. Only with `ca` must they show a certificate.
-Result<TlsContext> loadTlsForClients(const Tls& files);
+Result<TlsContext> loadTlsForClients(const Tls& files, const std::string& prefix = "tls.");
 
 // For the other side of that. It shows a certificate only if the files have one.
-Result<TlsContext> loadTlsOfClient(const Tls& files);
+Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix = "tls.");
 
 // Demands that the certificate names this host. Returns false if memory is lacking.
 bool demandHost(X509_VERIFY_PARAM* demands, const Address& address);

@@ -217,10 +217,13 @@ void Member::send(LinkId link, std::string bytes) {
 
 void Member::close(LinkId link) { network_.close(*this, link); }
 
-void Member::report(const std::string& sentence) {
+void Member::report(const node::Event& event) {
+  const std::string sentence = sentenceOf(event);
   timeline_.note(name() + " reports: " + sentence);
   reports_ += sentence + "\n";
-  if (!mayDiffer && sentence.contains("differs")) timeline_.fail(name() + " reports: " + sentence);
+  if (!mayDiffer && std::holds_alternative<event::StateDiverged>(event)) {
+    timeline_.fail(name() + " reports: " + sentence);
+  }
 }
 
 void Member::started(const Server& server) {

@@ -111,7 +111,7 @@ class Member final : private Host, private Endpoint {
   void send(LinkId link, std::string bytes) override;
   void close(LinkId link) override;
   void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
-  void report(const std::string& sentence) override;
+  void report(const node::Event& event) override;
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;
 

@@ -55,7 +55,7 @@ Result<std::string> restoreBackup(const std::string& path, const Options& member
   if (!backup) return notDone(backup.error() + " Nothing was restored.");
   const std::vector<std::filesystem::path> made = missingFolders(member.data);
   const auto folder = runtime::PosixFolder::open(member.data);
-  if (!folder) return notDone(folder.error());
+  if (!folder) return std::unexpected(folder.error());
   machine::MachineOf<redis::Store> store;
   const wal::Result<std::uint64_t> cluster =
       node::restoreAlone(**folder, store, {*backup->blocks, path, member.address, drawSeed()});

@@ -65,7 +65,9 @@ wal::Result<std::unique_ptr<runtime::PosixFolder>> openSurvivor(const std::strin
         "{0} belongs to user {1}. Run this as that user, or chown it (docs/operating.md).", path,
         member.st_uid));
   }
-  return runtime::PosixFolder::open(path);
+  auto locked = runtime::PosixFolder::open(path);
+  if (!locked) return std::unexpected(locked.error().message);
+  return std::move(*locked);
 }
 
 bool answersYes() {

@@ -181,11 +181,11 @@ Result<ClusterPlan> planCluster(const ClusterWish& wish) {
   }
   if (Result<> free = checkPortsAreFree(port, servers); !free) return std::unexpected(free.error());
   auto folder = runtime::PosixFolder::open(wish.data);
-  if (!folder && folder.error().contains(" is in use by ")) {
+  if (!folder && folder.error().code == Error::Code::FolderInUse) {
     return notDone("'" + wish.data + "' is in use by a cluster that runs. Stop that one, or name " +
                    "another folder with --data.");
   }
-  if (!folder) return notDone(folder.error());
+  if (!folder) return std::unexpected(folder.error());
   if (auto written = writePlan(**folder, servers, port); !written) return notDone(written.error());
   return ClusterPlan{planMembers(wish.data, port, servers), last->servers.has_value(),
                      std::move(*folder)};

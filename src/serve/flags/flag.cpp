@@ -144,7 +144,8 @@ Flag listenFlag(std::string name, std::string& out, const std::string& help) {
 }
 
 Flag memberFlag(std::string name, std::string& out, const std::string& help) {
-  return addressFlag(std::move(name), out, help, runtime::parseMemberAddress);
+  return addressFlag(std::move(name), out, help,
+                     [](const std::string& text) { return runtime::parseMemberAddress(text); });
 }
 
 Flag membersFlag(std::string name, std::vector<std::string>& out, std::string help) {

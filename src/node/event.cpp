@@ -1,0 +1,122 @@
+#include "node/event.h"
+
+#include <array>
+
+#include "node/words.h"
+
+namespace raft::node {
+
+namespace {
+
+using namespace event;
+
+struct Label {
+  std::string_view name;
+  std::string_view kind;
+};
+
+// In the order of Event.
+constexpr auto labels = std::to_array<Label>({
+    {"started", "start"},
+    {"stopped", "stop"},
+    {"awaiting-admission", "membership"},
+    {"configuration-committed", "membership"},
+    {"leader-elected", "election"},
+    {"snapshot-saved", "snapshot"},
+    {"snapshot-fetch-started", "snapshot"},
+    {"snapshot-loaded", "snapshot"},
+    {"disk-failed", "disk"},
+    {"log-writable-again", "disk"},
+    {"connection-lost", "connection"},
+    {"connection-restored", "connection"},
+    {"dial-failed", "connection"},
+    {"stranger-disconnected", "connection"},
+    {"peer-refused", "connection"},
+    {"accept-failed", "connection"},
+    {"state-diverged", "state"},
+    {"entry-skipped", "state"},
+});
+static_assert(labels.size() == std::variant_size_v<Event>);
+
+std::string listOf(const ServerSet& servers) {
+  std::string list;
+  for (const ServerId id : servers) list += words(list.empty() ? "" : ", ", id);
+  return list;
+}
+
+std::string say(const Started& it) {
+  return words("This is member ", it.id, " at ", it.address, ".");
+}
+std::string say(const Stopped& it) {
+  return words("This member has stopped.", it.cause.empty() ? "" : " ", it.cause);
+}
+std::string say(const AwaitingAdmission&) {
+  return "This member waits to be admitted to a cluster.";
+}
+std::string say(const ConfigurationCommitted& it) {
+  return words("Voters: ", listOf(it.voters),
+               it.learners.empty() ? "" : "; learners: ", listOf(it.learners), ".");
+}
+std::string say(const LeaderElected& it) {
+  return words("Member ", it.leader, " leads term ", it.term, ".");
+}
+std::string say(const SnapshotSaved& it) {
+  return words("Saved a snapshot of ", it.bytes, " bytes, up to entry ", it.index, ".");
+}
+std::string say(const SnapshotFetchStarted& it) {
+  return words("Fetches the snapshot up to entry ", it.index, " from member ", it.from, ".");
+}
+std::string say(const SnapshotLoaded& it) {
+  return words("Loaded the leader's snapshot, up to entry ", it.index, ".");
+}
+std::string say(const DiskFailed& it) {
+  switch (it.operation) {
+    case DiskFailed::Operation::WriteLog: return words("This member cannot write: ", it.cause);
+    case DiskFailed::Operation::SaveSnapshot:
+      return words("This member cannot save a snapshot: ", it.cause);
+    case DiskFailed::Operation::StoreSnapshot:
+      return words("This member cannot store the leader's snapshot: ", it.cause);
+    case DiskFailed::Operation::RemoveSnapshot: return words("An old snapshot stays: ", it.cause);
+  }
+  return it.cause;
+}
+std::string say(const LogWritableAgain&) { return "This member can write its log again."; }
+std::string say(const ConnectionLost& it) {
+  return words("The connection to member ", it.member, " is lost: ", it.cause, ".");
+}
+std::string say(const ConnectionRestored& it) {
+  return words("The connection to member ", it.member, " is back.");
+}
+std::string say(const DialFailed& it) {
+  return words("No member answers at ", it.address, ": ", it.cause, ".");
+}
+std::string say(const StrangerDisconnected& it) {
+  return words("A connection from a stranger is closed: ", it.cause, ".");
+}
+std::string say(const PeerRefused& it) {
+  return words("This member does not talk to ", it.address.empty() ? "a peer" : it.address, ": ",
+               it.cause, ".");
+}
+std::string say(const AcceptFailed& it) {
+  return words("This member cannot accept connections: ", it.cause, ". It keeps trying.");
+}
+std::string say(const StateDiverged& it) {
+  return words(stateDiffers, it.member, " after entry ", it.index,
+               ". The state machine must depend on its commands alone, and be the same on all "
+               "members.");
+}
+std::string say(const EntrySkipped& it) {
+  return words("Entry ", it.index, " is of no known kind, and is skipped.");
+}
+
+}  // namespace
+
+std::string sentenceOf(const Event& event) {
+  return std::visit([](const auto& it) { return say(it); }, event);
+}
+
+std::string_view nameOf(const Event& event) { return labels.at(event.index()).name; }
+
+std::string_view kindOf(const Event& event) { return labels.at(event.index()).kind; }
+
+}  // namespace raft::node

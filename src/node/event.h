@@ -1,0 +1,108 @@
+// The events that a member logs. A program decides by their types and fields. Their sentences are
+// for people, and any release may reword them.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "node/result.h"
+#include "raft/server_set.h"
+#include "raft/types.h"
+
+namespace raft::node {
+
+// A `cause` is text for people, mostly the system's.
+namespace event {
+
+using raft::operator==;  // structs are equal if all their fields are
+
+struct Started {  // as soon as the member has an id
+  ServerId id = 0;
+  std::string address = {};
+};
+struct Stopped {
+  Error::Code code = Error::Code::Stopped;  // why; Stopped: it was asked to
+  std::string cause = {};                   // empty if it was asked to
+};
+
+struct AwaitingAdmission {};
+struct ConfigurationCommitted {
+  ServerSet voters = {};
+  ServerSet learners = {};
+};
+struct LeaderElected {  // only without a StepListener, which gets the facts of elections
+  ServerId leader = 0;
+  Term term = 0;
+};
+
+// `index` is the last entry that the snapshot includes.
+struct SnapshotSaved {
+  Index index = 0;
+  std::uint64_t bytes = 0;
+};
+struct SnapshotFetchStarted {
+  Index index = 0;
+  ServerId from = 0;
+};
+struct SnapshotLoaded {
+  Index index = 0;
+};
+
+struct DiskFailed {
+  enum class Operation : std::uint8_t { WriteLog, SaveSnapshot, StoreSnapshot, RemoveSnapshot };
+  Operation operation = Operation::WriteLog;
+  std::string cause = {};
+  bool isDiskFull = false;
+};
+struct LogWritableAgain {};
+
+struct ConnectionLost {
+  ServerId member = 0;
+  std::string cause = {};
+};
+struct ConnectionRestored {
+  ServerId member = 0;
+};
+struct DialFailed {
+  std::string address = {};
+  std::string cause = {};
+};
+struct StrangerDisconnected {
+  std::string cause = {};
+};
+struct PeerRefused {
+  std::string address = {};  // empty if the peer has named none that can be printed
+  std::string cause = {};
+};
+struct AcceptFailed {
+  std::string cause = {};
+};
+
+struct StateDiverged {  // the digests of the two members differ after that entry
+  ServerId member = 0;
+  Index index = 0;
+};
+struct EntrySkipped {  // this release cannot read it
+  Index index = 0;
+};
+
+}  // namespace event
+
+// A later release may add types at the end, so give a visitor a case for all others.
+using Event =
+    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
+                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
+                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
+                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
+                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped>;
+
+// The event in English, as Options::log gets it.
+std::string sentenceOf(const Event& event);
+// The name of its type for structured logs, such as "snapshot-saved". It never changes.
+std::string_view nameOf(const Event& event);
+// Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection" or "state".
+std::string_view kindOf(const Event& event);
+
+}  // namespace raft::node
