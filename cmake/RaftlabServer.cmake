@@ -1,4 +1,4 @@
-# The floors of the program raftlab-server (docs/server.md). Neither is an installed library.
+# The floors of the program raftlab-server (docs/server.md). None is an installed library.
 
 if(NOT RAFTLAB_BUILD_SERVER)
   return()
@@ -50,9 +50,14 @@ endif()
 
 raftlab_floor(redis UNITS 3 LINKS machine raft
               TEST_LINKS hunt scenario sim check history linear explain trace kv text)
-raftlab_floor(serve PROGRAM raftlab-server UNITS 2
-              LINKS redis runtime node wal machine linear trace text raft
-              PACKAGES CLI11 fmt nlohmann_json)
+raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft
+              PACKAGES fmt nlohmann_json)
+raftlab_floor(torment LINKS serve runtime node linear text raft PACKAGES fmt nlohmann_json)
+
+add_executable(raftlab-server src/server_cli/main.cpp)
+target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
+raftlab_link_package(raftlab-server CLI11)
+raftlab_warnings(raftlab-server)
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(

@@ -1,4 +1,4 @@
-// The subcommands of the program raftlab-server, and what they share. main.cpp lists them.
+// The subcommands of raftlab-server, and what they share. server_cli/main.cpp lists them.
 #pragma once
 #include <functional>
 #include <string>
@@ -30,7 +30,6 @@ Subcommand clusterSubcommand();
 Subcommand adminSubcommand();
 Subcommand inspectSubcommand();
 Subcommand recoverSubcommand();
-Subcommand tormentSubcommand();
 
 // The program as the user has typed it, such as "./raftlab", and its subcommand. main() sets both
 // before any thread starts. The subcommand is empty until it is known.

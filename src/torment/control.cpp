@@ -1,0 +1,150 @@
+#include "torment/control.h"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "text/text.h"
+#include "torment/ledger.h"
+
+namespace raft::torment {
+namespace {
+
+using namespace std::chrono_literals;
+using Dictionary = std::map<std::string, std::string>;
+
+// The fields of `INFO raft`. Empty without an answer.
+Dictionary raftInfoOf(const Testbed& testbed, std::size_t server, Duration timeout) {
+  const std::optional<serve::RespReply> reply =
+      askServer(testbed, server, {"INFO", "raft"}, timeout);
+  std::istringstream lines(reply ? reply->text : "");
+  Dictionary fields;
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t colon = line.find(':');
+    if (colon == std::string::npos) continue;
+    fields[line.substr(0, colon)] = text::trimmed(line.substr(colon + 1));
+  }
+  return fields;
+}
+
+std::optional<MemberNumbers> agreedVoters(const Testbed& testbed) {
+  std::vector<Dictionary> views;
+  MemberNumbers numbers;
+  for (const std::size_t server : testbed.members()) {
+    Dictionary& view = views.emplace_back(raftInfoOf(testbed, server, 1s));
+    if (view.empty()) return std::nullopt;
+    numbers[server] = view["raft_id"];
+  }
+  for (Dictionary& view : views) {
+    if (view["raft_members"] != std::to_string(numbers.size())) return std::nullopt;
+    for (const auto& [server, number] : numbers) {
+      if (!view["raft_member" + number].contains("voter=1")) return std::nullopt;
+    }
+  }
+  return numbers;
+}
+
+std::optional<Dictionary> contentsAt(const Testbed& testbed, std::size_t server) {
+  const std::optional<serve::RespReply> keys = askServer(testbed, server, {"KEYS", "*"}, 10s);
+  if (!keys) return std::nullopt;
+  constexpr std::size_t keysAtOnce = 10'000;
+  Dictionary contents;
+  for (std::size_t first = 0; first < keys->elements.size(); first += keysAtOnce) {
+    const std::size_t count = std::min(keysAtOnce, keys->elements.size() - first);
+    serve::RespClient::Words command = {"MGET"};
+    for (std::size_t i = 0; i < count; ++i) command.push_back(keys->elements[first + i].text);
+    const std::optional<serve::RespReply> values = askServer(testbed, server, command, 10s);
+    if (!values || values->elements.size() != count) return std::nullopt;
+    for (std::size_t i = 0; i < count; ++i) {
+      const serve::RespReply& value = values->elements[i];
+      if (value.kind != serve::RespReply::Kind::Null) contents[command[i + 1]] = value.text;
+    }
+  }
+  return contents;
+}
+
+// A key that differs. One may expire between the two reads, but it must not return.
+std::optional<std::string> differenceOf(const Dictionary& earlier, const Dictionary& later) {
+  for (const auto& [key, value] : later) {
+    if (!earlier.contains(key) || earlier.at(key) != value) return key;
+  }
+  for (const auto& [key, value] : earlier) {
+    if (!later.contains(key) && !key.starts_with(expiringPrefix)) return key;
+  }
+  return std::nullopt;
+}
+
+// Returns the contents of the first member, or the sentence about a difference, or no sentence if
+// the run is cut short.
+Result<Dictionary> compareMembers(const Testbed& testbed, Trial& trial) {
+  const Servers members = testbed.members();
+  std::optional<Dictionary> first;
+  for (const std::size_t server : members) {
+    std::optional<Dictionary> its;
+    const auto read = [&] { return (its = contentsAt(testbed, server)).has_value(); };
+    if (!trial.await(letterOf(server) + " answers a read", read) || !its) return notDone({});
+    if (!first) first = its;
+    if (const std::optional<std::string> key = differenceOf(*first, *its)) {
+      const auto valueIn = [&](const Dictionary& all) {
+        return all.contains(*key) ? text::quoted(all.at(*key)) : "missing";
+      };
+      return notDone(fmt::format("The members differ at the end: {} is {} at {}, and {} at {}.",
+                                 text::quoted(*key), valueIn(*first), letterOf(members[0]),
+                                 valueIn(*its), letterOf(server)));
+    }
+  }
+  return first.value_or(Dictionary());
+}
+
+}  // namespace
+
+std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
+                                          const serve::RespClient::Words& command,
+                                          Duration timeout) {
+  if (!testbed.isListening(server)) return std::nullopt;
+  const auto client = serve::RespClient::open({testbed.clientAddress(server)}, timeout);
+  if (!client) return std::nullopt;
+  Result<serve::RespReply> reply = (*client)->call(command, timeout);
+  return reply && !reply->isError() ? std::optional(std::move(*reply)) : std::nullopt;
+}
+
+std::optional<std::size_t> findLeader(const Testbed& testbed) {
+  std::optional<std::size_t> leader;
+  std::uint64_t highest = 0;
+  for (const std::size_t server : testbed.members()) {
+    Dictionary info = raftInfoOf(testbed, server, 150ms);  // it may be paused
+    const std::uint64_t term = text::parseCount(info["raft_term"]).value_or(0);
+    if (term > highest) leader.reset();
+    highest = std::max(highest, term);
+    if (term == highest && info["raft_role"] == "leader") leader = server;
+  }
+  return leader;
+}
+
+std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, Trial& trial) {
+  std::optional<MemberNumbers> numbers;
+  trial.await("all members agree on the voters",
+              [&] { return (numbers = agreedVoters(testbed)).has_value(); });
+  return numbers;
+}
+
+// A write that a client gave up may still take effect between two reads. A member's later write
+// rules that out for those that it has taken, and a real difference also outlasts a second look.
+std::optional<Dictionary> awaitEqualContents(const Testbed& testbed, Trial& trial) {
+  constexpr int looks = 3;
+  for (int look = 1;; ++look) {
+    for (const std::size_t server : testbed.members()) {
+      const auto write = [&] { return askServer(testbed, server, {"DEL", "none"}).has_value(); };
+      if (!trial.await(letterOf(server) + " takes a write", write)) return std::nullopt;
+    }
+    Result<Dictionary> contents = compareMembers(testbed, trial);
+    if (contents) return std::move(*contents);
+    if (trial.isCutShort()) return std::nullopt;
+    if (look == looks) trial.fail(contents.error().message);
+  }
+}
+
+}  // namespace raft::torment

@@ -1,0 +1,243 @@
+#include "torment/proxy.h"
+
+#include <algorithm>
+#include <list>
+#include <map>
+#include <mutex>
+#include <thread>
+#include <vector>
+
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+
+#include "runtime/threads.h"
+#include "serve/cluster/ports.h"
+#include "torment/proxy_connection.h"
+
+namespace raft::torment {
+namespace {
+
+// Its thread holds the mutex except while it polls, so a call changes the state directly.
+class PollingProxy final : public Proxy {
+ public:
+  explicit PollingProxy(OwnedDescriptor alarm) : alarm_(std::move(alarm)) {
+    thread_ = runtime::startThread("torment proxy", nullptr, [this] { run(); });
+  }
+  ~PollingProxy() override {
+    change([&] { isStopped_ = true; });
+    thread_.join();
+  }
+
+  // A socket keeps its port through a time without listening only if it has asked for that very
+  // port. So another one finds it.
+  Result<std::uint16_t> add(std::uint64_t member, std::uint16_t realPort) override {
+    const OwnedDescriptor finder = newProxySocket();
+    OwnedDescriptor listener = newProxySocket();
+    const std::uint16_t port = bindTo(finder, 0);
+    if (port == 0 || bindTo(listener, port) == 0 || ::listen(listener.get(), SOMAXCONN) != 0) {
+      return systemCannot("open a port of the proxy");
+    }
+    remove(member);
+    change([&] { members_[member] = {std::move(listener), serve::loopbackAt(port), realPort}; });
+    return port;
+  }
+
+  void remove(std::uint64_t member) override {
+    setRunning(member, false);  // a socket that is being polled outlives its descriptor
+    change([&] {
+      members_.erase(member);
+      passages_.remove_if([&](const Passage& it) { return it.to == member || it.from == member; });
+      std::erase_if(faults_, [&](const auto& it) {
+        return it.first.first == member || it.first.second == member;
+      });
+    });
+  }
+
+  void setRunning(std::uint64_t member, bool isRunning) override {
+    change([&] {
+      const auto found = members_.find(member);
+      if (found == members_.end()) return;
+      const int listener = found->second.listener.get();
+      if (!isRunning) ::shutdown(listener, SHUT_RD);
+      found->second.listens = isRunning && ::listen(listener, SOMAXCONN) == 0;
+    });
+  }
+
+  void cut(std::uint64_t from, std::uint64_t to) override {
+    change([&] {
+      if (areKnown(from, to)) faults_[{from, to}].isCut = true;
+    });
+  }
+
+  void delay(std::uint64_t from, std::uint64_t to, std::chrono::milliseconds by) override {
+    change([&] {
+      if (areKnown(from, to)) faults_[{from, to}].delay = by;
+    });
+  }
+
+  void reset(std::uint64_t from, std::uint64_t to) override {
+    change([&] { setReset(from, to, true); });
+  }
+
+  void heal(std::uint64_t from, std::uint64_t to) override {
+    change([&] {
+      faults_.erase({from, to});
+      setReset(from, to, false);
+    });
+  }
+
+  void healAll() override {
+    change([&] {
+      faults_.clear();
+      for (Passage& passage : passages_) {
+        for (const Side side : sides) passage.connection.resetWithNextBytes(side, false);
+      }
+    });
+  }
+
+  Counts counts() override {
+    const std::lock_guard lock(mutex_);
+    return counts_;
+  }
+
+ private:
+  using Clock = ProxyConnection::Clock;
+  using Side = ProxyConnection::Side;
+  static constexpr std::array sides = {Side::Dialler, Side::Listener};
+
+  struct Port {
+    OwnedDescriptor listener = {};
+    std::string address = {};
+    std::uint16_t realPort = 0;
+    bool listens = true;
+  };
+  struct Passage {
+    ProxyConnection connection;
+    std::uint64_t to = 0;
+    std::optional<std::uint64_t> from = {};  // no fault affects a stranger
+  };
+
+  // Returns the port, or 0.
+  static std::uint16_t bindTo(const OwnedDescriptor& socket, std::uint16_t port) {
+    const int on = 1;
+    sockaddr_in endpoint = loopbackEndpoint(port);
+    auto* address = reinterpret_cast<sockaddr*>(&endpoint);
+    socklen_t size = sizeof endpoint;
+    const bool isBound =
+        socket && ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+        ::bind(socket.get(), address, size) == 0 &&
+        ::getsockname(socket.get(), address, &size) == 0;
+    return isBound ? ntohs(endpoint.sin_port) : 0;
+  }
+
+  template <class Action>
+  void change(Action action) {
+    const std::lock_guard lock(mutex_);
+    action();
+    ::eventfd_write(alarm_.get(), 1);
+  }
+
+  bool areKnown(std::uint64_t from, std::uint64_t to) const {
+    return members_.contains(from) && members_.contains(to);
+  }
+
+  void setReset(std::uint64_t from, std::uint64_t to, bool isWanted) {
+    for (Passage& it : passages_) {
+      if (it.from == from && it.to == to) it.connection.resetWithNextBytes(Side::Dialler, isWanted);
+      if (it.from == to && it.to == from)
+        it.connection.resetWithNextBytes(Side::Listener, isWanted);
+    }
+  }
+
+  void run() {
+    std::unique_lock lock(mutex_);
+    while (!isStopped_) {
+      std::vector<pollfd> sockets = wanted();
+      const int timeout = millisecondsToWait();
+      lock.unlock();
+      ::poll(sockets.data(), sockets.size(), timeout);
+      lock.lock();
+      std::erase_if(sockets, [](const pollfd& each) { return each.revents == 0; });
+      serve(sockets);
+    }
+  }
+
+  std::vector<pollfd> wanted() const {
+    std::vector<pollfd> sockets = {{alarm_.get(), POLLIN, 0}};
+    for (const auto& [member, port] : members_) {
+      if (port.listens) sockets.push_back({port.listener.get(), POLLIN, 0});
+    }
+    for (const Passage& passage : passages_) {
+      for (const Side side : sides) sockets.push_back(passage.connection.wanted(side));
+    }
+    return sockets;
+  }
+
+  int millisecondsToWait() const {
+    const Clock::time_point now = Clock::now();
+    Clock::time_point end = now + std::chrono::minutes(1);
+    for (const Passage& passage : passages_) {
+      end = std::clamp(passage.connection.nextDue().value_or(end), now, end);
+    }
+    return static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(end - now).count());
+  }
+
+  // A number in `ready` may belong to another socket by now. That does no harm: no call waits.
+  void serve(const std::vector<pollfd>& ready) {
+    const auto isReady = [&](int number) { return std::ranges::count(ready, number, &pollfd::fd); };
+    eventfd_t ignored = 0;
+    if (isReady(alarm_.get())) ::eventfd_read(alarm_.get(), &ignored);
+    for (const auto& [member, port] : members_) {
+      if (!isReady(port.listener.get())) continue;
+      OwnedDescriptor socket(
+          ::accept4(port.listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+      if (socket) passages_.push_back({{std::move(socket), port.realPort, counts_}, member});
+    }
+    for (Passage& passage : passages_) {
+      applyFaults(passage);
+      for (const Side side : sides) {
+        if (isReady(passage.connection.wanted(side).fd)) passage.connection.receive(side);
+      }
+      if (!passage.from) identify(passage);
+      passage.connection.deliver();
+    }
+    passages_.remove_if([](const Passage& passage) { return passage.connection.isOver(); });
+  }
+
+  void identify(Passage& passage) const {
+    for (const auto& [member, port] : members_) {
+      if (port.address == passage.connection.diallerAddress()) passage.from = member;
+    }
+    applyFaults(passage);
+  }
+
+  void applyFaults(Passage& passage) const {
+    if (!passage.from) return;
+    const auto faultsOf = [&](std::uint64_t from, std::uint64_t to) {
+      const auto found = faults_.find({from, to});
+      return found == faults_.end() ? ProxyConnection::Faults() : found->second;
+    };
+    const std::uint64_t from = *passage.from;
+    passage.connection.setFaults(Side::Dialler, faultsOf(from, passage.to));
+    passage.connection.setFaults(Side::Listener, faultsOf(passage.to, from));
+  }
+
+  const OwnedDescriptor alarm_;  // ends the poll after a change
+  std::mutex mutex_;
+  bool isStopped_ = false;
+  Counts counts_;
+  std::map<std::uint64_t, Port> members_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, ProxyConnection::Faults> faults_;
+  std::list<Passage> passages_;
+  std::thread thread_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Proxy>> Proxy::start() {
+  OwnedDescriptor alarm(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+  if (!alarm) return systemCannot("start the proxy");
+  return std::make_unique<PollingProxy>(std::move(alarm));
+}
+
+}  // namespace raft::torment

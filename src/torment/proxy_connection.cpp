@@ -1,0 +1,197 @@
+#include "torment/proxy_connection.h"
+
+#include <algorithm>
+
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include "node/frame.h"
+#include "node/protocol.h"
+#include "raft/wire.h"
+
+namespace raft::torment {
+namespace {
+
+// Beyond this, the proxy reads no more, and the sender's own buffers fill.
+constexpr std::size_t mostMemoryInFlight = std::size_t{1} << 20;
+constexpr std::size_t mostChunkBytes = std::size_t{64} << 10;
+constexpr std::uint64_t mostGreetingBytes = std::uint64_t{128} << 10;
+
+}  // namespace
+
+OwnedDescriptor newProxySocket() {
+  OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  const int on = 1;
+  // An accepted socket inherits it.
+  if (socket) ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  return socket;
+}
+
+sockaddr_in loopbackEndpoint(std::uint16_t port) {
+  sockaddr_in endpoint = {};
+  endpoint.sin_family = AF_INET;
+  endpoint.sin_port = htons(port);
+  endpoint.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  return endpoint;
+}
+
+ProxyConnection::ProxyConnection(OwnedDescriptor accepted, std::uint16_t realPort,
+                                 Proxy::Counts& counts)
+    : realPort_(realPort), counts_(counts) {
+  ends_[Dialler].socket = std::move(accepted);
+}
+
+pollfd ProxyConnection::wanted(Side side) const {
+  const End& end = ends_[side];
+  const bool reads = end.memory < mostMemoryInFlight;
+  const bool writes = ends_[otherThan(side)].isBlocked;
+  // poll() reports a closed socket whatever it is asked for.
+  return {.fd = end.hasEnded || !(reads || writes) ? -1 : end.socket.get(),
+          .events = static_cast<short>((reads ? POLLIN : 0) | (writes ? POLLOUT : 0)),
+          .revents = 0};
+}
+
+std::optional<ProxyConnection::Clock::time_point> ProxyConnection::nextDue() const {
+  std::optional<Clock::time_point> next;
+  for (const End& end : ends_) {
+    if (!diallerAddress_ || end.inFlight.empty() || end.faults.isCut || end.isBlocked) continue;
+    const Clock::time_point due = end.inFlight.front().arrival + end.faults.delay;
+    next = std::min(due, next.value_or(due));
+  }
+  return next;
+}
+
+void ProxyConnection::receive(Side from) {
+  End& end = ends_[from];
+  if (end.hasEnded || end.memory >= mostMemoryInFlight) return;
+  std::array<char, mostChunkBytes> buffer;
+  const ssize_t count = ::recv(end.socket.get(), buffer.data(), buffer.size(), 0);
+  if (count < 0 && errno == EAGAIN) return;
+  if (count <= 0) return noteEnd(from, count < 0);
+  if (ends_[otherThan(from)].hasEnded) return;
+  const std::string_view bytes(buffer.data(), count);
+  if (!diallerAddress_) readGreeting(bytes);
+  end.inFlight.push_back({Clock::now(), std::string(bytes)});
+  end.memory += sizeof(Chunk) + bytes.size();
+}
+
+void ProxyConnection::readGreeting(std::string_view bytes) {
+  std::string_view all = greeting_.append(bytes);
+  const auto frame = node::takeFrame(all, mostGreetingBytes);
+  const std::optional<std::string_view> body = frame.value_or(std::string_view());
+  if (!body) return;
+  const std::optional<node::Packet> packet = wire::valueOf<node::Packet>(*body);
+  const node::Hello* hello = packet ? std::get_if<node::Hello>(&*packet) : nullptr;
+  diallerAddress_ = hello ? hello->from.address : "";
+  greeting_ = {};
+}
+
+// The end travels like bytes: a cut holds it back.
+void ProxyConnection::noteEnd(Side side, bool isBroken) {
+  End& end = ends_[side];
+  End& other = ends_[otherThan(side)];
+  end.hasEnded = true;
+  end.isBroken = isBroken;
+  end.inFlight.push_back({Clock::now()});
+  end.memory += sizeof(Chunk);
+  other.inFlight.clear();
+  other.memory = 0;
+  other.isBlocked = false;
+  // A dial that was given up behind a cut has never reached the other member.
+  const bool neverArrives = !other.socket && (end.faults.isCut || !diallerAddress_);
+  if (other.hasEnded || neverArrives) isOver_ = true;
+}
+
+void ProxyConnection::deliver() {
+  if (!diallerAddress_) return;
+  const Clock::time_point now = Clock::now();
+  for (const Side from : {Dialler, Listener}) {
+    End& end = ends_[from];
+    if (isOver_) return;
+    countAffected(end, now);
+    if (end.resetsNext && !end.inFlight.empty() && !end.inFlight.front().bytes.empty()) {
+      return resetInFlight(from);
+    }
+    deliverFrom(from, now);
+  }
+}
+
+// The newest chunks come last, so the search ends at the first that is counted.
+void ProxyConnection::countAffected(End& end, Clock::time_point now) {
+  for (auto chunk = end.inFlight.rbegin(); chunk != end.inFlight.rend(); ++chunk) {
+    const bool isCut = end.faults.isCut;
+    if (!isCut && chunk->arrival + end.faults.delay <= now) return;
+    if (std::exchange(isCut ? chunk->wasHeld : chunk->wasDelayed, true)) return;
+    (isCut ? counts_.heldBytes : counts_.delayedBytes) += chunk->bytes.size();
+  }
+}
+
+void ProxyConnection::deliverFrom(Side from, Clock::time_point now) {
+  End& end = ends_[from];
+  End& other = ends_[otherThan(from)];
+  end.isBlocked = false;
+  while (!end.inFlight.empty() && !end.faults.isCut) {
+    Chunk& chunk = end.inFlight.front();
+    if (chunk.arrival + end.faults.delay > now) return;
+    if (!other.socket && !dial()) return noteEnd(Listener, true);
+    if (chunk.bytes.empty()) {
+      if (end.isBroken) return abort();
+      if (other.socket) ::shutdown(other.socket.get(), SHUT_WR);
+    } else {
+      const std::size_t sent = send(from, chunk.bytes);
+      if (other.hasEnded) return;  // and `chunk` is gone
+      end.memory -= sent;
+      end.isBlocked = !chunk.bytes.erase(0, sent).empty();
+      if (end.isBlocked) return;
+    }
+    end.memory -= sizeof(Chunk);
+    end.inFlight.pop_front();
+  }
+}
+
+// Until the connection stands, its socket takes no bytes. A refusal shows as its end.
+bool ProxyConnection::dial() {
+  OwnedDescriptor& socket = ends_[Listener].socket = newProxySocket();
+  const sockaddr_in to = loopbackEndpoint(realPort_);
+  if (!socket) return false;
+  return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ||
+         errno == EINPROGRESS;
+}
+
+// Returns how many bytes the other side has taken.
+std::size_t ProxyConnection::send(Side from, std::string_view bytes) {
+  const Side to = otherThan(from);
+  const ssize_t count = ::send(ends_[to].socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  if (count < 0 && errno != EAGAIN) noteEnd(to, true);
+  if (count <= 0) return 0;
+  if (!std::exchange(hasReached_, true)) ++counts_.connections;
+  counts_.passedBytes += count;
+  return count;
+}
+
+// Half of a chunk most often ends within a frame.
+void ProxyConnection::resetInFlight(Side from) {
+  const End& end = ends_[from];
+  std::uint64_t lost = 0;
+  for (const End& each : ends_) {
+    for (const Chunk& chunk : each.inFlight) lost += chunk.bytes.size();
+  }
+  if (!end.faults.isCut && ends_[otherThan(from)].socket) {
+    const std::string_view bytes = end.inFlight.front().bytes;
+    lost -= send(from, bytes.substr(0, bytes.size() / 2));
+  }
+  ++counts_.resets;
+  counts_.lostBytes += lost;
+  abort();
+}
+
+// A socket that may not linger sends a reset when it is closed.
+void ProxyConnection::abort() {
+  const linger never = {.l_onoff = 1, .l_linger = 0};
+  for (const End& end : ends_) {
+    if (end.socket) ::setsockopt(end.socket.get(), SOL_SOCKET, SO_LINGER, &never, sizeof never);
+  }
+  isOver_ = true;
+}
+
+}  // namespace raft::torment

@@ -1,0 +1,104 @@
+#include "torment/schedule.h"
+
+#include <algorithm>
+#include <array>
+
+#include "text/text.h"
+
+namespace raft::torment {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::array faultNames = {"kill",     "pause", "partition", "one-way",
+                                   "delay",    "reset", "members",   "transfer",
+                                   "bit-flip", "clock", "power-cut", "full-disk"};
+
+struct FaultVariant {
+  FaultLane lane;
+  FaultKind kind;
+  Victims victims;
+  Duration shortest;
+  Duration longest;
+};
+
+// A leader stays away for long enough that the others elect a new one, and write. A round of any
+// lane takes less than half a minute.
+constexpr auto faultVariants = std::to_array<FaultVariant>({
+    {FaultLane::Processes, FaultKind::Kill, Victims::Leader, 0ms, 2s},
+    {FaultLane::Processes, FaultKind::Kill, Victims::Several, 0ms, 1500ms},
+    {FaultLane::Processes, FaultKind::Kill, Victims::All, 0ms, 300ms},
+    {FaultLane::Processes, FaultKind::Pause, Victims::Leader, 1200ms, 2200ms},
+    {FaultLane::Processes, FaultKind::Pause, Victims::Several, 100ms, 1500ms},
+    {FaultLane::Network, FaultKind::Partition, Victims::Leader, 1s, 4s},
+    {FaultLane::Network, FaultKind::Partition, Victims::Several, 300ms, 2s},
+    {FaultLane::Network, FaultKind::OneWay, Victims::Leader, 1s, 2s},
+    {FaultLane::Network, FaultKind::OneWay, Victims::One, 300ms, 2s},
+    {FaultLane::Network, FaultKind::Delay, Victims::Several, 1s, 2s},
+    {FaultLane::Network, FaultKind::Reset, Victims::Leader, 1s, 2s},
+    {FaultLane::Membership, FaultKind::Members, Victims::Leader, 0ms, 2s},
+    {FaultLane::Membership, FaultKind::Members, Victims::One, 0ms, 2s},
+    {FaultLane::Membership, FaultKind::Transfer, Victims::One, 0ms, 0ms},
+    {FaultLane::Membership, FaultKind::BitFlip, Victims::One, 0ms, 500ms},
+    {FaultLane::Machines, FaultKind::Clock, Victims::Leader, 3s, 4s},
+    {FaultLane::Machines, FaultKind::PowerCut, Victims::All, 0ms, 300ms},
+    {FaultLane::Machines, FaultKind::PowerCut, Victims::All, 300ms, 1s},
+    {FaultLane::Machines, FaultKind::PowerCut, Victims::Several, 0ms, 1s},
+    {FaultLane::Machines, FaultKind::FullDisk, Victims::One, 2s, 4s},
+});
+
+}  // namespace
+
+FaultKinds allFaultKinds() {
+  FaultKinds kinds;
+  for (const FaultVariant& variant : faultVariants) kinds.insert(variant.kind);
+  return kinds;
+}
+
+std::string nameOf(FaultKind kind) { return faultNames.at(static_cast<std::size_t>(kind)); }
+
+std::vector<std::string> namesOf(const FaultKinds& kinds) {
+  std::vector<std::string> names;
+  names.reserve(kinds.size());
+  for (const FaultKind kind : kinds) names.push_back(nameOf(kind));
+  return names;
+}
+
+Result<FaultKinds> parseFaultKinds(const std::string& list) {
+  const std::vector<std::string> names = namesOf(allFaultKinds());
+  FaultKinds kinds;
+  for (std::size_t begin = 0; begin <= list.size();) {
+    const std::size_t end = std::min(list.find(',', begin), list.size());
+    const std::string name = list.substr(begin, end - begin);
+    const auto found = std::ranges::find(names, name);
+    if (found == names.end()) {
+      return notDone("there is no fault " + text::quoted(name) +
+                     text::suggestion(name, names, "some of: " + text::andList(names)));
+    }
+    kinds.insert(static_cast<FaultKind>(found - names.begin()));
+    begin = end + 1;
+  }
+  return kinds;
+}
+
+Schedule::Schedule(std::uint64_t seed, FaultLane lane, const FaultKinds& kinds)
+    : random_(Random::stream(seed, hashOf("faults"), static_cast<std::uint64_t>(lane))) {
+  for (std::size_t i = 0; i < faultVariants.size(); ++i) {
+    const FaultVariant& variant = faultVariants.at(i);
+    if (variant.lane == lane && kinds.contains(variant.kind)) variants_.push_back(i);
+  }
+}
+
+Fault Schedule::next() {
+  if (round_.empty()) round_ = variants_;
+  std::swap(round_[random_.below(round_.size())], round_.back());
+  const FaultVariant& variant = faultVariants.at(round_.back());
+  round_.pop_back();
+  return {.kind = variant.kind,
+          .victims = variant.victims,
+          .calm = random_.between(500ms, 4s),
+          .length = random_.between(variant.shortest, variant.longest),
+          .seed = random_.next()};
+}
+
+}  // namespace raft::torment

@@ -1,0 +1,65 @@
+// The faults that a seed draws. Nothing here has an effect: nemesis.h carries them out.
+#pragma once
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "node/result.h"
+#include "raft/random.h"
+
+namespace raft::torment {
+
+enum class FaultKind : std::uint8_t {
+  Kill,
+  Pause,
+  Partition,
+  OneWay,
+  Delay,
+  Reset,
+  Members,
+  Transfer,
+  BitFlip,
+  Clock,
+  PowerCut,
+  FullDisk,
+};
+using FaultKinds = std::set<FaultKind>;
+
+FaultKinds allFaultKinds();
+// As in --faults: "power-cut".
+std::string nameOf(FaultKind kind);
+std::vector<std::string> namesOf(const FaultKinds& kinds);
+// "kill,pause".
+Result<FaultKinds> parseFaultKinds(const std::string& list);
+
+// The faults of one lane follow each other, and those of different lanes overlap. All that takes a
+// member away for good is in one lane, so the cluster never lacks more than one.
+enum class FaultLane : std::uint8_t { Processes, Network, Membership, Machines };
+
+// Who that is depends on the moment. Several: at least one, and not all.
+enum class Victims : std::uint8_t { Leader, One, Several, All };
+
+struct Fault {
+  FaultKind kind = FaultKind::Kill;
+  Victims victims = Victims::One;
+  Duration calm = {};  // before it
+  Duration length = {};
+  std::uint64_t seed = 0;  // for its further choices
+  bool operator==(const Fault&) const = default;
+};
+
+// The endless faults of one lane. They come in rounds: each variant once, in a random order.
+class Schedule {
+ public:
+  Schedule(std::uint64_t seed, FaultLane lane, const FaultKinds& kinds);
+  bool isEmpty() const { return variants_.empty(); }
+  Fault next();  // requires that it is not empty
+
+ private:
+  Random random_;
+  std::vector<std::size_t> variants_ = {};
+  std::vector<std::size_t> round_ = {};  // those that are left
+};
+
+}  // namespace raft::torment

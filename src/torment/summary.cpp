@@ -1,0 +1,120 @@
+#include "torment/summary.h"
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+#include "serve/flags/subcommand.h"
+#include "text/text.h"
+
+namespace raft::torment {
+namespace {
+
+FaultKinds kindsWithoutEffect(const Summary& summary) {
+  FaultKinds kinds = summary.kinds;
+  for (const auto& [kind, count] : summary.faults) {
+    if (count.effective > 0) kinds.erase(kind);
+  }
+  return kinds;
+}
+
+Conclusion inconclusive(const std::string& why) {
+  return {exitInconclusive, "? Inconclusive. " + why};
+}
+
+Nemesis::Count countOf(FaultKind kind, const Summary& summary) {
+  return summary.faults.contains(kind) ? summary.faults.at(kind) : Nemesis::Count();
+}
+
+std::string tableOf(const std::vector<Outcomes>& operations) {
+  if (operations.empty()) return {};
+  constexpr const char* row = "{:<24}{:>9}{:>10}{:>10}{:>9}\n";
+  std::string lines = fmt::format(row, "operations", "done", "conflict", "not done", "unknown");
+  for (const Outcomes& each : operations) {
+    lines +=
+        fmt::format(row, "  " + each.kind, each.done, each.conflict, each.notDone, each.unknown);
+  }
+  return lines;
+}
+
+const char* verdictOf(const Conclusion& conclusion) {
+  switch (conclusion.exitCode) {
+    case serve::exitSuccess: return "passed";
+    case serve::exitFailure: return "failed";
+    case exitInconclusive: return "inconclusive";
+    default: return "interrupted";
+  }
+}
+
+}  // namespace
+
+Conclusion conclusionOf(const Summary& summary) {
+  if (summary.failure) return {serve::exitFailure, "✗ Failed. " + *summary.failure};
+  if (summary.isInterrupted) return {serve::exitInterrupted, "Interrupted, without a verdict."};
+  if (summary.doubt) return inconclusive(*summary.doubt);
+  if (kindsWithoutEffect(summary) == summary.kinds) {
+    return inconclusive("No fault took effect. Give a longer --time.");
+  }
+  if (!summary.hasEnoughOperations) {
+    return inconclusive("Too few operations succeeded. Give a longer --time, or fewer --faults.");
+  }
+  return {serve::exitSuccess,
+          fmt::format("✓ Passed. The histories of {} are linearizable. At the end, all {} members "
+                      "are available, and have the same {}.",
+                      text::counted(summary.objects, "object"), summary.members,
+                      text::counted(summary.keys, "key"))};
+}
+
+std::string tablesOf(const Summary& summary) {
+  constexpr const char* row = "{:<24}{:>9}{:>13}\n";
+  std::string lines = fmt::format(row, "faults", "drawn", "took effect");
+  for (const FaultKind kind : summary.kinds) {
+    const Nemesis::Count count = countOf(kind, summary);
+    lines += fmt::format(row, "  " + nameOf(kind), count.tried, count.effective);
+  }
+  return lines + "\n" + tableOf(summary.operations);
+}
+
+std::vector<std::string> notesOf(const Summary& summary) {
+  const auto [begin, end] = summary.longestOutage;
+  std::vector<std::string> notes = {
+      fmt::format("{} had a result, and the members saved {}.",
+                  text::counted(summary.answered, "operation"),
+                  text::counted(summary.snapshots, "snapshot")),
+      fmt::format("The longest time without service was {:.1f} s, from {:.1f} s on.",
+                  std::chrono::duration<double>(end - begin).count(),
+                  std::chrono::duration<double>(begin).count())};
+  if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {
+    notes.push_back("Without effect in this time: " + text::andList(namesOf(missed)) + ".");
+  }
+  notes.insert(notes.end(), summary.leftOut.begin(), summary.leftOut.end());
+  return notes;
+}
+
+nlohmann::ordered_json jsonOf(const Summary& summary) {
+  auto faults = nlohmann::ordered_json::array();
+  for (const FaultKind kind : summary.kinds) {
+    const Nemesis::Count count = countOf(kind, summary);
+    faults.push_back(
+        {{"kind", nameOf(kind)}, {"drawn", count.tried}, {"tookEffect", count.effective}});
+  }
+  auto operations = nlohmann::ordered_json::array();
+  for (const Outcomes& each : summary.operations) {
+    operations.push_back({{"kind", each.kind},
+                          {"done", each.done},
+                          {"conflict", each.conflict},
+                          {"notDone", each.notDone},
+                          {"unknown", each.unknown}});
+  }
+  const Conclusion conclusion = conclusionOf(summary);
+  const auto [begin, end] = summary.longestOutage;
+  return {{"verdict", verdictOf(conclusion)},
+          {"sentence", conclusion.text},
+          {"faults", faults},
+          {"leftOut", summary.leftOut},
+          {"operations", operations},
+          {"objects", summary.objects},
+          {"snapshots", summary.snapshots},
+          {"longestOutage", {{"begin", begin.count()}, {"end", end.count()}}}};
+}
+
+}  // namespace raft::torment
