@@ -86,7 +86,7 @@ void Applier::save() {
     } else {
       saveNotBefore_ = host_.now() + timeoutsAfterFailure * settings_.electionTimeout;
       if (!hasFailedToSave_) {
-        reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, size->error());
+        reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, size->error().message);
       }
     }
     hasFailedToSave_ = !*size;

@@ -44,8 +44,8 @@ wal::Result<> readLikeAStart(wal::Folder& folder, machine::Machine& machine, Ins
   found.log = LogSummary::of(log->state());
   if (!log->state().snapshot.exists()) return {};
   machine::Replicated state(machine);
-  const auto loaded = loadSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
-  if (!loaded) return std::unexpected(loaded.error().message);
+  const auto loaded = readSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
+  if (!loaded) return std::unexpected(loaded.error());
   return {};
 }
 

@@ -60,7 +60,7 @@ void LogQueue::turn(bool closing) {
 // On the lane.
 void LogQueue::perform(Job& job) {
   if (job.memberFile) job.result = wal::writeMemberFile(folder_, *job.memberFile);
-  if (job.result) job.result = job.writes.empty() ? log_.witness() : log_.append(job.writes);
+  if (job.result) job.result = job.writes.empty() ? log_.seal() : log_.append(job.writes);
 }
 
 void LogQueue::succeed(const Job& job) {
@@ -75,9 +75,9 @@ void LogQueue::succeed(const Job& job) {
 // The server asks for one new write with all that the failed and the queued ones had.
 void LogQueue::fail(Job& job) {
   if (problem_.empty()) {
-    reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error());
+    reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error().message);
   }
-  problem_ = job.result.error();
+  problem_ = job.result.error().message;
   if (!memberFile_) memberFile_ = std::move(job.memberFile);
   if (job.writes.empty()) return;
   queued_.clear();

@@ -16,7 +16,7 @@ class LogQueue {
   // Gives the server a Written or a WriteFailed.
   using Step = std::function<void(const Input&)>;
 
-  // After a failure, it tries again after `pause`. After as much idle time, it writes a witness.
+  // After a failure, it tries again after `pause`. After as much idle time, it seals the log.
   LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration pause, Step step);
 
   void add(Write write) { queued_.push_back(std::move(write)); }
@@ -27,7 +27,7 @@ class LogQueue {
   bool letsPass(const Send& send);
   std::optional<Envelope> release();
 
-  // Begins a job if one is due. With `closing`, a witness is due at once, and nothing after a
+  // Begins a job if one is due. With `closing`, a seal is due at once, and nothing after a
   // failure.
   void turn(bool closing);
   bool isBusy() const { return isBusy_; }

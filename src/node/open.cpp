@@ -39,7 +39,7 @@ Result<> checkSettings(const Settings& settings) {
 
 Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Folder& folder) {
   const auto file = readRosterFile(folder);
-  if (!file) return damaged(file.error(), settings.names);
+  if (!file) return damaged(file.error().message, settings.names);
   const std::uint64_t identity = Random::stream(seed, 0, 0).next() | 1;
   const std::optional<RosterFile>& stored = *file;
   if (!stored) {
@@ -61,7 +61,7 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   Result<Roster> roster = readRoster(settings, seed, folder);
   if (!roster) return std::unexpected(roster.error());
   wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
-  if (!log) return damaged(log.error(), settings.names);
+  if (!log) return damaged(log.error().message, settings.names);
   Recovered recovered{std::move(*roster), std::move(*log), machine::Replicated(machine), 0};
   const Snapshot& snapshot = recovered.log.state().snapshot;
   if (!snapshot.exists()) return recovered;
@@ -92,7 +92,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   Result<Recovered> recovered = recover(settings, seed, folder, machine);
   if (!recovered) return std::unexpected(recovered.error());
   if (const wal::Result<> begun = begin(folder, *recovered); !begun) {
-    return notDone(Error::Code::FolderUnusable, begun.error());
+    return notDone(Error::Code::FolderUnusable, begun.error().message);
   }
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }

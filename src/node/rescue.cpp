@@ -61,7 +61,8 @@ wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder) {
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
   const wal::Result<bool> isLoaded =
       loadBlocks(restore.backup, [&](SnapshotSource& source) { return machine.load(source); });
-  if (!isLoaded) return std::unexpected(isLoaded.error() + " Use another copy of the backup.");
+  if (!isLoaded)
+    return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
   if (*isLoaded) return {};
   return std::unexpected(words(restore.backupPath, " is whole, but this program cannot read its ",
                                "data. Use the release that wrote it."));
@@ -85,8 +86,8 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
   }
   if (log.baseIndex() != Index{0}) {
-    const auto loaded = loadSnapshot(folder, log.baseIndex(), survivor.state);
-    if (!loaded) return std::unexpected(loaded.error().message);
+    const auto loaded = readSnapshot(folder, log.baseIndex(), survivor.state);
+    if (!loaded) return std::unexpected(loaded.error());
   }
   std::vector<std::string> replies;
   for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
@@ -114,10 +115,11 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
   }
   if (const wal::Result<> loaded = loadBackup(machine, restore); !loaded) {
     const wal::Result<> undone = *found ? wal::Result<>() : wal::removeMemberFile(folder);
-    return std::unexpected(undone ? loaded.error() : words(loaded.error(), " ", undone.error()));
+    return std::unexpected(undone ? loaded.error()
+                                  : loaded.error().followedBy(undone.error().message));
   }
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
-  if (!log) return std::unexpected(log.error() + " Restore into a new folder.");
+  if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
   Survivor founder{roster, std::move(*log), machine::Replicated(machine)};
   return foundAlone(folder, founder, Unfinished::Restore, restore.seed);
 }

@@ -28,10 +28,10 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor, std::uint64_t seed);
 
 struct Restore {
-  wal::SnapshotReader& backup;  // what a Machine has saved
-  std::string backupPath;       // for messages
-  std::string address;          // of the member
-  std::uint64_t seed;           // must differ at each call
+  wal::BlockReader& backup;  // what a Machine has saved
+  std::string backupPath;    // for messages
+  std::string address;       // of the member
+  std::uint64_t seed;        // must differ at each call
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

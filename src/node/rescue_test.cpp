@@ -74,7 +74,7 @@ void writeOldMember(MemoryFolder& folder) {
     ASSERT_TRUE(log.append({&write, 1}));
     state.apply(i, stamped, replies);
   }
-  ASSERT_TRUE(log.witness());
+  ASSERT_TRUE(log.seal());
 }
 
 Roster rosterOf(MemoryFolder& folder) {
@@ -242,7 +242,7 @@ TEST(Inspection, ItFindsTheDamageOfEachRecordAndBlock) {
   for (const auto& [name, bytes] : folder.files()) {
     for (auto at = bytes.find("RECORD-B"); at < bytes.size();
          at = bytes.find("RECORD-B", at + 112)) {
-      if (bytes[at + 8] == 0) continue;  // the witness has no body
+      if (bytes[at + 8] == 0) continue;  // the seal has no body
       folder.flipBit(name, 8 * (at + 112));
       flipped.emplace(name, at);
     }

@@ -25,7 +25,7 @@ class FileSink final : public SnapshotSink {
 
 class FileSource final : public SnapshotSource {
  public:
-  explicit FileSource(wal::SnapshotReader& reader) : reader_(reader), left_(reader.size()) {}
+  explicit FileSource(wal::BlockReader& reader) : reader_(reader), left_(reader.size()) {}
 
   std::string_view read(std::uint64_t size) override {
     size = std::min(size, left_);
@@ -52,7 +52,7 @@ class FileSource final : public SnapshotSource {
     }
   }
 
-  wal::SnapshotReader& reader_;
+  wal::BlockReader& reader_;
   std::uint64_t left_;
   std::uint64_t next_ = 0;  // block
   std::string buffer_ = {};
@@ -72,20 +72,28 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
   return (*writer)->finish();
 }
 
-Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state) {
-  const auto reader = wal::SnapshotReader::open(folder, index);
-  if (!reader) return notDone(Error::Code::Damaged, reader.error());
+wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
+                                        machine::Replicated& state) {
+  const auto reader = wal::openSnapshot(folder, index);
+  if (!reader) return std::unexpected(reader.error());
   const wal::Result<bool> isLoaded =
       loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
-  if (!isLoaded) return notDone(Error::Code::Damaged, isLoaded.error());
+  if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
-  return notDone(Error::Code::SnapshotRefused,
-                 words(folder.pathOf(""), ": the state machine refuses the snapshot up to ",
-                       "entry ", index, ". Is this the program that wrote it?"));
+  return std::unexpected(words(folder.pathOf(""), ": the state machine refuses the snapshot up to ",
+                               "entry ", index, ". Is this the program that wrote it?"));
+}
+
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state) {
+  const wal::Result<std::uint64_t> size = readSnapshot(folder, index, state);
+  if (size) return *size;
+  const wal::Error& error = size.error();
+  return notDone(error.path.empty() ? Error::Code::SnapshotRefused : Error::Code::Damaged,
+                 error.message);
 }
 
 // All blocks are checked first: a user's load() need not expect a stream that ends early.
-wal::Result<bool> loadBlocks(wal::SnapshotReader& reader,
+wal::Result<bool> loadBlocks(wal::BlockReader& reader,
                              const std::function<bool(SnapshotSource&)>& load) {
   for (std::uint64_t number = 0; number < reader.blocks(); ++number) {
     const wal::Result<std::string> block = reader.block(number);

@@ -10,13 +10,16 @@
 
 namespace raft::node {
 
-// Both return the size of the snapshot.
+// These three return the size of the snapshot.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
                                         const machine::Machine::Frozen& save);
-// The error is Damaged or SnapshotRefused.
+// Loads the state. An error has a path, unless the state machine refuses the bytes.
+wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
+                                        machine::Replicated& state);
+// The same for a member. The error is Damaged or SnapshotRefused.
 Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state);
 // Checks all blocks, and then gives their bytes to `load`. Returns what that returns.
-wal::Result<bool> loadBlocks(wal::SnapshotReader& reader,
+wal::Result<bool> loadBlocks(wal::BlockReader& reader,
                              const std::function<bool(SnapshotSource&)>& load);
 
 }  // namespace raft::node

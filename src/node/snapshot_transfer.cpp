@@ -16,7 +16,7 @@ struct ReadBlock {
 };
 
 wal::Result<ReadBlock> readBlock(wal::Folder& folder, const AskBlock& ask) {
-  const auto reader = wal::SnapshotReader::open(folder, ask.snapshot);
+  const auto reader = wal::openSnapshot(folder, ask.snapshot);
   if (!reader) return std::unexpected(reader.error());
   if (ask.number >= (*reader)->blocks()) return ReadBlock{(*reader)->blocks()};
   wal::Result<std::string> bytes = (*reader)->block(ask.number);
@@ -78,7 +78,7 @@ void SnapshotTransfers::write(File& file, Index index, const std::string& bytes,
 void SnapshotTransfers::noteWritten(const wal::Result<>& result, std::uint64_t blocks) {
   if (!result) {
     if (!hasFailedToStore_) {
-      reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error());
+      reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error().message);
     }
     hasFailedToStore_ = true;
     fetchNotBefore_ = host_.now() + timeoutsOfPatience * settings_.electionTimeout;
@@ -117,7 +117,7 @@ void SnapshotTransfers::receive(LinkId link, const AskBlock& ask) {
       return links_.send(link, Block{ask.snapshot, ask.number, (*block)->blocks, (*block)->bytes});
     }
     links_.send(link, Block{ask.snapshot, ask.number});
-    events_.unreadable(ask.snapshot, block->error());
+    events_.unreadable(ask.snapshot, block->error().message);
   };
   host_.run(
       Lane::Transfer, [this, ask, block] { *block = readBlock(folder_, ask); }, then);

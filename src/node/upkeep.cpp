@@ -76,7 +76,7 @@ void RunningNode::removeOldSnapshots() {
   const auto result = std::make_shared<wal::Result<>>();
   const auto then = [this, result] {
     if (*result) return;
-    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
+    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error().message);
   };
   host_.run(
       Lane::Machine,

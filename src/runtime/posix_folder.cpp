@@ -31,16 +31,18 @@ auto uninterrupted(Call call) {
 
 bool isOutOfSpace(int error) { return error == ENOSPC || error == EDQUOT; }
 
-std::unexpected<std::string> cannot(const char* action, const std::string& path, int error) {
+std::unexpected<wal::Error> cannot(const char* action, const std::string& path, int error) {
   std::string cause = std::generic_category().message(error);
   if (isOutOfSpace(error)) cause = "the disk is full (" + cause + ")";
   if (error == ECANCELED) cause = "the member is stopping";
-  return std::unexpected(std::string("Cannot ") + action + " " + path + ": " + cause + ".");
+  using enum wal::Error::Code;
+  return wal::fileError(path, {}, std::string("Cannot ") + action + " " + path + ": " + cause + ".",
+                        error == EACCES ? PermissionDenied : Other);
 }
 
 std::unexpected<Error> unusable(const char* action, const std::string& path, int error) {
   return notDone(isOutOfSpace(error) ? Error::Code::DiskFull : Error::Code::FolderUnusable,
-                 cannot(action, path, error).error());
+                 cannot(action, path, error).error().message);
 }
 
 // Returns 0, or the error.
@@ -154,8 +156,8 @@ wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::openUnlocked(const std::s
   return std::unique_ptr<PosixFolder>(new PosixFolder(path, descriptor));
 }
 
-std::unexpected<std::string> PosixFolder::fail(const char* action, const std::string& path,
-                                               int error) {
+std::unexpected<wal::Error> PosixFolder::fail(const char* action, const std::string& path,
+                                              int error) {
   isDiskFull_ = isOutOfSpace(error);
   return cannot(action, path, error);
 }

@@ -49,7 +49,7 @@ class PosixFolder final : public wal::Folder {
  private:
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
-  std::unexpected<std::string> fail(const char* action, const std::string& path, int error);
+  std::unexpected<wal::Error> fail(const char* action, const std::string& path, int error);
 
   std::string path_;
   int descriptor_;

@@ -53,7 +53,7 @@ TEST_F(OnDisk, AnOpenFileKeepsItsBytesWhenItIsRenamedAndReplaced) {
 }
 
 TEST_F(OnDisk, AnErrorNamesThePathTheActionAndTheCause) {
-  EXPECT_EQ(folder->openToRead("none").error(),
+  EXPECT_EQ(folder->openToRead("none").error().message,
             "Cannot open " + path + "/none: No such file or directory.");
   ASSERT_TRUE(folder->create("file"));
   EXPECT_EQ(PosixFolder::open(path + "/file").error().message,
@@ -63,7 +63,7 @@ TEST_F(OnDisk, AnErrorNamesThePathTheActionAndTheCause) {
 TEST_F(OnDisk, AnAbandonedFolderStillRemovesFiles) {
   const auto file = folder->create("file").value();
   folder->abandon();
-  EXPECT_THAT(file->write(0, "a").error(), HasSubstr("the member is stopping"));
+  EXPECT_THAT(file->write(0, "a").error().message, HasSubstr("the member is stopping"));
   EXPECT_FALSE(file->read(0, 1) || file->sync() || folder->sync());
   EXPECT_TRUE(folder->remove("file") && folder->remove("file"));
   EXPECT_THAT(folder->list().value(), IsEmpty());

@@ -31,50 +31,23 @@ std::string wordsOf(const BackupHeader& h) {
   return encodeWords({h.cluster, h.milliseconds, h.keys, h.blockBytes, h.size});
 }
 
-std::uint64_t seedOfBlock(const BackupHeader& header, std::uint64_t number) {
+std::uint64_t seedOfBackupBlock(const BackupHeader& header, std::uint64_t number) {
   return checksum(wordsOf(header), 0) + number;
 }
 
-std::uint64_t blocksOf(const BackupHeader& h) { return (h.size - 1) / h.blockBytes + 1; }
+BlockLayout layoutOf(const BackupHeader& h) { return {backupHeaderBytes, h.blockBytes, h.size}; }
 
 bool isPossible(const BackupHeader& h) {
-  constexpr std::uint64_t mostBytes = std::uint64_t{1} << 60;  // so that no sum overflows
-  return h.blockBytes != 0 && h.blockBytes <= mostBackupBlockBytes && h.size != 0 &&
-         h.size <= mostBytes;
+  return h.blockBytes != 0 && h.blockBytes <= maxBackupBlockBytes && h.size != 0 &&
+         h.size <= maxBackupBytes;
 }
-
-class BackupBlocks final : public SnapshotReader {
- public:
-  BackupBlocks(std::unique_ptr<File> file, std::string path, const BackupHeader& header)
-      : file_(std::move(file)), path_(std::move(path)), header_(header) {}
-
-  std::uint64_t size() const override { return header_.size; }
-  std::uint64_t blocks() const override { return blocksOf(header_); }
-
-  Result<std::string> block(std::uint64_t number) override {
-    RAFT_ASSERT(number < blocks(), "the backup has that block");
-    const std::uint64_t offset = backupHeaderBytes + number * (header_.blockBytes + wordBytes);
-    const std::uint64_t length = std::min(header_.blockBytes, size() - number * header_.blockBytes);
-    auto bytes = file_->read(offset, length + wordBytes);
-    if (!bytes) return bytes;
-    if (bytes->size() != length + wordBytes || !hasChecksum(*bytes, seedOfBlock(header_, number))) {
-      return damage(path_, offset, "the block there has a wrong checksum");
-    }
-    bytes->resize(length);
-    return bytes;
-  }
-
- private:
-  std::unique_ptr<File> file_;
-  std::string path_;
-  BackupHeader header_;
-};
 
 Result<BackupHeader> decodeBackupHeader(std::string_view bytes, const std::string& path) {
   if (Result<> known = checkPreamble(bytes, backupMagic, path); !known) {
     if (bytes.starts_with(backupMagic)) return std::unexpected(known.error());
-    return std::unexpected(path + " is no backup, or is damaged at offset 0: it does not begin " +
-                           "with " + std::string(backupMagic) + ".");
+    return fileError(path, 0,
+                     path + " is no backup, or is damaged at offset 0: it does not begin " +
+                         "with " + std::string(backupMagic) + ".");
   }
   const auto words = checkedWords<5>(bytes, preambleBytes, 0);
   if (!words) return damage(path, preambleBytes, "its header is cut or has a wrong checksum");
@@ -86,9 +59,7 @@ Result<BackupHeader> decodeBackupHeader(std::string_view bytes, const std::strin
 
 }  // namespace
 
-std::uint64_t BackupHeader::fileBytes() const {
-  return backupHeaderBytes + size + blocksOf(*this) * wordBytes;
-}
+std::uint64_t BackupHeader::fileBytes() const { return layoutOf(*this).fileBytes(); }
 
 BackupEncoder::BackupEncoder(const BackupHeader& header, Emit emit)
     : header_(header), emit_(std::move(emit)) {
@@ -97,14 +68,14 @@ BackupEncoder::BackupEncoder(const BackupHeader& header, Emit emit)
 }
 
 void BackupEncoder::write(std::string_view bytes) {
-  RAFT_ASSERT(bytes.size() <= header_.size - taken_, "the state has the size of the header");
+  RAFT_ASSERT(bytes.size() <= header_.size - bytesWritten_, "the state has the size of the header");
   while (!bytes.empty()) {
     const std::string_view part = bytes.substr(0, header_.blockBytes - block_.size());
     block_ += part;
-    taken_ += part.size();
+    bytesWritten_ += part.size();
     bytes.remove_prefix(part.size());
-    if (block_.size() < header_.blockBytes && taken_ < header_.size) continue;
-    emit_(withChecksum(std::exchange(block_, {}), seedOfBlock(header_, emitted_++)));
+    if (block_.size() < header_.blockBytes && bytesWritten_ < header_.size) continue;
+    emit_(withChecksum(std::exchange(block_, {}), seedOfBackupBlock(header_, blocksEmitted_++)));
   }
 }
 
@@ -131,7 +102,9 @@ Result<BackupFile> openBackup(Folder& folder, const std::string& name) {
                   "it has " + std::to_string(*size) + " bytes, and was written with " +
                       std::to_string(header->fileBytes()));
   }
-  return BackupFile{*header, std::make_unique<BackupBlocks>(std::move(*file), path, *header)};
+  const auto seedOf = std::bind_front(seedOfBackupBlock, *header);
+  return BackupFile{
+      *header, std::make_unique<BlockReader>(std::move(*file), path, layoutOf(*header), seedOf)};
 }
 
 }  // namespace raft::wal

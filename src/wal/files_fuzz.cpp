@@ -37,7 +37,7 @@ void readSnapshot(FuzzedDataProvider& input) {
   }
   MemoryFolder folder;
   folder.put(numberedName(snapshotPrefix, lastIncluded), file);
-  const auto reader = SnapshotReader::open(folder, lastIncluded);
+  const auto reader = openSnapshot(folder, lastIncluded);
   if (!reader) return;
   RAFT_ASSERT((*reader)->size() < file.size(), "the file justifies the size");
   std::uint64_t size = 0;

@@ -10,6 +10,7 @@
 #include "wal/memory_folder_test_support.h"
 #include "wal/segment.h"
 #include "wal/snapshot_file.h"
+#include "wal/survey.h"
 
 namespace raft::wal::files_test {
 
@@ -30,12 +31,12 @@ Result<std::uint64_t> save(Folder& folder, Index index, std::string_view bytes) 
 
 // The bytes, or the refusal.
 std::string load(Folder& folder, Index index) {
-  const auto reader = SnapshotReader::open(folder, index);
-  if (!reader) return reader.error();
+  const auto reader = openSnapshot(folder, index);
+  if (!reader) return reader.error().message;
   std::string bytes;
   for (std::uint64_t number = 0; number < (*reader)->blocks(); ++number) {
     const Result<std::string> block = (*reader)->block(number);
-    if (!block) return block.error();
+    if (!block) return block.error().message;
     bytes += *block;
   }
   return bytes;
@@ -44,7 +45,7 @@ std::string load(Folder& folder, Index index) {
 // The contents, "none", or the refusal.
 std::string member(Folder& folder) {
   const auto contents = readMemberFile(folder);
-  return contents ? contents->value_or("none") : contents.error();
+  return contents ? contents->value_or("none") : contents.error().message;
 }
 
 // Calls `check` with each cut of the file, and with each of its bits flipped.
@@ -175,8 +176,8 @@ TEST(SnapshotFile, ItMayHaveMoreThanFourGibibytes) {
   for (std::uint64_t i = 0; i < blocks; ++i) ASSERT_TRUE((*writer)->write(block));
   ASSERT_TRUE((*writer)->write("end"));
   EXPECT_EQ((*writer)->finish().value(), blocks * block.size() + 3);
-  const auto reader = SnapshotReader::open(folder, 7);
-  ASSERT_TRUE(reader) << reader.error();
+  const auto reader = openSnapshot(folder, 7);
+  ASSERT_TRUE(reader) << reader.error().message;
   EXPECT_EQ((*reader)->size(), blocks * block.size() + 3);
   EXPECT_EQ((*reader)->block(blocks).value(), "end");
   EXPECT_GT(folder.latestOffset, UINT32_MAX);
@@ -240,6 +241,18 @@ TEST(MemoryFolder, ASecondSyncDoesNotSaveTheSectorsThatTheFirstHasLost) {
     found.insert(folder.files().at("file"));
   }
   EXPECT_THAT(found, ElementsAre("....", "..cd", "ab..", "abcd"));
+}
+
+TEST(Survey, NamesFileAndOffsetWhateverThePathOfTheFolderSays) {
+  MemoryFolder folder({}, "a: b at offset 9");
+  ASSERT_TRUE(save(folder, 7, "abcdefghij"));
+  constexpr std::uint64_t secondBlock = 56 + 4 + wordBytes;
+  folder.flipBit(seventh, 8 * secondBlock);
+  const std::vector<Damage> found = survey(folder, {}).value().damage;
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].file, seventh);
+  EXPECT_EQ(found[0].offset, secondBlock);
+  EXPECT_EQ(Damage::of(folder, missingFile(folder.pathOf(""), "it is gone").error()).file, "");
 }
 
 TEST(ZeroSummary, IsWhatItsDefinitionSaysAtEachLength) {

@@ -1,17 +1,14 @@
 // A member's data folder, as wal/ sees it. The runtime has a real one, and tests one in memory.
 #pragma once
 #include <cstdint>
-#include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace raft::wal {
+#include "wal/error.h"
 
-// A value, or a sentence that names the file and the cause.
-template <class T = void>
-using Result = std::expected<T, std::string>;
+namespace raft::wal {
 
 // An open file. One thread at a time uses it.
 class File {
@@ -19,10 +16,10 @@ class File {
   virtual ~File() = default;
   // Writes all bytes, and extends the file if they end beyond it.
   virtual Result<> write(std::uint64_t offset, std::string_view bytes) = 0;
-  // Fewer than `size` bytes only at the end of the file.
+  // Returns fewer than `size` bytes only at the end of the file.
   virtual Result<std::string> read(std::uint64_t offset, std::uint64_t size) = 0;
   virtual Result<std::uint64_t> size() = 0;
-  // Makes the bytes and the size durable. After a failure, nothing is known of them.
+  // Makes the bytes and the size durable. After a failure, any of them may be lost.
   virtual Result<> sync() = 0;
 };
 
@@ -33,14 +30,15 @@ class Folder {
   virtual ~Folder() = default;
   virtual Result<std::vector<std::string>> list() = 0;
   virtual Result<std::unique_ptr<File>> openToRead(const std::string& name) = 0;
-  // An empty file for writing, in place of any file of that name.
+  // Creates an empty file for writing, which replaces any file of that name.
   virtual Result<std::unique_ptr<File>> create(const std::string& name) = 0;
   // Replaces `to` in one step. Open files stay open.
   virtual Result<> rename(const std::string& from, const std::string& to) = 0;
   // Succeeds if there is no such file.
   virtual Result<> remove(const std::string& name) = 0;
+  // Makes all changes of names durable.
   virtual Result<> sync() = 0;
-  // How a message names that file. With an empty name: the folder.
+  // Returns the path of that file, for messages. An empty name means the folder itself.
   virtual std::string pathOf(const std::string& name) const = 0;
 };
 

@@ -12,9 +12,9 @@
 namespace raft::wal {
 
 std::string numberedName(std::string_view prefix, std::uint64_t number) {
-  constexpr std::uint64_t leastDigits = 10;
+  constexpr std::uint64_t minDigits = 10;
   std::string digits = std::to_string(number);
-  if (digits.size() < leastDigits) digits.insert(0, leastDigits - digits.size(), '0');
+  if (digits.size() < minDigits) digits.insert(0, minDigits - digits.size(), '0');
   return std::string(prefix) + digits;
 }
 
@@ -38,18 +38,8 @@ Result<> removeNumbersBelow(Folder& folder, std::string_view prefix, std::uint64
 
 std::string encodeWords(std::initializer_list<std::uint64_t> words) {
   std::string bytes;
-  for (const std::uint64_t word : words) {
-    for (std::uint64_t i = 0; i < wordBytes; ++i) bytes += static_cast<char>(word >> (8 * i));
-  }
+  for (const std::uint64_t word : words) appendLittleEndian(bytes, word);
   return bytes;
-}
-
-std::uint64_t firstWord(std::string_view bytes) {
-  std::uint64_t word = 0;
-  for (std::uint64_t i = 0; i < wordBytes; ++i) {
-    word |= std::uint64_t{static_cast<std::uint8_t>(bytes[i])} << (8 * i);
-  }
-  return word;
 }
 
 std::uint64_t checksum(std::string_view bytes, std::uint64_t seed) {
@@ -57,14 +47,14 @@ std::uint64_t checksum(std::string_view bytes, std::uint64_t seed) {
 }
 
 std::string withChecksum(std::string bytes, std::uint64_t seed) {
-  bytes += encodeWords({checksum(bytes, seed)});
+  appendLittleEndian(bytes, checksum(bytes, seed));
   return bytes;
 }
 
 bool hasChecksum(std::string_view bytes, std::uint64_t seed) {
   if (bytes.size() < wordBytes) return false;
   const std::uint64_t size = bytes.size() - wordBytes;
-  return checksum(bytes.substr(0, size), seed) == firstWord(bytes.substr(size));
+  return checksum(bytes.substr(0, size), seed) == loadLittleEndian(bytes.substr(size));
 }
 
 // No version changes this, so a program can tell a later version from a flipped bit.
@@ -73,32 +63,37 @@ bool hasChecksum(std::string_view bytes, std::uint64_t seed) {
 //    8   8   the format version
 //   16   8   the checksum of these
 std::string encodePreamble(std::string_view magic, std::uint64_t version) {
-  return withChecksum(encodeWords({firstWord(magic), version}), 0);
+  return withChecksum(encodeWords({loadLittleEndian(magic), version}), 0);
 }
 
 Result<> checkPreamble(std::string_view file, std::string_view magic, const std::string& path) {
   const auto words = checkedWords<2>(file, 0, 0);
   if (!words) return damage(path, 0, "its first bytes are missing or have a wrong checksum");
   const auto [found, version] = *words;
-  if (found != firstWord(magic)) return damage(path, 0, "it is a file of another kind");
+  if (found != loadLittleEndian(magic)) return damage(path, 0, "it is a file of another kind");
   if (version == formatVersion) return {};
-  return std::unexpected(path + " has format version " + std::to_string(version) + " at offset " +
-                         std::to_string(wordBytes) + ", and this program reads version " +
-                         std::to_string(formatVersion) + ". Use the release that wrote it.");
+  return fileError(path, wordBytes,
+                   path + " has format version " + std::to_string(version) + " at offset " +
+                       std::to_string(wordBytes) + ", and this program reads version " +
+                       std::to_string(formatVersion) + ". Use the release that wrote it.");
 }
 
-std::unexpected<std::string> damage(const std::string& path, std::uint64_t offset,
-                                    const std::string& what) {
-  return std::unexpected(path + " is damaged at offset " + std::to_string(offset) + ": " + what +
-                         ".");
+std::unexpected<Error> damage(const std::string& path, std::uint64_t offset,
+                              const std::string& what) {
+  return fileError(path, offset,
+                   path + " is damaged at offset " + std::to_string(offset) + ": " + what + ".");
 }
 
-Result<std::string> readFile(Folder& folder, const std::string& name, std::uint64_t most) {
+std::unexpected<Error> missingFile(const std::string& path, const std::string& why) {
+  return fileError(path, {}, path + " is missing: " + why + ".");
+}
+
+Result<std::string> readFile(Folder& folder, const std::string& name, std::uint64_t maxBytes) {
   const auto file = folder.openToRead(name);
   if (!file) return std::unexpected(file.error());
   const auto size = (*file)->size();
   if (!size) return std::unexpected(size.error());
-  return (*file)->read(0, std::min(*size, most));
+  return (*file)->read(0, std::min(*size, maxBytes));
 }
 
 Result<std::unique_ptr<NewFile>> NewFile::create(Folder& folder, const std::string& stem) {

@@ -2,42 +2,41 @@
 #pragma once
 #include <array>
 #include <cstdint>
-#include <expected>
 #include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "raft/little_endian.h"
 #include "wal/folder.h"
+#include "wal/limits.h"
 
 namespace raft::wal {
 
+constexpr const char* memberFileName = "member";
 constexpr std::string_view segmentPrefix = "log-";
 constexpr std::string_view snapshotPrefix = "snapshot-";
 // Ends the name of a file that is still being written.
 constexpr std::string_view unfinishedSuffix = ".tmp";
 
-// The prefix, then the number with at least ten digits.
+// Returns the prefix, then the number with at least ten digits.
 std::string numberedName(std::string_view prefix, std::uint64_t number);
-// The number, below 2^63, from which numberedName() makes this name.
+// Returns the number, below 2^63, from which numberedName() makes this name.
 std::optional<std::uint64_t> numberInName(std::string_view prefix, std::string_view name);
 // Removes the files whose name has this prefix and a lower number.
 Result<> removeNumbersBelow(Folder& folder, std::string_view prefix, std::uint64_t number);
 
-// A word is a number in eight bytes, the lowest first.
-constexpr std::uint64_t wordBytes = 8;
+// Returns the numbers one after the other, each in wordBytes.
 std::string encodeWords(std::initializer_list<std::uint64_t> words);
-// Requires at least wordBytes.
-std::uint64_t firstWord(std::string_view bytes);
 
-// XXH3, 64 bits. The seed binds the bytes to their place.
+// XXH3, 64 bits. A seed that depends on the position makes misplaced bytes fail the check.
 std::uint64_t checksum(std::string_view bytes, std::uint64_t seed);
-// The bytes, then their checksum as a word.
+// Returns the bytes, then their checksum as a word.
 std::string withChecksum(std::string bytes, std::uint64_t seed);
-// Whether withChecksum() makes such bytes with this seed.
+// Whether the last word is the checksum of the bytes before it.
 bool hasChecksum(std::string_view bytes, std::uint64_t seed);
 
-// The words of withChecksum(encodeWords(…), seed), if that stands at `offset`.
+// Reads `count` words and their checksum at `offset`. Returns nothing if they are cut or damaged.
 template <std::uint64_t count>
 std::optional<std::array<std::uint64_t, count>> checkedWords(std::string_view bytes,
                                                              std::uint64_t offset,
@@ -46,7 +45,7 @@ std::optional<std::array<std::uint64_t, count>> checkedWords(std::string_view by
   if (offset + size > bytes.size() || !hasChecksum(bytes.substr(offset, size), seed)) return {};
   std::array<std::uint64_t, count> words = {};
   for (std::uint64_t i = 0; i < count; ++i) {
-    words[i] = firstWord(bytes.substr(offset + i * wordBytes));
+    words[i] = loadLittleEndian(bytes.substr(offset + i * wordBytes));
   }
   return words;
 }
@@ -58,18 +57,20 @@ std::string encodePreamble(std::string_view magic, std::uint64_t version = forma
 // Refuses a file that begins in another way.
 Result<> checkPreamble(std::string_view file, std::string_view magic, const std::string& path);
 
-// The sentence about a damaged file.
-std::unexpected<std::string> damage(const std::string& path, std::uint64_t offset,
-                                    const std::string& what);
+// Returns the error for a damaged file. `what` says what is wrong at that offset.
+std::unexpected<Error> damage(const std::string& path, std::uint64_t offset,
+                              const std::string& what);
+// Returns the error for a missing file. `why` says which other file needs it.
+std::unexpected<Error> missingFile(const std::string& path, const std::string& why);
 
-// The first `most` bytes of a file, or all if it has fewer.
+// Returns the first `maxBytes` of a file, or all if it has fewer.
 Result<std::string> readFile(Folder& folder, const std::string& name,
-                             std::uint64_t most = UINT64_MAX);
+                             std::uint64_t maxBytes = UINT64_MAX);
 
 // A file that has a temporary name until it is whole. Without publish(), the destructor removes it.
 class NewFile {
  public:
-  // The name gets the unfinishedSuffix.
+  // The temporary name is the stem with the unfinishedSuffix.
   static Result<std::unique_ptr<NewFile>> create(Folder& folder, const std::string& stem);
   NewFile(Folder& folder, std::string temporaryName, std::unique_ptr<File> file);
   NewFile(const NewFile&) = delete;
@@ -77,8 +78,8 @@ class NewFile {
   ~NewFile();
 
   File& file() { return *file_; }
-  // Makes the bytes durable, and then the name. After a failure the name has the file that it had
-  // before, or this whole one.
+  // Makes the bytes durable, and then the name. After a failure, the name refers to its old file or
+  // to the complete new one.
   Result<> publish(const std::string& name);
 
  private:

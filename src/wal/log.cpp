@@ -16,8 +16,6 @@ namespace raft::wal {
 
 namespace {
 
-constexpr std::uint64_t checkpointRecordBytes = std::uint64_t{1} << 20;
-
 // The body of a record has for each of its writes:
 //
 //   0   8   n
@@ -28,12 +26,12 @@ std::string encodeBody(std::span<const Write> writes) {
     const std::uint64_t start = body.size();
     body.append(wordBytes, '\0');
     encode(write, body);
-    body.replace(start, wordBytes, encodeWords({body.size() - start - wordBytes}));
+    storeLittleEndian(&body[start], body.size() - start - wordBytes);
   }
   return body;
 }
 
-// What raft::perform() asserts.
+// Whether the write meets the preconditions of raft::perform(), which would assert them.
 bool canPerform(const Write& write, const Persistent& state) {
   Index base = state.log.baseIndex();
   Index last = state.log.lastIndex();
@@ -46,10 +44,10 @@ bool canPerform(const Write& write, const Persistent& state) {
   return write.from == Index{0} || (base < write.from && write.from <= last + 1);
 }
 
-// False if the body is not one that append() writes in this state.
+// Applies the writes of a record. Returns false if append() cannot have written it in this state.
 bool performBody(std::string_view body, Persistent& state) {
   while (body.size() >= wordBytes) {
-    const std::uint64_t size = firstWord(body);
+    const std::uint64_t size = loadLittleEndian(body);
     body.remove_prefix(wordBytes);
     if (size > body.size()) return false;
     const Decoded<Write> write = decodeWrite(body.substr(0, size));
@@ -73,7 +71,7 @@ Result<bool> replaySegment(SegmentReader& reader, Persistent& state) {
   }
 }
 
-// A crash may leave a segment that the one before it does not yet announce. But that one is empty.
+// A crash may leave a new segment before the previous one has its End record. It must be empty.
 Result<> checkUnused(Folder& folder, std::span<const SegmentHeader> headers,
                      const SegmentReader& last) {
   for (const SegmentHeader& header : headers) {
@@ -99,15 +97,15 @@ Result<> replay(Folder& folder, std::span<const SegmentHeader> headers, Persiste
     headers = headers.subspan(1);
     if (!*continues) return checkUnused(folder, headers, *reader);
     if (headers.empty() || headers.front().number != next) {
-      return std::unexpected(folder.pathOf(numberedName(segmentPrefix, next)) +
-                             " is missing: " + reader->path() + " announces it at offset " +
-                             std::to_string(reader->offset() - RecordHeader::bytes) + ".");
+      const std::uint64_t endRecord = reader->offset() - RecordHeader::bytes;
+      return missingFile(folder.pathOf(numberedName(segmentPrefix, next)),
+                         reader->path() + " announces it at offset " + std::to_string(endRecord));
     }
     chain = reader->chain();
   }
 }
 
-// Those of the newest checkpoint and after it, by their numbers. None if there is no segment.
+// Returns the headers of the segments from the newest checkpoint on, in order. There may be none.
 Result<std::vector<SegmentHeader>> readHeaders(Folder& folder, std::uint64_t identity) {
   const auto names = folder.list();
   if (!names) return std::unexpected(names.error());
@@ -124,12 +122,11 @@ Result<std::vector<SegmentHeader>> readHeaders(Folder& folder, std::uint64_t ide
     headers.push_back(*header);
   }
   if (headers.empty() || headers.front().checkpointEnd != 0) return headers;
-  return std::unexpected(folder.pathOf(numberedName(segmentPrefix, headers.front().number - 1)) +
-                         " is missing: " + folder.pathOf(headers.front().name()) +
-                         " continues it.");
+  return missingFile(folder.pathOf(numberedName(segmentPrefix, headers.front().number - 1)),
+                     folder.pathOf(headers.front().name()) + " continues it");
 }
 
-// The entries from `first` on that fill about `bytes`. At least one, if there is one.
+// Returns the entries from `first` on that fill about `bytes`: at least one, if the log has one.
 Entries entriesOfRecord(const raft::Log& log, Index first, std::uint64_t bytes) {
   Index last = first - 1;
   for (std::uint64_t sum = 0; sum <= bytes && last < log.lastIndex();) {
@@ -157,10 +154,10 @@ struct Log::State {
   Folder& folder;
   std::uint64_t identity;
   std::uint64_t segmentBytes;
-  std::uint64_t highestNumber = 0;  // that a segment has, or may have after a crash
+  std::uint64_t highestNumber = 0;  // of all segments, also of those whose creation failed
   Persistent durable = {};
-  std::unique_ptr<SegmentWriter> tail = {};  // null: a checkpoint must come next
-  bool needsWitness = false;
+  std::unique_ptr<SegmentWriter> tail = {};  // null if a checkpoint must come next
+  bool needsSeal = false;
 
   Result<std::unique_ptr<SegmentWriter>> createSegment(std::uint64_t number, std::uint64_t chain) {
     highestNumber = std::max(highestNumber, number);
@@ -178,7 +175,7 @@ struct Log::State {
     if (result) result = folder.sync();
     if (!result) return result;
     tail = std::move(*segment);
-    needsWitness = false;
+    needsSeal = false;
     return {};
   }
 
@@ -196,7 +193,7 @@ struct Log::State {
     const std::string body = encodeBody(writes);
     Result<> result = tail->hasRoomFor(body) ? Result<>() : beginNextSegment();
     if (result) result = tail->append(body);
-    if (result) needsWitness = !writes.empty();
+    if (result) needsSeal = !writes.empty();
     if (tail->isBroken()) tail.reset();
     return result;
   }
@@ -238,6 +235,6 @@ Result<> Log::append(std::span<const Write> writes) {
   return result;
 }
 
-Result<> Log::witness() { return state_->needsWitness ? append({}) : Result<>(); }
+Result<> Log::seal() { return state_->needsSeal ? append({}) : Result<>(); }
 
 }  // namespace raft::wal

@@ -22,7 +22,7 @@ class Log {
   Log& operator=(Log&&) noexcept;
   ~Log();
 
-  // What read() has found, after all appends that succeeded.
+  // The state that read() has found, with all successful appends applied.
   const Persistent& state() const;
 
   // Makes the writes durable, in order. After a failure all of them count as failed (WriteFailed),
@@ -30,9 +30,9 @@ class Log {
   // succeed before anybody relies on state(), which may have been read from a cache; it may have no
   // writes.
   Result<> append(std::span<const Write> writes);
-  // Appends an empty record, unless the last one needs none. Then damage to the records before it
-  // cannot pass for a torn tail. Call it when the log has been idle for a moment, and at the end.
-  Result<> witness();
+  // Appends an empty record if the last one holds writes. Damage to that one is then detected, and
+  // not mistaken for a torn tail. Call it when the log has been idle for a moment, and at shutdown.
+  Result<> seal();
 
  private:
   struct State;

@@ -61,7 +61,7 @@ struct Disk {
     const Files before = folder.files();
     const Result<Log> found = Log::read(folder, identity, false, segmentBytes);
     if (folder.files() != before) return "changed";
-    if (!found) return found.error();
+    if (!found) return found.error().message;
     return found->state() == acknowledged ? "whole" : "other state";
   }
 };
@@ -89,8 +89,8 @@ TEST(Log, AnAppendSyncsOnceHoweverManyWritesItHas) {
   ASSERT_TRUE(disk.append(std::vector(50, disk.adding("again"))));
   EXPECT_EQ(disk.folder.syncs(), syncs + 1);
   EXPECT_LT(disk.folder.usedBytes(), 20'000U);
-  ASSERT_TRUE(disk.log->witness());
-  ASSERT_TRUE(disk.log->witness());
+  ASSERT_TRUE(disk.log->seal());
+  ASSERT_TRUE(disk.log->seal());
   EXPECT_EQ(disk.folder.syncs(), syncs + 2);
 }
 
@@ -165,10 +165,10 @@ TEST(Log, ARecordThatIsWipedOutBeforeAnotherIsRefused) {
             damagedAt(first, record) + "the record there is broken, and later records follow it.");
 }
 
-TEST(Log, AWitnessKeepsTheLastRecordFromPassingForTorn) {
+TEST(Log, ASealKeepsTheLastRecordFromPassingForTorn) {
   Disk disk;
   disk.add(2);
-  ASSERT_TRUE(disk.log->witness());
+  ASSERT_TRUE(disk.log->seal());
   const std::uint64_t record = disk.recordOf(first, "command 2");
   disk.overwrite(first, record, std::string(RecordHeader::bytes, '\0'));
   EXPECT_THAT(disk.start(), HasSubstr(damagedAt(first, record)));
@@ -215,7 +215,7 @@ TEST(Log, AMissingSegmentIsRefusedEvenTheLast) {
 TEST(Log, ASegmentOfAnotherMemberPlaceOrHistoryIsRefused) {
   Disk disk;
   disk.add(4);
-  EXPECT_THAT(Log::read(disk.folder, identity + 1, true, segmentBytes).error(),
+  EXPECT_THAT(Log::read(disk.folder, identity + 1, true, segmentBytes).error().message,
               HasSubstr("it belongs to another member"));
   disk.folder.put(second, disk.folder.files().at(first));
   EXPECT_THAT(disk.start(), HasSubstr("it was written as log-0000000001"));
@@ -241,7 +241,7 @@ TEST(Log, AFullDiskRefusesWritesAndRecoversWhenThereIsRoom) {
   const Write large = disk.adding(std::string(1000, 'x'));
   const Write snapshot = {.id = 2, .currentTerm = 1, .snapshot = Snapshot{1, 1}};
   for (const Write& write : {large, snapshot, large}) {
-    EXPECT_THAT(disk.append({write}).error(), HasSubstr("the disk is full"));
+    EXPECT_THAT(disk.append({write}).error().message, HasSubstr("the disk is full"));
     EXPECT_EQ(disk.folder.usedBytes(), used);
     EXPECT_TRUE(disk.log->state() == disk.acknowledged);
   }
@@ -315,7 +315,7 @@ std::string runWithFaults(std::uint64_t seed) {
     disk.folder.cutPowerAfter(UINT64_MAX);
     disk.folder.cancelFailures();
     disk.log = Log::read(disk.folder, identity, mayBeMissing, limit);
-    if (!disk.log) return disk.log.error();
+    if (!disk.log) return disk.log.error().message;
     disk.acknowledged = disk.log->state();
     if (std::ranges::count(possible, disk.acknowledged) == 0) return "a start has another state";
   }

@@ -8,15 +8,16 @@ namespace raft::wal {
 
 namespace {
 
-constexpr const char* memberName = "member";
 constexpr std::string_view memberMagic = "RAFT-MBR";
 
+// A folder without a member file must have no log and no snapshot.
 Result<std::optional<std::string>> withoutMemberFile(Folder& folder,
                                                      const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (numberInName(segmentPrefix, name) || numberInName(snapshotPrefix, name)) {
-      return std::unexpected(folder.pathOf(memberName) + " is missing, although " +
-                             folder.pathOf(name) + " is there.");
+      const std::string path = folder.pathOf(memberFileName);
+      return fileError(path, {},
+                       path + " is missing, although " + folder.pathOf(name) + " is there.");
     }
   }
   return std::nullopt;
@@ -27,17 +28,18 @@ Result<std::optional<std::string>> withoutMemberFile(Folder& folder,
 Result<std::optional<std::string>> readMemberFile(Folder& folder) {
   const auto names = folder.list();
   if (!names) return std::unexpected(names.error());
-  if (std::ranges::count(*names, memberName) == 0) return withoutMemberFile(folder, *names);
+  if (std::ranges::count(*names, memberFileName) == 0) return withoutMemberFile(folder, *names);
 
-  const std::string path = folder.pathOf(memberName);
-  const auto bytes = readFile(folder, memberName);
+  const std::string path = folder.pathOf(memberFileName);
+  const auto bytes = readFile(folder, memberFileName);
   if (!bytes) return std::unexpected(bytes.error());
   if (Result<> known = checkPreamble(*bytes, memberMagic, path); !known) {
     return std::unexpected(known.error());
   }
   const std::string rest = bytes->substr(preambleBytes);
-  if (!hasChecksum(rest, 0))
+  if (!hasChecksum(rest, 0)) {
     return damage(path, preambleBytes, "its contents have a wrong checksum");
+  }
   // The process that wrote the file may have ended before its name was durable.
   if (Result<> synced = folder.sync(); !synced) return std::unexpected(synced.error());
   return rest.substr(0, rest.size() - wordBytes);
@@ -47,15 +49,15 @@ Result<std::optional<std::string>> readMemberFile(Folder& folder) {
 //   24   n   the contents
 //        8   their checksum
 Result<> writeMemberFile(Folder& folder, std::string_view contents) {
-  const auto created = NewFile::create(folder, memberName);
+  const auto created = NewFile::create(folder, memberFileName);
   if (!created) return std::unexpected(created.error());
   const std::string bytes = encodePreamble(memberMagic) + withChecksum(std::string(contents), 0);
   if (Result<> written = (*created)->file().write(0, bytes); !written) return written;
-  return (*created)->publish(memberName);
+  return (*created)->publish(memberFileName);
 }
 
 Result<> removeMemberFile(Folder& folder) {
-  const Result<> removed = folder.remove(memberName);
+  const Result<> removed = folder.remove(memberFileName);
   return removed ? folder.sync() : removed;
 }
 

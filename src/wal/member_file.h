@@ -8,12 +8,12 @@
 
 namespace raft::wal {
 
-// Nothing if the folder has neither this file, nor a log, nor a snapshot. Refuses a damaged file,
-// and a log or snapshot without it.
+// Returns the contents, or nothing if the folder has neither this file, nor a log, nor a snapshot.
+// Refuses a damaged file, and a log or snapshot without it.
 Result<std::optional<std::string>> readMemberFile(Folder& folder);
-// Durably. A crash leaves the old contents or the new ones.
+// Writes the file durably. A crash leaves the old contents or the new ones.
 Result<> writeMemberFile(Folder& folder, std::string_view contents);
-// Durably. Requires that the folder has neither a log nor a snapshot.
+// Removes the file durably. Requires that the folder has neither a log nor a snapshot.
 Result<> removeMemberFile(Folder& folder);
 
 }  // namespace raft::wal

@@ -198,9 +198,9 @@ bool MemoryFolder::spendOperation() {
   return true;
 }
 
-std::unexpected<std::string> MemoryFolder::failure(const std::string& name,
-                                                   const std::string& cause) const {
-  return std::unexpected("Cannot use " + pathOf(name) + ": " + cause + ".");
+std::unexpected<Error> MemoryFolder::failure(const std::string& name,
+                                             const std::string& cause) const {
+  return fileError(pathOf(name), {}, "Cannot use " + pathOf(name) + ": " + cause + ".");
 }
 
 void MemoryFolder::change(NameChange change) {

@@ -82,7 +82,7 @@ class MemoryFolder final : public Folder {
   };
 
   bool spendOperation();
-  std::unexpected<std::string> failure(const std::string& name, const std::string& cause) const;
+  std::unexpected<Error> failure(const std::string& name, const std::string& cause) const;
   void change(NameChange change);
   void forgetChangesOf(const std::string& name);
   void tearUnsynced(Inode& inode);

@@ -45,7 +45,7 @@ std::string encodeSegmentHeader(const SegmentHeader& h) {
 //   112       the body
 std::string encodeRecord(const RecordHeader& h, std::string_view body, const SegmentHeader& segment,
                          std::uint64_t offset) {
-  const std::uint64_t marker = firstWord(h.isEnd ? endMarker : bodyMarker);
+  const std::uint64_t marker = loadLittleEndian(h.isEnd ? endMarker : bodyMarker);
   const std::string copy = withChecksum(
       encodeWords({marker, h.bodyBytes, h.fileBytes, h.chain, h.summary.zeros, h.summary.parity}),
       saltOf(segment, offset));
@@ -119,10 +119,10 @@ Result<> SegmentWriter::addToCheckpoint(std::string_view body) {
 
 Result<> SegmentWriter::publish() {
   header_.fileBytes = end_;
-  Result<> result = writeZerosAhead(end_ + RecordHeader::bytes);
+  Result<> result = preallocate(end_ + RecordHeader::bytes);
   if (result) result = file_->file().write(0, encodeSegmentHeader(header_));
   if (result) result = file_->publish(header_.name());
-  // If it stays, it does no harm: it is whole.
+  // If the removal fails too, the file does no harm: it is complete.
   if (!result) std::ignore = folder_.remove(header_.name());
   return result;
 }
@@ -130,7 +130,7 @@ Result<> SegmentWriter::publish() {
 Result<> SegmentWriter::append(std::string_view body) {
   if (bytesNeededFor(body) > header_.fileBytes) {
     // The record will state the new size, so that must be durable first.
-    if (Result<> grown = writeZerosAhead(bytesNeededFor(body)); !grown) return grown;
+    if (Result<> grown = preallocate(bytesNeededFor(body)); !grown) return grown;
     if (Result<> synced = sync(); !synced) return synced;
   }
   if (Result<> written = writeRecord(false, body); !written) return written;
@@ -152,11 +152,13 @@ std::uint64_t SegmentWriter::bytesNeededFor(std::string_view body) const {
   return end_ + RecordHeader::bytes + body.size() + RecordHeader::bytes;
 }
 
-// The steps begin small, for a member with little to do, and stay small enough not to stall it.
-Result<> SegmentWriter::writeZerosAhead(std::uint64_t needed) {
-  const std::uint64_t step = std::clamp(end_, segmentBytes_ / 1024, segmentBytes_ / 8);
+// Extends the file with zeros. The steps grow with the file, so an idle member wastes little space,
+// and they are bounded, so a busy one does not stall.
+Result<> SegmentWriter::preallocate(std::uint64_t needed) {
+  const std::uint64_t step = std::clamp(end_, segmentBytes_ / minPreallocationDivisor,
+                                        segmentBytes_ / maxPreallocationDivisor);
   const std::uint64_t size = std::max(needed, std::min(needed + step, segmentBytes_));
-  const std::string zeros(std::min(size - header_.fileBytes, std::uint64_t{64} << 10), '\0');
+  const std::string zeros(std::min(size - header_.fileBytes, zeroBufferBytes), '\0');
   for (std::uint64_t at = header_.fileBytes; at < size; at += zeros.size()) {
     Result<> written = file_->file().write(at, std::string_view(zeros).substr(0, size - at));
     if (!written) return written;
@@ -201,8 +203,9 @@ Result<std::optional<SegmentReader::Record>> SegmentReader::next() {
   const std::optional<RecordHeader> second = headerCopy(offset_, 1);
   const std::optional<RecordHeader> header = first ? first : second;
   if (header) {
-    if (Result<> whole = checkSize(header->fileBytes); !whole)
+    if (Result<> whole = checkSize(header->fileBytes); !whole) {
       return std::unexpected(whole.error());
+    }
     const std::uint64_t rest = bytes_.size() - offset_;
     if (rest < RecordHeader::bytes || header->bodyBytes > rest - RecordHeader::bytes) {
       return damage(path_, offset_, "the record there ends after the file");
@@ -239,19 +242,22 @@ bool SegmentReader::skipDamage() {
   std::optional<RecordHeader> header = headerCopy(offset_, 0);
   if (!header) header = headerCopy(offset_, 1);
   if (!header) {
-    const std::optional<std::uint64_t> next = recordFrom(offset_ + 1);
+    const std::optional<std::uint64_t> next = findRecord(offset_ + 1);
     offset_ = next.value_or(offset_);
     forgetChain();
     return next.has_value();
   }
-  if (!checkSize(header->fileBytes)) return isCutKnown_ = true;
+  if (!checkSize(header->fileBytes)) {
+    isCutKnown_ = true;
+    return true;
+  }
   const std::uint64_t rest = bytes_.size() - offset_;
   if (rest < RecordHeader::bytes || header->bodyBytes > rest - RecordHeader::bytes) return false;
   take(*header);
   return true;
 }
 
-std::optional<std::uint64_t> SegmentReader::recordFrom(std::uint64_t offset) const {
+std::optional<std::uint64_t> SegmentReader::findRecord(std::uint64_t offset) const {
   for (auto at = bytes_.find(markerPrefix, offset); at != std::string::npos;
        at = bytes_.find(markerPrefix, at + 1)) {
     if (headerCopy(at, 0)) return at;
@@ -268,7 +274,8 @@ std::optional<RecordHeader> SegmentReader::headerCopy(std::uint64_t offset,
       checkedWords<6>(bytes_, offset + copy * RecordHeader::copyBytes, saltOf(header_, offset));
   if (!words) return {};
   const auto [marker, bodyBytes, fileBytes, chain, zeros, parity] = *words;
-  return RecordHeader{marker == firstWord(endMarker), bodyBytes, fileBytes, chain, {zeros, parity}};
+  return RecordHeader{
+      marker == loadLittleEndian(endMarker), bodyBytes, fileBytes, chain, {zeros, parity}};
 }
 
 std::string_view SegmentReader::bodyOf(const RecordHeader& header) const {

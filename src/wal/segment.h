@@ -19,9 +19,10 @@ struct SegmentHeader {
 
   std::uint64_t identity = 0;  // of the member
   std::uint64_t number = 0;
-  // The records before this offset hold the whole state. 0: it continues the segment before it.
+  // The records before this offset are a checkpoint: they hold the whole state. It is 0 if the
+  // segment continues the previous one.
   std::uint64_t checkpointEnd = 0;
-  std::uint64_t fileBytes = 0;  // the file is never shorter
+  std::uint64_t fileBytes = 0;  // the durable size; a shorter file was cut
 
   std::string name() const { return numberedName(segmentPrefix, number); }
 };
@@ -31,7 +32,8 @@ std::string encodeSegmentHeader(const SegmentHeader& header);
 Result<SegmentHeader> readSegmentHeader(Folder& folder, std::uint64_t identity,
                                         std::uint64_t number);
 
-// Where a body has zeros. It shows whether a crash can explain a wrong checksum.
+// A torn write turns bytes into zeros. This summary of a record's body shows whether that explains
+// a wrong checksum, and can restore a single lost byte.
 struct ZeroSummary {
   std::uint64_t zeros = 0;   // how many bytes are 0
   std::uint64_t parity = 0;  // the exclusive or of 256 × place + value, over all other bytes
@@ -43,10 +45,10 @@ struct RecordHeader {
   static constexpr std::uint64_t copyBytes = 7 * wordBytes;
   static constexpr std::uint64_t bytes = 2 * copyBytes;
 
-  bool isEnd = false;  // the log continues in the next segment
+  bool isEnd = false;  // an End record: the log continues in the next segment
   std::uint64_t bodyBytes = 0;
-  std::uint64_t fileBytes = 0;  // the file is never shorter
-  std::uint64_t chain = 0;      // the body's checksum. Its seed is the chain of the record before.
+  std::uint64_t fileBytes = 0;  // the durable size; a shorter file was cut
+  std::uint64_t chain = 0;      // the body's checksum, seeded with that of the previous record
   ZeroSummary summary = {};
 };
 
@@ -54,7 +56,7 @@ struct RecordHeader {
 std::string encodeRecord(const RecordHeader& header, std::string_view body,
                          const SegmentHeader& segment, std::uint64_t offset);
 
-// Changes no file but its own.
+// Writes one new segment, and changes no other file.
 class SegmentWriter {
  public:
   // The file has a temporary name until publish(). `chain` is that of the record before.
@@ -64,7 +66,7 @@ class SegmentWriter {
   SegmentWriter(Folder& folder, std::unique_ptr<NewFile> file, SegmentHeader header,
                 std::uint64_t chain, std::uint64_t segmentBytes);
 
-  // Only before publish().
+  // Adds a record to the checkpoint. Call it only before publish().
   Result<> addToCheckpoint(std::string_view body);
   // Makes the file and its name durable, or removes it.
   Result<> publish();
@@ -78,12 +80,12 @@ class SegmentWriter {
   // Whether a failure has left the end of the file unknown.
   bool isBroken() const { return isBroken_; }
   std::uint64_t number() const { return header_.number; }
-  // Of the End record that would come next.
+  // The chained checksum that an End record would have now.
   std::uint64_t chainAfterEnd() const { return checksum("", chain_); }
 
  private:
   std::uint64_t bytesNeededFor(std::string_view body) const;
-  Result<> writeZerosAhead(std::uint64_t needed);
+  Result<> preallocate(std::uint64_t needed);
   Result<> writeRecord(bool isEnd, std::string_view body);
   Result<> sync();
 
@@ -92,31 +94,33 @@ class SegmentWriter {
   SegmentHeader header_;  // with the present size of the file
   std::uint64_t chain_;
   std::uint64_t segmentBytes_;
-  std::uint64_t end_ = SegmentHeader::bytes;  // of the records
+  std::uint64_t end_ = SegmentHeader::bytes;  // the offset after the last record
   bool isBroken_ = false;
 };
 
+// Reads the records of one segment in order.
 class SegmentReader {
  public:
   struct Record {
     std::uint64_t offset;
     bool isEnd;
-    std::string_view body;  // valid as long as the reader stays in its place
+    std::string_view body;  // valid until the reader is moved or destroyed
   };
 
   // Reads the file into memory. `chain` is that of the record before.
   static Result<SegmentReader> open(Folder& folder, const SegmentHeader& header,
                                     std::uint64_t chain);
 
-  // Nothing after the last record, or in place of a torn one. Refuses all that no crash explains.
+  // Returns the next record, or nothing at the end or at a torn last record. Fails at damage that a
+  // crash cannot have caused.
   Result<std::optional<Record>> next();
   // Whether the header of a record stands at this offset or after it.
-  bool hasRecordFrom(std::uint64_t offset) const { return recordFrom(offset).has_value(); }
+  bool hasRecordFrom(std::uint64_t offset) const { return findRecord(offset).has_value(); }
 
-  // For a survey, which goes on where a start refuses. After an error of next(), moves to the place
-  // where reading can continue. Returns false if there is none.
+  // After an error of next(), moves to where reading can continue, so that survey() finds further
+  // damage. Returns false if there is no such place.
   bool skipDamage();
-  // The record before the next one is lost, so the next body cannot be checked.
+  // Skips the next body's check, whose seed is lost with the previous record.
   void forgetChain() { knowsChain_ = false; }
   // Whether anything but zeros follows the last record.
   bool hasTornTail() const { return bytes_.find_first_not_of('\0', offset_) != std::string::npos; }
@@ -124,14 +128,14 @@ class SegmentReader {
   bool hasRepaired() const { return hasRepaired_; }
 
   const std::string& path() const { return path_; }
-  // Of the next record.
+  // The offset of the next record.
   std::uint64_t offset() const { return offset_; }
   std::uint64_t chain() const { return chain_; }
 
  private:
   SegmentReader(std::string path, std::string bytes, SegmentHeader header, std::uint64_t chain);
   std::optional<RecordHeader> headerCopy(std::uint64_t offset, std::uint64_t copy) const;
-  std::optional<std::uint64_t> recordFrom(std::uint64_t offset) const;
+  std::optional<std::uint64_t> findRecord(std::uint64_t offset) const;
   std::string_view bodyOf(const RecordHeader& header) const;
   bool hasWholeBody(const RecordHeader& header) const;
   Record take(const RecordHeader& header);
@@ -144,7 +148,7 @@ class SegmentReader {
   std::uint64_t chain_;
   std::uint64_t offset_ = SegmentHeader::bytes;
   bool knowsChain_ = true;
-  bool isCutKnown_ = false;  // skipDamage() has passed over the size of the file
+  bool isCutKnown_ = false;  // the file is too short, and that has been reported
   bool hasRepaired_ = false;
 };
 

@@ -22,31 +22,23 @@ namespace raft::wal {
 namespace {
 
 constexpr std::string_view snapshotMagic = "RAFT-SNP";
-constexpr std::uint64_t firstBlockOffset = preambleBytes + 4 * wordBytes;
-// A sync of the log may have to wait for all that is unsynced on its disk.
-constexpr std::uint64_t mostUnsyncedBytes = std::uint64_t{4} << 20;
+constexpr std::uint64_t snapshotHeaderBytes = preambleBytes + 4 * wordBytes;
 
-struct BlockLayout {
-  Index index;
-  std::uint64_t blockBytes;
-  std::uint64_t size = 0;
+std::uint64_t seedOfSnapshotBlock(Index index, std::uint64_t number) {
+  return hashWith(hashOf(index.value), number);
+}
 
-  std::uint64_t blocks() const { return size == 0 ? 1 : (size - 1) / blockBytes + 1; }
-  std::uint64_t offsetOf(std::uint64_t block) const {
-    return firstBlockOffset + block * (blockBytes + wordBytes);
-  }
-  std::uint64_t seedOf(std::uint64_t block) const { return hashWith(hashOf(index.value), block); }
-  bool fills(std::uint64_t fileBytes) const {
-    if (blockBytes == 0 || blockBytes > UINT32_MAX || size > fileBytes) return false;
-    if (blocks() > fileBytes / wordBytes) return false;  // the sum below could overflow
-    return fileBytes - size == firstBlockOffset + blocks() * wordBytes;
-  }
-};
+// Whether a file of that size has this layout. The layout comes from the disk, and may be absurd.
+bool matchesFileSize(const BlockLayout& layout, std::uint64_t fileBytes) {
+  if (layout.blockBytes == 0 || layout.blockBytes > maxSnapshotBlockBytes) return false;
+  if (layout.size > fileBytes || layout.blocks() > fileBytes / wordBytes) return false;
+  return layout.fileBytes() == fileBytes;  // the checks above keep this sum from overflowing
+}
 
 class BlockWriter final : public SnapshotWriter {
  public:
-  BlockWriter(std::unique_ptr<NewFile> file, BlockLayout layout)
-      : file_(std::move(file)), layout_(layout) {}
+  BlockWriter(std::unique_ptr<NewFile> file, Index index, std::uint64_t blockBytes)
+      : file_(std::move(file)), index_(index), layout_{snapshotHeaderBytes, blockBytes} {}
 
   Result<> write(std::string_view bytes) override {
     while (status_ && !bytes.empty()) {
@@ -62,7 +54,7 @@ class BlockWriter final : public SnapshotWriter {
   Result<std::uint64_t> finish() override {
     if (status_ && written_ < layout_.blocks()) status_ = writeBlock();
     if (status_) status_ = file_->file().write(0, header());
-    if (status_) status_ = file_->publish(numberedName(snapshotPrefix, layout_.index.value));
+    if (status_) status_ = file_->publish(numberedName(snapshotPrefix, index_.value));
     if (!status_) return std::unexpected(status_.error());
     return layout_.size;
   }
@@ -70,20 +62,21 @@ class BlockWriter final : public SnapshotWriter {
  private:
   std::string header() const {
     return encodePreamble(snapshotMagic) +
-           withChecksum(encodeWords({layout_.index.value, layout_.blockBytes, layout_.size}), 0);
+           withChecksum(encodeWords({index_.value, layout_.blockBytes, layout_.size}), 0);
   }
 
   Result<> writeBlock() {
-    block_ = withChecksum(std::move(block_), layout_.seedOf(written_));
+    block_ = withChecksum(std::move(block_), seedOfSnapshotBlock(index_, written_));
     Result<> result = file_->file().write(layout_.offsetOf(written_++), block_);
     unsyncedBytes_ += block_.size();
     block_.clear();
-    if (!result || unsyncedBytes_ < mostUnsyncedBytes) return result;
+    if (!result || unsyncedBytes_ < maxUnsyncedSnapshotBytes) return result;
     unsyncedBytes_ = 0;
     return file_->file().sync();
   }
 
   std::unique_ptr<NewFile> file_;
+  Index index_;
   BlockLayout layout_;
   std::string block_;
   std::uint64_t written_ = 0;  // blocks
@@ -91,37 +84,8 @@ class BlockWriter final : public SnapshotWriter {
   Result<> status_;  // a failure is final: a second sync may succeed although bytes are lost
 };
 
-class BlockReader final : public SnapshotReader {
- public:
-  BlockReader(std::unique_ptr<File> file, std::string path, BlockLayout layout)
-      : file_(std::move(file)), path_(std::move(path)), layout_(layout) {}
-
-  std::uint64_t size() const override { return layout_.size; }
-  std::uint64_t blocks() const override { return layout_.blocks(); }
-
-  Result<std::string> block(std::uint64_t number) override {
-    if (number >= blocks()) {
-      return std::unexpected(path_ + " has no block " + std::to_string(number) + ".");
-    }
-    const std::uint64_t offset = layout_.offsetOf(number);
-    const std::uint64_t length = std::min(layout_.blockBytes, size() - number * layout_.blockBytes);
-    auto bytes = file_->read(offset, length + wordBytes);
-    if (!bytes) return bytes;
-    if (bytes->size() != length + wordBytes || !hasChecksum(*bytes, layout_.seedOf(number))) {
-      return damage(path_, offset, "the block there has a wrong checksum");
-    }
-    bytes->resize(length);
-    return bytes;
-  }
-
- private:
-  std::unique_ptr<File> file_;
-  std::string path_;
-  BlockLayout layout_;
-};
-
 Result<BlockLayout> readLayout(File& file, const std::string& path, Index index) {
-  const auto header = file.read(0, firstBlockOffset);
+  const auto header = file.read(0, snapshotHeaderBytes);
   if (!header) return std::unexpected(header.error());
   if (Result<> known = checkPreamble(*header, snapshotMagic, path); !known) {
     return std::unexpected(known.error());
@@ -132,10 +96,10 @@ Result<BlockLayout> readLayout(File& file, const std::string& path, Index index)
   if (found != index.value) {
     return damage(path, preambleBytes, "it is the snapshot of index " + std::to_string(found));
   }
-  const BlockLayout layout{index, blockBytes, size};
+  const BlockLayout layout{snapshotHeaderBytes, blockBytes, size};
   const auto fileBytes = file.size();
   if (!fileBytes) return std::unexpected(fileBytes.error());
-  if (!layout.fills(*fileBytes)) {
+  if (!matchesFileSize(layout, *fileBytes)) {
     return damage(path, *fileBytes, "it ends there, and its header gives another size");
   }
   return layout;
@@ -155,16 +119,17 @@ Result<std::unique_ptr<SnapshotWriter>> SnapshotWriter::create(Folder& folder, I
   auto file = NewFile::create(
       folder, numberedName(snapshotPrefix, index.value) + "." + std::string(purpose));
   if (!file) return std::unexpected(file.error());
-  return std::make_unique<BlockWriter>(std::move(*file), BlockLayout{index, blockBytes});
+  return std::make_unique<BlockWriter>(std::move(*file), index, blockBytes);
 }
 
-Result<std::unique_ptr<SnapshotReader>> SnapshotReader::open(Folder& folder, Index index) {
+Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index) {
   const std::string name = numberedName(snapshotPrefix, index.value);
   auto file = folder.openToRead(name);
   if (!file) return std::unexpected(file.error());
   const auto layout = readLayout(**file, folder.pathOf(name), index);
   if (!layout) return std::unexpected(layout.error());
-  return std::make_unique<BlockReader>(std::move(*file), folder.pathOf(name), *layout);
+  const auto seedOf = [index](std::uint64_t number) { return seedOfSnapshotBlock(index, number); };
+  return std::make_unique<BlockReader>(std::move(*file), folder.pathOf(name), *layout, seedOf);
 }
 
 Result<> removeSnapshotsBefore(Folder& folder, Index index) {

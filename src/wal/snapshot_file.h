@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "raft/types.h"
+#include "wal/block_reader.h"
 #include "wal/folder.h"
 
 namespace raft::wal {
@@ -25,22 +26,12 @@ class SnapshotWriter {
   virtual Result<std::uint64_t> finish() = 0;
 };
 
-class SnapshotReader {
- public:
-  // Reads little, whatever the size of the file.
-  static Result<std::unique_ptr<SnapshotReader>> open(Folder& folder, Index index);
-  virtual ~SnapshotReader() = default;
-  // Of all blocks together.
-  virtual std::uint64_t size() const = 0;
-  // At least 1.
-  virtual std::uint64_t blocks() const = 0;
-  // The bytes of a block below blocks(), or the file and the offset of its damage.
-  virtual Result<std::string> block(std::uint64_t number) = 0;
-};
+// Checks the header and the size of the file, and none of its blocks.
+Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index);
 
 // Removes the finished snapshots with a lower index.
 Result<> removeSnapshotsBefore(Folder& folder, Index index);
-// Removes all other snapshots, finished or not. For the start of a member, after the first
+// Removes all other snapshots, finished or not. Call it when a member starts, after the first
 // Log::append(): until then, a crash may bring back a log that needs an older snapshot.
 Result<> keepOnlySnapshot(Folder& folder, Index index);
 

@@ -1,12 +1,12 @@
 #include "wal/survey.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "raft/codec.h"
 #include "wal/format.h"
 #include "wal/segment.h"
+#include "wal/snapshot_file.h"
 
 namespace raft::wal {
 
@@ -15,7 +15,7 @@ namespace {
 using FileKind = SurveyedFile::Kind;
 
 FileKind kindOfFile(const std::string& name) {
-  if (name == "member") return FileKind::Member;
+  if (name == memberFileName) return FileKind::Member;
   if (numberInName(segmentPrefix, name)) return FileKind::Segment;
   if (numberInName(snapshotPrefix, name)) return FileKind::Snapshot;
   return name.ends_with(unfinishedSuffix) ? FileKind::Unfinished : FileKind::Other;
@@ -55,13 +55,13 @@ class Surveyor {
       if (file.kind != FileKind::Snapshot) continue;
       file.last = numberInName(snapshotPrefix, file.name).value_or(0);
       file.isNeeded = file.last == snapshot_.value_or(file.last);
-      const auto reader = SnapshotReader::open(folder_, file.last);
-      const auto sentences = reader ? damagedBlocks(**reader) : std::vector{reader.error()};
-      for (const std::string& sentence : sentences) note(sentence, file.isNeeded);
+      const auto reader = openSnapshot(folder_, file.last);
+      const auto errors = reader ? damagedBlocks(**reader) : std::vector{reader.error()};
+      for (const Error& error : errors) note(error, file.isNeeded);
     }
     if (!snapshot_ || *snapshot_ == Index{0}) return;
     const std::string name = numberedName(snapshotPrefix, snapshot_->value);
-    if (!has(name)) note(folder_.pathOf(name) + " is missing: the log begins after it.", true);
+    if (!has(name)) noteMissing(name, "the log begins after it");
   }
 
  private:
@@ -69,13 +69,17 @@ class Surveyor {
     return std::ranges::count(survey_.files, name, &SurveyedFile::name) != 0;
   }
 
-  void note(const std::string& sentence, bool isNeeded) {
-    Damage found = Damage::of(folder_, sentence);
+  void note(const Error& error, bool isNeeded) {
+    Damage found = Damage::of(folder_, error);
     found.isHarmless = !isNeeded;
     survey_.add(std::move(found));
   }
 
-  // In place of a damaged header, it gives one with which the records can still be found.
+  void noteMissing(const std::string& name, const std::string& why) {
+    note(missingFile(folder_.pathOf(name), why).error(), true);
+  }
+
+  // If the header is damaged, returns a substitute with which the records can still be found.
   SegmentHeader headerOf(SurveyedFile& file) {
     if (!identity_) {
       const std::string bytes = readFile(folder_, file.name, SegmentHeader::bytes).value_or("");
@@ -105,7 +109,7 @@ class Surveyor {
     announced_ = {header.number + 1, reader->chain()};
     const std::string next = numberedName(segmentPrefix, header.number + 1);
     if (has(next) || !file.isNeeded) return;
-    note(folder_.pathOf(next) + " is missing: " + reader->path() + " announces it.", true);
+    noteMissing(next, reader->path() + " announces it");
   }
 
   // Returns whether the log continues in the next segment.
@@ -128,10 +132,10 @@ class Surveyor {
     }
   }
 
-  // log.cpp has the table of a body.
+  // Notes which entries and which snapshot the record writes. log.cpp describes its body.
   void noteWrites(SurveyedFile& file, const SegmentReader::Record& record) {
     for (std::string_view body = record.body; body.size() >= wordBytes;) {
-      const std::string_view bytes = body.substr(wordBytes, firstWord(body));
+      const std::string_view bytes = body.substr(wordBytes, loadLittleEndian(body));
       body.remove_prefix(wordBytes + bytes.size());
       const Decoded<Write> write = decodeWrite(bytes);
       if (!write) return;
@@ -145,6 +149,7 @@ class Surveyor {
     }
   }
 
+  // What an End record says about the next segment.
   struct Announcement {
     std::uint64_t number;
     std::uint64_t chain;
@@ -159,23 +164,12 @@ class Surveyor {
 
 }  // namespace
 
-Damage Damage::of(const Folder& folder, std::string sentence) {
-  Damage damage;
-  std::string prefix = folder.pathOf("?");
-  prefix.pop_back();
-  std::string_view rest = sentence;
-  if (const std::size_t at = rest.find(prefix); at != std::string_view::npos) {
-    rest.remove_prefix(at + prefix.size());
-    damage.file = rest.substr(0, rest.find_first_of(" :"));
-  }
-  constexpr std::string_view before = " at offset ";
-  rest = rest.substr(0, rest.find(": "));
-  if (const std::size_t at = rest.find(before); at != std::string_view::npos) {
-    rest.remove_prefix(at + before.size());
-    std::from_chars(rest.data(), rest.data() + rest.size(), damage.offset.emplace());
-  }
-  damage.sentence = std::move(sentence);
-  return damage;
+Damage Damage::of(const Folder& folder, const Error& error) {
+  const bool isOfFolder = error.path == folder.pathOf("");
+  return {.file = isOfFolder ? "" : error.path.substr(error.path.rfind('/') + 1),
+          .offset = error.offset,
+          .sentence = error.message,
+          .code = error.code};
 }
 
 void Survey::add(Damage found) {
@@ -199,12 +193,12 @@ Result<Survey> survey(Folder& folder, std::optional<std::uint64_t> identity) {
   return found;
 }
 
-std::vector<std::string> damagedBlocks(SnapshotReader& reader) {
-  std::vector<std::string> sentences;
+std::vector<Error> damagedBlocks(BlockReader& reader) {
+  std::vector<Error> errors;
   for (std::uint64_t number = 0; number < reader.blocks(); ++number) {
-    if (const auto block = reader.block(number); !block) sentences.push_back(block.error());
+    if (const auto block = reader.block(number); !block) errors.push_back(block.error());
   }
-  return sentences;
+  return errors;
 }
 
 }  // namespace raft::wal

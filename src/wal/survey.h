@@ -1,4 +1,5 @@
-// What the files of a data folder hold, and all their damage. A start ends at the first.
+// Lists the files of a data folder and all their damage, for `raftlab inspect`. A member that
+// starts stops at the first damage.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -6,19 +7,20 @@
 #include <vector>
 
 #include "raft/types.h"
+#include "wal/block_reader.h"
 #include "wal/folder.h"
-#include "wal/snapshot_file.h"
 
 namespace raft::wal {
 
 struct Damage {
-  std::string file = {};  // its name; empty if the sentence names none
+  std::string file = {};  // its name; empty if the damage is not that of one file
   std::optional<std::uint64_t> offset = {};
   std::string sentence = {};
   bool isHarmless = false;  // a start does not read those bytes
+  Error::Code code = Error::Code::Other;
 
-  // Takes file and offset from an error of wal/ about this folder.
-  static Damage of(const Folder& folder, std::string sentence);
+  // Requires that the error is about this folder, or a file in it.
+  static Damage of(const Folder& folder, const Error& error);
 };
 
 struct SurveyedFile {
@@ -26,7 +28,7 @@ struct SurveyedFile {
   std::string name = {};
   Kind kind = Kind::Other;
   std::uint64_t bytes = 0;  // 0 for Other, which is not opened
-  bool isNeeded = false;    // by a start
+  bool isNeeded = false;    // a member reads it when it starts
   // The lowest and the last entry that a segment writes, or the last one of a snapshot. 0: none.
   Index first = 0;
   Index last = 0;
@@ -48,7 +50,7 @@ struct Survey {
 // the member's `identity`, it takes that of a segment. Fails if the folder cannot be listed.
 Result<Survey> survey(Folder& folder, std::optional<std::uint64_t> identity);
 
-// The sentence about each damaged block.
-std::vector<std::string> damagedBlocks(SnapshotReader& reader);
+// Returns an error for each damaged block.
+std::vector<Error> damagedBlocks(BlockReader& reader);
 
 }  // namespace raft::wal

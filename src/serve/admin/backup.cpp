@@ -72,7 +72,7 @@ Result<> fetchBackup(const Admin& admin, wal::File& file) {
     if (!piece) return std::unexpected(piece.error());
     if (piece->text.empty()) return notDone("The member has sent too few bytes.");
     if (const auto written = file.write(done, piece->text); !written) {
-      return notDone(written.error());
+      return notDone(written.error().message);
     }
     done += piece->text.size();
     bar.show(done, total);
@@ -82,11 +82,12 @@ Result<> fetchBackup(const Admin& admin, wal::File& file) {
 
 Result<wal::BackupHeader> verifyBackup(wal::Folder& folder, const std::string& name) {
   const wal::Result<wal::BackupFile> backup = wal::openBackup(folder, name);
-  if (!backup) return notDone(backup.error());
+  if (!backup) return notDone(backup.error().message);
   ProgressBar bar("Verifying");
   const wal::BackupHeader& header = backup->header;
   for (std::uint64_t number = 0; number < backup->blocks->blocks(); ++number) {
-    if (const auto block = backup->blocks->block(number); !block) return notDone(block.error());
+    if (const auto block = backup->blocks->block(number); !block)
+      return notDone(block.error().message);
     bar.show((number + 1) * header.blockBytes, header.fileBytes());
   }
   return header;
@@ -101,18 +102,18 @@ int saveBackup(const Admin& admin) {
     return exitBadInput;
   };
   const wal::Result<BackupPlace> place = BackupPlace::of(path);
-  if (!place) return refuse(place.error());
+  if (!place) return refuse(place.error().message);
   const std::string stem = fmt::format("raftlab-backup-{:016x}", drawSeed());
   const std::string unfinished = stem + std::string(wal::unfinishedSuffix);
   removeAtSignals(place->folder->pathOf(unfinished));
   const auto file = wal::NewFile::create(*place->folder, stem);
-  if (!file) return refuse(file.error());
+  if (!file) return refuse(file.error().message);
   const Result<> fetched = fetchBackup(admin, (*file)->file());
   const Result<wal::BackupHeader> header =
       fetched ? verifyBackup(*place->folder, unfinished) : std::unexpected(fetched.error());
   if (!header) return admin.fail({.message = header.error().message + " No backup was saved."});
   if (const auto published = (*file)->publish(place->name); !published) {
-    return admin.fail({.message = published.error()});
+    return admin.fail({.message = published.error().message});
   }
   return admin.succeed(
       text::printable(fmt::format("Saved {} ({}): {}.", path, sizeInWords(header->fileBytes()),

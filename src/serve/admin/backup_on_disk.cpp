@@ -50,9 +50,9 @@ std::uint64_t drawSeed() {
 
 Result<std::string> restoreBackup(const std::string& path, const Options& member) {
   const wal::Result<BackupPlace> place = BackupPlace::of(path);
-  if (!place) return notDone(place.error());
+  if (!place) return notDone(place.error().message);
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
-  if (!backup) return notDone(backup.error() + " Nothing was restored.");
+  if (!backup) return notDone(backup.error().message + " Nothing was restored.");
   const std::vector<std::filesystem::path> made = missingFolders(member.data);
   const auto folder = runtime::PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
@@ -65,7 +65,7 @@ Result<std::string> restoreBackup(const std::string& path, const Options& member
         backupSummary(backup->header), clusterIdText(*cluster));
   }
   for (const std::filesystem::path& each : made) ::rmdir(each.c_str());  // only if it is empty
-  return notDone(cluster.error());
+  return notDone(cluster.error().message);
 }
 
 }  // namespace raft::serve

@@ -167,15 +167,15 @@ void concludeOnFolder(Findings& out, const node::Inspection& found, const wal::F
 
 Findings inspectFolder(const std::string& path) {
   const auto folder = runtime::PosixFolder::openUnlocked(path);
-  if (!folder) return unreadable(folder.error());
+  if (!folder) return unreadable(folder.error().message);
   const bool wasInUse = (*folder)->isLockedByAnother();
   CheckedStore store(!wasInUse);  // a running member needs the machine's memory itself
   wal::Result<node::Inspection> found = node::inspect(**folder, store);
   const bool isInUse = wasInUse || (*folder)->isLockedByAnother();
   if (found && isInUse) found = node::confirmDamage(**folder, store, std::move(*found));
-  if (!found) return unreadable(found.error());
+  if (!found) return unreadable(found.error().message);
   for (const wal::Damage& each : found->survey.damage) {
-    if (!each.sentence.ends_with(": Permission denied.")) continue;
+    if (each.code != wal::Error::Code::PermissionDenied) continue;
     return unreadable(each.sentence + " Run this as the member's user.");
   }
   if (found->verdict() == FolderVerdict::Empty) {
@@ -196,21 +196,21 @@ Findings inspectFolder(const std::string& path) {
   return out;
 }
 
-std::vector<std::string> damageOfBackup(const wal::BackupFile& backup, const std::string& path) {
+std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std::string& path) {
   machine::MachineOf<redis::Store> store;
   const wal::Result<bool> isLoaded =
       node::loadBlocks(*backup.blocks, [&](SnapshotSource& source) { return store.load(source); });
   if (isLoaded && *isLoaded) return {};
   if (isLoaded) return {path + " has data that this program cannot read."};
-  std::vector<std::string> all = wal::damagedBlocks(*backup.blocks);
+  std::vector<wal::Error> all = wal::damagedBlocks(*backup.blocks);
   return all.empty() ? std::vector{isLoaded.error()} : all;
 }
 
 Findings inspectBackup(const std::string& path) {
   const wal::Result<BackupPlace> place = BackupPlace::of(path);
-  if (!place) return unreadable(place.error());
+  if (!place) return unreadable(place.error().message);
   const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
-  if (!isBackup) return unreadable(isBackup.error());
+  if (!isBackup) return unreadable(isBackup.error().message);
   if (!*isBackup) return unreadable(path + " is neither a backup nor a data folder.");
   Findings out = {{{"path", path}, {"kind", "backup"}}, fmt::format("Backup:      {}\n", path)};
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
@@ -224,8 +224,9 @@ Findings inspectBackup(const std::string& path) {
                              sizeInWords(header.fileBytes()));
   }
   std::vector<wal::Damage> all;
-  for (std::string& each : backup ? damageOfBackup(*backup, path) : std::vector{backup.error()}) {
-    all.push_back(wal::Damage::of(*place->folder, std::move(each)));
+  for (const wal::Error& each :
+       backup ? damageOfBackup(*backup, path) : std::vector{backup.error()}) {
+    all.push_back(wal::Damage::of(*place->folder, each));
     all.back().file = place->name;
   }
   listDamage(out, all);

@@ -98,7 +98,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   }
   if (!flags.yes && !answersYes()) return failToRecover("Nothing was changed.");
   const auto cluster = node::recoverAlone(folder, std::move(survivor), drawSeed());
-  if (!cluster) return failToRecover(cluster.error() + " Run `raftlab recover` again.");
+  if (!cluster) return failToRecover(cluster.error().message + " Run `raftlab recover` again.");
   writeOutput(
       fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
                   "Start it as before. Then start each new member with an empty folder, and with\n"
@@ -110,14 +110,14 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
 int runRecover(const RecoverFlags& flags) {
   if (flags.data.empty()) return refuseToRun("`recover` needs --data, the folder of a survivor");
   const auto folder = openSurvivor(flags.data);
-  if (!folder) return refuseToRun(folder.error());
+  if (!folder) return refuseToRun(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {
     return refuseToRun(flags.data + " is no data folder: it has no member file, log or snapshot.");
   }
   CheckedStore store;
   wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store);
   if (!survivor) {
-    return failToRecover(survivor.error() +
+    return failToRecover(survivor.error().message +
                          " Nothing was changed. Recover another survivor, or restore a backup.");
   }
   if (store.isForeign()) {

@@ -186,7 +186,8 @@ Result<ClusterPlan> planCluster(const ClusterWish& wish) {
                    "another folder with --data.");
   }
   if (!folder) return std::unexpected(folder.error());
-  if (auto written = writePlan(**folder, servers, port); !written) return notDone(written.error());
+  if (auto written = writePlan(**folder, servers, port); !written)
+    return notDone(written.error().message);
   return ClusterPlan{planMembers(wish.data, port, servers), last->servers.has_value(),
                      std::move(*folder)};
 }

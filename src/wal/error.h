@@ -1,0 +1,47 @@
+// The failure of an operation on a file or a folder.
+#pragma once
+#include <cstdint>
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace raft::wal {
+
+// Programs decide by the fields. Only people read the message.
+struct Error {
+  enum class Code : std::uint8_t { Other, PermissionDenied };
+
+  // Implicit, so that an error about no particular file is std::unexpected("A sentence.").
+  Error(std::string sentence) : message(std::move(sentence)) {}
+  Error(const char* sentence) : message(sentence) {}
+
+  // Returns the same error with one more sentence, such as advice.
+  Error followedBy(std::string_view sentence) const {
+    Error longer = *this;
+    longer.message.append(" ").append(sentence);
+    return longer;
+  }
+
+  std::string message;                       // names the file and the cause
+  std::string path = {};                     // of that file, as Folder::pathOf() gives it, or empty
+  std::optional<std::uint64_t> offset = {};  // in that file
+  Code code = Code::Other;
+};
+
+template <class T = void>
+using Result = std::expected<T, Error>;
+
+// Returns an error about the file at `path`.
+inline std::unexpected<Error> fileError(std::string path, std::optional<std::uint64_t> offset,
+                                        std::string message,
+                                        Error::Code code = Error::Code::Other) {
+  Error error(std::move(message));
+  error.path = std::move(path);
+  error.offset = offset;
+  error.code = code;
+  return std::unexpected(std::move(error));
+}
+
+}  // namespace raft::wal
