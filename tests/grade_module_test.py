@@ -6,13 +6,14 @@ usage: grade_module_test.py [unittest's arguments]
 import json
 import os
 import pathlib
-import pty
 import shutil
 import subprocess
 import sys
 import tempfile
 import textwrap
 import unittest
+
+from process_test_support import terminal
 
 GRADING = pathlib.Path(__file__).resolve().parent.parent / "grading"
 ENVIRONMENT = {**os.environ, "PYTHONPATH": str(GRADING / "python"), "PYTHONUNBUFFERED": "1",
@@ -92,8 +93,7 @@ class Both:
         self.assertIn("broken", talk.story)
 
     def test_in_a_terminal_the_skeleton_says_how_to_start_it(self):
-        outer, inner = pty.openpty()
-        with open(outer), open(inner):
+        with terminal() as (_, inner):
             done = subprocess.run(self.SKELETON, stdin=inner, env=ENVIRONMENT, text=True,
                                   capture_output=True, timeout=120, check=False)
         self.assertEqual(done.returncode, 1)

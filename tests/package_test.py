@@ -348,7 +348,10 @@ class Completions(Package):
 
     @needs("zsh")
     def test_in_zsh(self):
-        child, terminal = pty.fork()
+        try:
+            child, terminal = pty.fork()
+        except OSError as none:  # as in a chroot without /dev/pts
+            self.skipTest(f"no terminal to be had: {none}")
         if child == 0:
             os.chdir("/")
             os.execvpe("zsh", ["zsh", "-f", "-i"], {**self.environment, "TERM": "dumb"})

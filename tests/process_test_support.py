@@ -1,6 +1,9 @@
 """What the tests share that start processes on loopback."""
 
+import contextlib
+import os
 import pathlib
+import pty
 import socket
 import tempfile
 import time
@@ -18,6 +21,20 @@ def until(condition, what):
             raise AssertionError(f"waited in vain for {what}")
         time.sleep(0.02)
     return result
+
+
+@contextlib.contextmanager
+def terminal():
+    """The descriptors of a terminal: the user's side, and the program's. Or it skips the test."""
+    try:
+        user, program = pty.openpty()
+    except OSError as none:  # as in a chroot without /dev/pts
+        raise unittest.SkipTest(f"no terminal to be had: {none}") from none
+    try:
+        yield user, program
+    finally:
+        os.close(user)
+        os.close(program)
 
 
 class ProcessTest(unittest.TestCase):

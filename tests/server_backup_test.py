@@ -9,9 +9,9 @@ import signal
 import socket
 import subprocess
 
-from process_test_support import PATIENCE, ROOT, until
+from process_test_support import PATIENCE, ROOT, terminal, until
 from server_rescue_test_support import (RescueTest, contents, files_of, fill, flip, inspected,
-                                        logged, run, terminal)
+                                        logged, run)
 from server_test_support import PATIENT, PROGRAM, encode, main
 
 RELEASE = ROOT / "tests" / "released" / "backup-1"
@@ -96,7 +96,7 @@ class Backup(BackupTest):
         for client in clients:
             client.close()
         until(lambda: backup_threads(server) == 0, "the end of the backups")
-        with terminal() as (user, program):
+        with self.subTest("progress"), terminal() as (user, program):
             self.expect(run(*self.words(server.port), stderr=program), 0, "0 keys")
             self.assertIn(b"\rFetching  [", os.read(user, 4096))
         self.assertIsInstance(server.client().call("RAFT", "BACKUP"), int)

@@ -6,7 +6,6 @@ Usage: server_program_test.py <path of raftlab-server> [unittest arguments]
 import contextlib
 import os
 import pathlib
-import pty
 import re
 import resource
 import signal
@@ -14,7 +13,7 @@ import socket
 import subprocess
 import types
 
-from process_test_support import PATIENCE, until
+from process_test_support import PATIENCE, terminal, until
 from server_http_test_support import metrics
 from server_test_support import PROGRAM, Client, Run, ServerTest, listens, main
 
@@ -298,23 +297,21 @@ class LocalCluster(Program):
         until(lambda: not any(is_alive(pid) for _, pid in members.values()), "their end")
 
     def test_in_the_background_it_leaves_the_terminal_alone(self):
-        keyboard, terminal = pty.openpty()
-        self.addCleanup(os.close, keyboard)
-        self.addCleanup(os.close, terminal)
+        keyboard, device = self.enterContext(terminal())
         os.write(keyboard, b"quit\n")
         log = self.next_log()
         script = 'exec <"$1"; set -m; "$0" cluster --servers 1 --port "$2" >>"$3" 2>&1 & wait $!'
         log.touch()
         shell = subprocess.Popen(
-            ["bash", "-c", script, PROGRAM, os.ttyname(terminal), str(self.ports(1)), log],
-            cwd=self.folder, stderr=terminal, start_new_session=True)
+            ["bash", "-c", script, PROGRAM, os.ttyname(device), str(self.ports(1)), log],
+            cwd=self.folder, stderr=device, start_new_session=True)
         run = Run(shell, log, asked_to_end=True)
         self.processes.append(run)
         pid = int(self.said(run, r"(?s)process (\d+).*becomes leader")[1])
         status = pathlib.Path(f"/proc/{pid}/status").read_text("utf-8")
         os.kill(int(re.search(r"PPid:\s(\d+)", status)[1]), signal.SIGTERM)
         self.ends(run, 0)
-        self.assertEqual(os.read(terminal, 100), b"quit\n")
+        self.assertEqual(os.read(device, 100), b"quit\n")
 
     def test_it_ends_with_its_last_member_if_nobody_can_restart_one(self):
         run, members = self.start("--servers", 1, "--port", self.ports(1))

@@ -4,9 +4,9 @@ import os
 import shutil
 import subprocess
 
-from process_test_support import ROOT, until
+from process_test_support import ROOT, terminal, until
 from server_rescue_test_support import (RescueTest, contents, files_of, fill, flip, inspected,
-                                        logged, run, terminal)
+                                        logged, run)
 from server_test_support import PATIENT, encode, main
 
 RECORD = b"RECORD-B"
@@ -118,6 +118,7 @@ class Recover(FolderTest):
         words = ("recover", "--data", member.data)
         self.expect(run(*words, stdin=subprocess.PIPE), 2, "Keys: 32", "Last entry:", "are lost",
                     "never acknowledged", "highest term", "Give --yes")
+        self.assertEqual(files_of(member.data), before)
         with terminal() as (user, program):
             for answer in (b"no\n", b"\n", b"\x04"):
                 os.write(user, answer)

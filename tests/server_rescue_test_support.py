@@ -1,9 +1,6 @@
 """What the tests of inspect, recover, backup and restore share."""
 
-import contextlib
 import json
-import os
-import pty
 import subprocess
 
 from process_test_support import PATIENCE, until
@@ -32,17 +29,6 @@ def flip(path, offset):
     data = bytearray(path.read_bytes())
     data[offset] ^= 0x40
     path.write_bytes(data)
-
-
-@contextlib.contextmanager
-def terminal():
-    """The descriptors of a terminal: the user's side, and the program's."""
-    user, program = pty.openpty()
-    try:
-        yield user, program
-    finally:
-        os.close(user)
-        os.close(program)
 
 
 def fill(server, count, size=10):
