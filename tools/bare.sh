@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs each command of the README on a bare Debian that has git alone: a package that our scripts
 # forget to install cannot hide there. The checkout goes there as it is, uncommitted changes too.
-# `./raftlab cluster` and its clients get a bare system of their own.
+# `./raftlab cluster` and its clients come last, and get a bare system of their own.
 set -euo pipefail
 # shellcheck source=tools/bootstrap.sh
 source tools/bootstrap.sh
@@ -22,6 +22,7 @@ place=$(mktemp -d)
 bare=$place/root
 other=$place/other
 cluster=
+times=()
 clean_up() {
   if [[ -n $cluster ]]; then kill -INT -- "-$cluster" || true; fi
   wait
@@ -40,9 +41,19 @@ mount_in() {
 
 # run <system> <command>
 run() {
+  local began=$SECONDS
   say "\$ $2"
   inside "$1" sh -c "cd $checkout && $2" </dev/null ||
     refuse "\`$2\` failed with exit code $?, see above" 1
+  say "that took $((SECONDS - began)) s"
+  times+=("$(printf '%5d s  %s' "$((SECONDS - began))" "$2")")
+}
+
+# The other system gets the objects that the first has compiled. It still configures and links for
+# itself, and Ninja compiles an object again if one of its headers is missing there.
+share_objects() {
+  (cd "$bare$checkout" && cp -a --parents -t "$other$checkout" \
+    build/release/.ninja_{log,deps} build/release/CMakeFiles/raftlab*.dir)
 }
 
 # start_cluster <command>: returns when it serves. It has a network of its own, so its ports are
@@ -92,6 +103,10 @@ cp -a --one-file-system "$bare" "$other"
 mount_in "$other"
 
 for command in "${commands[@]}"; do
+  if [[ ! $command =~ ^(\./raftlab\ cluster|redis-cli) ]]; then run "$bare" "$command"; fi
+done
+share_objects
+for command in "${commands[@]}"; do
   if [[ -n $cluster && $command != redis-cli* ]]; then stop_cluster; fi
   case $command in
     './raftlab cluster'*) start_cluster "$command" ;;
@@ -100,8 +115,9 @@ for command in "${commands[@]}"; do
       # With -e, an error reply is a failure.
       as_client "${command/redis-cli/redis-cli -e}" || refuse "\`$command\` failed, see above" 1
       ;;
-    *) run "$bare" "$command" ;;
   esac
 done
 if [[ -n $cluster ]]; then stop_cluster; fi
-say "all ${#commands[@]} commands of the README succeeded"
+say "the times, in which each command reuses what those above it have built:"
+printf '%s\n' "${times[@]}" >&2
+say "all ${#commands[@]} commands of the README succeeded, in $SECONDS s"
