@@ -1,4 +1,4 @@
-# The tests of the house itself, which are scripts. Another one is a line:
+# The tests of the house itself, which are scripts. Another one is a line (RaftlabTests.cmake):
 #
 #   raftlab_script_test(NAME <name> [SLOW] [THREADS] COMMAND <command> [<argument>...])
 #
@@ -8,6 +8,22 @@
 # without Debian's has another.
 find_program(RAFTLAB_PYTHON NAMES python3 PATHS /usr/bin NO_DEFAULT_PATH)
 find_program(RAFTLAB_PYTHON NAMES python3 REQUIRED)
+
+# What an installation has, and what the commands of the pages use. The programs link all libraries.
+set(product "")
+foreach(program IN ITEMS raftlab raftlab-server)
+  if(TARGET ${program})
+    list(APPEND product $<TARGET_FILE:${program}>)
+  endif()
+endforeach()
+if(TARGET lab AND RAFTLAB_BUILD_LAB)
+  list(APPEND product "${PROJECT_BINARY_DIR}/share/raftlab/lab/core.wasm"
+       "${PROJECT_BINARY_DIR}/share/raftlab/lab/page.js")
+endif()
+set(bank "")
+if(TARGET raftlab_runtime)
+  set(bank $<TARGET_FILE:bank>)
+endif()
 
 raftlab_script_test(NAME house/tidy COMMAND ${RAFTLAB_PYTHON} tools/tidy.py)
 raftlab_script_test(NAME house/tidy_refuses COMMAND ${RAFTLAB_PYTHON} tools/tidy_test.py)
@@ -20,53 +36,55 @@ raftlab_script_test(NAME house/runtime_mutants_apply
 raftlab_script_test(NAME house/server_mutants_apply
                     COMMAND ${RAFTLAB_PYTHON} tools/server_mutants.py --check)
 raftlab_script_test(NAME house/mutants_page COMMAND ${RAFTLAB_PYTHON} tools/mutants_page_test.py)
-raftlab_script_test(NAME house/readme COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py)
+raftlab_script_test(NAME house/readme SLOW NEEDS ${product} ${bank}
+                    COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py)
 raftlab_script_test(
-  NAME house/pages COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md
-                           docs/questions.md docs/measure.md CONTRIBUTING.md)
-raftlab_script_test(
-  NAME house/readme_refuses COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
+  NAME house/pages SLOW NEEDS ${product}
+  COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md docs/questions.md
+          docs/measure.md CONTRIBUTING.md)
+raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
+                    COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
 raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
 raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
 raftlab_script_test(
   NAME house/lint SLOW
-  COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+  COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
 if(TEST house/lint)
   # It keeps all processors busy for minutes: beside it, other tests would run out of time.
   set_tests_properties(house/lint PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 endif()
 raftlab_script_test(
-  NAME house/lint_refuses SLOW COMMAND tools/only_in_ci.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
+  NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
 raftlab_script_test(NAME house/notices COMMAND ${RAFTLAB_PYTHON} tests/notices_test.py)
 raftlab_script_test(
   NAME house/known_failures COMMAND ${RAFTLAB_PYTHON} tests/known_failures_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
-  NAME house/install SLOW
+  NAME house/install SLOW NEEDS ${product}
   COMMAND tools/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
 
 # The lower floors build without exceptions, as the browser needs them, and the benchmarks build at
 # all, under both compilers. (clang builds the lower floors so for the lab, and everything else for
 # the tests under sanitizers.)
-raftlab_script_test(NAME house/compiles_g++_lower SLOW COMMAND tools/compile_test.sh g++ lower)
-foreach(compiler IN ITEMS g++ clang++-19)
-  raftlab_script_test(NAME house/compiles_${compiler}_bench SLOW
-                      COMMAND tools/compile_test.sh ${compiler} bench)
-endforeach()
+raftlab_script_test(NAME house/compiles_g++_lower THOROUGH COMMAND tools/compile_test.sh g++ lower)
+raftlab_script_test(NAME house/compiles_g++_bench SLOW COMMAND tools/compile_test.sh g++ bench)
+raftlab_script_test(NAME house/compiles_clang++-19_bench THOROUGH
+                    COMMAND tools/compile_test.sh clang++-19 bench)
 
 raftlab_script_test(
   NAME house/compiles_headers_alone SLOW
   COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers "${PROJECT_BINARY_DIR}/include")
 
-# One seed gives one run, to the byte, whoever compiles it.
+# One seed gives one run, to the byte, whoever compiles it. Without another build,
+# determinism/the_program_says_one_thing and lab/core compare clang's programs with that of g++.
 if(TARGET raftlab_sim)
   add_executable(digests tests/determinism/main.cpp)
   target_link_libraries(digests PRIVATE raftlab_sim_test_support)
   raftlab_warnings(digests)
   foreach(compiler IN ITEMS g++ clang++-19)
     raftlab_script_test(
-      NAME determinism/${compiler}_gives_the_same_runs SLOW
+      NAME determinism/${compiler}_gives_the_same_runs THOROUGH
       COMMAND ${RAFTLAB_PYTHON} tests/determinism/determinism_test.py $<TARGET_FILE:digests>
               ${compiler})
   endforeach()
@@ -84,7 +102,7 @@ raftlab_script_test(NAME trace/json_fits_its_schema
                             ${writers_of_facts})
 if(TARGET raftlab)
   raftlab_script_test(
-    NAME determinism/the_program_says_one_thing
+    NAME determinism/the_program_says_one_thing SLOW
     COMMAND ${RAFTLAB_PYTHON} tests/determinism/program_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME scenario/tells_the_same_facts
                       COMMAND ${RAFTLAB_PYTHON} tests/facts_test.py $<TARGET_FILE:raftlab>)
@@ -92,11 +110,13 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/is_one_command_line THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/command_line_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/shares_work_among_threads THREADS
+                      COMMAND ${RAFTLAB_PYTHON} tests/threads_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/tells_the_demo
                       COMMAND ${RAFTLAB_PYTHON} tests/demo_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/challenge_test.py
                       $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/the_small_program_tells_the_same_demo
+  raftlab_script_test(NAME cli/the_small_program_tells_the_same_demo SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/demo_program_test.py $<TARGET_FILE:raftlab>
                               $<TARGET_FILE:raftlab-demo>)
   raftlab_script_test(NAME cli/finds_and_reads_files
@@ -116,23 +136,23 @@ if(TARGET raftlab)
     COMMAND ${RAFTLAB_PYTHON} tests/history_recorders_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/measure_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/measures_the_curves_of_the_paper
+  raftlab_script_test(NAME cli/measures_the_curves_of_the_paper SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/curves_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/hunts_at_scale
+  raftlab_script_test(NAME cli/hunts_at_scale SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/scale_test.py $<TARGET_FILE:raftlab>)
 
   # Programs, command lines and stored data of each release, against this build as installed.
   set(released ${RAFTLAB_PYTHON} tests/released_test.py "${PROJECT_BINARY_DIR}"
                "${CMAKE_CXX_COMPILER}")
-  raftlab_script_test(NAME released/data COMMAND ${released} data)
-  raftlab_script_test(NAME released/bytes SLOW COMMAND ${released} bytes)
-  raftlab_script_test(NAME released/programs SLOW COMMAND ${released} programs)
+  raftlab_script_test(NAME released/data NEEDS ${product} COMMAND ${released} data)
+  raftlab_script_test(NAME released/bytes SLOW NEEDS ${product} COMMAND ${released} bytes)
+  raftlab_script_test(NAME released/programs SLOW NEEDS ${product} COMMAND ${released} programs)
 
   # What others install: Debian's package of this build, looked at, and used on a bare Debian.
   raftlab_script_test(
-    NAME house/package SLOW
+    NAME house/package SLOW NEEDS ${product}
     COMMAND ${RAFTLAB_PYTHON} tests/package_test.py "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
-  raftlab_script_test(NAME house/package_on_a_bare_debian SLOW
+  raftlab_script_test(NAME house/package_on_a_bare_debian SLOW NEEDS ${product}
                       COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
 endif()
 
@@ -145,11 +165,11 @@ if(TARGET raftlab)
   endif()
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
-    raftlab_script_test(NAME lab/${name} SLOW
+    raftlab_script_test(NAME lab/${name} SLOW NEEDS ${product}
                         COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
                                 $<TARGET_FILE:raftlab> ${subject})
   endforeach()
-  raftlab_script_test(NAME lab/document SLOW
+  raftlab_script_test(NAME lab/document SLOW NEEDS ${product}
                       COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
                               $<TARGET_FILE:raftlab> docs/lab.md)
 endif()
@@ -158,7 +178,7 @@ endif()
 if(TARGET raftlab_page AND TARGET raftlab)
   add_executable(page_states tests/page/states.cpp)
   target_link_libraries(page_states PRIVATE raftlab_page_test_support)
-  raftlab_warnings(page_states)
+  raftlab_test_code(page_states -O0)
   file(GLOB subjects CONFIGURE_DEPENDS tests/page/*.test.mjs)
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)

@@ -1,13 +1,14 @@
-# How tests are registered. `./dev test` runs all of them; `./dev test REGEX` those whose name fits.
+# How tests are registered. `./dev test` runs those without a label, `./dev test --all` also those
+# with the label `slow`, and `./dev test --thorough` also those with the label `thorough`.
 #
 # With RAFTLAB_THREADED_TESTS, as in the preset `threads`, only tests that start threads exist: the
 # GoogleTests of each source that has the word "thread", and the script tests marked THREADS.
 
-# Compiles a target of the tests. __FILE__ is a path from the root, so a compiler cache serves the
-# same object in any checkout.
-function(raftlab_test_code target)
+# Compiles a target of the tests, at this level in a release. __FILE__ is a path from the root, so a
+# compiler cache serves the same object in any checkout.
+function(raftlab_test_code target level)
   raftlab_warnings(${target})
-  raftlab_cold(${target} -Og -O0)
+  raftlab_cold(${target} ${level} -O0)
   target_compile_options(${target} PRIVATE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endfunction()
 
@@ -24,7 +25,7 @@ if(RAFTLAB_BUILD_TESTS)
   add_library(raftlab_test_headers OBJECT "${CMAKE_CURRENT_LIST_DIR}/test_headers.cpp")
   target_link_libraries(raftlab_test_headers PRIVATE GTest::gmock raftlab_raft)
   raftlab_warnings(raftlab_test_headers)
-  raftlab_cold(raftlab_test_headers -Og -O0)
+  raftlab_cold(raftlab_test_headers -O0 -O0)
   target_precompile_headers(raftlab_test_headers PRIVATE <gmock/gmock.h> <raft/server.h>)
   # ccache takes headers that differ only in comments for the same, and GCC's #pragma once does not.
   # In its depend mode, ccache compares the files.
@@ -63,7 +64,8 @@ function(raftlab_floor_tests name)
   if(floor_SUPPORT)
     add_library(${support}_code STATIC ${floor_SUPPORT})
     target_link_libraries(${support}_code PRIVATE ${support})
-    raftlab_test_code(${support}_code)
+    # Seeded tests spend their time in these few sources.
+    raftlab_test_code(${support}_code -Og)
     set_target_properties(${support}_code PROPERTIES UNITY_BUILD ON)
     # Last, since what it links must not contain itself.
     target_link_libraries(${support} INTERFACE ${support}_code)
@@ -91,7 +93,7 @@ function(raftlab_floor_tests name)
     # Most of a test's compile time goes into headers, so eight are compiled as one. That is why
     # each has a namespace of its own name.
     set_target_properties(${name}_test PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
-    raftlab_test_code(${name}_test)
+    raftlab_test_code(${name}_test -O0)
     target_precompile_headers(${name}_test REUSE_FROM raftlab_test_headers)
     # By the text of the sources, so that the tests are known before they are built.
     gtest_add_tests(
@@ -102,17 +104,24 @@ function(raftlab_floor_tests name)
       WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
       TEST_LIST found)
     set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${name}_test>)
+    # These floors start threads only if they are told to, and their other tests take long.
+    if(RAFTLAB_THREADED_TESTS AND name MATCHES "^(hunt|measure)$")
+      list(FILTER found EXCLUDE REGEX "Threads$|/OwnRules\\.ThatHold")
+      set_tests_properties(${found} PROPERTIES LABELS thorough)
+    endif()
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> [SLOW] [THREADS] COMMAND <command> [<argument>...])
+# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [NEEDS <file>...]
+#                     COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
-# (the command says why), all else is failed. `./dev test FILTER` builds the programs it names.
-# SLOW: it opens a browser or compiles, so `./dev test --quick` leaves it out. THREADS: its programs
-# start threads, so it also runs under ThreadSanitizer.
+# (the command says why), all else is failed. `./dev test` builds the programs that the command
+# names, and the files of NEEDS.
+# SLOW: it opens a browser, compiles or takes long. THOROUGH: it repeats other tests in another
+# build. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
 function(raftlab_script_test)
-  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THREADS" "NAME" "COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS" "NAME" "NEEDS;COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
@@ -122,11 +131,23 @@ function(raftlab_script_test)
     return()
   endif()
   add_test(NAME ${test_NAME} COMMAND ${test_COMMAND} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-  string(REGEX MATCHALL "\\$<TARGET_FILE:[^>]+>" programs "${test_COMMAND}")
+  string(REGEX MATCHALL "\\$<TARGET_FILE:[^>]+>" files "${test_COMMAND}")
+  list(APPEND files ${test_NEEDS})
   # COST: they are the longest, so they begin first, and all processors have work to the end.
   set_tests_properties(
-    ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${programs}" COST 100)
-  if(test_SLOW)
+    ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
+
+  if(RAFTLAB_THREADED_TESTS)
+    # cli/shares_work_among_threads starts each kind of thread that these start.
+    set(repeats "^(cli|grade)/|^examples/own_rules")
+  else()
+    # These show a sanitizer no code of the product that other tests do not.
+    set(repeats "^cli/(the_small_program|hunts_at_scale)|^grade/the_module_")
+  endif()
+  if(test_THOROUGH OR (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${repeats}" AND
+                       NOT test_NAME STREQUAL cli/shares_work_among_threads))
+    set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)
+  elseif(test_SLOW)
     set_tests_properties(${test_NAME} PROPERTIES LABELS slow)
   endif()
 endfunction()

@@ -20,17 +20,16 @@ endif()
 find_package(Threads REQUIRED)
 add_executable(replicated_kv replicated_kv.cpp)
 target_link_libraries(replicated_kv PRIVATE raftlab::kv Threads::Threads)
-raftlab_warnings(replicated_kv)
+raftlab_test_code(replicated_kv -O0)
 raftlab_script_test(NAME examples/replicated_kv THREADS
                     COMMAND ${RAFTLAB_PYTHON} tests/embedding_test.py
                             $<TARGET_FILE:replicated_kv> $<TARGET_FILE:smallest_host>)
 add_executable(smallest_host smallest_host.cpp)
 target_link_libraries(smallest_host PRIVATE raftlab::raft)
-raftlab_warnings(smallest_host)
+raftlab_test_code(smallest_host -O0)
 add_executable(hosts_test file_test.cpp host_test.cpp careless_hosts_test.cpp)
 target_link_libraries(hosts_test PRIVATE raftlab::kv GTest::gtest_main Threads::Threads)
-raftlab_warnings(hosts_test)
-raftlab_cold(hosts_test -Og -O0)
+raftlab_test_code(hosts_test -O0)
 gtest_add_tests(
   TARGET hosts_test
   SOURCES file_test.cpp host_test.cpp careless_hosts_test.cpp
@@ -42,13 +41,12 @@ set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:hosts_test
 if(TARGET raftlab_cli)
   add_executable(own_rules own_rules.cpp)
   target_link_libraries(own_rules PRIVATE raftlab::cli)
-  raftlab_warnings(own_rules)
+  raftlab_test_code(own_rules -O0)
   raftlab_script_test(NAME examples/own_rules THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/own_rules_test.py
                               $<TARGET_FILE:own_rules>)
   add_executable(bank_hunt bank_hunt.cpp)
   target_link_libraries(bank_hunt PRIVATE raftlab::cli)
-  raftlab_warnings(bank_hunt)
-  raftlab_cold(bank_hunt -Og -O0)
+  raftlab_test_code(bank_hunt -O0)
   raftlab_script_test(NAME examples/bank_hunt COMMAND $<TARGET_FILE:bank_hunt> hunt --seeds 1..30)
 endif()

@@ -5,15 +5,10 @@
 #        compile_test.sh COMPILER bench    the benchmarks
 #        compile_test.sh COMPILER headers INCLUDE    each header that others see, alone: it includes
 #                                          what it needs. The build writes them to INCLUDE.
-# With CI=true alone: each takes up to a minute.
 set -eu
 compiler=$1
 what=$2
 include=${3:-}
-if [ "${CI:-}" != true ]; then
-  echo "it takes up to a minute, so it runs with CI=true alone"
-  exit 77
-fi
 if ! command -v "$compiler" >/dev/null; then
   echo "$compiler is not installed"
   exit 77

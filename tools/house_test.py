@@ -1,5 +1,6 @@
 """Tries ./raftlab and ./dev on a small checkout: first and later calls, and what goes wrong."""
 
+import json
 import os
 import pathlib
 import shutil
@@ -252,23 +253,58 @@ class Dev(Checkout):
         self.assertTrue((self.root / "build/release/bank").exists())
         self.assertFalse((self.root / "build/release/raftlab").exists())
 
+    def with_tests(self, **commands):
+        """Each test runs a program of its own name, and has that name as its label."""
+        self.write("CMakeLists.txt", CMAKE + "enable_testing()\n" + "".join(
+            f"add_executable({name} src/main.cpp)\nadd_test(NAME {name} COMMAND {name} {words})\n"
+            f"set_tests_properties({name} PROPERTIES LABELS {name}\n"
+            f"                     REQUIRED_FILES $<TARGET_FILE:{name}>)\n"
+            for name, words in commands.items()))
+
     def test_a_build_that_fails_is_one_failure(self):
+        self.with_tests(good="")
         self.write("src/word.h", "#define WORD nonsense\n")
         told = run(self.root / "dev", "test")
         self.assertEqual((told.returncode, told.stdout), (1, "0 passed, 1 failed\n"))
         self.assertIn("'nonsense' was not declared", told.stderr)
 
     def test_counts_what_ctest_runs(self):
-        self.write("CMakeLists.txt", CMAKE + "enable_testing()\n"
-                   "add_test(NAME good COMMAND raftlab)\nadd_test(NAME bad COMMAND raftlab five)\n")
+        self.with_tests(good="", bad="five")
         told = run(self.root / "dev", "test")
         self.assertEqual(told.returncode, 1, told.stderr)
-        self.assertEqual(told.stdout.splitlines()[-2:], ["FAILED: bad", "1 passed, 1 failed"])
+        self.assertRegex(told.stdout, r"\nFAILED: bad\nleft out: .*\n1 passed, 1 failed\n$")
         self.assertIn("one <five>", told.stdout)
         told = run(self.root / "dev", "test", "go+d")
-        self.assertEqual((told.returncode, told.stdout), (0, "1 passed, 0 failed\n"))
+        self.assertEqual(told.returncode, 0)
+        self.assertRegex(told.stdout, r"^left out: .*\n1 passed, 0 failed\n$")
         told = run(self.root / "dev", "test", "none")
         self.assertEqual((told.returncode, told.stdout.splitlines()[-1]), (1, "0 passed, 1 failed"))
+
+    def test_slow_tests_are_neither_built_nor_run_unless_a_filter_names_them(self):
+        self.with_tests(good="", slow="", thorough="")
+        for words in ((), ("--quick",), ("--quick", "o")):
+            self.assertRegex(run(self.root / "dev", "test", *words).stdout,
+                             r"^left out: .*; \./dev test --all runs .*\n1 passed, 0 failed\n$")
+        for name in ("slow", "thorough", "raftlab"):
+            self.assertFalse((self.root / "build/release" / name).exists(), name)
+        self.assertIn("\n3 passed, 0 failed\n", run(self.root / "dev", "test", "o").stdout)
+
+    def test_all_and_thorough_add_tests_and_sanitizers(self):
+        self.write("src/main.cpp", "int main() {}\n")
+        self.with_tests(good="", slow="", thorough="")
+        # Nothing is installed, and the three builds are plain ones.
+        with open(self.root / "tools/setup.sh", "a", encoding="utf-8") as setup:
+            setup.write("missing() { :; }\n")
+        self.write("CMakePresets.json", json.dumps({"version": 6, "configurePresets": [
+            {"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
+            for name in ("release", "sanitizers", "threads")]}))
+        dev = self.root / "dev"
+        for command in ((dev, "test", "--all"), (dev, "check"), ("env", "CI=true", dev, "test")):
+            self.assertRegex(run(*command).stdout,
+                             r"^left out: .*; \./dev test --thorough runs .*\n6 passed, 0 failed")
+        self.assertEqual(run(dev, "test", "--thorough").stdout,
+                         "left out: nothing\n9 passed, 0 failed\n")
+        self.assertIn("\n1 passed, 0 failed", run("env", "CI=true", dev, "test", "--quick").stdout)
 
 
 if __name__ == "__main__":

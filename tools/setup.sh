@@ -32,7 +32,7 @@ base  esbuild             esbuild                  esbuild 0.17
 runtime,server libasio-dev   <asio.hpp>            standalone Asio 1.22
 runtime,server libxxhash-dev <xxhash.h>            xxHash 0.8
 runtime,server libssl-dev    <openssl/ssl.h>       OpenSSL 3
-server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1, compiled as C++
+server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1
 server lua-cjson-dev      <lua5.1/lua-cjson.h>     Lua CJSON 2.1
 server lua-bitop-dev      <lua5.1/lua-bitop.h>     Lua BitOp 1.0
 server libcpp-httplib-dev <httplib.h>              cpp-httplib 0.11, with its file for pkg-config
@@ -69,6 +69,7 @@ lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
 bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 codemirror npm            npm                      npm
+dev   ccache              ccache                   ccache
 dev   strace              strace                   strace
 dev   shellcheck          shellcheck               ShellCheck
 dev   parallel            parallel                 GNU parallel

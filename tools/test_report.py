@@ -57,8 +57,8 @@ def cases_of(path, out):
     return [(case.get("name"), case) for case in cases]
 
 
-def summary(ctest_code, paths, out):
-    """Prints why tests were skipped, and the counts as the last line. Returns the exit code."""
+def summary(ctest_code, paths, out, left_out=None):
+    """Prints what did not pass or was left out, and last the counts. Returns the exit code."""
     cases = cases_of(paths[0], out)
     for path in paths[1:]:  # the same tests in another build
         cases += [(f"{path.parent.name}: {name}", case) for name, case in cases_of(path, out)]
@@ -83,6 +83,8 @@ def summary(ctest_code, paths, out):
         out.write("ctest itself failed, see above\n" if cases else
                   "no test has a name that fits the filter\n")
         failures = 1
+    if left_out:
+        out.write(f"left out: {left_out}\n")
     out.write(f"{passed} passed, {failures} failed")
     out.write(f", {len(skipped)} skipped\n" if skipped else "\n")
     return 1 if failures else 0
@@ -92,13 +94,15 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--progress", action="store_true", help="filter ctest's output")
     parser.add_argument("--summary", nargs="+", metavar=("CODE", "XML"))
+    parser.add_argument("--left-out", metavar="TEXT", help="which tests were not chosen")
     arguments = parser.parse_args()
     if arguments.progress:
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         progress(iter(sys.stdin), sys.stdout, sys.stdout.isatty())
         return 0
     code, *reports = arguments.summary
-    return summary(int(code), [pathlib.Path(report) for report in reports], sys.stdout)
+    return summary(int(code), [pathlib.Path(report) for report in reports], sys.stdout,
+                   arguments.left_out)
 
 
 if __name__ == "__main__":

@@ -7,11 +7,9 @@ DIGESTS is main.cpp beside this file as the build made it, by g++ at -O3. COMPIL
 floors that it stands on: g++ not optimised, others at -O3. (What clang makes at lower levels is the
 sanitizers' build, which program_test.py compares.) Both must print the same. Where they part, the
 first step that differs is named.
-Without the compiler the test is skipped (exit 77), and so is that of g++ unless CI=true: it takes
-minutes.
+Without the compiler the test is skipped (exit 77).
 """
 
-import os
 import pathlib
 import shutil
 import subprocess
@@ -81,9 +79,6 @@ def same_output(built, name, program):
 def main(built, compiler):
     if not shutil.which(compiler):
         print(f"{compiler} is not installed, so its runs are not compared")
-        return 77
-    if compiler == "g++" and os.environ.get("CI") != "true":
-        print("it takes minutes, so it runs with CI=true alone")
         return 77
     level = "-O0" if compiler == "g++" else "-O3"
     with tempfile.TemporaryDirectory() as scratch:
