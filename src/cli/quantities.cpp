@@ -26,8 +26,8 @@ scenario::Parsed<Duration> parseTime(const std::string& given) {
   if (time && std::cmp_less(time->whole, tooLong.count())) return {Duration(time->whole)};
   if (time) return scenario::Wrong("'{}' is above a year", given);
   // Scenarios know what people mean by "1,5 sec", and give the right form.
-  const std::string advice = scenario::parseDuration(given).wrong;
-  return {{}, advice.contains("is not written as") ? advice : time.error().sentence};
+  if (scenario::isMisspeltTime(given)) return {{}, scenario::parseDuration(given).wrong};
+  return {{}, time.error().sentence};
 }
 
 scenario::Parsed<scenario::DurationRange> parseTimeRange(const std::string& given) {

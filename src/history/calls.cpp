@@ -43,8 +43,7 @@ class CallReader {
     } catch (const Unreadable& e) {
       const auto& [at, message] = e.mistake;
       if (bytes_.wrong().empty() && !bytes_.interrupted()) {
-        const bool cutOff = message.starts_with("the file ends here");
-        mistakes_.add(at, "{}{}", message, cutOff ? records.cutOff() : "");
+        mistakes_.add(at, "{}{}", message, e.isAtEnd ? records.cutOff() : "");
         return std::move(calls_);
       }
     }

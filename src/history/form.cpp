@@ -201,7 +201,7 @@ class Edn {
   // Requires that the file does not end here.
   void expect(const char* what) {
     if (bytes_.peek() == Bytes::end) {
-      unreadable(bytes_.at(), "the file ends here: expected {}", what);
+      endsEarly(bytes_.at(), ": expected {}", what);
     }
   }
 
@@ -226,9 +226,11 @@ class Edn {
     const int opening = take();
     for (skip(depth + 1); bytes_.peek() != closing; skip(depth + 1)) {
       if (bytes_.peek() == Bytes::end) {
-        unreadable(bytes_.at(), "the {} ends here: expected {} for the {} of {}:{}",
-                   bytes_.wrong().empty() ? "file" : "readable part of the file", byteText(closing),
-                   byteText(opening), form.at.line, form.at.column);
+        const std::string expected =
+            fmt::format("expected {} for the {} of {}:{}", byteText(closing), byteText(opening),
+                        form.at.line, form.at.column);
+        if (bytes_.wrong().empty()) endsEarly(bytes_.at(), ": {}", expected);
+        unreadable(bytes_.at(), "the readable part of the file ends here: {}", expected);
       }
       form.items.push_back(read(depth + 1));
     }
@@ -247,8 +249,7 @@ class Edn {
       const Position at = bytes_.at();
       const int byte = take();
       if (byte == Bytes::end) {
-        unreadable(at, "the file ends here: expected '\"' for that of {}:{}", form.at.line,
-                   form.at.column);
+        endsEarly(at, ": expected '\"' for that of {}:{}", form.at.line, form.at.column);
       }
       if (byte == '"') return form;
       if (byte == '\\') {

@@ -59,11 +59,19 @@ linear::ValueId valueOf(const Form& form, linear::Values& values);
 // Thrown by readers of forms.
 struct Unreadable {
   Mistake mistake;
+  bool isAtEnd = false;  // the file ends too early
 };
 // Throws Unreadable, with a message formatted as by fmt::format.
 template <class... Args>
 [[noreturn]] void unreadable(Position at, fmt::format_string<Args...> message, Args&&... args) {
   throw Unreadable{{at, fmt::format(message, std::forward<Args>(args)...)}};
+}
+
+// The same for a file that ends too early. The message says so, and then has `rest`.
+template <class... Args>
+[[noreturn]] void endsEarly(Position at, fmt::format_string<Args...> rest, Args&&... args) {
+  throw Unreadable{{at, "the file ends here" + fmt::format(rest, std::forward<Args>(args)...)},
+                   true};
 }
 
 // Skips blanks, commas, comments and discarded forms (#_).

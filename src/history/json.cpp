@@ -75,8 +75,8 @@ class Builder : public nlohmann::json::json_sax_t {
                  longest / 1'000'000);
     }
     if (source_.bytes.peek() == Bytes::end) {
-      unreadable(source_.bytes.at(), "the file ends here, within the operation of {}:{}",
-                 open_[1].at.line, open_[1].at.column);
+      endsEarly(source_.bytes.at(), ", within the operation of {}:{}", open_[1].at.line,
+                open_[1].at.column);
     }
     // The end of the unreadable text, which may be long and have any bytes.
     const std::size_t most = 30;

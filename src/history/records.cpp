@@ -115,8 +115,8 @@ bool Records::atEnd() {
   }
   if (byte == Bytes::end) {
     if (closing_ != 0 && bytes_.wrong().empty() && !bytes_.interrupted()) {
-      unreadable(bytes_.at(), "the file ends here: expected '{}' for the bracket of {}:{}",
-                 closing_, opening_.line, opening_.column);
+      endsEarly(bytes_.at(), ": expected '{}' for the bracket of {}:{}", closing_, opening_.line,
+                opening_.column);
     }
     return true;
   }

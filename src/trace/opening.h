@@ -15,6 +15,10 @@ namespace raft::trace {
 
 // The beginning of a remark that gives servers a name for later steps.
 inline constexpr std::string_view namingRemark = "The scenario calls ";
+// The beginnings of the Expected of a watch. Like namingRemark, they belong to the format of the
+// JSON facts (docs/trace.schema.json), whose readers go by them, and never change.
+inline constexpr std::string_view neverMark = "at no time: ";
+inline constexpr std::string_view alwaysMark = "at all times: ";
 
 // Whether the fact is an expectation that holds, or such a remark.
 bool isCheck(const Fact& fact);

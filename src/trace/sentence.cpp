@@ -1,5 +1,6 @@
 #include "trace/sentence.h"
 
+#include "trace/opening.h"
 #include "trace/words.h"
 
 namespace raft::trace {
@@ -83,8 +84,8 @@ struct Beside {
   }
   // "As expected, this never holds: B is leader": the text says "at no time: B is leader".
   Texts operator()(const Expected& f) const {
-    constexpr std::pair<std::string_view, const char*> watches[] = {{"at no time: ", "never"},
-                                                                    {"at all times: ", "always"}};
+    constexpr std::pair<std::string_view, const char*> watches[] = {{neverMark, "never"},
+                                                                    {alwaysMark, "always"}};
     for (const auto& [said, watch] : watches) {
       if (!f.text.starts_with(said)) continue;
       return {{"watch", watch}, {"text", f.text.substr(said.size())}};

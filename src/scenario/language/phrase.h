@@ -106,6 +106,8 @@ struct ParsedSentence : Parsed<Condition> {
 };
 // The same as parseCondition(), but without suggestions.
 ParsedSentence parseSentence(std::string_view text, const Cast& cast);
+// The condition that a wrong sentence may mean, in quotes. Empty if none is near.
+std::string conditionMeantBy(std::string_view text, const Cast& cast);
 // "A has SetX=1" for "SetX=1 is stored on A": to be stored is not to be committed (§5.4.2). Empty
 // for other sentences.
 std::string aboutTheHolders(std::string_view text);

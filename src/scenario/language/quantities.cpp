@@ -167,6 +167,11 @@ Parsed<Duration> parseDuration(std::string_view text) {
   return {Duration(is.times(unit->microseconds))};
 }
 
+bool isMisspeltTime(std::string_view text) {
+  const std::optional<std::string> right = rightForm(trimmed(text));
+  return right && !right->contains("..") && right != trimmed(text) && !parseDuration(text).value;
+}
+
 Parsed<DurationRange> parseRange(std::string_view text) {
   text = trimmed(text);
   const std::size_t dots = text.find("..");

@@ -173,17 +173,14 @@ Wrong unreadableQuestion(std::string_view text, const std::vector<std::string>& 
   if (const std::optional<std::string> name = strangerIn(likely, cast)) {
     return {"{}", parseTarget(*name, cast).wrong};
   }
-  const std::string wrong = parseCondition(likely, cast).wrong;
-  const std::size_t near = wrong.find("is not a condition; did you mean");
+  const std::string near = conditionMeantBy(likely, cast);
   // Nearly any three words are a value "everywhere".
-  if (near != std::string::npos && !wrong.ends_with("everywhere'?")) {
-    return {"'{}' is not a question about a condition{}", text,
-            wrong.substr(wrong.find(';', near))};
+  if (!near.empty() && !near.ends_with("everywhere'")) {
+    return {"'{}' is not a question about a condition; did you mean {}?", text, near};
   }
   return {
       "'{}' is not a question about a state or an event: expected one such as 'Why is there no "
-      "leader?', "
-      "'Why did {} time out?' or 'Is entry 1 committed?'",
+      "leader?', 'Why did {} time out?' or 'Is entry 1 committed?'",
       text, cast.servers.empty() ? "A" : cast.servers[0]};
 }
 

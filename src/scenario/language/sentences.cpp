@@ -296,6 +296,12 @@ std::string aboutTheHolders(std::string_view text) {
   return {};
 }
 
+std::string conditionMeantBy(std::string_view text, const Cast& cast) {
+  const ParsedSentence read = parseSentence(text, cast);
+  const bool hasOtherAdvice = read.value || read.lacksACommandAlone || isElectionSafety(text);
+  return hasOtherAdvice ? std::string() : nearestCondition(text, cast, false);
+}
+
 Parsed<Condition> parseCondition(std::string_view text, const Cast& cast) {
   const ParsedSentence out = parseSentence(text, cast);
   if (out.value) return out;

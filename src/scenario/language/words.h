@@ -38,6 +38,9 @@ struct DurationRange {
 // The shortest text: "10 ms", "1.5 s", "0 ms".
 std::string durationText(Duration duration);
 std::string durationText(Time time);  // since the beginning of the run
+// Whether the text is one time in another notation, such as "1,5 sec". If so, parseDuration()'s
+// message gives the right form.
+bool isMisspeltTime(std::string_view text);
 // "150..300 ms", "1 ms..2 s", or "10 ms" if both ends are equal.
 std::string rangeText(const DurationRange& range);
 

@@ -4,6 +4,7 @@
 
 #include "scenario/language/words.h"
 #include "scenario/run/run.h"
+#include "trace/opening.h"
 
 namespace raft::scenario {
 namespace {
@@ -125,7 +126,8 @@ void Run::lookAtWatches() {
 }
 
 std::string Run::watchText(const Watching& watching) {
-  return (watching.never ? "at no time: " : "at all times: ") + watching.condition->text;
+  return std::string(watching.never ? trace::neverMark : trace::alwaysMark) +
+         watching.condition->text;
 }
 
 // Watches that end at `now` or before have held to their end.
