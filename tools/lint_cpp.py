@@ -1,9 +1,9 @@
-"""Runs every check of .clang-tidy on C++ files, in two passes, and remembers clean results.
+"""Runs every check of .clang-tidy on C++ files, and remembers clean results.
 
 The checks spend much of their time in the standard library and GoogleTest. So they read many files
 as one translation unit. The static analyzer begins at no function of an included header, so it
-reads each header alone. It runs in its shallow mode, which follows only small calls: the deep one
-takes about 20 s a file, more than CI has.
+also reads each header alone. It runs in its shallow mode, which follows only small calls: the deep
+one takes about 20 s a file, more than CI has.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ TIDY = "clang-tidy-19"
 MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
 # A result depends on these, besides the file and what it includes.
 SETTINGS = (".clang-tidy", "tools/lint_cpp.py", "tools/lint_exempt.txt")
-SYNTAX_CHECKS = "-clang-analyzer-*"  # clang-tidy appends this to the checks of .clang-tidy
+ALL_CHECKS = ""  # clang-tidy appends this to the checks of .clang-tidy
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=25000"]
 UNIT_PREFIX = "UnifiedSource"  # by this name, the analyzer looks into included sources
-FILES_OF_A_UNIT = 24  # more would take gigabytes of memory
+SOURCES_OF_A_UNIT = 24  # more would take gigabytes of memory
 
 Command = list[str]
 
@@ -66,11 +66,15 @@ def unit_of(path: str) -> str:
 
 
 def units(paths: list[str]) -> list[list[str]]:
-    together: dict[str, list[str]] = {}
+    """The largest first. Headers do not count: the sources beside them include them anyway."""
+    together: dict[str, list[list[str]]] = {}
     for path in paths:
-        together.setdefault(unit_of(path), []).append(path)
-    return [files[first:first + FILES_OF_A_UNIT] for files in together.values()
-            for first in range(0, len(files), FILES_OF_A_UNIT)]
+        batches = together.setdefault(unit_of(path), [[]])
+        if sum(each.endswith(".cpp") for each in batches[-1]) == SOURCES_OF_A_UNIT:
+            batches.append([])
+        batches[-1].append(path)
+    return sorted((unit for batches in together.values() for unit in batches),
+                  key=len, reverse=True)
 
 
 class Linter:
@@ -141,8 +145,7 @@ class Linter:
         """What each run of clang-tidy finds. The long runs begin first."""
         self.inputs = dict(zip(paths, pool.map(self.inputs_of, paths)))
         analyzer = analyzer_checks()
-        runs = [(unit, SYNTAX_CHECKS) for unit in units(self.unchecked(paths, SYNTAX_CHECKS))]
-        left = self.unchecked(paths, analyzer)
-        runs += [(unit, analyzer) for unit in units([p for p in left if not p.endswith(".h")])]
-        runs += [([path], analyzer) for path in left if path.endswith(".h")]
+        headers = [path for path in paths if path.endswith(".h")]
+        runs = [(unit, ALL_CHECKS) for unit in units(self.unchecked(paths, ALL_CHECKS))]
+        runs += [([path], analyzer) for path in self.unchecked(headers, analyzer)]
         return pool.map(lambda each: self.check(*each), runs)

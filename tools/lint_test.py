@@ -79,7 +79,8 @@ class Findings(unittest.TestCase):
         for name in ("src/new.cpp", "src/new.h", "src/new_test.cpp"):
             with self.subTest(name):
                 self.write(name, DIVISION + UNCHECKED_RESULT)
-                self.expect(1, f"(?s){name}:5:27: .*cert-err33-c.*{name}:2:21: .*DivideZero")
+                self.expect(1, f"(?s)^(?=.*{name}:5:27: [^\n]*cert-err33-c)"
+                               f"(?=.*{name}:2:21: [^\n]*DivideZero)")
                 (self.root / name).unlink()
 
     def test_two_files_may_define_one_name(self):
