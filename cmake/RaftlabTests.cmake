@@ -93,8 +93,13 @@ function(raftlab_floor_tests name)
     # Most of a test's compile time goes into headers, so eight are compiled as one. That is why
     # each has a namespace of its own name.
     set_target_properties(${name}_test PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
-    raftlab_test_code(${name}_test -O0)
-    target_precompile_headers(${name}_test REUSE_FROM raftlab_test_headers)
+    if(name MATCHES "^(linear|spec)$")
+      # These tests search in their own code. The precompiled headers fit -O0 alone.
+      raftlab_test_code(${name}_test -Og)
+    else()
+      raftlab_test_code(${name}_test -O0)
+      target_precompile_headers(${name}_test REUSE_FROM raftlab_test_headers)
+    endif()
     # By the text of the sources, so that the tests are known before they are built.
     gtest_add_tests(
       TARGET ${name}_test
