@@ -16,22 +16,24 @@ namespace {
 
 using trace::Fact;
 
-// What the bar of time marks; null: nothing.
-const char* markOf(const Fact& fact) {
-  if (fact.is<BecameCandidate>()) return "election";
-  if (fact.is<BecameLeader>()) return "leader";
-  if (fact.is<trace::Crashed>() || fact.is<trace::DiskLost>()) return "crash";
-  if (const auto* started = fact.as<trace::Started>(); started && started->again) return "restart";
-  if (fact.is<trace::Partitioned>()) return "cut";
+// What the bar of time marks.
+std::optional<RunData::Mark> markOf(const Fact& fact) {
+  using Mark = RunData::Mark;
+  if (fact.is<BecameCandidate>()) return Mark::Election;
+  if (fact.is<BecameLeader>()) return Mark::Leader;
+  if (fact.is<trace::Crashed>() || fact.is<trace::DiskLost>()) return Mark::Crash;
+  if (const auto* started = fact.as<trace::Started>(); started && started->again)
+    return Mark::Restart;
+  if (fact.is<trace::Partitioned>()) return Mark::Cut;
   if (const auto* link = fact.as<trace::LinkChanged>(); link && link->before.up != link->after.up) {
-    return link->after.up ? "heal" : "cut";
+    return link->after.up ? Mark::Heal : Mark::Cut;
   }
-  if (fact.is<trace::Healed>()) return "heal";
-  if (isFinding(fact)) return "violation";
+  if (fact.is<trace::Healed>()) return Mark::Heal;
+  if (isFinding(fact)) return Mark::Violation;
   if (const auto* expected = fact.as<trace::Expected>(); expected && !expected->holds) {
-    return "violation";
+    return Mark::Violation;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 // Kinds of facts that earn a note on a diagram, the most important first.
@@ -107,11 +109,10 @@ Recording::Recording(const scenario::Run& run, bool checks)
               .legend = false,
               .listener =
                   [this](const trace::Told& told) {
-                    sentences_.push_back({{"steps", told.steps}, {"text", told.text}});
-                    if (!told.explanations.empty()) {
-                      sentences_.back()["explanations"] = told.explanations;
-                    }
-                    if (told.alarm) sentences_.back()["alarm"] = true;
+                    data_.sentences.push_back({.steps = told.steps,
+                                               .text = told.text,
+                                               .explanations = told.explanations,
+                                               .alarm = told.alarm});
                   },
               .checks = checks},
              page_),
@@ -123,26 +124,26 @@ void Recording::told(const Fact& fact) {
   const bool isNew = fact.is<trace::Crashed>() || fact.is<trace::Started>();
   if (!isNew) noteMachines();
   const std::size_t place = count_++;
-  if (!facts_.empty()) facts_ += ",\n";
-  const std::size_t begin = facts_.size();
-  trace::appendJson(facts_, fact, names_);
-  for (const char byte : std::string_view(facts_).substr(begin)) {  // FNV-1a, of 64 bits
+  if (!data_.facts.empty()) data_.facts += ",\n";
+  const std::size_t begin = data_.facts.size();
+  trace::appendJson(data_.facts, fact, names_);
+  for (const char byte : std::string_view(data_.facts).substr(begin)) {  // FNV-1a, of 64 bits
     digest_ = (digest_ ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
   }
-  deeds_.push_back(trace::deed(fact, names_));
-  if (const char* mark = markOf(fact)) marks_.push_back({place, mark});
+  data_.deeds.push_back(trace::deed(fact, names_));
+  if (const auto mark = markOf(fact)) data_.marks.emplace_back(place, *mark);
   // Each entry's commit counts once, though every server tells of it.
   const auto* commit = fact.as<CommitAdvanced>();
   const bool isFirst = commit && committed_ < commit->after;
   if (isFirst) {
     committed_ = commit->after;
-    marks_.push_back({place, "commit"});
+    data_.marks.emplace_back(place, RunData::Mark::Commit);
   }
   const auto* started = fact.as<trace::Started>();
   const auto rank = std::ranges::find(noted, trace::kindName(fact)) - std::begin(noted);
   const bool isTold = checks_ || !trace::isCheck(fact);
   if (isTold && rank < std::ssize(noted) && (!commit || isFirst) && (!started || started->again)) {
-    notes_.push_back({place, rank});
+    data_.notes.push_back({place, static_cast<int>(rank)});
   }
   noteMessage(fact, place);
   for (ServerId id = 1; id.value < servers_.size(); id = id + 1) {
@@ -166,7 +167,7 @@ void Recording::noteState(ServerId server, std::size_t place) {
   }
   const Log& log = run_.world().server(server).log;
   if (Json entries = logPatch(known.log, log); !entries.empty()) patch["log"] = std::move(entries);
-  if (!patch.empty()) changes_.push_back({place, server, std::move(patch)});
+  if (!patch.empty()) data_.changes.push_back({place, server, std::move(patch)});
   known.state = std::move(state);
   known.log = log;
   known.deadline = run_.world().deadline(server);
@@ -216,7 +217,7 @@ void Recording::noteMachine(ServerId id, Known& known) {
   }
   known.applied = applied;
   known.values = store->values();
-  if (!patch.empty()) changes_.push_back({known.fact, id, {{"machine", std::move(patch)}}});
+  if (!patch.empty()) data_.changes.push_back({known.fact, id, {{"machine", std::move(patch)}}});
 }
 
 void Recording::noteNetwork(std::size_t place) {
@@ -229,7 +230,7 @@ void Recording::noteNetwork(std::size_t place) {
     }
   }
   Json patch = patchOf(servers_[0].state, down);
-  if (!patch.empty()) changes_.push_back({place, 0, {{"down", std::move(patch)}}});
+  if (!patch.empty()) data_.changes.push_back({place, 0, {{"down", std::move(patch)}}});
   servers_[0].state = std::move(down);
 }
 
@@ -238,11 +239,11 @@ void Recording::noteMessage(const Fact& fact, std::size_t place) {
   const auto on = [&](const Envelope& envelope) -> std::vector<Flight>& {
     return flying_[{envelope.from.value, envelope.to.value}];
   };
-  const auto land = [&](const Envelope& envelope, const char* fate) {
+  const auto land = [&](const Envelope& envelope, bool isLost) {
     std::vector<Flight>& all = on(envelope);
     const auto at = std::ranges::find(all, envelope, &Flight::envelope);
     if (at == all.end()) return;  // handed in by the run's author
-    flights_.push_back({at->sent, place, fate});
+    data_.flights.push_back({at->sent, place, isLost});
     all.erase(at);
   };
   if (const auto* sent = fact.as<trace::MessageSent>()) {
@@ -250,9 +251,9 @@ void Recording::noteMessage(const Fact& fact, std::size_t place) {
   } else if (const auto* copied = fact.as<trace::MessageDuplicated>()) {
     on(copied->envelope).push_back({place, copied->envelope});
   } else if (const auto* delivered = fact.as<trace::MessageDelivered>()) {
-    land(delivered->envelope, "arrives");
+    land(delivered->envelope, /*isLost=*/false);
   } else if (const auto* lost = fact.as<trace::MessageLost>()) {
-    land(lost->envelope, "lost");
+    land(lost->envelope, /*isLost=*/true);
   }
 }
 
@@ -260,10 +261,10 @@ void Recording::advanced() {
   noteMachines();
   for (; stepsDone_ < run_.stepsDone(); ++stepsDone_) {
     const scenario::Step& step = run_.scenario().steps[stepsDone_];
-    steps_.push_back({count_ == 0 ? 0 : count_ - 1, step.at.line});
+    data_.steps.push_back({count_ == 0 ? 0 : count_ - 1, step.at.line});
   }
-  if (changes_.size() != answeredAt_) noteAnswers();
-  answeredAt_ = changes_.size();
+  if (data_.changes.size() != answeredAt_) noteAnswers();
+  answeredAt_ = data_.changes.size();
 }
 
 // The questions that make sense now, each with its answer. They hold until the next ones.
@@ -299,15 +300,15 @@ void Recording::noteAnswers() {
         explain::whyRole(view, id));
   }
   if (answered_ == all) return;
-  answers_.push_back({count_ == 0 ? 0 : count_ - 1, all});
+  data_.answers.push_back({count_ == 0 ? 0 : count_ - 1, all});
   answered_ = std::move(all);
 }
 
 // Its place among the texts: most answers are given again and again.
 std::size_t Recording::textOf(const Json& text) {
-  const std::string key = text.dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string key = compactJson(text);
   const auto [at, isNew] = places_.try_emplace(key, places_.size());
-  if (isNew) texts_.push_back(text);
+  if (isNew) data_.texts.push_back(text);
   return at->second;
 }
 
@@ -315,57 +316,33 @@ std::string Recording::finish(std::string_view path, std::string_view text) {
   advanced();
   story_.finish();
   for (const auto& [link, all] : flying_) {
-    for (const Flight& flight : all) flights_.push_back({flight.sent, nullptr, "underWay"});
+    for (const Flight& flight : all) data_.flights.push_back({.sent = flight.sent});
   }
   return part(path, text);
 }
 
-Json Recording::takeChanges() {
-  std::ranges::stable_sort(changes_, {}, &Change::fact);
-  Json changes = Json::array();
-  for (Change& change : changes_) {
-    changes.push_back({change.fact, change.server.value, std::move(change.patch)});
-  }
-  changes_.clear();
-  answeredAt_ = 0;
-  return changes;
-}
-
 std::string Recording::part(std::string_view path, std::string_view text) {
-  const auto take = [](Json& list) { return std::exchange(list, Json::array()); };
   const scenario::Result result = run_.result();
   const scenario::Scenario& scenario = run_.scenario();
-  Json servers = Json::array();
-  Json timeouts = Json::array();
+  RunData data = std::exchange(data_, {});
+  answeredAt_ = 0;
+  std::ranges::stable_sort(data.changes, {}, &RunData::Change::place);
+  data.title = scenario.title.empty() ? std::string(path) : scenario.title;
+  data.about = scenario.about;
+  data.path = path;
+  data.seed = result.seed;
+  data.end = result.end;
+  data.digest = std::to_string(digest_);
   for (ServerId id = 1; id.value < servers_.size(); id = id + 1) {
     const Settings& settings = run_.world().server(id).settings;
-    servers.push_back(names_.of(id));
-    timeouts.push_back({settings.electionTimeoutMin.count(), settings.electionTimeoutMax.count()});
+    data.servers.push_back(names_.of(id));
+    data.electionTimeouts.emplace_back(settings.electionTimeoutMin, settings.electionTimeoutMax);
   }
-  Json out = {{"title", scenario.title.empty() ? std::string(path) : scenario.title},
-              {"about", scenario.about},
-              {"path", path},
-              {"seed", trace::text(result.seed)},  // JavaScript's numbers have 53 bits
-              {"end", result.end.count()},
-              {"digest", std::to_string(digest_)},
-              {"servers", servers},
-              {"electionTimeouts", timeouts},
-              {"scenario", text},
-              {"properties", properties()},
-              {"deeds", take(deeds_)},
-              {"sentences", take(sentences_)},
-              {"marks", take(marks_)},
-              {"notes", take(notes_)},
-              {"changes", takeChanges()},
-              {"flights", take(flights_)},
-              {"steps", take(steps_)},
-              {"failures", all(result.failures)},
-              {"texts", take(texts_)},
-              {"answers", take(answers_)}};
-  if (scenario.task) out["task"] = taskOf(*scenario.task, result);
-  std::string json = out.dump(-1, ' ', false, Json::error_handler_t::replace);
-  json.pop_back();
-  return json + ",\"facts\":[" + std::exchange(facts_, "") + "]}";
+  data.scenario = text;
+  data.properties = properties();
+  data.failures = all(result.failures);
+  if (scenario.task) data.task = taskOf(*scenario.task, result);
+  return runJson(std::move(data));
 }
 
 }  // namespace raft::page

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "page/run_data.h"
 #include "page/server_state.h"
 #include "scenario/run/run.h"
 #include "trace/fact.h"
@@ -41,11 +42,6 @@ class Recording : public trace::FactSink {
   std::size_t facts() const { return count_; }
 
  private:
-  struct Change {
-    std::size_t fact;
-    ServerId server;  // 0: the network
-    Json patch;
-  };
   struct Known {  // the state of a server on the page
     Json state = Json::object();
     Log log = {};
@@ -67,7 +63,6 @@ class Recording : public trace::FactSink {
   void noteMessage(const trace::Fact& fact, std::size_t place);
   void noteAnswers();
   std::size_t textOf(const Json& text);
-  Json takeChanges();
 
   const scenario::Run& run_;
   trace::Names names_;
@@ -77,22 +72,13 @@ class Recording : public trace::FactSink {
   std::vector<Known> servers_;  // [0]: the network
 
   std::size_t count_ = 0;
-  std::string facts_;
-  std::uint64_t digest_ = 0xcbf29ce484222325;  // of all that facts_ has held
-  Json deeds_ = Json::array();
-  Json sentences_ = Json::array();
-  Json marks_ = Json::array();
-  Json notes_ = Json::array();
+  RunData data_;                               // since the last part
+  std::uint64_t digest_ = 0xcbf29ce484222325;  // of the facts of all parts
   Index committed_ = 0;
-  std::vector<Change> changes_;
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<Flight>> flying_;  // by link
-  Json flights_ = Json::array();
-  Json steps_ = Json::array();
   std::size_t stepsDone_ = 0;
-  Json answers_ = Json::array();
-  Json answered_ = nullptr;     // the latest answer
-  std::size_t answeredAt_ = 0;  // the number of changes then
-  Json texts_ = Json::array();
+  Json answered_ = nullptr;                    // the latest answer
+  std::size_t answeredAt_ = 0;                 // the number of changes then
   std::map<std::string, std::size_t> places_;  // of the texts of all parts
 };
 

@@ -23,34 +23,34 @@ constexpr std::size_t eventsOfFinding = 10;
 
 struct Look {
   Kind kind;
-  const char* name;  // of the fact
-  const char* mark;  // on the bar of time; null: none
+  const char* name;                        // of the fact
+  std::optional<RunData::Mark> mark = {};  // on the bar of time
 };
 constexpr auto looks = std::to_array<Look>({
-    {Kind::Network, "networkChanged", nullptr},
-    {Kind::Crashed, "crashed", "crash"},
-    {Kind::Restarted, "started", "restart"},
-    {Kind::Stopped, "paused", "crash"},
-    {Kind::Resumed, "resumed", "restart"},
-    {Kind::BecameLeader, "becameLeader", "leader"},
-    {Kind::Truncated, "entriesTruncated", nullptr},
-    {Kind::Replied, "replied", nullptr},
-    {Kind::Applied, "applied", nullptr},
-    {Kind::Committed, "commitAdvanced", nullptr},
-    {Kind::Appended, "entriesAppended", nullptr},
-    {Kind::BecameCandidate, "becameCandidate", "election"},
-    {Kind::Voted, "voteChanged", nullptr},
-    {Kind::BecameFollower, "becameFollower", nullptr},
-    {Kind::TermChanged, "termChanged", nullptr},
-    {Kind::Command, "commandOffered", nullptr},
-    {Kind::Stored, "stored", nullptr},
-    {Kind::Sent, "messageSent", nullptr},
-    {Kind::Lost, "messageLost", nullptr},
-    {Kind::Copied, "messageDuplicated", nullptr},
-    {Kind::Started, "started", nullptr},
-    {Kind::Received, "messageDelivered", nullptr},
-    {Kind::Woken, "woken", nullptr},
-    {Kind::Printed, "printed", nullptr},
+    {Kind::Network, "networkChanged"},
+    {Kind::Crashed, "crashed", RunData::Mark::Crash},
+    {Kind::Restarted, "started", RunData::Mark::Restart},
+    {Kind::Stopped, "paused", RunData::Mark::Crash},
+    {Kind::Resumed, "resumed", RunData::Mark::Restart},
+    {Kind::BecameLeader, "becameLeader", RunData::Mark::Leader},
+    {Kind::Truncated, "entriesTruncated"},
+    {Kind::Replied, "replied"},
+    {Kind::Applied, "applied"},
+    {Kind::Committed, "commitAdvanced"},
+    {Kind::Appended, "entriesAppended"},
+    {Kind::BecameCandidate, "becameCandidate", RunData::Mark::Election},
+    {Kind::Voted, "voteChanged"},
+    {Kind::BecameFollower, "becameFollower"},
+    {Kind::TermChanged, "termChanged"},
+    {Kind::Command, "commandOffered"},
+    {Kind::Stored, "stored"},
+    {Kind::Sent, "messageSent"},
+    {Kind::Lost, "messageLost"},
+    {Kind::Copied, "messageDuplicated"},
+    {Kind::Started, "started"},
+    {Kind::Received, "messageDelivered"},
+    {Kind::Woken, "woken"},
+    {Kind::Printed, "printed"},
 });
 
 void addRpc(Json& out, const Rpc& rpc) {
@@ -90,7 +90,7 @@ class RunWriter {
   explicit RunWriter(const Record& record)
       : record_(record), narration_(narrate(record)), servers_(record) {}
 
-  Json write(std::string_view title, std::string_view scenario) && {
+  RunData write(std::string_view title, std::string_view scenario) && {
     const std::size_t first = firstShown();
     std::size_t event = 0;
     for (std::size_t i = 0; i < narration_.passages.size(); ++i) {
@@ -100,12 +100,12 @@ class RunWriter {
       for (; event <= passage.event; ++event) servers_.take(record_.events[event]);
       if (i >= first && isShown(passage)) add(passage, i);
     }
-    if (facts_.empty()) begin({}, false);
+    if (data_.deeds.empty()) begin({}, false);
     if (record_.finding) addFinding(*record_.finding);
     for (const auto& [message, places] : flying_) {
-      for (const std::size_t sent : places) flights_.push_back({sent, nullptr, "underWay"});
+      for (const std::size_t sent : places) data_.flights.push_back({.sent = sent});
     }
-    return whole(title, scenario);
+    return finish(title, scenario);
   }
 
  private:
@@ -139,30 +139,33 @@ class RunWriter {
     return first;
   }
 
+  std::size_t factCount() const { return data_.deeds.size(); }
+
   // Returns its place.
   std::size_t addFact(Json fact, std::string deed) {
     fact.update({{"time", time_.count()}, {"step", step_}});
-    facts_.push_back(std::move(fact));
-    deeds_.push_back(std::move(deed));
-    return facts_.size() - 1;
+    if (!data_.facts.empty()) data_.facts += ',';
+    data_.facts += page::compactJson(fact);
+    data_.deeds.push_back(std::move(deed));
+    return factCount() - 1;
   }
 
-  void addSentence(const std::string& sentence, const std::vector<std::string>& more = {}) {
-    sentences_.push_back({{"steps", Json::array({step_})}, {"text", sentence}});
-    if (!more.empty()) sentences_.back()["printed"] = more;
+  void addSentence(std::string sentence, std::vector<std::string> printed = {}) {
+    data_.sentences.push_back(
+        {.steps = {step_}, .text = std::move(sentence), .printed = std::move(printed)});
   }
 
   void begin(Time time, bool isLate) {
     time_ = time;
     const std::string words = isLate ? "The run is long: the page shows its end" : "The run begins";
-    servers_.addChanges(addFact({{"kind", "said"}}, words), changes_);
+    servers_.addChanges(addFact({{"kind", "said"}}, words), data_.changes);
     addSentence(words + ".");
   }
 
   void add(const Passage& passage, std::size_t number) {
     ++step_;
     time_ = std::max(time_, passage.time);
-    const std::size_t first = facts_.size();
+    const std::size_t first = factCount();
     const std::string subject = passage.server == 0 ? "" : nameOf(passage.server) + " ";
     std::vector<std::string> printed;
     for (const Act& act : passage.acts) {
@@ -173,12 +176,12 @@ class RunWriter {
       if (isShown(act) || !passage.routine) add(act, passage, subject + act.words);
     }
     const bool wasCut = servers_.isCut();
-    servers_.addChanges(first, changes_);
+    servers_.addChanges(first, data_.changes);
     if (passage.kind == Kind::Network && (wasCut || servers_.isCut())) {
-      marks_.push_back({first, servers_.isCut() ? "cut" : "heal"});
+      data_.marks.emplace_back(first, servers_.isCut() ? RunData::Mark::Cut : RunData::Mark::Heal);
     }
     if (!passage.routine || !printed.empty()) addSentence(passage.sentence, printed);
-    lastPlaces_[number] = facts_.size() - 1;
+    lastPlaces_[number] = factCount() - 1;
   }
 
   void add(const Act& act, const Passage& passage, std::string deed) {
@@ -190,16 +193,16 @@ class RunWriter {
     const auto* lost = std::get_if<MessageLost>(&record_.events[passage.event].what);
     if (lost && lost->why == trace::Lost::ReceiverDown) fact["why"] = "receiverDown";
     const std::size_t place = addFact(std::move(fact), std::move(deed));
-    if (look.mark) marks_.push_back({place, look.mark});
+    if (look.mark) data_.marks.emplace_back(place, *look.mark);
     if (act.kind > Kind::Network && act.kind <= Kind::Command) {
-      notes_.push_back({place, static_cast<int>(act.kind)});
+      data_.notes.push_back({place, static_cast<int>(act.kind)});
     }
     if (!act.message) return;
     std::deque<std::size_t>& flying = flying_[*act.message];
     if (act.kind == Kind::Sent || act.kind == Kind::Copied) {
       flying.push_back(place);
     } else if (!flying.empty()) {
-      flights_.push_back({flying.front(), place, act.kind == Kind::Lost ? "lost" : "arrives"});
+      data_.flights.push_back({flying.front(), place, act.kind == Kind::Lost});
       flying.pop_front();
     }
     if (flying.empty()) flying_.erase(*act.message);
@@ -231,38 +234,22 @@ class RunWriter {
     }
     time_ = std::max(time_, wholeMilliseconds(finding.time));
     // As a part of the step that broke the rule, it shows what that step has changed.
-    if (!narration_.culprit || lastPlaces_[*narration_.culprit] + 1 < facts_.size()) ++step_;
-    marks_.push_back({addFact(std::move(fact), headingOf(finding)), "violation"});
+    if (!narration_.culprit || lastPlaces_[*narration_.culprit] + 1 < factCount()) ++step_;
+    const std::size_t place = addFact(std::move(fact), headingOf(finding));
+    data_.marks.emplace_back(place, RunData::Mark::Violation);
   }
 
-  Json whole(std::string_view title, std::string_view scenario) {
-    Json names = Json::array();
-    Json timeouts = Json::array();
+  RunData finish(std::string_view title, std::string_view scenario) {
+    data_.title = data_.path = title;
+    data_.seed = record_.seed;
+    data_.end = std::max({time_, wholeMilliseconds(record_.end), Time(1000)});
     for (ServerId server : ServerSet::firstServers(record_.servers)) {
-      names.push_back(nameOf(server));
-      timeouts.push_back({record_.timeout.count() / 2, record_.timeout.count()});
+      data_.servers.push_back(nameOf(server));
+      data_.electionTimeouts.emplace_back(record_.timeout / 2, record_.timeout);
     }
-    Json run = {{"title", title},
-                {"about", ""},
-                {"path", title},
-                {"seed", std::to_string(record_.seed)},
-                {"end", std::max({time_, wholeMilliseconds(record_.end), Time(1000)}).count()},
-                {"digest", ""},
-                {"servers", names},
-                {"electionTimeouts", timeouts},
-                {"scenario", scenario},
-                {"foreign", servers_.description()}};
-    for (const char* list : {"properties", "steps", "failures", "texts", "answers"}) {
-      run[list] = Json::array();
-    }
-    run["facts"] = std::move(facts_);
-    run["deeds"] = std::move(deeds_);
-    run["sentences"] = std::move(sentences_);
-    run["marks"] = std::move(marks_);
-    run["notes"] = std::move(notes_);
-    run["changes"] = std::move(changes_);
-    run["flights"] = std::move(flights_);
-    return run;
+    data_.scenario = scenario;
+    data_.foreign = servers_.description();
+    return std::move(data_);
   }
 
   const Record& record_;
@@ -270,13 +257,7 @@ class RunWriter {
   PageServers servers_;
   Time time_ = {};
   std::uint64_t step_ = 1;
-  Json facts_ = Json::array();
-  Json deeds_ = Json::array();
-  Json sentences_ = Json::array();
-  Json marks_ = Json::array();
-  Json notes_ = Json::array();
-  Json changes_ = Json::array();
-  Json flights_ = Json::array();
+  RunData data_;
   std::map<std::uint64_t, std::deque<std::size_t>> flying_;  // by message: where it and copies left
   std::map<std::size_t, std::size_t> lastPlaces_;            // by passage
 };
@@ -288,8 +269,7 @@ class RunWriter {
 namespace raft::grade {
 
 std::string pageOf(const Record& record, std::string_view title, std::string_view scenario) {
-  const page::Json run = story::RunWriter(record).write(title, scenario);
-  return page::htmlOf(title, {run.dump(-1, ' ', false, page::Json::error_handler_t::replace)});
+  return page::htmlOf(title, {page::runJson(story::RunWriter(record).write(title, scenario))});
 }
 
 }  // namespace raft::grade

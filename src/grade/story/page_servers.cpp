@@ -69,9 +69,8 @@ void PageServers::take(const Step& step) {
   Server& server = servers_[step.server.value - 1];
   server.running = "up";
   server.state = step.counted || !step.answer.done ? step.before : step.after;
-  const std::vector<Line>& lines = step.answer.lines;
-  for (std::size_t i = 0; i < std::min(lines.size(), step.counted.value_or(lines.size())); ++i) {
-    if (const auto* applied = std::get_if<AppliedLine>(&lines[i])) {
+  for (const Line& line : step.countedLines()) {
+    if (const auto* applied = std::get_if<AppliedLine>(&line)) {
       server.applied[applied->index] = excerpt(applied->command, 40);
     }
   }
@@ -90,16 +89,16 @@ void PageServers::take(const NetworkChange& change) {
   }
 }
 
-void PageServers::addChanges(std::size_t place, Json& changes) {
-  for (std::size_t i = 0; i < servers_.size(); ++i) {
-    Server& server = servers_[i];
+void PageServers::addChanges(std::size_t place, std::vector<RunData::Change>& changes) {
+  for (const ServerId id : ServerSet::firstServers(record_.servers)) {
+    Server& server = servers_[id.value - 1];
     if (std::exchange(server.forgot, false)) {
       Json gone = {{"machine", nullptr}};
       if (std::exchange(server.shownColumns, 0) > 0) gone["log"] = nullptr;
-      changes.push_back({place, i + 1, std::move(gone)});
+      changes.push_back({place, id, std::move(gone)});
     }
     Json patch = patchOf(server);
-    if (!patch.empty()) changes.push_back({place, i + 1, std::move(patch)});
+    if (!patch.empty()) changes.push_back({place, id, std::move(patch)});
   }
   if (!std::exchange(networkChanged_, false)) return;
   Json down = linksDown();
@@ -163,11 +162,11 @@ std::size_t PageServers::entriesChangedBy(const Step& step) const {
          step.answer.lines.size() - step.sent.size() + (fillsGaps ? indexes_.size() : 0);
 }
 
-Json PageServers::description() const {
-  Json out = {{"told", told_}};
+RunData::Foreign PageServers::description() const {
+  RunData::Foreign out = {.told = {told_.begin(), told_.end()}};
   if (told_.contains("log")) return out;
-  out["indexes"] = Json::array();
-  for (const std::int64_t index : indexes_) out["indexes"].push_back(std::to_string(index));
+  std::vector<std::string>& indexes = out.indexes.emplace();
+  for (const std::int64_t index : indexes_) indexes.push_back(std::to_string(index));
   return out;
 }
 

@@ -9,11 +9,12 @@
 #include <vector>
 
 #include "grade/record.h"
-#include "page/server_state.h"
+#include "page/run_data.h"
 
 namespace raft::grade::story {
 
 using page::Json;
+using page::RunData;
 
 // Follows a run event by event. For a program that tells no log, the table of logs shows the
 // applied commands, with a column for each index at which a server has applied one.
@@ -23,14 +24,14 @@ class PageServers {
 
   void take(const Event& event);
   // Appends what has changed since the last call to the `changes` of a run.
-  void addChanges(std::size_t place, Json& changes);
+  void addChanges(std::size_t place, std::vector<RunData::Change>& changes);
   // Whether a link was down at the last addChanges().
   bool isCut() const { return !shownDown_.empty(); }
 
   // About so many entries the step adds to the changes.
   std::size_t entriesChangedBy(const Step& step) const;
   // The value of `foreign` in a run.
-  Json description() const;
+  RunData::Foreign description() const;
 
  private:
   struct Server {

@@ -1,4 +1,4 @@
-// The data of a run in a page, as src/page/recording.h and src/grade/story/page.cpp write it.
+// The data of a run in a page, as src/page/run_data.h defines it.
 // Times are microseconds of virtual time. A place is an index into `facts`.
 
 /** A fact, as docs/trace.schema.json describes it. */

@@ -1,0 +1,97 @@
+#include "page/run_data.h"
+
+namespace raft::page {
+namespace {
+
+const char* markName(RunData::Mark mark) {
+  switch (mark) {
+    case RunData::Mark::Election: return "election";
+    case RunData::Mark::Leader: return "leader";
+    case RunData::Mark::Commit: return "commit";
+    case RunData::Mark::Cut: return "cut";
+    case RunData::Mark::Heal: return "heal";
+    case RunData::Mark::Crash: return "crash";
+    case RunData::Mark::Restart: return "restart";
+    case RunData::Mark::Violation: break;
+  }
+  return "violation";
+}
+
+Json itemJson(std::string text) { return Json(std::move(text)); }
+
+Json itemJson(std::pair<Duration, Duration> range) {
+  return {range.first.count(), range.second.count()};
+}
+
+Json itemJson(RunData::Sentence sentence) {
+  Json out = {{"steps", sentence.steps}, {"text", std::move(sentence.text)}};
+  if (!sentence.explanations.empty()) out["explanations"] = sentence.explanations;
+  if (!sentence.printed.empty()) out["printed"] = sentence.printed;
+  if (sentence.alarm) out["alarm"] = true;
+  return out;
+}
+
+Json itemJson(std::pair<std::size_t, RunData::Mark> mark) {
+  return {mark.first, markName(mark.second)};
+}
+
+Json itemJson(RunData::Note note) { return {note.place, note.rank}; }
+
+Json itemJson(RunData::Change change) {
+  return {change.place, change.server.value, std::move(change.patch)};
+}
+
+Json itemJson(RunData::Flight flight) {
+  if (!flight.end) return {flight.sent, nullptr, "underWay"};
+  return {flight.sent, *flight.end, flight.isLost ? "lost" : "arrives"};
+}
+
+template <class Item>
+Json listJson(std::vector<Item> items) {
+  Json list = Json::array();
+  for (Item& item : items) list.push_back(itemJson(std::move(item)));
+  return list;
+}
+
+Json foreignJson(const RunData::Foreign& foreign) {
+  Json out = {{"told", foreign.told}};
+  if (foreign.indexes) out["indexes"] = *foreign.indexes;
+  return out;
+}
+
+}  // namespace
+
+std::string compactJson(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string runJson(RunData run) {
+  Json out = {{"title", run.title},
+              {"about", run.about},
+              {"path", run.path},
+              {"seed", std::to_string(run.seed)},  // JavaScript's numbers have 53 bits
+              {"end", run.end.count()},
+              {"digest", run.digest},
+              {"servers", run.servers},
+              {"electionTimeouts", listJson(std::move(run.electionTimeouts))},
+              {"scenario", run.scenario},
+              {"properties", std::move(run.properties)},
+              {"deeds", listJson(std::move(run.deeds))},
+              {"sentences", listJson(std::move(run.sentences))},
+              {"marks", listJson(std::move(run.marks))},
+              {"notes", listJson(std::move(run.notes))},
+              {"changes", listJson(std::move(run.changes))},
+              {"flights", listJson(std::move(run.flights))},
+              {"steps", std::move(run.steps)},
+              {"failures", std::move(run.failures)},
+              {"texts", std::move(run.texts)},
+              {"answers", std::move(run.answers)}};
+  if (!run.task.is_null()) out["task"] = std::move(run.task);
+  if (run.foreign) out["foreign"] = foreignJson(*run.foreign);
+  std::string json = compactJson(out);
+  json.pop_back();  // the closing brace
+  json.append(",\"facts\":[").append(run.facts).append("]}");
+  return json;
+}
+
+}  // namespace raft::page
