@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view gradersMark = "# Written by raftlab grade.\n";
+constexpr std::string_view failureFileHeader = "# Written by raftlab grade.\n";
 
 // Also true for a link that leads nowhere.
 bool isTaken(const fs::path& path) {
@@ -98,15 +98,15 @@ bool outputsAreFree(const Options& options) {
          outputIsFree(options.junit, "--junit: ", options);
 }
 
-std::string keepFailure(std::string text, std::string_view ending, const Options& options) {
-  text.insert(0, gradersMark);
+std::string writeFailureFile(std::string text, std::string_view ending, const Options& options) {
+  text.insert(0, failureFileHeader);
   for (std::uint64_t number = 1;; ++number) {
     const std::string name = number == 1 ? fmt::format("failure{}", ending)
                                          : fmt::format("failure-{}{}", number, ending);
     if (isSameFile(name, options.html) || isSameFile(name, options.junit)) continue;
     std::error_code error;
     // A link leads to a file that somebody has put aside.
-    const bool isOurs = !fs::is_symlink(name, error) && fileBeginsWith(name, gradersMark);
+    const bool isOurs = !fs::is_symlink(name, error) && fileBeginsWith(name, failureFileHeader);
     if (isOurs || !isTaken(name)) return writeFile(name, text) ? name : "";
   }
 }

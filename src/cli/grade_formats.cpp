@@ -37,8 +37,9 @@ Json testAsJson(const grade::TestResult& test) {
 }
 
 Json findingAsJson(const grade::Finding& finding) {
-  return {
-      {"sentence", finding.sentence}, {"advice", finding.advice}, {"lastWords", finding.lastWords}};
+  return {{"sentence", finding.sentence},
+          {"advice", finding.advice},
+          {"lastWords", finding.stderrTail}};
 }
 
 Json failureAsJson(const grade::Failure& failure, const Graded& graded) {
@@ -49,7 +50,7 @@ Json failureAsJson(const grade::Failure& failure, const Graded& graded) {
               {"section", finding.section}};
   out.update(findingAsJson(finding));
   out["events"] = Json::array();
-  for (const grade::Told& event : graded.events) {
+  for (const grade::StoryLine& event : graded.events) {
     const std::chrono::duration<double, std::milli> time = event.time - Time{};
     out["events"].push_back({{"time", time.count()}, {"sentence", event.sentence}});
   }

@@ -118,11 +118,12 @@ std::string challengeText(const grade::Report& report, const Options& options) {
   return boldParagraph(out, options);
 }
 
-std::string eventsText(const std::vector<grade::Told>& events, const Options& options) {
+std::string eventsText(const std::vector<grade::StoryLine>& events, const Options& options) {
   std::size_t times = 0;
-  for (const grade::Told& each : events) times = std::max(times, trace::text(each.time).size());
+  for (const grade::StoryLine& each : events)
+    times = std::max(times, trace::text(each.time).size());
   std::string out;
-  for (const grade::Told& each : events) {
+  for (const grade::StoryLine& each : events) {
     out += hanging(fmt::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
                    each.sentence, options);
   }
@@ -147,8 +148,8 @@ std::string findingText(const grade::Finding& finding, const Options& options) {
   if (!finding.section.empty()) {
     out += paragraph(fmt::format("Rule: {} ({})", finding.rule, finding.section), options);
   }
-  if (!finding.lastWords.empty()) out += "\nIts last lines of standard error:\n";
-  for (const std::string& line : finding.lastWords) out += "  " + oneLine(line, options) + "\n";
+  if (!finding.stderrTail.empty()) out += "\nIts last lines of standard error:\n";
+  for (const std::string& line : finding.stderrTail) out += "  " + oneLine(line, options) + "\n";
   return out;
 }
 

@@ -11,7 +11,7 @@
 namespace raft::cli {
 namespace {
 
-constexpr std::size_t eventsOfAFailure = 10;
+constexpr std::size_t eventsPerFailure = 10;
 
 grade::Options graderOptions(const Options& options, Progress& progress) {
   const Seeds seeds = seedsToGrade(options);
@@ -61,15 +61,15 @@ std::string commandWith(std::vector<std::string> words, const Options& options) 
 
 // Adds what belongs to the report's failure, and writes its file.
 void explainFailure(const grade::Failure& failure, Graded& graded, const Options& options) {
-  graded.events = grade::lastEvents(failure.record, eventsOfAFailure);
+  graded.events = grade::lastEvents(failure.record, eventsPerFailure);
   if (!options.replay.empty()) {
     graded.file = options.replay;
     graded.repeat = commandWith({"--replay", graded.file, "--html", "failure.html"}, options);
     return;
   }
   const bool repeats = !failure.scenario.empty();
-  graded.file = repeats ? keepFailure(failure.scenario, ".yaml", options)
-                        : keepFailure(grade::transcriptOf(failure.record), ".txt", options);
+  graded.file = repeats ? writeFailureFile(failure.scenario, ".yaml", options)
+                        : writeFailureFile(grade::transcriptOf(failure.record), ".txt", options);
   if (graded.file.empty()) {
     graded.report.notes.emplace_back("The failure cannot be written into the current folder.");
   }

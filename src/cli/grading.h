@@ -1,4 +1,4 @@
-// The parts of `raftlab grade`: what it has found, and the forms in which it tells that.
+// The parts of `raftlab grade`: its result, and the formats in which it is written.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -14,14 +14,14 @@ namespace raft::cli {
 struct Graded {
   grade::Report report = {};
   // The next three belong to the report's failure, and are empty without one.
-  std::vector<grade::Told> events = {};
+  std::vector<grade::StoryLine> events = {};
   std::string file = {};    // its scenario or its transcript; empty if none could be written
   std::string repeat = {};  // a command for a shell
 };
 
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
 
-// Skipped tests do not spoil a pass, but a pass needs a test that has run.
+// Skipped tests do not prevent a pass, but at least one test must have passed.
 Grade gradeOf(const grade::Report& report);
 // The seeds of each test.
 Seeds seedsToGrade(const Options& options);
@@ -34,7 +34,7 @@ int writeSkeleton(const Options& options);
 bool outputsAreFree(const Options& options);
 // Writes "failure" + `ending` into the current folder, or "failure-2" and so on if that file is not
 // the grader's. Returns the name, or prints the reason and returns an empty one.
-std::string keepFailure(std::string text, std::string_view ending, const Options& options);
+std::string writeFailureFile(std::string text, std::string_view ending, const Options& options);
 
 // grade_report.cpp
 
@@ -42,7 +42,7 @@ std::string keepFailure(std::string text, std::string_view ending, const Options
 std::string_view outcomeWord(grade::Outcome outcome);
 // The whole report for a terminal. Requires a program that has started.
 std::string reportText(const Graded& graded, const Options& options);
-// What the program did, the advice, the rule and the program's last words, as lines.
+// What the program did, the advice, the rule and the end of the program's standard error, as lines.
 std::string findingText(const grade::Finding& finding, const Options& options);
 // The same for the report's failure, with its last events and its command.
 std::string failureText(const grade::Failure& failure, const Graded& graded,

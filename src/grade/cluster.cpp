@@ -3,16 +3,14 @@
 #include <algorithm>
 #include <cmath>
 
+#include "grade/limits.h"
 #include "grade/words.h"
 
 namespace raft::grade {
 namespace {
 
 constexpr std::int64_t tickMilliseconds = 10;
-constexpr std::uint64_t mostMessagesInATimeout = 50'000;
-constexpr std::uint64_t mostBytesOfARun = 500'000'000;
-constexpr std::uint64_t bytesOfAJudgedEntry = 160;
-constexpr std::uint64_t mostPrintedBytes = 100'000'000;  // the story gets no more
+constexpr std::uint64_t judgeBytesPerEntry = 160;  // the memory that the judge needs for it
 
 std::int64_t millisecondsOf(Time time) { return time.count() / 1000; }
 Time atMillisecond(std::int64_t count) { return std::chrono::milliseconds(count); }
@@ -21,17 +19,17 @@ std::uint64_t idIn(const Envelope& envelope) {
   return std::get<InstallSnapshot::Request>(envelope.message).offset;
 }
 
-State mergedState(State state, const State& told) {
-  if (told.role) state.role = told.role;
-  if (told.term) state.term = told.term;
-  if (told.votedFor) state.votedFor = told.votedFor;
-  if (told.log && (!state.log || *state.log != *told.log)) state.log = told.log;
-  if (told.committed) state.committed = told.committed;
+ReportedState mergedState(ReportedState state, const ReportedState& reported) {
+  if (reported.role) state.role = reported.role;
+  if (reported.term) state.term = reported.term;
+  if (reported.votedFor) state.votedFor = reported.votedFor;
+  if (reported.log && (!state.log || *state.log != *reported.log)) state.log = reported.log;
+  if (reported.committed) state.committed = reported.committed;
   return state;
 }
 
-// As much as a scenario needs to say `crash: leader`.
-void mirrorState(const State& state, Server& mirror) {
+// Copies role and term, which a scenario needs to resolve `crash: leader`.
+void mirrorState(const ReportedState& state, Server& mirror) {
   mirror.currentTerm = state.term.value_or(0);
   if (state.role == roleOf(mirror)) return;
   mirror.role = state.role == RoleName::Leader      ? Role(Leader())
@@ -51,8 +49,8 @@ Record emptyRecord(const Script& script, const Traits& traits) {
 Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
     : program_(program),
       traits_(traits),
-      seeds_(streamOf(script, Script::Chance::Starts)),
-      phase_(static_cast<std::int64_t>(seeds_.below(5))),
+      seeds_(streamOf(script, Script::RandomStream::Starts)),
+      tickPhase_(static_cast<std::int64_t>(seeds_.below(5))),
       nodes_(script.scenario.world.servers),
       record_(emptyRecord(script, traits)),
       judge_(record_, script.challenge) {}
@@ -61,7 +59,8 @@ Cluster::~Cluster() {
   for (Node& each : nodes_) release(each);
 }
 
-// The simulator's messages are Raft's own. One of them has room for the id of a foreign one.
+// The simulator carries only our own RPCs, so the id of the message travels as the offset of an
+// InstallSnapshot.
 Envelope Cluster::envelopeOf(const Message& message) {
   InstallSnapshot::Request carrier = {};
   carrier.offset = message.id;
@@ -70,15 +69,15 @@ Envelope Cluster::envelopeOf(const Message& message) {
 
 void Cluster::start(Time now, Server& mirror, Effects& out) {
   if (isOver()) return;
-  Node& its = node(mirror.id);
+  Node& current = node(mirror.id);
   std::uint32_t seed = 0;
-  while (seed == 0 || std::ranges::count(drawn_, seed) != 0) {
+  while (seed == 0 || std::ranges::count(usedSeeds_, seed) != 0) {
     seed = static_cast<std::uint32_t>(seeds_.below(std::uint64_t{1} << 31));
   }
-  drawn_.push_back(seed);
+  usedSeeds_.push_back(seed);
   const std::filesystem::path directory = folder_.path() / nameOf(mirror.id);
   std::filesystem::create_directories(directory);
-  const std::int64_t longest = millisecondsOf(traits_.suggested);
+  const std::int64_t longest = millisecondsOf(traits_.suggestedTimeout);
   const Init init{.server = mirror.id,
                   .servers = record_.servers,
                   .seed = seed,
@@ -86,21 +85,22 @@ void Cluster::start(Time now, Server& mirror, Effects& out) {
                   .electionMax = longest,
                   .heartbeat = std::max<std::int64_t>(longest / 6, 1),
                   .directory = directory.string()};
-  its.process = program_.take();
-  const bool again = std::exchange(its.hasStarted, true);
-  take(now,
-       {.server = mirror.id,
-        .cause = again ? Step::Cause::Restart : Step::Cause::Start,
-        .asked = initLine(millisecondsOf(now), init, its.stored)},
-       mirror, out);
+  current.process = program_.acquire();
+  const bool again = std::exchange(current.hasStarted, true);
+  runStep(now,
+          {.server = mirror.id,
+           .cause = again ? Step::Cause::Restart : Step::Cause::Start,
+           .input = initLine(millisecondsOf(now), init, current.stored)},
+          mirror, out);
 }
 
 void Cluster::step(Time now, Server& mirror, const Input& input, Effects& out) {
   const std::int64_t clock = millisecondsOf(now);
-  // Otherwise a message in each millisecond would put off a timer for ever.
+  // A timer that is due fires first. Otherwise a message in each millisecond would delay it for
+  // ever.
   if (std::holds_alternative<Timeout>(input) || deadline(mirror.id) == now) {
-    take(now, {.server = mirror.id, .cause = Step::Cause::Time, .asked = timeLine(clock)}, mirror,
-         out);
+    runStep(now, {.server = mirror.id, .cause = Step::Cause::Time, .input = timeLine(clock)},
+            mirror, out);
   }
   judgeBefore(now);
   if (isOver()) return;
@@ -108,49 +108,50 @@ void Cluster::step(Time now, Server& mirror, const Input& input, Effects& out) {
     const Message& message = record_.messages[idIn(*envelope)];
     if (!record_.hasLeft(message)) return;
     arrived_[message.id] = true;
-    take(now,
-         {.server = mirror.id,
-          .cause = Step::Cause::Message,
-          .message = message.id,
-          .asked = messageLine(clock, message.from, record_.lineOf(message).body)},
-         mirror, out);
+    runStep(now,
+            {.server = mirror.id,
+             .cause = Step::Cause::Message,
+             .message = message.id,
+             .input = messageLine(clock, message.from, record_.lineOf(message).body)},
+            mirror, out);
   } else if (const auto* proposal = std::get_if<Propose>(&input)) {
     const std::string& command = record_.commands.emplace_back(proposal->commands.at(0).bytes());
     const std::uint64_t id = record_.commands.size();
-    take(now,
-         {.server = mirror.id,
-          .cause = Step::Cause::Command,
-          .message = id,
-          .asked = commandLine(clock, id, command)},
-         mirror, out);
+    runStep(now,
+            {.server = mirror.id,
+             .cause = Step::Cause::Command,
+             .message = id,
+             .input = commandLine(clock, id, command)},
+            mirror, out);
   }
 }
 
-void Cluster::take(Time now, Step step, Server& mirror, Effects& out) {
+void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
   judgeBefore(now);
   if (isOver()) return;
-  Node& its = node(mirror.id);
-  keepStored(its);
-  step.before = step.after = its.state;
-  std::optional<Trouble> trouble = its.process->step(step.asked, record_.servers, step.answer);
-  if (trouble) its.process.reset();
+  Node& current = node(mirror.id);
+  persistLatestStep(current);
+  step.before = step.after = current.state;
+  std::optional<ProcessError> processError =
+      current.process->step(step.input, record_.servers, step.answer);
+  if (processError) current.process.reset();
   if (step.answer.done) {
-    if (step.answer.ready) its.reusable = step.answer.ready->reusable;
-    step.after = its.state = mergedState(its.state, step.answer.state);
-    step.answer.state = {};  // each step would keep a copy of the log
-    mirrorState(its.state, mirror);
-    note(now, step, out);
-    schedule(now, step);
-    if (!trouble) trouble = flood(now, step);
-    its.latest = record_.events.size();
+    if (step.answer.ready) current.reusable = step.answer.ready->reusable;
+    step.after = current.state = mergedState(current.state, step.answer.state);
+    step.answer.state = {};  // or each step would keep a copy of the log
+    mirrorState(current.state, mirror);
+    recordOutput(now, step, out);
+    scheduleWakeUp(now, step);
+    if (!processError) processError = checkFloodLimits(now, step);
+    current.latestStep = record_.events.size();
   }
-  add(now, std::move(step));
-  if (trouble) blame(now, mirror.id, *std::move(trouble));
+  addEvent(now, std::move(step));
+  if (processError) failWithProcessError(now, mirror.id, *std::move(processError));
 }
 
-void Cluster::note(Time now, Step& step, Effects& out) {
+void Cluster::recordOutput(Time now, Step& step, Effects& out) {
   const std::vector<std::string>& commands = record_.commands;
-  Node& its = node(step.server);
+  Node& current = node(step.server);
   for (std::size_t i = 0; i < step.answer.lines.size(); ++i) {
     if (const auto* sent = std::get_if<SendLine>(&step.answer.lines[i])) {
       step.sent.push_back(record_.messages.size());
@@ -162,83 +163,83 @@ void Cluster::note(Time now, Step& step, Effects& out) {
       const auto found = std::ranges::find(commands, applied->command);
       if (found == commands.end()) continue;
       const auto id = static_cast<std::uint64_t>(found - commands.begin()) + 1;
-      its.newestApplied = std::max(its.newestApplied, id);
+      current.newestApplied = std::max(current.newestApplied, id);
       if (id > newestApplied_) firstToApply_ = step.server;
       newestApplied_ = std::max(newestApplied_, id);
     }
   }
 }
 
-void Cluster::schedule(Time now, Step& step) {
-  constexpr double farthest = 1e13;  // milliseconds, beyond the end of any run
-  Node& its = node(step.server);
+void Cluster::scheduleWakeUp(Time now, Step& step) {
+  Node& current = node(step.server);
   const std::int64_t soonest = millisecondsOf(now) + 1;
   if (step.answer.wake) {
-    const auto wake =
-        static_cast<std::int64_t>(std::ceil(std::clamp(*step.answer.wake, 0.0, farthest)));
-    step.wake = its.deadline = its.wake = atMillisecond(std::max(wake, soonest));
+    const auto wake = static_cast<std::int64_t>(std::ceil(*step.answer.wake));
+    step.wake = current.deadline = current.wake = atMillisecond(std::max(wake, soonest));
     return;
   }
-  // Ticks that are close to each other do not hide a timeout that is the same everywhere.
-  const std::int64_t phase = phase_ + step.server.value;
+  // Without `wake`, it gets regular ticks. Those of different servers are only 1 ms apart, so that
+  // they do not hide an election timeout that is not random.
+  const std::int64_t phase = tickPhase_ + step.server.value;
   const std::int64_t wait =
       (phase + tickMilliseconds - soonest % tickMilliseconds) % tickMilliseconds;
-  its.deadline = atMillisecond(soonest + wait);
-  if (its.wake > now) its.deadline = std::min(its.deadline, its.wake);
+  current.deadline = atMillisecond(soonest + wait);
+  if (current.wake > now) current.deadline = std::min(current.deadline, current.wake);
 }
 
-std::optional<Trouble> Cluster::flood(Time now, Step& step) {
-  if (now - counting_ > traits_.timeout) {
-    counting_ = now;
-    counted_ = 0;
+std::optional<ProcessError> Cluster::checkFloodLimits(Time now, Step& step) {
+  if (now - windowStart_ > traits_.timeout) {
+    windowStart_ = now;
+    messagesInWindow_ = 0;
   }
-  counted_ += step.sent.size();
-  bytes_ += sizeof(Event) + step.asked.size() + 2 * step.answer.text.size();
+  messagesInWindow_ += step.sent.size();
+  recordBytes_ += sizeof(Event) + step.input.size() + 2 * step.answer.text.size();
   if (const auto& log = step.after.log; log != step.before.log) {
     const std::size_t kept = step.before.log ? commonLength(*step.before.log, *log) : 0;
-    bytes_ += log->size() * sizeof(std::uint64_t) + (log->size() - kept) * bytesOfAJudgedEntry;
+    recordBytes_ += log->size() * sizeof(std::uint64_t) + (log->size() - kept) * judgeBytesPerEntry;
   }
-  for (const std::string& line : step.answer.printed) printed_ += sizeof(std::string) + line.size();
-  if (printed_ > mostPrintedBytes) step.answer.printed = {};
-  if (counted_ > mostMessagesInATimeout) {
-    return Trouble{.sentence = fmt::format(
-                       "floods the network: the servers sent more than {} messages within {}. "
-                       "Often the cause is an answer to each answer",
-                       mostMessagesInATimeout, spanText(traits_.timeout))};
+  for (const std::string& line : step.answer.printed)
+    printedBytes_ += sizeof(std::string) + line.size();
+  if (printedBytes_ > maxPrintedBytesPerRun) step.answer.printed = {};
+  if (messagesInWindow_ > maxMessagesPerTimeout) {
+    return ProcessError{.sentence = fmt::format(
+                            "floods the network: the servers sent more than {} messages within {}. "
+                            "Often the cause is an answer to each answer",
+                            maxMessagesPerTimeout, spanText(traits_.timeout))};
   }
-  if (bytes_ <= mostBytesOfARun) return {};
-  return Trouble{.sentence =
-                     fmt::format("floods the grader: the record of one run needs more than {} MB",
-                                 mostBytesOfARun / 1'000'000)};
+  if (recordBytes_ <= maxRecordBytes) return {};
+  return ProcessError{
+      .sentence = fmt::format("floods the grader: the record of one run needs more than {} MB",
+                              maxRecordBytes / 1'000'000)};
 }
 
-void Cluster::blame(Time now, ServerId server, Trouble trouble) {
-  Finding finding =
-      findingOf(rule::protocol, now, {server}, fmt::format("{} {}.", server, trouble.sentence), "");
-  finding.lastWords = std::move(trouble.lastWords);
-  trouble_ = trouble.kind;
+void Cluster::failWithProcessError(Time now, ServerId server, ProcessError processError) {
+  Finding finding = findingOf(rule::protocol, now, {server},
+                              fmt::format("{} {}.", server, processError.sentence), "");
+  finding.stderrTail = std::move(processError.stderrTail);
+  processError_ = processError.kind;
   fail(std::move(finding));
 }
 
-void Cluster::stop(Time now, ServerId server, std::optional<std::uint64_t> whole) {
+void Cluster::stop(Time now, ServerId server, std::optional<std::uint64_t> linesBeforeCrash) {
   judgeBefore(now);
   if (isOver()) return;
-  Node& its = node(server);
-  if (whole && its.latest && stepAt(now, server)) {
-    Step& step = std::get<Step>(record_.events[*its.latest].what);
+  Node& current = node(server);
+  if (linesBeforeCrash && current.latestStep && stepAt(now, server)) {
+    Step& step = std::get<Step>(record_.events[*current.latestStep].what);
     const bool tooLate = std::ranges::any_of(step.sent, [&](auto id) { return arrived_[id]; });
-    if (!tooLate) step.counted = std::min(*whole, step.answer.lines.size());
+    if (!tooLate) step.linesBeforeCrash = std::min(*linesBeforeCrash, step.answer.lines.size());
   }
-  keepStored(its);
-  release(its);
-  its = {.hasStarted = true, .stored = std::move(its.stored)};
-  add(now, Crash{server});
+  persistLatestStep(current);
+  release(current);
+  current = {.hasStarted = true, .stored = std::move(current.stored)};
+  addEvent(now, Crash{server});
 }
 
-void Cluster::keepStored(Node& node) {
-  if (!node.latest) return;
-  const Step& step = std::get<Step>(record_.events[*node.latest].what);
-  for (const Line& each : step.countedLines()) {
+void Cluster::persistLatestStep(Node& node) {
+  if (!node.latestStep) return;
+  const Step& step = std::get<Step>(record_.events[*node.latestStep].what);
+  for (const Line& each : step.effectiveLines()) {
     const auto* line = std::get_if<StoreLine>(&each);
     if (!line) continue;
     for (const auto& [key, value] : line->set) node.stored[key] = value;
@@ -246,34 +247,35 @@ void Cluster::keepStored(Node& node) {
 }
 
 void Cluster::release(Node& node) {
-  if (node.process && node.reusable) program_.giveBack(std::move(node.process));
+  if (node.process && node.reusable) program_.release(std::move(node.process));
   node.process.reset();
 }
 
 const Step* Cluster::stepAt(Time time, ServerId server) const {
-  const std::optional<std::size_t> latest = node(server).latest;
-  if (isOver() || !latest || record_.events[*latest].time != time) return nullptr;
-  return &std::get<Step>(record_.events[*latest].what);
+  const std::optional<std::size_t> latestStep = node(server).latestStep;
+  if (isOver() || !latestStep || record_.events[*latestStep].time != time) return nullptr;
+  return &std::get<Step>(record_.events[*latestStep].what);
 }
 
 void Cluster::duplicated(Time now, const Envelope& envelope) {
-  add(now, MessageCopied{idIn(envelope)});
+  addEvent(now, MessageCopied{idIn(envelope)});
 }
 
 void Cluster::lost(Time now, const Envelope& envelope, trace::Lost why) {
-  add(now, MessageLost{idIn(envelope), why});
+  addEvent(now, MessageLost{idIn(envelope), why});
 }
 
 void Cluster::changed(Time now, ServerId server, const trace::WorldChange& change) {
   const auto record = [&]<class Change>(const Change& what) {
-    if constexpr (std::same_as<Change, trace::Paused>) add(now, Stop{server});
-    if constexpr (std::same_as<Change, trace::Resumed>) add(now, Resume{server});
-    if constexpr (std::constructible_from<NetworkChange, Change>) add(now, NetworkChange(what));
+    if constexpr (std::same_as<Change, trace::Paused>) addEvent(now, Stop{server});
+    if constexpr (std::same_as<Change, trace::Resumed>) addEvent(now, Resume{server});
+    if constexpr (std::constructible_from<NetworkChange, Change>)
+      addEvent(now, NetworkChange(what));
   };
   std::visit(record, change);
 }
 
-void Cluster::add(Time now, decltype(Event::what) what) {
+void Cluster::addEvent(Time now, decltype(Event::what) what) {
   if (!isOver()) record_.events.push_back({now, std::move(what)});
 }
 

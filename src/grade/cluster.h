@@ -1,4 +1,5 @@
-// The processes of a program as the servers of a simulated world. Records and judges their steps.
+// Runs a program's processes as the servers of a simulated world, and records and judges their
+// steps.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -8,18 +9,19 @@
 
 #include "grade/judge/judge.h"
 #include "grade/process/program.h"
+#include "grade/process/temp_folder.h"
 #include "grade/record.h"
 #include "grade/script.h"
 #include "sim/foreign.h"
 
 namespace raft::grade {
 
-// How the grader treats a program: what its `ready` and the user have said.
+// The settings for a program, from its `ready` line and the user's flags.
 struct Traits {
-  Duration timeout = std::chrono::milliseconds(300);    // its longest election timeout
-  Duration suggested = std::chrono::milliseconds(300);  // the one in `init`
-  bool paperMessages = false;
-  bool orderedLinks = false;
+  Duration timeout = std::chrono::milliseconds(300);           // its longest election timeout
+  Duration suggestedTimeout = std::chrono::milliseconds(300);  // the one in `init`
+  bool paperMessages = false;                                  // it sends the RPCs of Figure 2
+  bool orderedLinks = false;  // it assumes that messages arrive once and in order
 };
 
 class Cluster final : public sim::Foreign {
@@ -30,34 +32,37 @@ class Cluster final : public sim::Foreign {
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
+  // sim::Foreign. `mirror` is the simulator's own Server, which only reflects the reported role and
+  // term.
   void start(Time now, Server& mirror, Effects& out) override;
   void step(Time now, Server& mirror, const Input& input, Effects& out) override;
-  void stop(Time now, ServerId server, std::optional<std::uint64_t> whole) override;
+  void stop(Time now, ServerId server, std::optional<std::uint64_t> linesBeforeCrash) override;
   Time deadline(ServerId server) const override { return node(server).deadline; }
   void duplicated(Time now, const Envelope& envelope) override;
   void lost(Time now, const Envelope& envelope, trace::Lost why) override;
   void changed(Time now, ServerId server, const trace::WorldChange& change) override;
 
   const Record& record() const { return record_; }
-  const State& state(ServerId server) const { return node(server).state; }
-  // Its latest step since it started, if that is at this time.
+  const ReportedState& state(ServerId server) const { return node(server).state; }
+  // The server's latest step since it started, if that happened at `time`. Otherwise null.
   const Step* stepAt(Time time, ServerId server) const;
   // The highest id of a command that the server has applied; 0: none.
   std::uint64_t newestApplied(ServerId server) const { return node(server).newestApplied; }
   // The server that was the first to apply the newest command; 0: none.
   ServerId firstToApply() const { return firstToApply_; }
-  // What carries this message through the simulated network.
+  // The envelope that stands for this message in the simulated network.
   static Envelope envelopeOf(const Message& message);
 
-  // Judges all events before `time`. A crash may still cut a step until its instant is over.
+  // Judges all events before `time`. The steps of the present instant must wait, since a crash may
+  // still interrupt them.
   void judgeBefore(Time time);
   // Ends the run with this finding, unless an earlier step has one.
   void fail(Finding finding);
-  // Whether the run has ended, with a finding or a trouble. Then no server takes another step.
+  // Whether a finding has ended the run. Then no server takes another step.
   bool isOver() const { return record_.finding.has_value(); }
-  std::optional<Trouble::Kind> trouble() const { return trouble_; }
-  const std::string& flaw() const { return judge_.flaw(); }
-  // Judges the rest, and ends the cluster's use.
+  std::optional<ProcessError::Kind> processError() const { return processError_; }
+  const std::string& formatError() const { return judge_.formatError(); }
+  // Judges the remaining events. The cluster must not be used afterwards.
   Record finish(Time now);
 
  private:
@@ -65,42 +70,42 @@ class Cluster final : public sim::Foreign {
     std::unique_ptr<Process> process = {};
     bool reusable = false;
     bool hasStarted = false;
-    State state = {};
-    Store stored = {};                       // without its latest step, which a crash may cut
-    std::optional<std::size_t> latest = {};  // the place of that step
+    ReportedState state = {};
+    Store stored = {};                           // without the latest step, which may crash
+    std::optional<std::size_t> latestStep = {};  // the index of that step
     Time deadline = Time::max();
-    Time wake = {};  // the latest that it has asked for
+    Time wake = {};  // the last `wake` that it asked for
     std::uint64_t newestApplied = 0;
   };
   Node& node(ServerId server) { return nodes_[server.value - 1]; }
   const Node& node(ServerId server) const { return nodes_[server.value - 1]; }
 
-  void take(Time now, Step step, Server& mirror, Effects& out);
-  void note(Time now, Step& step, Effects& out);
-  void schedule(Time now, Step& step);
-  std::optional<Trouble> flood(Time now, Step& step);
-  void blame(Time now, ServerId server, Trouble trouble);
-  void keepStored(Node& node);
+  void runStep(Time now, Step step, Server& mirror, Effects& out);
+  void recordOutput(Time now, Step& step, Effects& out);
+  void scheduleWakeUp(Time now, Step& step);
+  std::optional<ProcessError> checkFloodLimits(Time now, Step& step);
+  void failWithProcessError(Time now, ServerId server, ProcessError processError);
+  void persistLatestStep(Node& node);
   void release(Node& node);
-  void add(Time now, decltype(Event::what) what);
+  void addEvent(Time now, decltype(Event::what) what);
 
   Program& program_;
   Traits traits_;
   Random seeds_;
-  std::vector<std::uint32_t> drawn_ = {};  // from seeds_
-  std::int64_t phase_;                     // of the ticks
-  Folder folder_;                          // outlives the processes
+  std::vector<std::uint32_t> usedSeeds_ = {};  // each start gets a different seed
+  std::int64_t tickPhase_;                     // shifts the 10 ms ticks
+  TempFolder folder_;                          // outlives the processes
   std::vector<Node> nodes_;
   Record record_;
   Judge judge_;
-  std::optional<Trouble::Kind> trouble_ = {};
+  std::optional<ProcessError::Kind> processError_ = {};
   std::vector<bool> arrived_ = {};  // by message
   std::uint64_t newestApplied_ = 0;
   ServerId firstToApply_ = 0;
-  std::uint64_t bytes_ = 0;    // of all steps
-  std::uint64_t printed_ = 0;  // bytes of the author's own lines
-  Time counting_ = {};         // since then, the program has sent so many messages:
-  std::uint64_t counted_ = 0;
+  std::uint64_t recordBytes_ = 0;   // the estimated size of the record
+  std::uint64_t printedBytes_ = 0;  // of debug output
+  Time windowStart_ = {};           // of the present window of one timeout
+  std::uint64_t messagesInWindow_ = 0;
 };
 
 }  // namespace raft::grade

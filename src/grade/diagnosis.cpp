@@ -13,7 +13,7 @@ struct Disruption {  // a follower of a leader starts an election
   ServerId leader;
   Duration silence;
 };
-struct KeptVote {
+struct KeptVote {  // a follower enters a new term, and still has its old vote
   ServerId server;
   std::uint64_t from = 0;  // terms
   std::uint64_t to = 0;
@@ -24,14 +24,14 @@ struct Elections {
   std::uint64_t messages = 0;
   std::map<std::uint64_t, ServerSet> candidates = {};  // by term
   std::map<std::uint64_t, ServerId> leaders = {};
-  std::map<ServerId, Time> changed = {};                     // its role or term, for the last time
-  std::map<std::pair<ServerId, ServerId>, Time> heard = {};  // by receiver and sender
+  std::map<ServerId, Time> changed = {};                     // the last change of role or term
+  std::map<std::pair<ServerId, ServerId>, Time> heard = {};  // by receiver, sender
   std::optional<Disruption> disruption = {};                 // the latest
   std::optional<KeptVote> keptVote = {};
 
   void note(const Record& record, Time time, const Step& step) {
-    const State& before = step.before;
-    const State& after = step.after;
+    const ReportedState& before = step.before;
+    const ReportedState& after = step.after;
     const ServerId sender =
         step.cause == Step::Cause::Message ? record.messages[step.message].from : 0;
     const std::uint64_t term = after.term.value_or(0);
@@ -73,7 +73,7 @@ ServerSet inRole(const Stall& stall, RoleName role) {
   return those(stall.group, [&](ServerId id) { return stall.cluster.state(id).role == role; });
 }
 
-Finding whyNoneStays(const Stall& stall, const Elections& seen) {
+Finding whyNoLeaderStays(const Stall& stall, const Elections& seen) {
   const ServerSet leaders = inRole(stall, RoleName::Leader);
   if (leaders.size() > 1) {
     return findingOf(rule::in("§5.1", rule::aLeader), stall.now, leaders,
@@ -98,7 +98,7 @@ Finding whyNoneStays(const Stall& stall, const Elections& seen) {
                    "Send heartbeats more often: several within the shortest election timeout.");
 }
 
-Finding whyNoneWins(const Stall& stall, Elections seen) {
+Finding whyNoCandidateWins(const Stall& stall, Elections seen) {
   const std::string span = spanText(stall.now - stall.begin);
   const auto say = [&](const ServerSet& servers, std::string sentence, const char* advice) {
     return findingOf(rule::aLeader, stall.now, servers, std::move(sentence), advice);
@@ -145,7 +145,7 @@ Finding whyNoneWins(const Stall& stall, Elections seen) {
              "of a majority leads.");
 }
 
-// A follower whose log is not that of the leader, or else the first that has applied nothing new.
+// Blames a follower that lacks entries of the leader, or else those that have applied nothing new.
 Finding whyBehind(const Stall& stall, ServerId leader, const ServerSet& behind) {
   const std::string span = spanText(stall.now - stall.begin);
   const std::shared_ptr<const Terms>& leaders = stall.cluster.state(leader).log;
@@ -195,7 +195,7 @@ Finding whyNoLeader(const Stall& stall) {
   const Elections seen = electionsIn(stall);
   const bool hasWon = seen.leaders.size() > 1 || (!seen.leaders.empty() && seen.disruption) ||
                       !inRole(stall, RoleName::Leader).empty();
-  return hasWon ? whyNoneStays(stall, seen) : whyNoneWins(stall, seen);
+  return hasWon ? whyNoLeaderStays(stall, seen) : whyNoCandidateWins(stall, seen);
 }
 
 Finding whyNoProgress(const Stall& stall, std::uint64_t earlier) {

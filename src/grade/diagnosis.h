@@ -1,4 +1,5 @@
-// Says what a cluster did instead of electing a leader, or of applying a command.
+// Explains a violation of liveness: what the cluster did instead of electing a leader or applying a
+// command.
 #pragma once
 #include <cstdint>
 
@@ -14,9 +15,9 @@ struct Stall {
   Time now;
 };
 
-// It has elected no leader, or has kept none.
+// For a group that has elected no leader, or has kept none.
 Finding whyNoLeader(const Stall& stall);
-// Not all have applied a command with a higher id than `earlier`.
+// For a group in which some server has applied no command with a higher id than `earlier`.
 Finding whyNoProgress(const Stall& stall, std::uint64_t earlier);
 
 }  // namespace raft::grade

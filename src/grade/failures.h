@@ -1,4 +1,4 @@
-// Of all failed runs, the one to show: what the author should learn first, nearest to its cause.
+// Chooses the failed run to show: the most basic mistake, and a cause rather than a symptom.
 #pragma once
 #include <cstdint>
 #include <utility>
@@ -12,19 +12,20 @@ namespace raft::grade {
 class Failures {
  public:
   // Requires a run with a finding.
-  void add(Played played);
-  // Null if there is none.
-  const Played* first() const;
-  // Whether further tests are of no use: the paper builds on the challenge, and a program that
-  // hangs would do so in each run.
-  bool areFinal() const;
+  void add(TrialResult played);
+  // The run to show. Null if there is none.
+  const TrialResult* first() const;
+  // Whether further tests are useless: the paper's tests build on the challenge, and a program that
+  // hangs would hang in each run.
+  bool shouldStopGrading() const;
 
  private:
-  struct Kind {
-    Played played;  // the first
+  // The runs that broke the same rule and have the same rank.
+  struct Group {
+    TrialResult played;  // the first
     std::uint64_t count = 1;
   };
-  std::vector<Kind> kinds_;
+  std::vector<Group> groups_;
 };
 
 // If the finding shows only a symptom, adds the usual cause in its test to the advice.

@@ -5,21 +5,19 @@
 
 #include "grade/cases/cases.h"
 #include "grade/failures.h"
+#include "grade/limits.h"
 #include "grade/profile.h"
-#include "grade/repeat.h"
+#include "grade/shrink.h"
 #include "grade/words.h"
 #include "scenario/in_order.h"
 
 namespace raft::grade {
 namespace {
 
-// A test that has failed goes on to so many runs: another may break a rule nearer to the cause.
-constexpr std::uint64_t runsOfAFailingTest = 3;
-
 std::string partOf(bool challenge) { return challenge ? "challenge" : "paper"; }
-bool isOfChallenge(const Test& test) { return test.stage == Stage::Challenge; }
+bool isOfChallenge(const TestCase& test) { return test.stage == Stage::Challenge; }
 
-void countRun(TestResult& result, const Played& played) {
+void countRun(TestResult& result, const TrialResult& played) {
   ++result.runs;
   result.tookEffect += played.tookEffect ? 1 : 0;
   if (result.finding || !played.record.finding) return;
@@ -53,8 +51,8 @@ class Grader {
       : options_(options), program_(options.command, options.stop) {}
 
   Report grade() {
-    std::vector<const Test*> tests;
-    for (const Test& test : allTests()) {
+    std::vector<const TestCase*> tests;
+    for (const TestCase& test : allTests()) {
       const std::string part = partOf(isOfChallenge(test));
       const std::string& topic = options_.topic;
       if (!topic.empty() && topic != test.name && topic != part) continue;
@@ -62,11 +60,12 @@ class Grader {
       report_.tests.push_back({std::string(test.name), part, std::string(test.title)});
       allRuns_ += runsOf(test);
     }
-    if (!meetProgram()) return finish();
-    for (std::size_t i = 0; i < tests.size() && goesOn(); ++i) run(*tests[i], report_.tests[i]);
+    if (!profileProgram()) return finish();
+    for (std::size_t i = 0; i < tests.size() && shouldContinue(); ++i)
+      run(*tests[i], report_.tests[i]);
     report_.solvesChallenge = solvesChallenge(report_.tests);
-    if (const Played* first = failures_.first()) {
-      report_.failure = failureOf(program_, traits(), *first, !profile_.runsDiffer, options_);
+    if (const TrialResult* first = failures_.first()) {
+      report_.failure = shrinkFailure(program_, traits(), *first, !profile_.runsDiffer, options_);
       profile_.runsDiffer |= report_.failure->scenario.empty() && !isStopped();
     }
     return finish();
@@ -75,11 +74,11 @@ class Grader {
   Replayed replay(const Script& script, const std::string& text) {
     TestResult& result =
         report_.tests.emplace_back(script.test, partOf(script.challenge), "The run of the file");
-    if (!meetProgram()) return {.report = finish()};
-    const Played played =
-        profile_.trouble ? *profile_.trouble : Trial::play(program_, traits(), script);
+    if (!profileProgram()) return {.report = finish()};
+    const TrialResult played =
+        profile_.processError ? *profile_.processError : Trial::play(program_, traits(), script);
     if (isStopped()) return {.report = finish()};
-    if (!profile_.trouble) countRun(result, played);
+    if (!profile_.processError) countRun(result, played);
     concludeTest(result, "The file's demand needs a connected majority on a good network.");
     if (result.finding) report_.failure = {script.test, played.record, text};
     Report report = finish();
@@ -89,25 +88,26 @@ class Grader {
 
  private:
   bool isStopped() const { return options_.stop && options_.stop(); }
-  bool goesOn() const { return !isStopped() && !failures_.areFinal(); }
+  bool shouldContinue() const { return !isStopped() && !failures_.shouldStopGrading(); }
   Traits traits() const {
     Traits traits = profile_.traits;
     traits.paperMessages = profile_.level() == 3;
     return traits;
   }
 
-  // Returns whether it starts. A trouble counts for the first test.
-  bool meetProgram() {
+  // Returns whether the program starts. If its process fails here, the first test fails.
+  bool profileProgram() {
     TestResult& first = report_.tests.at(0);
     profile_ = profileOf(program_, options_, first.name);
-    if (!profile_.trouble || isStopped()) return !isStopped();
-    const Played& played = *profile_.trouble;
-    if (played.trouble == Trouble::Kind::CannotStart && played.record.events.size() == 1) {
+    if (!profile_.processError || isStopped()) return !isStopped();
+    const TrialResult& played = *profile_.processError;
+    if (played.processError == ProcessError::Kind::CannotStart &&
+        played.record.events.size() == 1) {
       report_.cannotStart = played.record.finding;
       return false;
     }
     countRun(first, played);
-    failures_.add(played);  // which is final: these runs have the challenge's rules
+    failures_.add(played);  // ends the grading, since these runs have the challenge's rules
     return true;
   }
 
@@ -115,10 +115,10 @@ class Grader {
     report_.interrupted = isStopped();
     report_.level = profile_.level();
     if (report_.failure) addUsualCause(*report_.failure);
-    if (!profile_.flaw.empty()) {
+    if (!profile_.formatError.empty()) {
       report_.notes.push_back(
           fmt::format("{}, so the messages are not the paper's. The program is graded at level {}.",
-                      profile_.flaw, report_.level));
+                      profile_.formatError, report_.level));
     }
     if (profile_.runsDiffer) {
       report_.notes.emplace_back(
@@ -134,14 +134,15 @@ class Grader {
     return std::move(report_);
   }
 
-  // Seeds take turns with 3, 4 and 5 servers. If they are too few for that, each has all three.
-  std::uint64_t sizesOf(const Test& test) const {
+  // The number of cluster sizes for each seed. Seeds alternate between 3, 4 and 5 servers; with
+  // fewer than three seeds, each runs all three sizes.
+  std::uint64_t sizesOf(const TestCase& test) const {
     return test.servers == 0 && options_.lastSeed - options_.firstSeed < 2 ? 3 : 1;
   }
-  std::uint64_t runsOf(const Test& test) const {
+  std::uint64_t runsOf(const TestCase& test) const {
     return (options_.lastSeed - options_.firstSeed + 1) * sizesOf(test);
   }
-  Played play(const Test& test, std::uint64_t number, const Traits& traits) {
+  TrialResult play(const TestCase& test, std::uint64_t number, const Traits& traits) {
     const std::uint64_t seed = options_.firstSeed + number / sizesOf(test);
     const auto size = static_cast<std::uint32_t>(3 + (seed % 3 + 2 + number % sizesOf(test)) % 3);
     const Script script = scriptFor(std::string(test.name), isOfChallenge(test),
@@ -149,26 +150,27 @@ class Grader {
     return Trial::play(program_, traits, script, test.run);
   }
 
-  std::string whySkipped(const Test& test) const {
-    if (test.needs == Test::Needs::Roles && !profile_.tellsRoles) {
+  std::string whySkipped(const TestCase& test) const {
+    if (test.needs == TestCase::Needs::Roles && !profile_.reportsRoles) {
       return "It needs the `role` in `state`.";
     }
-    const bool assumesOrder = test.needs == Test::Needs::Disorder && profile_.traits.orderedLinks;
+    const bool assumesOrder =
+        test.needs == TestCase::Needs::Disorder && profile_.traits.orderedLinks;
     return assumesOrder ? "The program assumes ordered links." : "";
   }
 
-  void run(const Test& test, TestResult& result) {
+  void run(const TestCase& test, TestResult& result) {
     const std::uint64_t before = std::exchange(runsDone_, runsDone_ + runsOf(test));
     result.note = whySkipped(test);
     if (!result.note.empty()) {
       result.outcome = Outcome::Skipped;
       return;
     }
-    std::exception_ptr error;  // such as a full disk; it must leave the worker's thread
+    std::exception_ptr error;  // such as a full disk; it is rethrown on this thread
     const auto isEnough = [&] {
-      return error || !goesOn() || (result.finding && result.runs >= runsOfAFailingTest);
+      return error || !shouldContinue() || (result.finding && result.runs >= runsOfFailingTest);
     };
-    using Done = std::variant<Played, std::exception_ptr>;
+    using Done = std::variant<TrialResult, std::exception_ptr>;
     const auto work = [&, traits = traits()](std::uint64_t number) -> Done {
       try {
         return play(test, number, traits);
@@ -179,9 +181,9 @@ class Grader {
     const auto take = [&](std::uint64_t number, Done& done) {
       if (const auto* thrown = std::get_if<std::exception_ptr>(&done)) error = *thrown;
       if (isEnough()) return;
-      Played& played = std::get<Played>(done);
+      TrialResult& played = std::get<TrialResult>(done);
       countRun(result, played);
-      if (profile_.flaw.empty()) profile_.flaw = played.flaw;
+      if (profile_.formatError.empty()) profile_.formatError = played.formatError;
       wasShutOut_ |= played.wasShutOut;
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
@@ -206,7 +208,7 @@ class Grader {
 
 std::vector<std::string> topics() {
   std::vector<std::string> words = {partOf(true), partOf(false)};
-  for (const Test& test : allTests()) words.emplace_back(test.name);
+  for (const TestCase& test : allTests()) words.emplace_back(test.name);
   return words;
 }
 

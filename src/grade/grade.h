@@ -32,7 +32,7 @@ struct Options {
 enum class Outcome : std::uint8_t {
   Passed,
   Failed,
-  Inconclusive,  // its fault took effect in no run
+  Inconclusive,  // no run produced the situation that it tests
   Skipped,       // it does not apply to this program
   NotRun,        // because of an earlier failure or an interruption
 };
@@ -43,7 +43,7 @@ struct TestResult {
   std::string title;  // "A leader is elected after a split vote"
   Outcome outcome = Outcome::NotRun;
   std::uint64_t runs = 0;
-  std::uint64_t tookEffect = 0;         // the runs in which its fault did
+  std::uint64_t tookEffect = 0;         // the runs that produced the situation that it tests
   std::string note = {};                // why it is skipped or inconclusive, as a sentence
   std::optional<Finding> finding = {};  // of its first run that failed
   std::uint64_t seed = 0;               // of that run
@@ -52,21 +52,23 @@ struct TestResult {
 struct Failure {
   std::string test;
   Record record;  // has the finding
-  // The file that repeats it, shrunk. Empty if the program's runs differ: show the transcript.
+  // The shrunk scenario that reproduces it. Empty if the program is not deterministic: then show
+  // the transcript.
   std::string scenario = {};
 };
 
 struct Report {
-  // Nothing was graded: the program does not start. With its last words.
+  // Set if the program does not start. Then nothing was graded.
   std::optional<Finding> cannotStart = {};
   bool interrupted = false;
-  int level = 1;
+  int level = 1;  // what the grader sees. 1: commands, 2: also state, 3: also messages
   std::vector<TestResult> tests = {};        // those of the topic, in order
-  std::optional<bool> solvesChallenge = {};  // absent: its tests have not all had a result
+  std::optional<bool> solvesChallenge = {};  // absent: some of its tests have no result
   std::optional<Failure> failure = {};
   std::vector<std::string> notes = {};  // sentences, such as that two runs of one seed differ
 };
 
+// Runs the tests. Throws std::system_error if the system gives no temporary folder or thread.
 Report grade(const Options& options);
 
 struct Replayed {

@@ -2,31 +2,31 @@
 
 #include <algorithm>
 
-#include "grade/repeat.h"
+#include "grade/shrink.h"
 
 namespace raft::grade {
 namespace {
 
-bool electAndOffer(Trial& trial) {
+bool electAndPropose(Trial& trial) {
   trial.wait(trial.timeouts(3));
-  for (const ServerId id : trial.all()) trial.offer(id);
+  for (const ServerId id : trial.all()) trial.propose(id);
   trial.wait(trial.timeouts(1));
   return true;
 }
 
-void noteWhatItTells(const Record& record, Profile& profile) {
+void noteReportedState(const Record& record, Profile& profile) {
   for (const Event& event : record.events) {
     const auto* step = std::get_if<Step>(&event.what);
     if (!step) continue;
-    const State& state = step->after;
-    profile.tellsRoles |= state.role.has_value();
-    profile.tellsState |=
+    const ReportedState& state = step->after;
+    profile.reportsRoles |= state.role.has_value();
+    profile.reportsState |=
         state.role || state.term || state.votedFor || state.log || state.committed;
   }
   const auto isRpc = [&](const Message& each) { return record.lineOf(each).rpc.has_value(); };
   if (record.paperMessages && !record.messages.empty() &&
       std::ranges::none_of(record.messages, isRpc)) {
-    profile.flaw = "No message has the `type` RequestVote";
+    profile.formatError = "No message has the `type` RequestVote";
   }
 }
 
@@ -42,24 +42,24 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   Profile profile;
   Traits& traits = profile.traits;
   const auto play = [&](const std::function<bool(Trial&)>& how) {
-    Played played =
+    TrialResult played =
         Trial::play(program, traits, scriptFor(test, true, 3, options.firstSeed, traits), how);
-    if (played.trouble) profile.trouble = played;
+    if (played.processError) profile.processError = played;
     return played;
   };
-  traits.timeout = traits.suggested = options.longestTimeout.value_or(traits.timeout);
-  const Played start = play({});
-  if (profile.trouble) return profile;
+  traits.timeout = traits.suggestedTimeout = options.longestTimeout.value_or(traits.timeout);
+  const TrialResult start = play({});
+  if (profile.processError) return profile;
   const Ready ready = std::get<Step>(start.record.events.at(0).what).answer.ready.value_or(Ready());
   if (!options.longestTimeout) traits.timeout = ready.longestTimeout.value_or(traits.timeout);
   traits.paperMessages = ready.paperMessages;
   traits.orderedLinks = ready.orderedLinks;
-  const Played first = play(electAndOffer);
-  profile.flaw = first.flaw;
-  noteWhatItTells(first.record, profile);
-  if (profile.trouble) return profile;
-  const Played second = play(electAndOffer);
-  profile.runsDiffer = !profile.trouble && !areAlike(first.record, second.record);
+  const TrialResult first = play(electAndPropose);
+  profile.formatError = first.formatError;
+  noteReportedState(first.record, profile);
+  if (profile.processError) return profile;
+  const TrialResult second = play(electAndPropose);
+  profile.runsDiffer = !profile.processError && !haveSameOutput(first.record, second.record);
   return profile;
 }
 

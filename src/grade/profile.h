@@ -1,4 +1,4 @@
-// What the grader learns of a program before its tests.
+// Probes a program before its tests: what it reports, and whether it is deterministic.
 #pragma once
 #include <optional>
 #include <string>
@@ -10,14 +10,16 @@ namespace raft::grade {
 
 struct Profile {
   Traits traits = {};
-  bool tellsState = false;
-  bool tellsRoles = false;
-  bool runsDiffer = false;  // with one seed
-  std::string flaw = {};    // why its messages are not the paper's, although it says so
-  // The run in which it failed to speak the protocol. Then the members above may not be set.
-  std::optional<Played> trouble = {};
+  bool reportsState = false;
+  bool reportsRoles = false;
+  bool runsDiffer = false;       // two runs of one seed gave different output
+  std::string formatError = {};  // why its messages are not the paper's, although `ready` says so
+  // The run in which its process failed, if any. Then the members above may not be set.
+  std::optional<TrialResult> processError = {};
 
-  int level() const { return traits.paperMessages && flaw.empty() ? 3 : tellsState ? 2 : 1; }
+  int level() const {
+    return traits.paperMessages && formatError.empty() ? 3 : reportsState ? 2 : 1;
+  }
 };
 
 // Starts the program to read its `ready`, and plays one short run twice. `test` names these runs.

@@ -1,4 +1,4 @@
-// All that happened in one run of a program. The judge, the story and the page read nothing else.
+// The record of one run of a program. The judge, the story and the page read nothing else.
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -9,46 +9,48 @@
 #include <variant>
 #include <vector>
 
+#include "grade/limits.h"
 #include "grade/process/protocol.h"
 #include "raft/server_set.h"
 #include "trace/observer.h"
 
 namespace raft::grade {
 
-inline constexpr std::uint32_t mostServers = 9;
-
 struct Message {
-  std::uint64_t id = 0;  // its place in Record::messages
+  std::uint64_t id = 0;  // its index in Record::messages
   ServerId from;
   ServerId to;
   Time sent;
-  std::uint64_t step = 0;  // the place of that step in Record::events
-  std::size_t line = 0;    // the place of its SendLine in that step's Answer::lines
+  std::uint64_t step = 0;  // the index of the sending step in Record::events
+  std::size_t line = 0;    // the index of its SendLine in that step's Answer::lines
 };
 
-// One line of the grader, and the program's answer.
+// One input line from the grader, and the program's answer to it.
 struct Step {
   enum class Cause : std::uint8_t { Start, Restart, Message, Time, Command };
   ServerId server;
   Cause cause = Cause::Start;
   std::uint64_t message = 0;  // the id of the message or of the command
-  std::string asked = {};     // the grader's line
-  Answer answer = {};         // not `done` if the run ends with a trouble of this step
-  // All that the server has told since its last start.
-  State before = {};
-  State after = {};
-  std::vector<std::uint64_t> sent = {};  // the id of each message, in order
+  std::string input = {};     // the grader's line
+  Answer answer = {};         // not `done` if the process failed in this step
+  // The server's state, merged from all its reports since it last started.
+  ReportedState before = {};
+  ReportedState after = {};
+  std::vector<std::uint64_t> sent = {};  // the ids of its messages, in order
   std::optional<Time> wake = {};         // absent: it is woken every 10 ms
-  // A crash has cut the step: only so many of Answer::lines count, and `after` does not.
-  std::optional<std::size_t> counted = {};
+  // Set if the server crashed inside this step. Then only this many of Answer::lines took effect,
+  // and `after` never became its state.
+  std::optional<std::size_t> linesBeforeCrash = {};
 
-  std::span<const Line> countedLines() const {
-    return std::span(answer.lines).first(std::min(counted.value_or(SIZE_MAX), answer.lines.size()));
+  std::span<const Line> effectiveLines() const {
+    return std::span(answer.lines)
+        .first(std::min(linesBeforeCrash.value_or(SIZE_MAX), answer.lines.size()));
   }
 };
 struct Crash {
   ServerId server;
 };
+// The server is paused: it keeps its memory, and takes no steps.
 struct Stop {
   ServerId server;
 };
@@ -59,8 +61,8 @@ struct MessageLost {
   std::uint64_t message = 0;
   trace::Lost why = {};
 };
-struct
-    MessageCopied {  // the network will deliver it once more; perhaps now, and long after it left
+// The network will deliver the message once more, perhaps long after it was sent.
+struct MessageCopied {
   std::uint64_t message = 0;
 };
 using NetworkChange = std::variant<trace::Partitioned, trace::LinkChanged, trace::Healed>;
@@ -77,8 +79,8 @@ struct Finding {
   std::string sentence = {};  // what the program did, in whole sentences
   std::string advice = {};    // what the rule asks for, and perhaps the usual cause; may be empty
   Time time = {};
-  ServerSet servers = {};                   // those that the sentence is about; empty: all
-  std::vector<std::string> lastWords = {};  // Trouble::lastWords
+  ServerSet servers = {};                    // those that the sentence is about; empty: all
+  std::vector<std::string> stderrTail = {};  // ProcessError::stderrTail
 };
 
 struct Record {
@@ -89,7 +91,7 @@ struct Record {
   std::vector<Event> events = {};  // in order
   std::vector<Message> messages = {};
   std::vector<std::string> commands = {};  // [0] has the id 1
-  std::optional<Finding> finding = {};     // which has ended the run
+  std::optional<Finding> finding = {};     // the violation that ended the run
   Time end = {};
 
   const Step& stepOf(const Message& message) const {
@@ -97,7 +99,7 @@ struct Record {
   }
   // Whether the message has left its sender: a crash may have come first.
   bool hasLeft(const Message& message) const {
-    return message.line < stepOf(message).countedLines().size();
+    return message.line < stepOf(message).effectiveLines().size();
   }
   const SendLine& lineOf(const Message& message) const {
     return std::get<SendLine>(stepOf(message).answer.lines[message.line]);

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "grade/limits.h"
 #include "grade/record.h"
 #include "grade/words.h"
 #include "scenario/language/form.h"
@@ -29,7 +30,7 @@ Value* memberOf(Value& mapping, std::string_view key) {
 }
 
 // Calls visit(key, value) for each member of each step.
-void eachOfSteps(Value& root, auto visit) {
+void forEachStepMember(Value& root, auto visit) {
   Value* steps = memberOf(root, "steps");
   if (!steps) return;
   for (Value& step : steps->items) {
@@ -37,16 +38,17 @@ void eachOfSteps(Value& root, auto visit) {
   }
 }
 
-// The language counts the entries of a write where a program has the lines of a step.
-void countTornIn(Value& crash, std::string_view one, std::string_view many) {
+// Sets the unit of `torn after`. The scenario language counts log entries, and the grader's file
+// counts output lines.
+void setTornUnit(Value& crash, std::string_view one, std::string_view many) {
   Value* torn = memberOf(crash, "torn after");
   if (!torn) return;
   const auto count = text::parseCount(torn->text.substr(0, torn->text.find(' ')));
   if (count) torn->text = text::counted(*count, one, many);
 }
 
-void refuseOtherKey(const scenario::Key& key, const std::vector<std::string>& known,
-                    Mistakes& mistakes) {
+void rejectUnknownKey(const scenario::Key& key, const std::vector<std::string>& known,
+                      Mistakes& mistakes) {
   if (std::ranges::count(known, key.text) != 0) return;
   mistakes.add(key.at, fmt::format("the grader cannot play {}{}", text::quoted(key.text),
                                    text::suggestion(key.text, known, text::orList(known))));
@@ -60,7 +62,7 @@ void readGraderKey(const Value& grader, Script& script, Mistakes& mistakes) {
   };
   if (!grader.isMapping()) mistakes.add(grader.at, "expected such as {rules: paper}");
   for (const scenario::Key& key : grader.keys) {
-    refuseOtherKey(key, {"test", "rules", "demands"}, mistakes);
+    rejectUnknownKey(key, {"test", "rules", "demands"}, mistakes);
   }
   if (const Value* test = grader.find("test")) script.test = test->text;
   if (const Value* rules = grader.find("rules")) {
@@ -71,13 +73,13 @@ void readGraderKey(const Value& grader, Script& script, Mistakes& mistakes) {
   }
 }
 
-// Takes out of the tree what only the grader knows.
+// Turns the grader's file into a plain scenario, and moves the key `grader` into `script`.
 void translateTree(Value& root, Script& script, Mistakes& mistakes) {
-  for (const scenario::Key& key : root.keys) refuseOtherKey(key, scriptKeys, mistakes);
-  eachOfSteps(root, [&](scenario::Key& key, Value& value) {
-    refuseOtherKey(key, scriptStepKeys, mistakes);
+  for (const scenario::Key& key : root.keys) rejectUnknownKey(key, scriptKeys, mistakes);
+  forEachStepMember(root, [&](scenario::Key& key, Value& value) {
+    rejectUnknownKey(key, scriptStepKeys, mistakes);
     if (key.text == "copies") key.text = "note";
-    if (key.text == "crash") countTornIn(value, "entry", "entries");
+    if (key.text == "crash") setTornUnit(value, "entry", "entries");
   });
   const Value* grader = root.find("grader");
   if (!grader) return;
@@ -110,16 +112,16 @@ void checkPlayable(const scenario::Scenario& scenario, Mistakes& mistakes) {
 
 void checkCluster(const scenario::Scenario& scenario, const Value& root, Mistakes& mistakes) {
   const std::uint32_t count = scenario.world.servers;
-  if (count > mostServers ||
-      scenario.names != emptyScript("", false, count, 1, {}).scenario.names) {
+  if (count > maxServers || scenario.names != emptyScript("", false, count, 1, {}).scenario.names) {
     const Value* servers = root.find("servers");
     mistakes.add(servers ? servers->at : root.at,
-                 fmt::format("expected `servers: [n1, n2, n3]`, up to n{}", mostServers));
+                 fmt::format("expected `servers: [n1, n2, n3]`, up to n{}", maxServers));
   }
-  const Time latest = std::chrono::hours(24 * 30);
+  const Time latest = Duration(maxScriptLength);
   const auto isLate = [&](const scenario::Step& step) { return step.time > latest; };
   if (scenario.until > latest || std::ranges::any_of(scenario.steps, isLate)) {
-    mistakes.add(root.at, "the run is too long: expected an end within 30 days");
+    mistakes.add(root.at, fmt::format("the run is too long: expected an end within {} days",
+                                      maxScriptLength.count()));
   }
 }
 
@@ -132,8 +134,8 @@ scenario::Note noteOf(const Copies& copies) {
 
 std::optional<Copies> copiesIn(const scenario::Action& action) {
   const auto* note = action.what.as<scenario::Note>();
-  for (std::uint32_t from = 0; note && from <= mostServers; ++from) {
-    for (std::uint32_t to = 1; to <= mostServers; ++to) {
+  for (std::uint32_t from = 0; note && from <= maxServers; ++from) {
+    for (std::uint32_t to = 1; to <= maxServers; ++to) {
       if (noteOf({to, from}).text == note->text) return Copies{to, from};
     }
   }
@@ -156,9 +158,9 @@ std::string textOf(const Script& script, const std::string& about) {
   described.about = about;
   if (described.until == Time()) described.until.reset();
   Value root = scenario::parseYaml(scenario::textOf(described)).root.value_or(Value());
-  eachOfSteps(root, [](scenario::Key& key, Value& value) {
+  forEachStepMember(root, [](scenario::Key& key, Value& value) {
     if (key.text == "note") key.text = "copies";
-    if (key.text == "crash") countTornIn(value, "line", "lines");
+    if (key.text == "crash") setTornUnit(value, "line", "lines");
   });
   Value grader{.kind = Value::Kind::Mapping};
   addMember(grader, "test", scenario::scalar(script.test));

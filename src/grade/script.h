@@ -9,35 +9,39 @@
 
 namespace raft::grade {
 
-// What a connected majority must achieve on a good network.
+// A liveness requirement: what a connected majority must achieve on a good network.
 enum class Demand : std::uint8_t {
-  Leader,        // it has one
-  StableLeader,  // and keeps it
+  Leader,        // it elects a leader
+  StableLeader,  // it elects one and keeps it
   Command,       // one of its servers applies a new command
   Progress,      // all of them do
 };
 
-// A server gets copies of messages that were sent to it, also of lost ones.
+// A fault: earlier messages to a server are delivered again, including those that were lost.
 struct Copies {
   ServerId to;
   ServerId from = 0;  // 0: anybody
 };
-// In a scenario, a note stands for the one fault that its language lacks.
+// The scenario language has no such action, so a note encodes it.
 scenario::Note noteOf(const Copies& copies);
 std::optional<Copies> copiesIn(const scenario::Action& action);
 
 struct Script {
   std::string test;
-  bool challenge = false;  // only its rules judge
-  // Each step has a time and one action. `whole` of a crash counts the lines of a step.
+  bool challenge = false;  // only the challenge's rules are checked
+  // Each step has a time and one action. A crash's `whole` is the number of output lines that take
+  // effect.
   scenario::Scenario scenario = {};
-  std::optional<Demand> demand = {};  // from the scenario's `until` on
+  std::optional<Demand> demand = {};  // checked after the scenario's `until`
 
-  enum class Chance : std::uint8_t { Test, Starts };  // the purposes of random numbers
+  enum class RandomStream : std::uint8_t {
+    Test,
+    Starts
+  };  // for the test's choices; for the servers' seeds
 };
 
-// Each test draws other numbers from a seed.
-inline Random streamOf(const Script& script, Script::Chance purpose) {
+// Each test gets different random numbers from the same seed.
+inline Random streamOf(const Script& script, Script::RandomStream purpose) {
   return Random::stream(script.scenario.world.seed, hashOf(script.test),
                         static_cast<std::uint64_t>(purpose));
 }
@@ -46,7 +50,7 @@ inline Random streamOf(const Script& script, Script::Chance purpose) {
 Script emptyScript(std::string test, bool challenge, std::uint32_t servers, std::uint64_t seed,
                    Duration latency);
 
-// `about` is for people.
+// The script as YAML. `about` is a description for people.
 std::string textOf(const Script& script, const std::string& about);
 
 struct ReadScript {

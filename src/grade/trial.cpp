@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "grade/limits.h"
 #include "grade/words.h"
 
 namespace raft::grade {
@@ -21,16 +22,16 @@ std::vector<scenario::Target> targetsOf(const ServerSet& servers) {
 Trial::Trial(Program& program, const Traits& traits, Script script)
     : traits_(traits),
       script_(std::move(script)),
-      chance_(streamOf(script_, Script::Chance::Test)),
+      random_(streamOf(script_, Script::RandomStream::Test)),
       cluster_(program, traits, script_),
-      run_(script_.scenario, {.until = Time(std::chrono::hours(24 * 365)),
+      run_(script_.scenario, {.until = Time(simulatedHorizon),
                               .skipsImpossible = true,
                               .judges = {.properties = false, .invariants = false},
                               .limits = {.events = UINT64_MAX, .memory = UINT64_MAX},
                               .foreign = &cluster_}) {}
 
-Played Trial::play(Program& program, const Traits& traits, Script script,
-                   const std::function<bool(Trial&)>& test) {
+TrialResult Trial::play(Program& program, const Traits& traits, Script script,
+                        const std::function<bool(Trial&)>& test) {
   const std::optional<Demand> demand = std::exchange(script.demand, {});
   const Time end = std::exchange(script.scenario.until, {}).value_or(Time());
   Trial trial(program, traits, std::move(script));
@@ -41,16 +42,16 @@ Played Trial::play(Program& program, const Traits& traits, Script script,
     trial.wait(std::max(end, trial.now_) - trial.now_);
     if (demand) trial.demand(*demand);
     tookEffect = !test || test(trial);
-  } catch (const Over&) {
+  } catch (const RunEnded&) {
     tookEffect = trial.cluster_.isOver();
   }
-  Played out{.script = trial.script_,
-             .record = trial.cluster_.finish(trial.now_),
-             .skipped = trial.run_.skipped(),
-             .tookEffect = tookEffect,
-             .trouble = trial.cluster_.trouble(),
-             .flaw = trial.cluster_.flaw(),
-             .wasShutOut = trial.wasShutOut_};
+  TrialResult out{.script = trial.script_,
+                  .record = trial.cluster_.finish(trial.now_),
+                  .skipped = trial.run_.skipped(),
+                  .tookEffect = tookEffect,
+                  .processError = trial.cluster_.processError(),
+                  .formatError = trial.cluster_.formatError(),
+                  .wasShutOut = trial.wasShutOut_};
   scenario::Scenario& scenario = out.script.scenario;
   if (!scenario.until) scenario.until = out.record.end;
   std::erase_if(scenario.steps, [&](const auto& step) { return step.time > out.record.end; });
@@ -62,7 +63,7 @@ ServerSet Trial::running() const {
   return those(all(), [&](ServerId id) { return world.isUp(id) && !world.isPaused(id); });
 }
 
-bool Trial::tellsRoles() const {
+bool Trial::reportsRoles() const {
   return !those(all(), [&](ServerId id) { return state(id).role.has_value(); }).empty();
 }
 
@@ -74,15 +75,15 @@ std::optional<ServerId> Trial::leaderOf(const ServerSet& servers) const {
   return {};
 }
 
-void Trial::endIfOver() {
-  if (cluster_.isOver()) throw Over();
+void Trial::throwIfOver() {
+  if (cluster_.isOver()) throw RunEnded();
 }
 
-bool Trial::until(Duration limit, const std::function<bool()>& holds) {
+bool Trial::runUntil(Duration limit, const std::function<bool()>& holds) {
   const Time end = now_ + limit;
   while (true) {
     while (run_.world().nextEvent() == now_ && !cluster_.isOver()) run_.advance();
-    endIfOver();
+    throwIfOver();
     if (holds()) return true;
     if (now_ == end) return false;
     now_ = std::min(run_.world().nextEvent().value_or(end), end);
@@ -91,7 +92,7 @@ bool Trial::until(Duration limit, const std::function<bool()>& holds) {
 }
 
 void Trial::wait(Duration span) {
-  until(span, [] { return false; });
+  runUntil(span, [] { return false; });
 }
 
 void Trial::act(scenario::Action::What what) {
@@ -105,16 +106,16 @@ void Trial::performSteps() {
     const std::size_t next = run_.stepsDone();
     while (run_.stepsDone() == next && !cluster_.isOver()) run_.advance();
     now_ = run_.world().now();
-    endIfOver();
+    throwIfOver();
     if (const std::optional<Copies> copies = copiesIn(steps[next].actions[0])) {
-      deliverCopies(*copies);
+      performRedelivery(*copies);
     }
   }
 }
 
-// Of equal messages only the first, and not all: a program may answer each with a long exchange.
-void Trial::deliverCopies(const Copies& copies) {
-  constexpr std::size_t most = 60;
+// Skips duplicates, and takes only the oldest and the newest of many messages: a program may answer
+// each with a long exchange.
+void Trial::performRedelivery(const Copies& copies) {
   std::set<std::pair<ServerId, std::string>> seen;
   std::vector<Message> chosen;
   if (!running().contains(copies.to)) return;
@@ -124,26 +125,27 @@ void Trial::deliverCopies(const Copies& copies) {
     if (!fits || message.sent == now_ || !record().hasLeft(message)) continue;
     if (seen.emplace(message.from, record().lineOf(message).body).second) chosen.push_back(message);
   }
-  if (chosen.size() > most) chosen.erase(chosen.begin() + most / 2, chosen.end() - most / 2);
+  constexpr std::size_t half = maxRedeliveredMessages / 2;
+  if (chosen.size() > 2 * half) chosen.erase(chosen.begin() + half, chosen.end() - half);
   for (const Message& message : chosen) {
     cluster_.duplicated(now_, Cluster::envelopeOf(message));
     run_.deliver(Cluster::envelopeOf(message));
     ++copies_;
   }
-  endIfOver();
+  throwIfOver();
 }
 
-bool Trial::giveCopies(const Copies& copies) {
+bool Trial::redeliver(const Copies& copies) {
   const std::uint64_t before = copies_;
   act(noteOf(copies));
   return copies_ != before;
 }
 
-void Trial::offer(ServerId server, std::uint32_t commands) {
+void Trial::propose(ServerId server, std::uint32_t commands) {
   scenario::Propose proposal{.to = scenario::serverAlone(server)};
   while (proposal.commands.size() < commands) {
     std::string command = fmt::format("x={}", ++commands_);
-    if (std::ranges::count(record().commands, command) != 0) continue;  // by a replayed step
+    if (std::ranges::count(record().commands, command) != 0) continue;  // a replayed step used it
     proposal.commands.push_back(std::move(command));
   }
   act(std::move(proposal));
@@ -192,7 +194,7 @@ void Trial::changeLinks(const scenario::LinkPatch& patch) {
   act(scenario::ChangeNetwork{{.all = patch}});
 }
 
-void Trial::mendLinks() {
+void Trial::restoreLinks() {
   const Duration latency = script_.scenario.world.link.latencyMax;
   changeLinks({.latencyMin = latency,
                .latencyMax = latency,

@@ -1,5 +1,5 @@
-// One run of a program. A test looks at the cluster and acts on it, and each action becomes a step
-// of the run's scenario. So the scenario repeats the run without the test.
+// One run of a program. A test observes the cluster and injects faults. Each action is recorded as
+// a step of a scenario, so that the scenario reproduces the run without the test.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -13,77 +13,79 @@
 
 namespace raft::grade {
 
-struct Played {
+struct TrialResult {
   Script script;  // what was played, up to the finding
   Record record;
-  std::vector<std::size_t> skipped = {};  // the places of its impossible steps
-  bool tookEffect = false;
-  std::optional<Trouble::Kind> trouble = {};
-  std::string flaw = {};    // Judge::flaw()
-  bool wasShutOut = false;  // a server in a newer term never joined the leader, which is excused
+  std::vector<std::size_t> skipped = {};  // the indexes of the steps that were impossible
+  bool tookEffect = false;                // the test produced the situation that it aims at
+  std::optional<ProcessError::Kind> processError = {};
+  std::string formatError = {};  // Judge::formatError()
+  bool wasShutOut = false;  // a server with a newer term never joined the leader, which is legal
 
-  // Whether each such run may cost seconds of waiting.
+  // Whether repeating the run may cost seconds of waiting.
   bool hasHung() const {
-    return trouble == Trouble::Kind::Broke || trouble == Trouble::Kind::Interrupted;
+    return processError == ProcessError::Kind::ProtocolViolation ||
+           processError == ProcessError::Kind::Interrupted;
   }
 };
 
 class Trial {
  public:
-  // Plays the script to its end, and then lets `test` go on. That returns whether its fault took
-  // effect. A finding ends it by an exception.
-  static Played play(Program& program, const Traits& traits, Script script,
-                     const std::function<bool(Trial&)>& test = {});
+  // Plays the script to its end, and then calls `test`, which returns whether it produced the
+  // situation that it aims at. A finding ends `test` by an exception.
+  static TrialResult play(Program& program, const Traits& traits, Script script,
+                          const std::function<bool(Trial&)>& test = {});
 
-  // All durations grow with the program's election timeout.
+  // Durations scale with the program's election timeout. ms() is exact for one of 300 ms.
   Duration timeouts(std::int64_t count) const { return traits_.timeout * count; }
   Duration ms(std::int64_t count) const { return traits_.timeout * count / 300; }
   Time now() const { return now_; }
-  Random& chance() { return chance_; }
+  Random& random() { return random_; }
   const Cluster& cluster() const { return cluster_; }
   const Record& record() const { return cluster_.record(); }
-  const State& state(ServerId server) const { return cluster_.state(server); }
+  const ReportedState& state(ServerId server) const { return cluster_.state(server); }
   ServerSet all() const { return ServerSet::firstServers(record().servers); }
   std::uint32_t majority() const { return record().servers / 2 + 1; }
   ServerSet running() const;
-  bool tellsRoles() const;
+  bool reportsRoles() const;
   bool assumesOrder() const { return traits_.orderedLinks; }
-  // The server that says that it leads, if none of these has a higher term.
+  // The one of `servers` that reports to be leader, unless another of them has a higher term.
   std::optional<ServerId> leaderOf(const ServerSet& servers) const;
 
-  // Lets time pass until `holds` at the end of an instant, for `limit` at most.
-  bool until(Duration limit, const std::function<bool()>& holds);
+  // Advances time until `holds` is true after all events of an instant, for `limit` at most.
+  // Returns whether it became true.
+  bool runUntil(Duration limit, const std::function<bool()>& holds);
   void wait(Duration span);
 
-  // Actions. An impossible one is left out.
-  void offer(ServerId server, std::uint32_t commands = 1);
+  // Actions. One that is impossible, such as a crash of a server that is down, is skipped.
+  void propose(ServerId server, std::uint32_t commands = 1);
   void stop(const ServerSet& servers);
   void resume(const ServerSet& servers);
   void crash(const ServerSet& servers);
-  void crashInStep(ServerId server, std::size_t lines);  // only so many of its lines count
+  void crashInStep(ServerId server, std::size_t lines);  // only the first `lines` take effect
   void restart(const ServerSet& servers);
   void partition(const std::vector<ServerSet>& groups);  // each other server is alone
   void cut(ServerId from, ServerId to);
   void heal();
   void changeLinks(const scenario::LinkPatch& patch);
-  void mendLinks();
-  bool giveCopies(const Copies& copies);  // returns whether there were any
+  void restoreLinks();
+  bool redeliver(const Copies& copies);  // returns whether there were any
 
-  // Goes on until the demand is met, and offers commands for that. Returns the leader, as far as it
-  // can tell. Without a connected majority on a good network, the run ends without a finding.
+  // Checks liveness: runs until the demand is met, proposing commands if it needs them. Returns the
+  // likely leader. Without a connected majority on a good network, the run ends without a finding.
   ServerId demand(Demand demand);
 
  private:
-  struct Over {};  // the exception
+  struct RunEnded {};  // thrown to leave a test
 
   Trial(Program& program, const Traits& traits, Script script);
   void act(scenario::Action::What what);
   void actOn(scenario::ServerAction::Verb verb, const ServerSet& servers);
   void performSteps();
-  void deliverCopies(const Copies& copies);
-  void endIfOver();
+  void performRedelivery(const Copies& copies);
+  void throwIfOver();
 
-  // demands.cpp
+  // liveness.cpp
   ServerSet connectedMajority() const;
   ServerId likelyLeader(const ServerSet& group) const;
   bool areShutOut(const ServerSet& group, const ServerSet& waiting, Time since) const;
@@ -93,12 +95,12 @@ class Trial {
 
   Traits traits_;
   Script script_;
-  Random chance_;
+  Random random_;
   Cluster cluster_;
   scenario::Run run_;
   Time now_ = {};
-  std::uint64_t commands_ = 0;  // the number in the latest that a test has offered
-  std::uint64_t copies_ = 0;    // delivered so far
+  std::uint64_t commands_ = 0;  // numbers the commands that the test proposes
+  std::uint64_t copies_ = 0;    // messages redelivered so far
   bool wasShutOut_ = false;
 };
 

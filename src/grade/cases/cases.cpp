@@ -12,15 +12,15 @@ bool hasSentSince(const Trial& trial, ServerId server, std::size_t count) {
                      [&](const Message& each) { return each.from == server; });
 }
 
-// Stops the voters until the candidate's request waits for them.
-void askFirst(Trial& trial, ServerId candidate, const ServerSet& voters) {
+// Pauses the voters until the candidate's RequestVote is on its way to them.
+void letCandidateStartFirst(Trial& trial, ServerId candidate, const ServerSet& voters) {
   std::optional<std::uint64_t> highest;
   for (const ServerId id : voters) highest = std::max(highest, trial.state(id).term);
   trial.stop(voters);
   trial.wait(trial.ms(20));
   const std::size_t sent = trial.record().messages.size();
-  trial.until(trial.timeouts(4), [&] {
-    const State& state = trial.state(candidate);
+  trial.runUntil(trial.timeouts(4), [&] {
+    const ReportedState& state = trial.state(candidate);
     const bool isTooLow = state.role == RoleName::Candidate && highest && state.term <= highest;
     return !isTooLow && hasSentSince(trial, candidate, sent);
   });
@@ -30,21 +30,19 @@ void askFirst(Trial& trial, ServerId candidate, const ServerSet& voters) {
 
 }  // namespace
 
-const std::vector<Test>& allTests() {
+const std::vector<TestCase>& allTests() {
   using enum Stage;
-  using enum Test::Needs;
+  using enum TestCase::Needs;
   constexpr std::string_view noLogCheck = "a vote for a log that is not up to date (§5.4.1)";
   constexpr std::string_view noMatch = "a missing check of the previous entry (§5.3)";
   constexpr std::string_view late = "a message that counts although it is late or repeated (§5.1)";
-  static const std::vector<Test> tests = {
+  static const std::vector<TestCase> tests = {
       {"election", "A leader is elected", Challenge, testElection},
-      {"stable-leader",
-       "A leader stays while nothing fails",
-       Challenge,
-       testStableLeader,
-       {},
-       0,
-       Roles},
+      {.name = "stable-leader",
+       .title = "A leader stays while nothing fails",
+       .stage = Challenge,
+       .run = testStableLeader,
+       .needs = Roles},
       {"command", "The leader applies a command", Challenge, testCommand},
       {"stopped-leader", "A stopped leader is replaced, and returns", Challenge, testStoppedLeader},
       {"split-vote", "A leader is elected after a split vote", Challenge, testSplitVote},
@@ -73,11 +71,11 @@ const std::vector<Test>& allTests() {
   return tests;
 }
 
-ServerSet someOf(Trial& trial, const ServerSet& servers, std::uint32_t count) {
+ServerSet randomSubset(Trial& trial, const ServerSet& servers, std::uint32_t count) {
   ServerSet chosen;
   std::uint32_t left = servers.size();
   for (const ServerId id : servers) {
-    if (trial.chance().below(left--) < count - chosen.size()) chosen.insert(id);
+    if (trial.random().below(left--) < count - chosen.size()) chosen.insert(id);
   }
   return chosen;
 }
@@ -92,28 +90,28 @@ bool elect(Trial& trial, ServerId candidate, const ServerSet& group, int attempt
   trial.partition({group});
   const auto leads = [&] { return trial.leaderOf(group) == candidate; };
   for (int i = 0; i < attempts && !leads(); ++i) {
-    // A deposed leader must first learn of that.
+    // A deposed leader must first learn that it is deposed.
     if (trial.state(candidate).role.value_or(RoleName::Leader) == RoleName::Leader) {
       trial.wait(trial.ms(70));
     }
-    askFirst(trial, candidate, group - ServerSet{candidate});
+    letCandidateStartFirst(trial, candidate, group - ServerSet{candidate});
     const std::size_t sent = trial.record().messages.size();
-    if (!trial.tellsRoles()) {  // its next messages may be its first heartbeats
-      return trial.until(trial.ms(100), [&] { return hasSentSince(trial, candidate, sent); });
+    if (!trial.reportsRoles()) {  // its next messages may be its first heartbeats
+      return trial.runUntil(trial.ms(100), [&] { return hasSentSince(trial, candidate, sent); });
     }
-    trial.until(trial.ms(100), leads);
+    trial.runUntil(trial.ms(100), leads);
   }
   return leads();
 }
 
 std::optional<ServerId> electAny(Trial& trial, const ServerSet& group) {
-  if (!trial.tellsRoles()) {
-    const ServerId candidate = oneOf(trial, group);
+  if (!trial.reportsRoles()) {
+    const ServerId candidate = randomServer(trial, group);
     elect(trial, candidate, group, 1);
     return candidate;
   }
   trial.partition({group});
-  trial.until(trial.timeouts(20), [&] { return trial.leaderOf(group).has_value(); });
+  trial.runUntil(trial.timeouts(20), [&] { return trial.leaderOf(group).has_value(); });
   return trial.leaderOf(group);
 }
 

@@ -1,5 +1,5 @@
-// The tests of the challenge. A program that follows it word for word lets logs drift apart, and
-// never mends them. So no leader here gets a command after the logs may differ.
+// The tests of the challenge. A program that follows it word for word lets logs diverge, and never
+// repairs them. So no leader here gets a command once the logs may differ.
 #include <algorithm>
 #include <ranges>
 
@@ -8,8 +8,8 @@
 namespace raft::grade {
 namespace {
 
-// The servers that have sent a message, if none has received one yet.
-ServerSet sentUnheard(const Record& record) {
+// The servers that sent a message before the first one was delivered.
+ServerSet sendersBeforeFirstDelivery(const Record& record) {
   ServerSet senders;
   for (const Event& event : record.events) {
     const auto* step = std::get_if<Step>(&event.what);
@@ -44,32 +44,35 @@ bool testStoppedLeader(Trial& trial) {
   trial.stop({leader});
   const std::size_t sent = trial.record().messages.size();
   // Without roles, only a command could show the new leader.
-  if (trial.tellsRoles()) {
+  if (trial.reportsRoles()) {
     trial.demand(Demand::Leader);
   } else {
     trial.wait(trial.timeouts(4));
   }
   trial.wait(trial.ms(60));
-  const bool isMissed = std::ranges::any_of(trial.record().messages | std::views::drop(sent),
-                                            [&](const Message& each) { return each.to != leader; });
+  const bool othersNoticed =
+      std::ranges::any_of(trial.record().messages | std::views::drop(sent),
+                          [&](const Message& each) { return each.to != leader; });
   trial.resume({leader});
   trial.wait(trial.timeouts(1));
   trial.demand(Demand::Leader);
-  if (trial.tellsRoles()) trial.demand(Demand::Command);
-  return isMissed;
+  if (trial.reportsRoles()) trial.demand(Demand::Command);
+  return othersNoticed;
 }
 
-// After a long stop, all time out at once. A program that counts ticks does not, so the servers
-// then stay apart until each has asked for votes.
+// After a long pause, all time out at once. A program that counts ticks does not, so the servers
+// are then kept apart until each has asked for votes.
 bool testSplitVote(Trial& trial) {
-  const auto allHaveAsked = [&] { return sentUnheard(trial.record()) == trial.all(); };
+  const auto allHaveAsked = [&] {
+    return sendersBeforeFirstDelivery(trial.record()) == trial.all();
+  };
   trial.stop(trial.all());
   trial.wait(trial.timeouts(2));
   trial.resume(trial.all());
   trial.wait(Duration(0));
   if (!allHaveAsked()) {
     trial.partition({});
-    trial.until(trial.timeouts(10), allHaveAsked);
+    trial.runUntil(trial.timeouts(10), allHaveAsked);
     trial.heal();
   }
   const bool isSplit = allHaveAsked();
@@ -84,14 +87,14 @@ bool testMinority(Trial& trial) {
   const ServerId leader = trial.leaderOf(trial.all()).value_or(first);
   const std::uint32_t followers = trial.all().size() - trial.majority() - 1;
   const ServerSet minority =
-      someOf(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
+      randomSubset(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
   const bool leads = trial.state(leader).role.value_or(RoleName::Leader) == RoleName::Leader;
   trial.partition({minority, trial.all() - minority});
   trial.wait(trial.ms(20));
-  trial.offer(leader);
+  trial.propose(leader);
   trial.wait(trial.timeouts(2));
   trial.demand(Demand::Leader);
-  if (trial.tellsRoles()) {  // otherwise that has offered commands
+  if (trial.reportsRoles()) {  // otherwise the demand has proposed commands
     trial.heal();
     trial.demand(Demand::Leader);
     trial.wait(trial.ms(60));

@@ -1,4 +1,4 @@
-// The tests in which servers lose their memory.
+// The tests in which servers crash and restart.
 #include <algorithm>
 
 #include "grade/cases/cases.h"
@@ -9,23 +9,24 @@ namespace {
 bool isStoreLine(const Line& line) { return std::holds_alternative<StoreLine>(line); }
 bool isSendLine(const Line& line) { return std::holds_alternative<SendLine>(line); }
 
-// Whether the step may have changed what must be stored. Of a program with its own files and no
-// state, each step may.
+// Whether the step may have changed persistent state. If a program uses its own files and reports
+// no state, any step may have.
 bool mayStore(const Step& step, bool usesStore) {
   if (std::ranges::any_of(step.answer.lines, isStoreLine)) return true;
-  const State& before = step.before;
-  const State& after = step.after;
+  const ReportedState& before = step.before;
+  const ReportedState& after = step.after;
   if (usesStore || (!after.term && !after.log)) return !usesStore;
   return before.term != after.term || before.votedFor != after.votedFor || before.log != after.log;
 }
 
-// The number of lines that count: up to a `send` that a `store` follows, or else any.
-std::size_t worstMoment(Trial& trial, const std::vector<Line>& lines) {
+// How many lines take effect before the crash: up to a `send` that precedes a `store`, or else a
+// random number.
+std::size_t worstCrashPoint(Trial& trial, const std::vector<Line>& lines) {
   const auto send = std::ranges::find_if(lines, isSendLine);
   if (std::any_of(send, lines.end(), isStoreLine)) {
     return static_cast<std::size_t>(send - lines.begin()) + 1;
   }
-  return trial.chance().below(lines.size() + 1);
+  return trial.random().below(lines.size() + 1);
 }
 
 // Crashes servers inside steps that send something and may store something.
@@ -49,14 +50,14 @@ class Crasher {
         return step && !step->sent.empty() && mayStore(*step, usesStore_);
       });
     };
-    trial_.until(trial_.timeouts(3), [&] { return !writers().empty(); });
+    trial_.runUntil(trial_.timeouts(3), [&] { return !writers().empty(); });
     return writers();
   }
   void crashWriters(const ServerSet& servers) {
     for (const ServerId id : awaitWriters(servers)) {
       const Step* step = trial_.cluster().stepAt(trial_.now(), id);
       if (!step) continue;
-      trial_.crashInStep(id, worstMoment(trial_, step->answer.lines));
+      trial_.crashInStep(id, worstCrashPoint(trial_, step->answer.lines));
       hasCrashed_ = true;
     }
   }
@@ -72,12 +73,13 @@ class Crasher {
   bool hasCrashed_ = false;
 };
 
-// The leader commits with their acknowledgements. Then they elect another without it.
+// Followers crash while they acknowledge an entry that the leader commits. Then they elect a new
+// leader without it.
 void crashAcknowledgers(Trial& trial, Crasher& crasher, ServerId leader) {
   const ServerSet others = trial.all() - ServerSet{leader};
-  const ServerSet followers = someOf(trial, others, trial.majority() - 1);
+  const ServerSet followers = randomSubset(trial, others, trial.majority() - 1);
   trial.partition({followers | ServerSet{leader}});
-  trial.offer(leader);
+  trial.propose(leader);
   crasher.crashWriters(followers);
   trial.wait(trial.ms(20));
   trial.partition({others});
@@ -86,14 +88,15 @@ void crashAcknowledgers(Trial& trial, Crasher& crasher, ServerId leader) {
   trial.heal();
 }
 
-// Of three servers, two stand in one term. The third votes for one, and then hears from the other.
+// Two of three servers are candidates in one term. The third votes for one, crashes, and is then
+// asked by the other.
 void crashVoterBetweenRivals(Trial& trial, Crasher& crasher, ServerId voter) {
   const ServerSet rivals = trial.all() - ServerSet{voter};
   const ServerId one = *rivals.begin();
   const ServerId other = rivals.last();
   trial.partition({});
   trial.stop({voter});
-  const bool areRivals = trial.until(trial.timeouts(3), [&] {
+  const bool areRivals = trial.runUntil(trial.timeouts(3), [&] {
     return trial.state(one).role == RoleName::Candidate &&
            trial.state(other).role == RoleName::Candidate &&
            trial.state(one).term == trial.state(other).term;
@@ -102,10 +105,10 @@ void crashVoterBetweenRivals(Trial& trial, Crasher& crasher, ServerId voter) {
   trial.resume({voter});
   if (areRivals) {
     trial.partition({{voter, one}});
-    trial.giveCopies({voter, one});
+    trial.redeliver({voter, one});
     crasher.rebootWriters({voter});
     trial.partition({{voter, other}});
-    trial.giveCopies({voter, other});
+    trial.redeliver({voter, other});
     trial.wait(trial.ms(20));
   }
   trial.heal();
@@ -121,7 +124,7 @@ void reboot(Trial& trial, const ServerSet& servers, Duration down) {
 void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
   const ServerId deposed = replicate(trial);
   trial.partition({trial.all() - ServerSet{deposed}});
-  trial.offer(deposed, staleEntries);
+  trial.propose(deposed, staleEntries);
   replicate(trial);
   trial.heal();
   trial.wait(trial.ms(200));
@@ -139,7 +142,7 @@ bool testRestart(Trial& trial) {
   replicate(trial);
   const ServerId first = replicate(trial);
   trial.partition({all - ServerSet{first}});
-  trial.offer(first);
+  trial.propose(first);
   reboot(trial, all, trial.ms(50));
   elect(trial, first, all - ServerSet{replicate(trial)}, 1);
   replicate(trial);
@@ -147,15 +150,15 @@ bool testRestart(Trial& trial) {
 
   for (const std::uint32_t staleEntries : {1U, 2U, 4U}) rebootAfterConflict(trial, staleEntries);
   ServerId leader = replicate(trial);
-  trial.offer(leader, 2);
-  trial.wait(trial.ms(static_cast<std::int64_t>(trial.chance().below(8))));
-  reboot(trial, someOf(trial, all - ServerSet{leader}, 1), trial.ms(20));
+  trial.propose(leader, 2);
+  trial.wait(trial.ms(static_cast<std::int64_t>(trial.random().below(8))));
+  reboot(trial, randomSubset(trial, all - ServerSet{leader}, 1), trial.ms(20));
   leader = replicate(trial);
-  trial.offer(leader);
+  trial.propose(leader);
   trial.crash({leader});
   replicate(trial);
   trial.restart({leader});
-  reboot(trial, someOf(trial, all, trial.majority()), trial.ms(20));
+  reboot(trial, randomSubset(trial, all, trial.majority()), trial.ms(20));
   recover(trial);
   return true;
 }
@@ -167,7 +170,7 @@ bool testCrashInStep(Trial& trial) {
   crashAcknowledgers(trial, crasher, first);
   // A leader that sends, a voter, and a candidate.
   const ServerId leader = replicate(trial);
-  trial.offer(leader);
+  trial.propose(leader);
   crasher.rebootWriters({leader});
   const ServerSet others = all - ServerSet{replicate(trial)};
   trial.partition({others});

@@ -1,21 +1,21 @@
-// The tests that make logs differ, each in the way that one rule of the paper is about.
+// The tests that make logs diverge. Each aims at one rule of the paper.
 #include "grade/cases/cases.h"
 
 namespace raft::grade {
 namespace {
 
-std::uint32_t between(Trial& trial, std::uint32_t least, std::uint32_t most) {
-  return least + static_cast<std::uint32_t>(trial.chance().below(most - least + 1));
+std::uint32_t randomBetween(Trial& trial, std::uint32_t min, std::uint32_t max) {
+  return min + static_cast<std::uint32_t>(trial.random().below(max - min + 1));
 }
 
 // Cuts the leader off with the largest minority, and gives it commands that cannot commit. Returns
 // the other servers.
-ServerSet strand(Trial& trial, ServerId leader, std::uint32_t commands) {
+ServerSet isolateLeader(Trial& trial, ServerId leader, std::uint32_t commands) {
   const std::uint32_t followers = trial.all().size() - trial.majority() - 1;
   const ServerSet minority =
-      someOf(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
+      randomSubset(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
   trial.partition({minority, trial.all() - minority});
-  trial.offer(leader, commands);
+  trial.propose(leader, commands);
   return trial.all() - minority;
 }
 
@@ -31,7 +31,7 @@ bool lags(const Trial& trial, ServerId server) {
 bool testLogCheck(Trial& trial) {
   const bool hasNone = trial.record().seed % 2 == 1;
   const ServerId first = hasNone ? trial.demand(Demand::Leader) : replicate(trial);
-  const ServerId laggard = oneOf(trial, trial.all() - ServerSet{first});
+  const ServerId laggard = randomServer(trial, trial.all() - ServerSet{first});
   trial.partition({trial.all() - ServerSet{laggard}});
   replicate(trial);
   const ServerId leader = replicate(trial);
@@ -45,25 +45,25 @@ bool testLogCheck(Trial& trial) {
 // The first leader has the longer log, the others the newer one. Each side needs the other's vote.
 bool testLastTerm(Trial& trial) {
   const ServerId first = replicate(trial);
-  const ServerSet others = strand(trial, first, 8);
+  const ServerSet others = isolateLeader(trial, first, 8);
   const ServerId second = replicate(trial);
   const bool lagged = lags(trial, first);
   const ServerSet minority = trial.all() - others;
   const ServerSet voters =
-      someOf(trial, others - ServerSet{second}, trial.majority() - minority.size());
+      randomSubset(trial, others - ServerSet{second}, trial.majority() - minority.size());
   elect(trial, first, minority | voters, 1);
   replicate(trial);
   recover(trial);
   return lagged;
 }
 
-// A third leader begins beyond the place where the logs part. Then the first leads again, and so
-// applies its log even if followers never do.
+// A third leader's nextIndex starts beyond the point where the logs diverge. Then the first leader
+// is elected again, so that it applies its log even in a program whose followers never do.
 bool testConflict(Trial& trial) {
   const ServerId first = replicate(trial);
-  strand(trial, first, between(trial, 1, 4));
+  isolateLeader(trial, first, randomBetween(trial, 1, 4));
   ServerId second = 0;
-  for (std::uint32_t left = between(trial, 1, 3); left > 0; --left) second = replicate(trial);
+  for (std::uint32_t left = randomBetween(trial, 1, 3); left > 0; --left) second = replicate(trial);
   const bool lagged = lags(trial, first);
   const ServerSet group = trial.all() - ServerSet{second};
   trial.partition({group});
@@ -76,12 +76,13 @@ bool testConflict(Trial& trial) {
 }
 
 bool testCatchUp(Trial& trial) {
-  const ServerId laggard = oneOf(trial, trial.all() - ServerSet{trial.demand(Demand::Progress)});
+  const ServerId laggard =
+      randomServer(trial, trial.all() - ServerSet{trial.demand(Demand::Progress)});
   trial.partition({trial.all() - ServerSet{laggard}});
   const ServerId leader = replicate(trial);
   for (int i = 0; i < 8; ++i) {  // each while others are in flight
-    trial.offer(leader);
-    trial.wait(trial.ms(between(trial, 1, 8)));
+    trial.propose(leader);
+    trial.wait(trial.ms(randomBetween(trial, 1, 8)));
   }
   const ServerSet group = trial.all() - ServerSet{replicate(trial)};
   const bool lagged = lags(trial, laggard);
@@ -91,23 +92,23 @@ bool testCatchUp(Trial& trial) {
   return lagged;
 }
 
-// A request matches the beginning of a deposed leader's log, and says nothing of the rest: because
-// it is a heartbeat, or because it is one of several for a long term.
+// An AppendEntries matches a prefix of a deposed leader's log, and says nothing about its stale
+// tail: because it is a heartbeat, or because it is one of several batches.
 bool testStaleTail(Trial& trial) {
-  strand(trial, replicate(trial), 3);
-  trial.wait(trial.timeouts(trial.tellsRoles() ? 0 : 3));
-  if (trial.tellsRoles()) trial.demand(Demand::Leader);
+  isolateLeader(trial, replicate(trial), 3);
+  trial.wait(trial.timeouts(trial.reportsRoles() ? 0 : 3));
+  if (trial.reportsRoles()) trial.demand(Demand::Leader);
   trial.heal();
   trial.wait(trial.timeouts(1));
 
-  strand(trial, replicate(trial), 3);
+  isolateLeader(trial, replicate(trial), 3);
   replicate(trial);
   trial.heal();
   trial.wait(trial.timeouts(1));
 
-  trial.offer(replicate(trial), trial.record().seed % 3 == 1 ? 40 : 12);
+  trial.propose(replicate(trial), trial.record().seed % 3 == 1 ? 40 : 12);
   const ServerId first = replicate(trial);
-  strand(trial, first, 3);
+  isolateLeader(trial, first, 3);
   const ServerId second = replicate(trial);
   const bool lagged = lags(trial, first);
   trial.partition({trial.all() - ServerSet{second}});
@@ -119,17 +120,17 @@ bool testStaleTail(Trial& trial) {
 // The servers have the names of the figure.
 bool testFigure8(Trial& trial) {
   const ServerId s1 = replicate(trial);
-  const ServerSet others = strand(trial, s1, trial.record().seed % 2 == 1 ? 1 : 12);
+  const ServerSet others = isolateLeader(trial, s1, trial.record().seed % 2 == 1 ? 1 : 12);
   const ServerSet s1AndS2 = trial.all() - others;
   trial.wait(trial.ms(60));
   const std::optional<ServerId> s5 = electAny(trial, others);
   if (!s5) return false;
   trial.partition({});
-  trial.offer(*s5);
-  const ServerSet group = s1AndS2 | someOf(trial, others - ServerSet{*s5}, 1);
+  trial.propose(*s5);
+  const ServerSet group = s1AndS2 | randomSubset(trial, others - ServerSet{*s5}, 1);
   elect(trial, s1, group, 3);
   const std::uint64_t applied = trial.cluster().newestApplied(s1);
-  trial.until(trial.timeouts(2), [&] { return trial.cluster().newestApplied(s1) != applied; });
+  trial.runUntil(trial.timeouts(2), [&] { return trial.cluster().newestApplied(s1) != applied; });
   elect(trial, *s5, others, 3);
   replicate(trial);
   recover(trial);

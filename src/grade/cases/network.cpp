@@ -1,4 +1,4 @@
-// The tests with a bad network: random faults, and late messages that are aimed.
+// The tests with a bad network: random faults, and late messages at chosen moments.
 #include <algorithm>
 
 #include "grade/cases/cases.h"
@@ -6,22 +6,22 @@
 namespace raft::grade {
 namespace {
 
-// To those that say that they lead, also to deposed ones; or to all.
-void offerToLeaders(Trial& trial) {
+// Proposes to each server that reports to be leader, even a deposed one, or that reports no role.
+void proposeToLeaders(Trial& trial) {
   for (const ServerId id : trial.running()) {
-    if (trial.state(id).role.value_or(RoleName::Leader) == RoleName::Leader) trial.offer(id);
+    if (trial.state(id).role.value_or(RoleName::Leader) == RoleName::Leader) trial.propose(id);
   }
 }
 
 void changePartition(Trial& trial) {
   const ServerSet all = trial.all();
   const std::optional<ServerId> leader = trial.leaderOf(all);
-  const ServerSet victim = {leader.value_or(oneOf(trial, all))};
-  const ServerSet some = someOf(trial, all, 2);
-  switch (trial.chance().below(5)) {
+  const ServerSet victim = {leader.value_or(randomServer(trial, all))};
+  const ServerSet some = randomSubset(trial, all, 2);
+  switch (trial.random().below(5)) {
     case 0: return trial.heal();
     case 1: return trial.partition({some, all - some});
-    case 2: return trial.cut(victim.last(), oneOf(trial, all - victim));
+    case 2: return trial.cut(victim.last(), randomServer(trial, all - victim));
     case 3: return trial.partition({all - victim});
     default:  // cuts off the next leader just after its election
       if (const std::optional<ServerId> next = electAny(trial, all - victim)) {
@@ -30,12 +30,12 @@ void changePartition(Trial& trial) {
   }
 }
 
-void shake(Trial& trial, int rounds) {
+void changePartitionsAtRandom(Trial& trial, int rounds) {
   for (int round = 0; round < rounds; ++round) {
     changePartition(trial);
     for (int i = 0; i < 2; ++i) {
-      offerToLeaders(trial);
-      trial.wait(trial.ms(1 + static_cast<std::int64_t>(trial.chance().below(250))));
+      proposeToLeaders(trial);
+      trial.wait(trial.ms(1 + static_cast<std::int64_t>(trial.random().below(250))));
     }
   }
 }
@@ -55,48 +55,50 @@ struct Outsiders {
   ServerId rival;
 };
 
-// A rival that is cut off asks for votes in each term. A stopped server lags, so that no entry of a
-// winner keeps it from voting for the rival.
-Outsiders shutOutTwo(Trial& trial) {
+// Isolates a rival, which then asks for votes in each term, and pauses a laggard. The laggard's log
+// stays short, so the up-to-date check never keeps it from voting for the rival.
+Outsiders isolateRivalAndLaggard(Trial& trial) {
   const ServerSet all = trial.all();
-  const ServerId laggard = oneOf(trial, all - ServerSet{replicate(trial)});
+  const ServerId laggard = randomServer(trial, all - ServerSet{replicate(trial)});
   trial.partition({all - ServerSet{laggard}});
   trial.stop({laggard});
   const ServerId leader = replicate(trial);
-  const ServerId rival = oneOf(trial, all - ServerSet{laggard, leader});
+  const ServerId rival = randomServer(trial, all - ServerSet{laggard, leader});
   trial.partition({all - ServerSet{laggard, rival}});
   trial.wait(trial.timeouts(4));
   return {leader, laggard, rival};
 }
 
-// The rival's requests reach those that have elected another.
+// The rival's RequestVotes arrive late at servers that have elected another.
 bool askVotersLate(Trial& trial) {
-  const Outsiders two = shutOutTwo(trial);
-  trial.resume({two.laggard});
-  const ServerSet group = trial.all() - ServerSet{two.leader, two.rival};
+  const Outsiders outsiders = isolateRivalAndLaggard(trial);
+  trial.resume({outsiders.laggard});
+  const ServerSet group = trial.all() - ServerSet{outsiders.leader, outsiders.rival};
   if (!electAny(trial, group)) return false;
-  trial.until(trial.ms(120), [&] { return trial.state(two.laggard).votedFor == ServerId(0); });
-  bool copied = trial.giveCopies({two.laggard, two.rival});
-  for (const ServerId id : group - ServerSet{two.laggard}) {
-    copied |= trial.giveCopies({id, two.rival});
+  trial.runUntil(trial.ms(120),
+                 [&] { return trial.state(outsiders.laggard).votedFor == ServerId(0); });
+  bool copied = trial.redeliver({outsiders.laggard, outsiders.rival});
+  for (const ServerId id : group - ServerSet{outsiders.laggard}) {
+    copied |= trial.redeliver({id, outsiders.rival});
   }
   recover(trial);
   return copied;
 }
 
-// They reach a candidate that has lost, and follows the winner of its term.
+// The rival's RequestVotes arrive late at a candidate that has lost, and follows the winner of its
+// term.
 void askLoserLate(Trial& trial) {
-  const Outsiders two = shutOutTwo(trial);
-  const ServerSet group = trial.all() - ServerSet{two.laggard, two.rival};
+  const Outsiders outsiders = isolateRivalAndLaggard(trial);
+  const ServerSet group = trial.all() - ServerSet{outsiders.laggard, outsiders.rival};
   trial.partition({});
   trial.wait(trial.timeouts(1));  // deposes the leader
   if (const std::optional<ServerId> winner = electAny(trial, group)) {
-    const State& loser = trial.state(two.laggard);
-    trial.resume({two.laggard});
-    trial.until(trial.timeouts(4), [&] { return loser.term >= trial.state(*winner).term; });
-    trial.partition({group | ServerSet{two.laggard}});
-    trial.until(trial.ms(120), [&] { return loser.role == RoleName::Follower; });
-    trial.giveCopies({two.laggard, two.rival});
+    const ReportedState& loser = trial.state(outsiders.laggard);
+    trial.resume({outsiders.laggard});
+    trial.runUntil(trial.timeouts(4), [&] { return loser.term >= trial.state(*winner).term; });
+    trial.partition({group | ServerSet{outsiders.laggard}});
+    trial.runUntil(trial.ms(120), [&] { return loser.role == RoleName::Follower; });
+    trial.redeliver({outsiders.laggard, outsiders.rival});
   }
   recover(trial);
 }
@@ -105,7 +107,7 @@ void askLoserLate(Trial& trial) {
 
 bool testPartitions(Trial& trial) {
   replicate(trial);
-  shake(trial, 8);
+  changePartitionsAtRandom(trial, 8);
   recover(trial);
   return hasHappened(trial,
                      [](const Event& each) { return isLostBy(each, trace::Lost::LinkDown); });
@@ -114,8 +116,8 @@ bool testPartitions(Trial& trial) {
 bool testLoss(Trial& trial) {
   trial.changeLinks({.lossPerMillion = 200'000});
   trial.wait(trial.timeouts(1));
-  shake(trial, 6);
-  trial.mendLinks();
+  changePartitionsAtRandom(trial, 6);
+  trial.restoreLinks();
   recover(trial);
   return hasHappened(trial, [](const Event& each) { return isLostBy(each, trace::Lost::Chance); });
 }
@@ -134,8 +136,8 @@ bool testDisorder(Trial& trial) {
                      .duplicatePerMillion = 170'000});
   trial.heal();
   trial.wait(trial.timeouts(1));
-  shake(trial, 6);
-  trial.mendLinks();
+  changePartitionsAtRandom(trial, 6);
+  trial.restoreLinks();
   recover(trial);
   return hasHappened(
       trial, [](const Event& each) { return std::holds_alternative<MessageCopied>(each.what); });
@@ -147,21 +149,21 @@ bool testOldMessages(Trial& trial) {
   replicate(trial);
   const ServerId first = replicate(trial);
   const ServerSet others = all - ServerSet{first};
-  bool copied = trial.giveCopies({oneOf(trial, others)});
+  bool copied = trial.redeliver({randomServer(trial, others)});
   trial.wait(trial.ms(20));
   trial.partition({others});
-  trial.offer(first, 2);
+  trial.propose(first, 2);
   replicate(trial);
-  for (const ServerId id : others) copied |= trial.giveCopies({id, first});
+  for (const ServerId id : others) copied |= trial.redeliver({id, first});
   trial.heal();
   trial.wait(trial.ms(120));
   trial.partition({others});
-  trial.until(trial.timeouts(2), [&] { return trial.state(first).role == RoleName::Candidate; });
-  copied |= trial.giveCopies({first});
+  trial.runUntil(trial.timeouts(2), [&] { return trial.state(first).role == RoleName::Candidate; });
+  copied |= trial.redeliver({first});
   const ServerSet group = all - ServerSet{replicate(trial)};
   if (const std::optional<ServerId> next = electAny(trial, group)) {
-    trial.offer(*next);
-    copied |= trial.giveCopies({*next});
+    trial.propose(*next);
+    copied |= trial.redeliver({*next});
   }
   recover(trial);
   return copied;
@@ -169,8 +171,8 @@ bool testOldMessages(Trial& trial) {
 
 bool testLateRequest(Trial& trial) {
   const bool copied = askVotersLate(trial);
-  // With pre-vote, nobody stands in vain. So this part need not take effect.
-  if (copied && trial.tellsRoles()) askLoserLate(trial);
+  // With pre-vote, no candidate loses. So the result does not depend on this part.
+  if (copied && trial.reportsRoles()) askLoserLate(trial);
   return copied;
 }
 
@@ -178,11 +180,11 @@ bool testLateRequest(Trial& trial) {
 // acknowledgements while it reaches one other server.
 bool testLateSuccess(Trial& trial) {
   const ServerId leader = replicate(trial);
-  const ServerId follower = oneOf(trial, trial.all() - ServerSet{leader});
+  const ServerId follower = randomServer(trial, trial.all() - ServerSet{leader});
   const ServerSet others = trial.all() - ServerSet{leader, follower};
   trial.partition({{leader, follower}, others});
   for (int i = 0; i < 10; ++i) {
-    trial.offer(leader);
+    trial.propose(leader);
     trial.wait(trial.ms(12));
   }
   replicate(trial);
@@ -191,10 +193,10 @@ bool testLateSuccess(Trial& trial) {
   trial.demand(Demand::Progress);
   elect(trial, leader, group, 3);
   trial.wait(trial.ms(60));
-  trial.partition({{leader, oneOf(trial, others)}});
-  trial.offer(leader, 8);
+  trial.partition({{leader, randomServer(trial, others)}});
+  trial.propose(leader, 8);
   trial.wait(trial.ms(70));
-  const bool copied = trial.giveCopies({leader, follower});
+  const bool copied = trial.redeliver({leader, follower});
   trial.wait(trial.ms(70));
   recover(trial);
   return copied;

@@ -9,7 +9,7 @@ std::size_t commonLength(const Terms& one, const Terms& other) {
 }
 
 Judge::Judge(const Record& record, bool challenge)
-    : record_(record), challenge_(challenge), members_(record.servers) {}
+    : record_(record), challenge_(challenge), histories_(record.servers) {}
 
 void Judge::next() {
   const Event& event = record_.events[judged()];
@@ -17,33 +17,34 @@ void Judge::next() {
   if (const auto* step = std::get_if<Step>(&event.what)) {
     if (step->answer.done) judge(*step);
   } else if (const auto* crash = std::get_if<Crash>(&event.what)) {
-    Member& its = member(crash->server);
-    its.vote = its.promise.vote;  // a vote of which nobody has heard may be lost
-    its.lastApplied.reset();
+    ServerHistory& history = historyOf(crash->server);
+    history.vote = history.durable.vote;  // a vote that was never sent may be lost
+    history.lastApplied.reset();
   } else if (const auto* change = std::get_if<NetworkChange>(&event.what)) {
     const auto* partition = std::get_if<trace::Partitioned>(change);
     groups_ = partition ? partition->groups : std::vector<ServerSet>();
-    partitioned_ = judged();
+    partitionStep_ = judged();
   }
 }
 
-// The nearer a rule is to the cause, the earlier it comes.
+// Only the first violation is kept, so the rules that are closest to a cause come first.
 void Judge::judge(const Step& step) {
-  Member& its = member(step.server);
-  Marks& clock = clocks_.back();
-  if (its.latest != 0) clock = clocks_[its.latest - 1];
+  ServerHistory& history = historyOf(step.server);
+  StepByServer& clock = clocks_.back();
+  if (history.latestStep != 0) clock = clocks_[history.latestStep - 1];
   if (const Message* message = received(step)) {
-    const Marks& senders = clocks_[message->step];
-    for (const ServerId id : everybody()) clock[id] = std::max(clock[id], senders[id]);
-    its.heardTerm = std::max(its.heardTerm, record_.stepOf(*message).after.term.value_or(0));
+    const StepByServer& senderClock = clocks_[message->step];
+    for (const ServerId id : allServers()) clock[id] = std::max(clock[id], senderClock[id]);
+    history.highestTermHeard =
+        std::max(history.highestTermHeard, record_.stepOf(*message).after.term.value_or(0));
   }
-  clock[step.server] = its.latest = judged();
-  if (step.cause == Step::Cause::Restart) its.restarted = judged();
-  noteRoles(step);
-  noteEntries(step);
-  checkAnswers(step);
-  if (step.counted) {
-    perhapsCommitted_ = std::max(perhapsCommitted_, step.after.committed.value_or(0));
+  clock[step.server] = history.latestStep = judged();
+  if (step.cause == Step::Cause::Restart) history.restartStep = judged();
+  trackRoles(step);
+  trackEntries(step);
+  checkResponses(step);
+  if (step.linesBeforeCrash) {
+    possiblyCommitted_ = std::max(possiblyCommitted_, step.after.committed.value_or(0));
   } else {
     checkRestored(step);
     checkTerm(step);
@@ -53,7 +54,7 @@ void Judge::judge(const Step& step) {
     checkAppended(step);
     checkCommit(step);
   }
-  notePromises(step);
+  trackDurableState(step);
   checkCommands(step);
 }
 
@@ -61,9 +62,9 @@ const Message* Judge::received(const Step& step) const {
   return step.cause == Step::Cause::Message ? &record_.messages[step.message] : nullptr;
 }
 
-void Judge::accuse(const Rule& rule, const ServerSet& servers, std::string sentence,
-                   std::string advice) {
-  if (finding_ || (challenge_ && !rule.judgesChallenge)) return;
+void Judge::reportViolation(const Rule& rule, const ServerSet& servers, std::string sentence,
+                            std::string advice) {
+  if (finding_ || (challenge_ && !rule.appliesToChallenge)) return;
   finding_ = findingOf(rule, record_.events[judged() - 1].time, servers, std::move(sentence),
                        std::move(advice));
 }

@@ -1,8 +1,9 @@
-// Holds each step of a program against the rules, as far as the program tells what they need.
+// Checks each step of a program against the safety rules, as far as the program reports the state
+// that they need.
 //
-// It accuses only for an action that a rule forbids. A step may hide actions, because a program can
-// queue its input and handle all of it at once. Whatever may have happened in such a step, or after
-// the point at which a crash cut a step, excuses a server and never accuses one.
+// It reports only what certainly happened. A step may hide actions, because a program can queue its
+// input and handle all of it at once, and a crash may interrupt a step. What may have happened
+// there can explain a later state, but is never a violation itself.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -20,24 +21,25 @@ namespace raft::grade {
 
 class Judge {
  public:
-  // `record` must outlive it. With `challenge`, only the challenge's rules judge.
+  // `record` must outlive it. With `challenge`, only the challenge's rules are checked.
   Judge(const Record& record, bool challenge);
 
   // Judges the next event of the record, which must not change any more.
   void next();
   std::size_t judged() const { return clocks_.size(); }
   const std::optional<Finding>& finding() const { return finding_; }
-  // Why the messages are not the paper's, although the program says so. Empty: they are, so far.
-  const std::string& flaw() const { return flaw_; }
+  // Why the messages lack the paper's form, although the program claims it. Empty if they have it
+  // so far.
+  const std::string& formatError() const { return formatError_; }
 
  private:
-  // A number for each server.
-  struct Marks {
-    std::array<std::size_t, mostServers> all = {};
+  // A step number for each server, such as a vector clock.
+  struct StepByServer {
+    std::array<std::size_t, maxServers> all = {};
     std::size_t& operator[](ServerId server) { return all[server.value - 1]; }
     std::size_t operator[](ServerId server) const { return all[server.value - 1]; }
   };
-  // Steps have numbers from 1 here: their place in the record, plus one. 0 is none.
+  // A step's number is its index in Record::events plus one. 0 means none.
   const Step& stepAt(std::size_t number) const {
     return std::get<Step>(record_.events[number - 1].what);
   }
@@ -45,53 +47,53 @@ class Judge {
   struct Vote {
     std::uint64_t term = 0;
     ServerId candidate = 0;  // 0: none
-    bool forgotten = false;
+    bool forgotten = false;  // it was cleared within its term
   };
-  struct Promise {  // what must survive a crash
+  struct DurableState {  // what the server has revealed to others, and so must survive a crash
     std::uint64_t term = 0;
     ServerId votedFor = 0;
-    bool inCutStep = false;
+    bool votedInCrashedStep = false;  // the vote was sent in a step that crashed
     Vote vote = {};
     Terms acknowledged = {};
-    bool acknowledgedInCutStep = false;
+    bool acknowledgedInCrashedStep = false;
   };
-  struct Member {
-    std::size_t latest = 0;               // step
-    std::size_t restarted = 0;            // the step of its latest restart
-    std::vector<std::size_t> turns = {};  // the steps that changed its term or its vote
-    std::uint64_t heardTerm = 0;          // the highest of those who sent it a message
-    Vote vote = {};                       // its latest
-    Promise promise = {};
-    std::optional<std::int64_t> lastApplied = {};  // since it started
-    std::set<std::int64_t> applied = {};           // ever, or perhaps
-    std::optional<std::int64_t> highest = {};      // of those that it surely applied
+  struct ServerHistory {
+    std::size_t latestStep = 0;                       // the number of its latest step
+    std::size_t restartStep = 0;                      // the step of its latest restart
+    std::vector<std::size_t> termOrVoteChanges = {};  // the steps that changed its term or its vote
+    std::uint64_t highestTermHeard = 0;               // the highest term of any sender
+    Vote vote = {};                                   // its latest
+    DurableState durable = {};
+    std::optional<std::int64_t> lastApplied = {};     // since it started
+    std::set<std::int64_t> applied = {};              // indexes, also from steps that crashed
+    std::optional<std::int64_t> highestApplied = {};  // the highest index that it certainly applied
   };
   struct TermFacts {
     ServerId leader = 0;
-    ServerSet mayHaveLed = {};
-    std::shared_ptr<const Terms> leadersLog = {};  // at its longest
-    bool mayBeLonger = false;
-    std::map<ServerId, std::shared_ptr<const Terms>> candidates = {};  // with their best logs
+    ServerSet mayHaveLed = {};                    // also in a hidden action
+    std::shared_ptr<const Terms> leaderLog = {};  // at its longest
+    bool mayBeLonger = false;  // the leader may have appended more in a hidden action
+    std::map<ServerId, std::shared_ptr<const Terms>> candidates = {};  // their most up-to-date logs
   };
   struct EntryFacts {
-    std::optional<std::uint64_t> termBefore = {};
-    ServerId witness = 0;  // of termBefore
-    Marks since = {};      // the first step in which each server had it
+    std::optional<std::uint64_t> prevTerm = {};  // of the entry before it
+    ServerId witness = 0;                        // the server whose log showed prevTerm
+    StepByServer heldSince = {};                 // the first step in which each server had it
   };
   struct Committed {
     std::uint64_t term = 0;
-    std::optional<std::uint64_t> inTerm = {};  // or in an earlier one
+    std::optional<std::uint64_t> inTerm = {};  // committed in this term or earlier
   };
-  struct Offer {
+  struct Proposal {
     ServerId server;
     std::size_t step = 0;
-    bool applied = false;  // or perhaps
+    bool applied = false;  // also in a step that crashed
   };
   struct Applied {
     std::string command;
     ServerId server;
   };
-  struct Confirmed {
+  struct Replied {
     std::string command;
     ServerId server;
     std::size_t step = 0;
@@ -99,18 +101,19 @@ class Judge {
 
   // judge.cpp
   void judge(const Step& step);
-  void accuse(const Rule& rule, const ServerSet& servers, std::string sentence, std::string advice);
+  void reportViolation(const Rule& rule, const ServerSet& servers, std::string sentence,
+                       std::string advice);
   bool isMajority(const ServerSet& servers) const { return 2 * servers.size() > record_.servers; }
-  ServerSet everybody() const { return ServerSet::firstServers(record_.servers); }
-  Member& member(ServerId server) { return members_[server.value - 1]; }
-  const Member& member(ServerId server) const { return members_[server.value - 1]; }
-  // The latest step of each server of which the present step can know.
-  const Marks& known() const { return clocks_.back(); }
+  ServerSet allServers() const { return ServerSet::firstServers(record_.servers); }
+  ServerHistory& historyOf(ServerId server) { return histories_[server.value - 1]; }
+  const ServerHistory& historyOf(ServerId server) const { return histories_[server.value - 1]; }
+  // The present step's vector clock: the latest step of each server that happened before it.
+  const StepByServer& vectorClock() const { return clocks_.back(); }
   const Message* received(const Step& step) const;
 
-  // judge_elections.cpp
-  void noteRoles(const Step& step);
-  void noteUnseenWin(ServerId candidate, std::uint64_t term);
+  // elections.cpp
+  void trackRoles(const Step& step);
+  void trackPossibleWin(ServerId candidate, std::uint64_t term);
   void checkTerm(const Step& step);
   void checkVote(const Step& step);
   bool isNewVote(const Step& step, std::uint64_t term, ServerId candidate);
@@ -121,49 +124,49 @@ class Judge {
   ServerSet votersOf(ServerId candidate, std::uint64_t term) const;
   bool mayHaveVoted(ServerId voter, ServerId candidate, std::uint64_t term) const;
 
-  // judge_logs.cpp
-  void noteEntries(const Step& step);
+  // logs.cpp
+  void trackEntries(const Step& step);
   void checkDeleted(const Step& step);
   void checkAppended(const Step& step);
-  void checkMade(const Step& step, std::size_t index, std::uint64_t term);
-  void checkComplete(const Step& step, std::uint64_t term);
+  void checkCreatedByLeader(const Step& step, std::size_t index, std::uint64_t term);
+  void checkLeaderCompleteness(const Step& step, std::uint64_t term);
   void checkCommit(const Step& step);
   void checkFirstCommit(const Step& step, std::size_t count);
   ServerSet knownHolders(ServerId server, std::size_t index, std::uint64_t term);
-  std::string lateMessage(const Step& step) const;
+  std::string lateMessageNote(const Step& step) const;
 
-  // judge_answers.cpp
-  std::string flawOf(const Step& step, const SendLine& line) const;
-  void checkAnswers(const Step& step);
+  // responses.cpp
+  std::string formatErrorOf(const Step& step, const SendLine& line) const;
+  void checkResponses(const Step& step);
   void checkSuccess(const Step& step, ServerId leader, const Rpc& request, const Rpc& response);
-  void notePromises(const Step& step);
+  void trackDurableState(const Step& step);
   void checkRestored(const Step& step);
 
-  // judge_commands.cpp
+  // commands.cpp
   void checkCommands(const Step& step);
-  void checkApplied(ServerId server, const AppliedLine& line, const Offer& offer);
-  void checkMajority(ServerId server, const std::string& command, const Offer& offer);
-  void checkLeftOut(ServerId server);
-  void checkConfirmed(ServerId server, const std::string& command, const Offer& offer);
+  void checkApplied(ServerId server, const AppliedLine& line, const Proposal& proposal);
+  void checkMajority(ServerId server, const std::string& command, const Proposal& proposal);
+  void checkNoGaps(ServerId server);
+  void checkRepliedCommands(ServerId server, const std::string& command, const Proposal& proposal);
 
   const Record& record_;
   bool challenge_;
   std::optional<Finding> finding_ = {};
-  std::string flaw_ = {};
-  std::vector<Marks> clocks_ = {};  // by event: vector clocks
-  std::vector<Member> members_;
+  std::string formatError_ = {};
+  std::vector<StepByServer> clocks_ = {};  // by event: vector clocks
+  std::vector<ServerHistory> histories_;
   std::vector<ServerSet> groups_ = {};  // of the partition; empty: there is none
-  std::size_t partitioned_ = 0;         // the number of that event
+  std::size_t partitionStep_ = 0;       // the number of that event
   std::map<std::uint64_t, TermFacts> terms_ = {};
   std::map<std::pair<std::size_t, std::uint64_t>, EntryFacts> entries_ = {};  // by index and term
   std::vector<Committed> committed_ = {};
-  std::uint64_t perhapsCommitted_ = 0;  // in steps that were cut
-  std::map<std::string, Offer, std::less<>> offers_ = {};
+  std::uint64_t possiblyCommitted_ = 0;  // the highest commit index of a step that crashed
+  std::map<std::string, Proposal, std::less<>> proposals_ = {};
   std::map<std::int64_t, Applied> applied_ = {};
-  std::vector<Confirmed> confirmed_ = {};  // and not yet applied
+  std::vector<Replied> replied_ = {};  // replied to, but not yet applied
 };
 
-// The number of entries with which both logs begin.
+// The length of the common prefix of two logs.
 std::size_t commonLength(const Terms& one, const Terms& other);
 
 }  // namespace raft::grade

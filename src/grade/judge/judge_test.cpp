@@ -1,4 +1,4 @@
-// What the judge must excuse, each beside the nearest case that it must accuse.
+// Legal behaviour that the judge must accept, each beside the most similar violation.
 #include "grade/judge/judge.h"
 
 #include <gtest/gtest.h>
@@ -50,9 +50,11 @@ class Steps {
     record_.commands.push_back(command);
     take(server, Step::Cause::Command, record_.commands.size(), told, lines);
   }
-  // With `counted`, the crash cuts the latest step.
-  void reboots(ServerId server, const std::string& told, std::optional<std::size_t> counted = {}) {
-    if (counted) std::get<Step>(record_.events.back().what).counted = counted;
+  // With `linesBeforeCrash`, the crash cuts the latest step.
+  void reboots(ServerId server, const std::string& told,
+               std::optional<std::size_t> linesBeforeCrash = {}) {
+    if (linesBeforeCrash)
+      std::get<Step>(record_.events.back().what).linesBeforeCrash = linesBeforeCrash;
     record_.events.push_back({Time(), Crash{server}});
     states_[server] = {};
     take(server, Step::Cause::Restart, 0, told, {});
@@ -89,7 +91,7 @@ class Steps {
   }
 
   Record record_;
-  std::map<ServerId, State> states_;
+  std::map<ServerId, ReportedState> states_;
 };
 
 const auto state = [](auto... parts) { return Steps::state(parts...); };
@@ -126,25 +128,25 @@ TEST(Judge, VotedForMayNameTheLeaderButNoRival) {
 }
 
 TEST(Judge, ACrashMayLoseAVoteOnlyIfNoWholeStepHasSentAnything) {
-  for (const std::optional<std::size_t> counted : {std::optional<std::size_t>(1), {}}) {
+  for (const std::optional<std::size_t> linesBeforeCrash : {std::optional<std::size_t>(1), {}}) {
     Steps run;
     run.wakes(1, state("candidate", 1, "n1", ""), {send(2U)});
     run.hears(2, 1, follower(1, "n1", ""), {send(1U)});
-    run.reboots(2, follower(0, "null", ""), counted);
-    EXPECT_EQ(run.broken(), counted ? "" : "stored");
+    run.reboots(2, follower(0, "null", ""), linesBeforeCrash);
+    EXPECT_EQ(run.broken(), linesBeforeCrash ? "" : "stored");
   }
 }
 
 TEST(Judge, AVoteOfThePaperMustSurviveOnlyIfItsLineCounts) {
-  for (const std::size_t counted : {0U, 1U}) {
+  for (const std::size_t linesBeforeCrash : {0U, 1U}) {
     Steps run(true);
     run.wakes(1, state("candidate", 1, "n1", ""),
               {send(2U, R"({"type":"RequestVote","term":1,"candidateId":"n1",)"
                         R"("lastLogIndex":0,"lastLogTerm":0})")});
     run.hears(2, 1, follower(1, "n1", ""),
               {send(1U, R"({"type":"RequestVoteResponse","term":1,"voteGranted":true})")});
-    run.reboots(2, follower(0, "null", ""), counted);
-    EXPECT_EQ(run.broken(), counted == 0 ? "" : "stored first");
+    run.reboots(2, follower(0, "null", ""), linesBeforeCrash);
+    EXPECT_EQ(run.broken(), linesBeforeCrash == 0 ? "" : "stored first");
   }
 }
 

@@ -7,7 +7,7 @@
 namespace raft::grade {
 namespace {
 
-// The number of entries that the step has left as they were. Requires the log after it.
+// The length of the prefix that the step has left unchanged. Requires step.after.log.
 std::size_t unchangedBy(const Step& step) {
   if (step.before.log == step.after.log) return step.after.log->size();
   return step.before.log ? commonLength(*step.before.log, *step.after.log) : 0;
@@ -19,27 +19,27 @@ bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
 
 }  // namespace
 
-void Judge::noteEntries(const Step& step) {
+void Judge::trackEntries(const Step& step) {
   if (!step.after.log) return;
   const Terms& log = *step.after.log;
   for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
-    std::size_t& since = entries_[{index, log[index - 1]}].since[step.server];
-    if (since == 0) since = judged();
+    std::size_t& heldSince = entries_[{index, log[index - 1]}].heldSince[step.server];
+    if (heldSince == 0) heldSince = judged();
   }
 }
 
 void Judge::checkDeleted(const Step& step) {
-  const State& before = step.before;
-  const State& after = step.after;
+  const ReportedState& before = step.before;
+  const ReportedState& after = step.after;
   if (!before.log || !after.log || !before.term || !after.term || *after.term < *before.term)
     return;
   const std::size_t index = unchangedBy(step) + 1;
   if (index > before.log->size()) return;
   if (before.role == RoleName::Leader && after.role == before.role && after.term == before.term) {
-    return accuse(rule::matching, {step.server},
-                  fmt::format("{}, the leader of term {}, deleted its entry {}.", step.server,
-                              *after.term, index),
-                  "A leader only appends to its log (Leader Append-Only).");
+    return reportViolation(rule::matching, {step.server},
+                           fmt::format("{}, the leader of term {}, deleted its entry {}.",
+                                       step.server, *after.term, index),
+                           "A leader only appends to its log (Leader Append-Only).");
   }
   // It may have obeyed the leader of any term that it has passed through.
   ServerId leader = 0;
@@ -47,16 +47,16 @@ void Judge::checkDeleted(const Step& step) {
   for (auto each = terms_.lower_bound(*before.term); each != end; ++each) {
     const TermFacts& facts = each->second;
     if (facts.mayHaveLed.empty()) continue;
-    if (!facts.leadersLog || !hasEntry(*facts.leadersLog, index, (*before.log)[index - 1])) return;
+    if (!facts.leaderLog || !hasEntry(*facts.leaderLog, index, (*before.log)[index - 1])) return;
     leader = facts.leader;
   }
   if (leader == ServerId(0) || leader == step.server) return;
-  const std::string late = lateMessage(step);
-  accuse(late.empty() ? rule::keeps : rule::in("§5.1", rule::keeps), {step.server, leader},
-         fmt::format("{} deleted entry {}, which its leader {} has.{}", step.server, index, leader,
-                     late),
-         late.empty() ? "Delete only at a conflict: a request may be late, or repeated."
-                      : "Refuse requests of older terms.");
+  const std::string late = lateMessageNote(step);
+  reportViolation(late.empty() ? rule::keeps : rule::in("§5.1", rule::keeps), {step.server, leader},
+                  fmt::format("{} deleted entry {}, which its leader {} has.{}", step.server, index,
+                              leader, late),
+                  late.empty() ? "Delete only at a conflict: a request may be late, or repeated."
+                               : "Refuse requests of older terms.");
 }
 
 void Judge::checkAppended(const Step& step) {
@@ -65,18 +65,19 @@ void Judge::checkAppended(const Step& step) {
   for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
     const std::uint64_t term = log[index - 1];
     if (index > 1 && term < log[index - 2] && !terms_[term].mayHaveLed.empty()) {
-      return accuse(rule::matching, {step.server},
-                    fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server,
-                                index, term, log[index - 2]),
-                    "At a conflict, delete the entry and all after it, also from the stored log. "
-                    "Append only what is new.");
+      return reportViolation(
+          rule::matching, {step.server},
+          fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server, index,
+                      term, log[index - 2]),
+          "At a conflict, delete the entry and all after it, also from the stored log. "
+          "Append only what is new.");
     }
-    checkMade(step, index, term);
+    checkCreatedByLeader(step, index, term);
     if (index == 1) continue;
     EntryFacts& entry = entries_[{index, term}];
-    const std::uint64_t theirs = entry.termBefore.value_or(log[index - 2]);
+    const std::uint64_t theirs = entry.prevTerm.value_or(log[index - 2]);
     if (theirs != log[index - 2]) {
-      return accuse(
+      return reportViolation(
           rule::matching, {step.server, entry.witness},
           fmt::format("{0} accepted entry {1} after its entry {2} of term {3}; in the log "
                       "of {4}, entry {2} is of term {5}.",
@@ -84,33 +85,35 @@ void Judge::checkAppended(const Step& step) {
           "Refuse entries unless the entry before them has the term `prevLogTerm`, and "
           "replace an entry that conflicts with one of the leader.");
     }
-    if (!entry.termBefore) entry.witness = step.server;
-    entry.termBefore = theirs;
+    if (!entry.prevTerm) entry.witness = step.server;
+    entry.prevTerm = theirs;
   }
 }
 
-// Only the leader of a term makes its entries.
-void Judge::checkMade(const Step& step, std::size_t index, std::uint64_t term) {
+// Only the leader of a term creates entries of that term.
+void Judge::checkCreatedByLeader(const Step& step, std::size_t index, std::uint64_t term) {
   const TermFacts& facts = terms_[term];
-  if (facts.leader == ServerId(0) || !facts.leadersLog) return;
-  const Terms& made = *facts.leadersLog;
+  if (facts.leader == ServerId(0) || !facts.leaderLog) return;
+  const Terms& leaderLog = *facts.leaderLog;
   const ServerSet servers = {step.server, facts.leader};
-  if (index <= made.size() && made[index - 1] != term) {
-    accuse(rule::matching, servers,
-           fmt::format("{} put an entry of term {} at index {}, where the leader of that term has "
-                       "one of term {}.",
-                       step.server, term, index, made[index - 1]),
-           "Refuse entries unless the log has the entry before them (`prevLogIndex`, "
-           "`prevLogTerm`).");
-  } else if (index > made.size() && !facts.mayBeLonger) {
-    accuse(rule::matching, servers,
-           fmt::format("{} has an entry {} of term {}, but the leader of that term has only {}.",
-                       step.server, index, term, entriesOrNone(made.size())),
-           "Append only what is new, right after the entry `prevLogIndex`.");
+  if (index <= leaderLog.size() && leaderLog[index - 1] != term) {
+    reportViolation(
+        rule::matching, servers,
+        fmt::format("{} put an entry of term {} at index {}, where the leader of that term has "
+                    "one of term {}.",
+                    step.server, term, index, leaderLog[index - 1]),
+        "Refuse entries unless the log has the entry before them (`prevLogIndex`, "
+        "`prevLogTerm`).");
+  } else if (index > leaderLog.size() && !facts.mayBeLonger) {
+    reportViolation(
+        rule::matching, servers,
+        fmt::format("{} has an entry {} of term {}, but the leader of that term has only {}.",
+                    step.server, index, term, entriesOrNone(leaderLog.size())),
+        "Append only what is new, right after the entry `prevLogIndex`.");
   }
 }
 
-void Judge::checkComplete(const Step& step, std::uint64_t term) {
+void Judge::checkLeaderCompleteness(const Step& step, std::uint64_t term) {
   if (!step.after.log) return;
   for (std::size_t index = 1; index <= committed_.size(); ++index) {
     const Committed& entry = committed_[index - 1];
@@ -119,19 +122,19 @@ void Judge::checkComplete(const Step& step, std::uint64_t term) {
     const std::string sentence =
         fmt::format("{} leads term {} without entry {}, which was committed in term {}.",
                     step.server, term, index, inTerm);
-    const Marks& since = entries_[{index, entry.term}].since;
-    const ServerSet lostIt = those(everybody(), [&](ServerId id) {
-      if (since[id] == 0 || since[id] >= member(id).restarted) return false;
-      const std::shared_ptr<const Terms>& restored = stepAt(member(id).restarted).after.log;
+    const StepByServer& heldSince = entries_[{index, entry.term}].heldSince;
+    const ServerSet lostIt = those(allServers(), [&](ServerId id) {
+      if (heldSince[id] == 0 || heldSince[id] >= historyOf(id).restartStep) return false;
+      const std::shared_ptr<const Terms>& restored = stepAt(historyOf(id).restartStep).after.log;
       return restored && !hasEntry(*restored, index, entry.term);
     });
     if (lostIt.empty()) {
-      return accuse(rule::complete, {}, sentence,
-                    "Vote only for a log that is at least as up to date.");
+      return reportViolation(rule::complete, {}, sentence,
+                             "Vote only for a log that is at least as up to date.");
     }
-    return accuse(rule::in("Figure 2", rule::complete), {},
-                  sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
-                  "Store the log before you acknowledge it, and read it at a start.");
+    return reportViolation(rule::in("Figure 2", rule::complete), {},
+                           sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
+                           "Store the log before you acknowledge it, and read it at a start.");
   }
 }
 
@@ -144,73 +147,78 @@ void Judge::checkCommit(const Step& step) {
       "A follower commits only up to the last entry of a request, and only after it has checked "
       "the previous entry and replaced conflicting ones.";
   if (count > log.size()) {
-    return accuse(rule::commit, {step.server},
-                  fmt::format("{} committed {}, but has {}.", step.server, entriesOrNone(count),
-                              entriesOrNone(log.size())),
-                  advice);
+    return reportViolation(rule::commit, {step.server},
+                           fmt::format("{} committed {}, but has {}.", step.server,
+                                       entriesOrNone(count), entriesOrNone(log.size())),
+                           advice);
   }
   for (std::size_t index = 1; index <= std::min(count, committed_.size()); ++index) {
     if (log[index - 1] == committed_[index - 1].term) continue;
-    return accuse(rule::commit, {},
-                  fmt::format("{} committed entry {} of term {}, but one of term {} is committed "
-                              "there.",
-                              step.server, index, log[index - 1], committed_[index - 1].term),
-                  advice);
+    return reportViolation(
+        rule::commit, {},
+        fmt::format("{} committed entry {} of term {}, but one of term {} is committed "
+                    "there.",
+                    step.server, index, log[index - 1], committed_[index - 1].term),
+        advice);
   }
-  const bool isNew = count > std::max(committed_.size(), perhapsCommitted_);
+  const bool isNew = count > std::max(committed_.size(), possiblyCommitted_);
   if (isNew && step.cause != Step::Cause::Start) checkFirstCommit(step, count);
   while (committed_.size() < count) committed_.push_back({log[committed_.size()], step.after.term});
 }
 
+// Checks the step that is the first in the cluster to commit `count` entries.
 void Judge::checkFirstCommit(const Step& step, std::size_t count) {
   const Terms& log = *step.after.log;
   const std::uint64_t term = log[count - 1];
   const ServerSet holders = knownHolders(step.server, count, term);
-  if (holders == everybody()) return;
-  // Some programs begin with entries that all have, and no leader has made.
-  const Marks since = entries_[{count, term}].since;
-  const auto has = [&](ServerId id) { return since[id] != 0; };
-  if (terms_[term].mayHaveLed.empty() && those(everybody(), has) == everybody()) return;
+  if (holders == allServers()) return;
+  // Some programs start with entries that all servers have and no leader has created.
+  const StepByServer heldSince = entries_[{count, term}].heldSince;
+  const auto has = [&](ServerId id) { return heldSince[id] != 0; };
+  if (terms_[term].mayHaveLed.empty() && those(allServers(), has) == allServers()) return;
   for (std::size_t index = count; index <= log.size(); ++index) {
-    const std::uint64_t its = log[index - 1];
-    const bool isOwn = step.before.term.value_or(0) <= its;
-    if (isOwn && isMajority(knownHolders(step.server, index, its))) return;
+    const std::uint64_t entryTerm = log[index - 1];
+    const bool isOwn = step.before.term.value_or(0) <= entryTerm;
+    if (isOwn && isMajority(knownHolders(step.server, index, entryTerm))) return;
   }
   if (step.after.role == RoleName::Follower && step.before.role == RoleName::Follower) {
-    return accuse(rule::commit, {},
-                  fmt::format("{} committed entry {} of term {}, which no leader has committed.",
-                              step.server, count, term),
-                  "Commit only up to `leaderCommit`, and to the last entry of the request.");
+    return reportViolation(
+        rule::commit, {},
+        fmt::format("{} committed entry {} of term {}, which no leader has committed.", step.server,
+                    count, term),
+        "Commit only up to `leaderCommit`, and to the last entry of the request.");
   }
   if (isMajority(holders)) {
-    return accuse(rule::ownTerm, {},
-                  fmt::format("{}, in term {}, committed entry {} of term {} by its copies.",
-                              step.server, step.after.term.value_or(0), count, term),
-                  "Another leader could still replace it (Figure 8). Count the copies only of an "
-                  "entry of the present term.");
+    return reportViolation(
+        rule::ownTerm, {},
+        fmt::format("{}, in term {}, committed entry {} of term {} by its copies.", step.server,
+                    step.after.term.value_or(0), count, term),
+        "Another leader could still replace it (Figure 8). Count the copies only of an "
+        "entry of the present term.");
   }
-  const std::string late = lateMessage(step);
-  accuse(late.empty() ? rule::majority : rule::in("§5.1", rule::majority), {},
-         fmt::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
-                     step.server, count, holders.size(), record_.servers,
-                     holders.size() == 1 ? "is" : "are", namesOf(holders), late),
-         late.empty()
-             ? fmt::format("It needs {}. A success covers only the entries of its request, "
-                           "and each election resets `matchIndex`.",
-                           record_.servers / 2 + 1)
-             : "Only a success of the present term counts.");
+  const std::string late = lateMessageNote(step);
+  reportViolation(
+      late.empty() ? rule::majority : rule::in("§5.1", rule::majority), {},
+      fmt::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
+                  step.server, count, holders.size(), record_.servers,
+                  holders.size() == 1 ? "is" : "are", namesOf(holders), late),
+      late.empty() ? fmt::format("It needs {}. A success covers only the entries of its request, "
+                                 "and each election resets `matchIndex`.",
+                                 record_.servers / 2 + 1)
+                   : "Only a success of the present term counts.");
 }
 
-// The servers of which `server` can know that they have had the entry.
+// The servers that had the entry before the present step of `server`, by the vector clock.
 ServerSet Judge::knownHolders(ServerId server, std::size_t index, std::uint64_t term) {
-  const Marks& since = entries_[{index, term}].since;
-  return those(everybody(), [&](ServerId id) {
-    return id == server || (since[id] != 0 && since[id] <= known()[id]);
+  const StepByServer& heldSince = entries_[{index, term}].heldSince;
+  return those(allServers(), [&](ServerId id) {
+    return id == server || (heldSince[id] != 0 && heldSince[id] <= vectorClock()[id]);
   });
 }
 
-// A sentence with a blank before it, if the step handles a message of an earlier term.
-std::string Judge::lateMessage(const Step& step) const {
+// A sentence to append, with a leading space, if the step handles a message of an earlier term.
+// Otherwise empty.
+std::string Judge::lateMessageNote(const Step& step) const {
   const Message* message = received(step);
   if (!message) return {};
   const std::optional<std::uint64_t> term = record_.stepOf(*message).after.term;

@@ -9,7 +9,7 @@
 
 namespace raft::grade {
 
-// What a program may lack, in the order in which its author should learn of it.
+// The parts of Raft, in the order in which an author should be told that they are missing.
 enum class Stage : std::uint8_t {
   Challenge,
   LogCheck,
@@ -24,7 +24,7 @@ struct Rule {
   std::string_view name;
   std::string_view section;
   Stage stage = Stage::Challenge;
-  bool judgesChallenge = false;
+  bool appliesToChallenge = false;  // it is checked in the challenge's tests, too
   bool isSymptom = false;  // almost any mistake may break it, so it says little of the cause
 };
 
@@ -63,7 +63,7 @@ constexpr Rule in(std::string_view section, Rule rule) {
 }
 // The same rule, for a case that the challenge forbids, too.
 constexpr Rule evenInChallenge(Rule rule) {
-  rule.judgesChallenge = true;
+  rule.appliesToChallenge = true;
   return rule;
 }
 }  // namespace rule

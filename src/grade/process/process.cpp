@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 #include <deque>
+#include <filesystem>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -13,7 +14,8 @@
 #include <unistd.h>
 
 #include "grade/process/tree.h"
-#include "grade/process/watches.h"
+#include "grade/process/watchdogs.h"
+#include "posix/line_reader.h"
 #include "text/text.h"
 
 namespace raft::grade {
@@ -27,7 +29,7 @@ std::string limitInBytes(std::size_t bytes) {
   return bytes >> 20 > 0 ? fmt::format("{} MiB", bytes >> 20) : fmt::format("{} bytes", bytes);
 }
 
-std::string nameOfEndingSignal(int signal) {
+std::string signalName(int signal) {
   switch (signal) {
     case SIGABRT: return "SIGABRT (it aborted)";
     case SIGBUS: return "SIGBUS (a wrong access to memory)";
@@ -71,124 +73,93 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
   return "cannot be started: " + cause;
 }
 
-// The lines that come through a pipe.
-class PipeLines {
+// Two bytes more than are shown: keepPrinted() drops a '\r', and must still see that a line is cut.
+constexpr std::size_t keptLineBytes = maxPrintedLineBytes + 2;
+
+// Reads standard error. Keeps the lines of the present step, and the last lines of all steps.
+class StderrReader {
  public:
-  bool isClosed() const { return closed_; }
-  std::string_view rest() const { return std::string_view(bytes_).substr(taken_); }
+  explicit StderrReader(int descriptor = -1) : pipe_(descriptor) {}
+  int descriptor() const { return pipe_.descriptor(); }  // negative after the end
 
-  // Reads once, and returns the number of bytes.
-  std::size_t fill(int file) {
-    std::array<char, 65'536> chunk;  // NOLINT(*-member-init): read() fills it
-    const ssize_t count = read(file, chunk.data(), chunk.size());
-    if (count == 0) closed_ = true;
-    if (count <= 0) return 0;
-    bytes_.erase(0, taken_);
-    searched_ -= std::exchange(taken_, 0);
-    bytes_.append(chunk.data(), static_cast<std::size_t>(count));
-    return static_cast<std::size_t>(count);
-  }
-
-  // The next whole line. It is valid until the next call of any function.
-  std::optional<std::string_view> takeLine() {
-    const std::size_t end = bytes_.find('\n', searched_);
-    searched_ = end == bytes_.npos ? bytes_.size() : end + 1;
-    if (end == bytes_.npos) return std::nullopt;
-    const std::size_t begin = std::exchange(taken_, searched_);
-    return std::string_view(bytes_).substr(begin, end - begin);
-  }
-
-  // These two require that no whole line is left.
-  void forgetWhatNobodyShows() {
-    bytes_.resize(std::min(bytes_.size(), taken_ + longestPrintedLine + 2));
-    searched_ = bytes_.size();
-  }
-  void endLine() {
-    if (!rest().empty()) bytes_ += '\n';
-  }
-
- private:
-  std::string bytes_;
-  std::size_t taken_ = 0;
-  std::size_t searched_ = 0;  // no line break lies between `taken_` and this
-  bool closed_ = false;
-};
-
-// The author's lines of standard error.
-class ErrorLines {
- public:
-  bool isClosed() const { return pipe_.isClosed(); }
-
-  std::size_t fill(int file) {
-    const std::size_t count = pipe_.fill(file);
+  std::size_t fill() {
+    const std::size_t count = pipe_.fill();
     takeLines();
-    pipe_.forgetWhatNobodyShows();
+    pipe_.truncateLongLine(keptLineBytes);
     return count;
   }
 
-  // Adds those of a step after those of standard output: the order between two pipes is chance.
-  void endStep(int file, Answer& answer) {
+  // Appends the step's lines after those of standard output, since the order between two pipes is
+  // unknown.
+  void endStep(Answer& answer) {
     // A pipe holds at most 1 MiB, and a thread may write without end.
-    for (int reads = 0; reads < 16 && fill(file) > 0; ++reads) {
+    for (int reads = 0; reads < 16 && fill() > 0; ++reads) {
     }
     pipe_.endLine();
     takeLines();
-    for (std::string& line : std::exchange(ofStep_, {})) answer.printed.push_back(std::move(line));
+    for (std::string& line : std::exchange(stepLines_, {}))
+      answer.printed.push_back(std::move(line));
   }
 
-  void forgetLast() { last_.clear(); }
-  std::vector<std::string> last() const {
+  void clearTail() { tail_.clear(); }
+  std::vector<std::string> tail() const {
     std::vector<std::string> lines;
-    for (const std::string& line : last_) keepPrinted(line, lines);
+    for (const std::string& line : tail_) keepPrinted(line, lines);
     return lines;
   }
 
  private:
   void takeLines() {
     while (const std::optional<std::string_view> line = pipe_.takeLine()) {
-      keepPrinted(*line, ofStep_);
-      last_.emplace_back(line->substr(0, longestPrintedLine + 2));
-      if (last_.size() > mostLastWords) last_.pop_front();
+      keepPrinted(*line, stepLines_);
+      tail_.emplace_back(line->substr(0, keptLineBytes));
+      if (tail_.size() > maxStderrTailLines) tail_.pop_front();
     }
   }
 
-  PipeLines pipe_;
-  std::vector<std::string> ofStep_;
-  std::deque<std::string> last_;
+  posix::LineReader pipe_;
+  std::vector<std::string> stepLines_;
+  std::deque<std::string> tail_;
 };
 
 class PipedProcess final : public Process {
  public:
   PipedProcess(const std::vector<std::string>& command, const std::function<bool()>& stop,
-               const StepLimits& limits, std::atomic<std::int64_t>& napped)
-      : name_(command.empty() ? "" : command[0]), stop_(stop), limits_(limits), naps_(napped) {
+               const StepLimits& limits, std::atomic<std::int64_t>& sleptMicroseconds)
+      : name_(command.empty() ? "" : command[0]),
+        stop_(stop),
+        limits_(limits),
+        sleeps_(sleptMicroseconds) {
     try {
-      tree_.emplace(command);
+      const ProcessTree& tree = tree_.emplace(command);
+      output_ = posix::LineReader(tree.output());
+      stderr_ = StderrReader(tree.errors());
     } catch (const std::system_error& error) {
-      trouble_ = {Trouble::Kind::CannotStart, "cannot be started: " + error.code().message()};
+      failure_ = {ProcessError::Kind::CannotStart, "cannot be started: " + error.code().message()};
     }
   }
 
-  std::optional<Trouble> step(std::string_view line, std::uint32_t servers,
-                              Answer& answer) override {
-    if (!tree_) return trouble_;
-    // A process that serves again must not show the words of an earlier run.
-    if (line.starts_with(R"({"type":"init")")) errors_.forgetLast();
+  std::optional<ProcessError> step(std::string_view line, std::uint32_t servers,
+                                   Answer& answer) override {
+    if (!tree_) return failure_;
+    // A reused process must not show the standard error of an earlier run.
+    if (line.starts_with(R"({"type":"init")")) stderr_.clearTail();
     Step step = {*tree_, line, servers, answer,
-                 StepWatch(hasAnswered_ ? limits_.later : limits_.first)};
+                 StepWatchdog(hasAnswered_ ? limits_.later : limits_.first)};
     answer.done = false;
-    naps_.begin(!hasAnswered_);
-    trouble_ = stop_ && stop_() ? interruption() : exchange(step);
-    if (naps_.end() >= limits_.naps && !trouble_) {
-      trouble_ = broke("sleeps in its steps, for " + limitInSeconds(limits_.naps) +
-                       " so far; no time passes in a step: set a timer (`wake`) instead");
+    sleeps_.begin(!hasAnswered_);
+    failure_ = stop_ && stop_() ? interruption() : exchange(step);
+    if (sleeps_.end() >= limits_.sleepBudget && !failure_) {
+      failure_ =
+          protocolViolation("sleeps in its steps, for " + limitInSeconds(limits_.sleepBudget) +
+                            " so far; no time passes in a step: set a timer (`wake`) instead");
     }
-    errors_.endStep(step.tree.errors(), answer);
+    stderr_.endStep(answer);
     hasAnswered_ = true;
-    if (!trouble_) return std::nullopt;
-    trouble_->lastWords = errors_.last();
+    if (!failure_) return std::nullopt;
+    failure_->stderrTail = stderr_.tail();
     tree_.reset();
-    return trouble_;
+    return failure_;
   }
 
  private:
@@ -197,62 +168,67 @@ class PipedProcess final : public Process {
     std::string_view unwritten;
     std::uint32_t servers;
     Answer& answer;
-    StepWatch watch;
-    std::size_t bytes = 0;      // read from both streams
-    bool mayWaitForUs = false;  // the last wait found its output full, or room for more input
+    StepWatchdog watchdog;
+    std::size_t bytes = 0;            // read from both streams
+    bool mayBeBlockedOnPipe = false;  // the last wait found its output full, or room for more input
   };
 
-  static Trouble broke(std::string sentence) { return {Trouble::Kind::Broke, std::move(sentence)}; }
+  static ProcessError protocolViolation(std::string sentence) {
+    return {ProcessError::Kind::ProtocolViolation, std::move(sentence)};
+  }
 
-  static Trouble interruption() { return {Trouble::Kind::Interrupted, "was interrupted"}; }
+  static ProcessError interruption() {
+    return {ProcessError::Kind::Interrupted, "was interrupted"};
+  }
 
-  std::optional<Trouble> exchange(Step& step) {
+  std::optional<ProcessError> exchange(Step& step) {
     for (bool hasEnded = false;;) {
       if (!step.unwritten.empty()) {
         const ssize_t count =
             write(step.tree.input(), step.unwritten.data(), step.unwritten.size());
         if (count > 0) step.unwritten.remove_prefix(static_cast<std::size_t>(count));
       }
-      if (std::string wrong = readLines(step); !wrong.empty()) return broke(std::move(wrong));
+      if (std::string problem = readLines(step); !problem.empty())
+        return protocolViolation(std::move(problem));
       if (step.answer.done && step.unwritten.empty()) return std::nullopt;
-      if (hasEnded) return troubleOfEnding(step);
-      if (step.watch.untilNextLook() == milliseconds(0)) {
-        if (std::optional<Trouble> trouble = troubleOfTime(step)) return trouble;
+      if (hasEnded) return errorAfterExit(step);
+      if (step.watchdog.untilNextSample() == milliseconds(0)) {
+        if (std::optional<ProcessError> failure = checkTimeLimits(step)) return failure;
       }
-      naps_.look(step.tree);
+      sleeps_.sample(step.tree);
       hasEnded = awaitBytes(step);
     }
   }
 
   // Returns whether the process has ended and all its output is read.
   bool awaitBytes(Step& step) {
-    const bool wantsOutput = !step.answer.done && !output_.isClosed();
     // poll() looks at them in this order, so it sees all output that came before the end.
     std::array<pollfd, 4> files = {{
         {step.tree.ended(), POLLIN, 0},
-        {wantsOutput ? step.tree.output() : -1, POLLIN, 0},
-        {errors_.isClosed() ? -1 : step.tree.errors(), POLLIN, 0},
+        {step.answer.done ? -1 : output_.descriptor(), POLLIN, 0},
+        {stderr_.descriptor(), POLLIN, 0},
         {step.unwritten.empty() ? -1 : step.tree.input(), POLLOUT, 0},
     }};
     poll(files.data(), files.size(),
-         static_cast<int>(naps_.limitWait(step.watch.untilNextLook()).count()));
+         static_cast<int>(sleeps_.limitWait(step.watchdog.untilNextSample()).count()));
     const std::size_t before = step.bytes;
-    if (files[1].revents != 0) step.bytes += output_.fill(step.tree.output());
-    if (files[2].revents != 0) step.bytes += errors_.fill(step.tree.errors());
-    step.mayWaitForUs = step.bytes - before >= 16'384 || files[3].revents != 0;
+    if (files[1].revents != 0) step.bytes += output_.fill();
+    if (files[2].revents != 0) step.bytes += stderr_.fill();
+    step.mayBeBlockedOnPipe = step.bytes - before >= 16'384 || files[3].revents != 0;
     return files[0].revents != 0 && files[1].revents == 0;
   }
 
-  // Returns what is wrong with them.
+  // Parses the whole lines that have arrived. Returns the problem, or an empty text.
   std::string readLines(Step& step) {
     Answer& answer = step.answer;
     while (!answer.done) {
       const std::optional<std::string_view> line = output_.takeLine();
       if (!line) {
-        if (!output_.rest().starts_with("{\"")) output_.forgetWhatNobodyShows();
+        if (!output_.rest().starts_with("{\"")) output_.truncateLongLine(keptLineBytes);
         break;
       }
-      if (std::string wrong = readLine(*line, step.servers, answer); !wrong.empty()) return wrong;
+      if (std::string problem = readLine(*line, step.servers, answer); !problem.empty())
+        return problem;
       if (answer.lines.size() > limits_.lines) {
         return tooMuch(fmt::format("{} lines of the protocol", limits_.lines));
       }
@@ -272,39 +248,40 @@ class PipedProcess final : public Process {
     return "wrote more than " + amount + " in one step; look for a loop that does not end";
   }
 
-  Trouble troubleOfEnding(const Step& step) const {
-    const auto [error, status] = step.tree.ending();
-    if (error != 0) return {Trouble::Kind::CannotStart, whyCommandCannotStart(name_, error)};
+  ProcessError errorAfterExit(const Step& step) const {
+    const auto [error, status] = step.tree.exitStatus();
+    if (error != 0) return {ProcessError::Kind::CannotStart, whyCommandCannotStart(name_, error)};
     if (!output_.rest().empty() && !step.answer.done) {
       keepPrinted(output_.rest(), step.answer.printed);
     }
     std::string sentence = WIFSIGNALED(status)
-                               ? "was ended by signal " + nameOfEndingSignal(WTERMSIG(status))
+                               ? "was ended by signal " + signalName(WTERMSIG(status))
                                : fmt::format("ended with exit code {}", WEXITSTATUS(status));
     if (!hasAnswered_) sentence += " before its first `done`";
     if (status == 0) sentence += "; it must read and answer lines until its input ends";
-    return {hasAnswered_ ? Trouble::Kind::Ended : Trouble::Kind::CannotStart, sentence};
+    return {hasAnswered_ ? ProcessError::Kind::Exited : ProcessError::Kind::CannotStart, sentence};
   }
 
-  std::optional<Trouble> troubleOfTime(Step& step) const {
+  std::optional<ProcessError> checkTimeLimits(Step& step) const {
     if (stop_ && stop_()) return interruption();
-    const StepWatch::Verdict verdict = step.watch.look(step.tree, step.mayWaitForUs);
-    if (verdict == StepWatch::Verdict::Patience) return std::nullopt;
-    if (output_.isClosed()) return broke("closed its standard output, which the protocol needs");
+    const StepWatchdog::Verdict verdict = step.watchdog.sample(step.tree, step.mayBeBlockedOnPipe);
+    if (verdict == StepWatchdog::Verdict::KeepWaiting) return std::nullopt;
+    if (output_.isClosed())
+      return protocolViolation("closed its standard output, which the protocol needs");
     if (step.answer.done) {
-      return broke("does not read its input; it must read one line for each `done`");
+      return protocolViolation("does not read its input; it must read one line for each `done`");
     }
-    const StepTimes& limits = step.watch.limits();
-    if (verdict == StepWatch::Verdict::Busy) {
-      return broke(
+    const StepTimes& limits = step.watchdog.limits();
+    if (verdict == StepWatchdog::Verdict::CpuLimit) {
+      return protocolViolation(
           fmt::format("computed for {} and wrote no `done`; look for a loop that does not "
                       "end or that waits for a clock: no time passes in a step",
-                      limitInSeconds(limits.processor)));
+                      limitInSeconds(limits.cpu)));
     }
-    const std::string what = verdict == StepWatch::Verdict::Asleep
+    const std::string what = verdict == StepWatchdog::Verdict::SleepLimit
                                  ? "slept for " + limitInSeconds(limits.asleep)
                                  : "took " + limitInSeconds(limits.wall);
-    return broke(what + " and wrote no `done`; " + adviceWithoutDone(step.answer));
+    return protocolViolation(what + " and wrote no `done`; " + adviceWithoutDone(step.answer));
   }
 
   std::string adviceWithoutDone(const Answer& answer) const {
@@ -322,11 +299,11 @@ class PipedProcess final : public Process {
   std::string name_;
   const std::function<bool()>& stop_;
   const StepLimits& limits_;
-  NapWatch naps_;
-  std::optional<ProcessTree> tree_;  // absent after a trouble
-  std::optional<Trouble> trouble_;
-  PipeLines output_;
-  ErrorLines errors_;
+  SleepWatchdog sleeps_;
+  std::optional<ProcessTree> tree_;  // absent after an error
+  std::optional<ProcessError> failure_;
+  posix::LineReader output_;
+  StderrReader stderr_;
   bool hasAnswered_ = false;
 };
 
@@ -334,8 +311,8 @@ class PipedProcess final : public Process {
 
 std::unique_ptr<Process> startProcess(const std::vector<std::string>& command,
                                       const std::function<bool()>& stop, const StepLimits& limits,
-                                      std::atomic<std::int64_t>& napped) {
-  return std::make_unique<PipedProcess>(command, stop, limits, napped);
+                                      std::atomic<std::int64_t>& sleptMicroseconds) {
+  return std::make_unique<PipedProcess>(command, stop, limits, sleptMicroseconds);
 }
 
 }  // namespace raft::grade

@@ -1,4 +1,4 @@
-// The steps of a real process.
+// A Process that is a child process, connected by pipes.
 #pragma once
 #include <functional>
 #include <memory>
@@ -9,10 +9,10 @@
 
 namespace raft::grade {
 
-// If it cannot start, its first step tells. The arguments must outlive it. `napped` is the
-// program's account for StepLimits::naps, in microseconds.
+// If the process cannot start, its first step returns the error. The arguments must outlive it. The
+// program's processes share `sleptMicroseconds`, which counts against StepLimits::sleepBudget.
 std::unique_ptr<Process> startProcess(const std::vector<std::string>& command,
                                       const std::function<bool()>& stop, const StepLimits& limits,
-                                      std::atomic<std::int64_t>& napped);
+                                      std::atomic<std::int64_t>& sleptMicroseconds);
 
 }  // namespace raft::grade

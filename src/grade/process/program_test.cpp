@@ -8,6 +8,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "grade/process/temp_folder.h"
+
 namespace raft::grade::program_test {
 namespace {
 
@@ -29,17 +31,17 @@ struct ScriptedServer {
   explicit ScriptedServer(const std::string& script, StepLimits limits = {})
       : program(shellCommand(script), {}, limits) {}
 
-  std::optional<Trouble> step(const std::string& line = timeLine(0)) {
+  std::optional<ProcessError> step(const std::string& line = timeLine(0)) {
     answer = {};
     return process->step(line, 3, answer);
   }
   // Empty if the step has no trouble.
   std::string sentence(const std::string& line = timeLine(0)) {
-    return step(line).value_or(Trouble{}).sentence;
+    return step(line).value_or(ProcessError{}).sentence;
   }
 
   Program program;
-  std::unique_ptr<Process> process = program.take();
+  std::unique_ptr<Process> process = program.acquire();
   Answer answer;
 };
 
@@ -57,7 +59,7 @@ TEST(Program, AStepHasWhatCameBeforeItsDone) {
 }
 
 TEST(Program, ManyShortSleepsAreATrouble) {
-  ScriptedServer server("while read -r l; do sleep 0.1; ok; done", {.naps = 300ms});
+  ScriptedServer server("while read -r l; do sleep 0.1; ok; done", {.sleepBudget = 300ms});
   std::string sentence;
   for (int i = 0; i < 1000 && sentence.empty(); ++i) sentence = server.sentence();
   EXPECT_THAT(sentence, StartsWith("sleeps in its steps, for 0.3 s so far"));
@@ -81,12 +83,12 @@ TEST(Program, LongLinesPassInBothDirectionsAtOnce) {
   const std::string line = lineLongerThanAPipe();
   ASSERT_EQ(server.sentence(line), "");
   EXPECT_TRUE(std::get<SendLine>(server.answer.lines.at(0)).body + "\n" == line);
-  const std::string cut = std::string(longestPrintedLine, '\0') + "…";
+  const std::string cut = std::string(maxPrintedLineBytes, '\0') + "…";
   EXPECT_THAT(server.answer.printed, ElementsAre(cut, cut));
 }
 
 TEST(Program, ACommandThatCannotStartGetsAHint) {
-  const Folder folder;
+  const TempFolder folder;
   const auto file = [&](const std::string& name, const std::string& text, bool mayRun) {
     std::ofstream(folder.path() / name) << text;
     if (mayRun)
@@ -104,37 +106,38 @@ TEST(Program, ACommandThatCannotStartGetsAHint) {
   for (const auto& [name, hint] : hints) {
     Program program({name}, {});
     Answer answer;
-    const Trouble trouble = program.take()->step(timeLine(0), 3, answer).value_or(Trouble{});
-    EXPECT_EQ(trouble.kind, Trouble::Kind::CannotStart);
-    EXPECT_THAT(trouble.sentence, HasSubstr(hint));
+    const ProcessError failure =
+        program.acquire()->step(timeLine(0), 3, answer).value_or(ProcessError{});
+    EXPECT_EQ(failure.kind, ProcessError::Kind::CannotStart);
+    EXPECT_THAT(failure.sentence, HasSubstr(hint));
   }
 }
 
 TEST(Program, AnEndBeforeTheFirstDoneIsNoStart) {
-  const Trouble trouble = ScriptedServer("seq 100 >&2; printf why >&2; exit 3")
-                              .step(lineLongerThanAPipe())
-                              .value_or(Trouble{});
-  EXPECT_EQ(trouble.kind, Trouble::Kind::CannotStart);
-  EXPECT_EQ(trouble.sentence, "ended with exit code 3 before its first `done`");
-  EXPECT_EQ(trouble.lastWords.size(), mostLastWords);
-  EXPECT_EQ(trouble.lastWords.back(), "why");
+  const ProcessError failure = ScriptedServer("seq 100 >&2; printf why >&2; exit 3")
+                                   .step(lineLongerThanAPipe())
+                                   .value_or(ProcessError{});
+  EXPECT_EQ(failure.kind, ProcessError::Kind::CannotStart);
+  EXPECT_EQ(failure.sentence, "ended with exit code 3 before its first `done`");
+  EXPECT_EQ(failure.stderrTail.size(), maxStderrTailLines);
+  EXPECT_EQ(failure.stderrTail.back(), "why");
 }
 
 TEST(Program, ALaterEndKeepsTheLinesBeforeItAlthoughAChildHoldsThePipes) {
   ScriptedServer server(R"(sleep 600 & ok; echo '{"type":"reply","id":1}'; kill -KILL $$)");
   EXPECT_EQ(server.sentence(), "");
-  const Trouble trouble = server.step().value_or(Trouble{});
-  EXPECT_EQ(trouble.kind, Trouble::Kind::Ended);
-  EXPECT_THAT(trouble.sentence, StartsWith("was ended by signal SIGKILL"));
+  const ProcessError failure = server.step().value_or(ProcessError{});
+  EXPECT_EQ(failure.kind, ProcessError::Kind::Exited);
+  EXPECT_THAT(failure.sentence, StartsWith("was ended by signal SIGKILL"));
   EXPECT_EQ(server.answer.lines.size(), 1U);
-  EXPECT_EQ(server.sentence(), trouble.sentence);
+  EXPECT_EQ(server.sentence(), failure.sentence);
 }
 
 TEST(Program, AnInitForgetsTheLastWordsOfAnEarlierRun) {
   ScriptedServer server("read l; echo old >&2; ok; read l; echo new >&2; ok; read l; exit 1");
   EXPECT_EQ(server.sentence(), "");
   EXPECT_EQ(server.sentence(initLine(0, {}, {})), "");
-  EXPECT_THAT(server.step().value_or(Trouble{}).lastWords, ElementsAre("new"));
+  EXPECT_THAT(server.step().value_or(ProcessError{}).stderrTail, ElementsAre("new"));
 }
 
 TEST(Program, AWrongLineEndsTheStep) {
@@ -153,7 +156,7 @@ TEST(Program, EachFloodHasALimit) {
   for (const auto& [script, words] : floods) {
     ScriptedServer server(script, limits);
     EXPECT_THAT(server.sentence(), StartsWith("wrote more than " + words));
-    EXPECT_LE(server.answer.printed.size(), mostPrintedLines + 1);
+    EXPECT_LE(server.answer.printed.size(), maxPrintedLines + 1);
   }
 }
 
@@ -190,8 +193,8 @@ TEST(Program, TheFirstStepHasMoreTime) {
 TEST(Program, TheUserInterruptsAStep) {
   Program program(shellCommand("sleep 600"), [] { return true; });
   Answer answer;
-  EXPECT_EQ(program.take()->step(timeLine(0), 3, answer).value_or(Trouble{}).kind,
-            Trouble::Kind::Interrupted);
+  EXPECT_EQ(program.acquire()->step(timeLine(0), 3, answer).value_or(ProcessError{}).kind,
+            ProcessError::Kind::Interrupted);
 }
 
 // Prints the numbers of itself, a child, an orphan, and a grandchild in a session of its own.
@@ -213,10 +216,10 @@ TEST(Program, NoDescendantOutlivesItsProcess) {
 TEST(Program, AProcessThatIsGivenBackOutlivesTheThreadThatStartedIt) {
   Program program(shellCommand("while read -r l; do echo $$; ok; done"), {});
   const auto serveOnce = [&] {
-    std::unique_ptr<Process> process = program.take();
+    std::unique_ptr<Process> process = program.acquire();
     Answer answer;
     EXPECT_FALSE(process->step(timeLine(0), 3, answer));
-    program.giveBack(std::move(process));
+    program.release(std::move(process));
     return answer.printed;
   };
   std::vector<std::string> first;
@@ -230,11 +233,11 @@ TEST(Program, SeveralThreadsStartAndEndProcessesAtOnce) {
   for (std::jthread& thread : threads) {
     thread = std::jthread([&] {
       for (int i = 0; i < 25; ++i) {
-        const std::unique_ptr<Process> process = program.take();
+        const std::unique_ptr<Process> process = program.acquire();
         Answer first;
         Answer second;
         EXPECT_FALSE(process->step(timeLine(0), 3, first));
-        EXPECT_EQ(process->step(timeLine(1), 3, second).value_or(Trouble{}).sentence,
+        EXPECT_EQ(process->step(timeLine(1), 3, second).value_or(ProcessError{}).sentence,
                   "ended with exit code 7");
       }
     });
@@ -243,11 +246,11 @@ TEST(Program, SeveralThreadsStartAndEndProcessesAtOnce) {
 
 TEST(Program, AFolderIsRemovedWithWhatIsLockedButNotWithWhatIsLinked) {
   namespace fs = std::filesystem;
-  const Folder other;
+  const TempFolder other;
   std::ofstream(other.path() / "kept") << "x";
   fs::path path;
   {
-    const Folder folder;
+    const TempFolder folder;
     path = folder.path();
     EXPECT_TRUE(fs::is_empty(path));
     fs::create_directories(path / "a/b/c");

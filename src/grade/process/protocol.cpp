@@ -7,29 +7,29 @@
 
 #include <fmt/format.h>
 
-#include "grade/process/protocol_json.h"
+#include "grade/process/json_slice.h"
 #include "text/text.h"
 
 namespace raft::grade {
 namespace {
 
-// JSON needs no further quotes.
+// The value for an error message: escaped and cut, but without added quotes.
 std::string shownJson(JsonSlice value) {
   if (value.isMissing()) return "missing";
   const std::string quoted = text::quoted(value.text());
   return quoted.substr(1, quoted.size() - 2);
 }
 
-std::string wrongValueIn(std::string_view where, std::string_view key, JsonSlice value,
-                         std::string_view expected) {
+std::string invalidValueError(std::string_view where, std::string_view key, JsonSlice value,
+                              std::string_view expected) {
   return fmt::format("wrote a `{}` whose `{}` is {}: expected {}", where, key, shownJson(value),
                      expected);
 }
 
 std::optional<std::uint64_t> countIn(JsonSlice value) {
-  const std::optional<std::int64_t> whole = value.whole();
-  if (!whole || *whole < 0) return std::nullopt;
-  return static_cast<std::uint64_t>(*whole);
+  const std::optional<std::int64_t> integer = value.integer();
+  if (!integer || *integer < 0) return std::nullopt;
+  return static_cast<std::uint64_t>(*integer);
 }
 
 // Go writes an empty collection as null, and Lua and PHP cannot tell a list from an object.
@@ -38,7 +38,7 @@ bool isEmptyCollection(JsonSlice value) {
   return value.text().find_first_not_of(" \t\r", 1) == value.text().size() - 1;
 }
 
-// Of a list of terms, or of entries that have one.
+// Reads a list of terms, or a list of entries that each have a `term`.
 std::optional<Terms> termsIn(JsonSlice list) {
   if (!list.isArray() && !isEmptyCollection(list)) return std::nullopt;
   const std::vector<JsonSlice> entries = list.parts();
@@ -96,7 +96,7 @@ std::optional<RoleName> roleIn(JsonSlice value) {
   return std::nullopt;
 }
 
-// Reads the keys of a message of Figure 2, and notes the first flaw.
+// Reads the keys of an RPC of Figure 2, and keeps the first format error.
 class RpcReader {
  public:
   RpcReader(const JsonMembers& body, Rpc::Kind kind) : body_(body), rpc_{.kind = kind} {
@@ -122,22 +122,22 @@ class RpcReader {
   }
 
   Rpc response(std::string_view key) {
-    rpc_.yes = body_[key].text() == "true";
-    expect(key, rpc_.yes || body_[key].text() == "false", "true or false");
-    if (rpc_.kind == Rpc::Kind::AppendResponse && !body_["matchIndex"].isNothing()) {
-      // That of a refusal promises nothing, and is often -1.
-      rpc_.matchIndex = rpc_.yes ? count("matchIndex") : countIn(body_["matchIndex"]);
+    rpc_.accepted = body_[key].text() == "true";
+    expect(key, rpc_.accepted || body_[key].text() == "false", "true or false");
+    if (rpc_.kind == Rpc::Kind::AppendResponse && !body_["matchIndex"].isMissingOrNull()) {
+      // The matchIndex of a refusal promises nothing, and is often -1.
+      rpc_.matchIndex = rpc_.accepted ? count("matchIndex") : countIn(body_["matchIndex"]);
     }
     return std::move(rpc_);
   }
 
  private:
   void expect(std::string_view key, bool holds, std::string_view expected) {
-    if (holds || !rpc_.flaw.empty()) return;
+    if (holds || !rpc_.formatError.empty()) return;
     const JsonSlice value = body_[key];
-    rpc_.flaw = value.isMissing()
-                    ? fmt::format("has no `{}`", key)
-                    : fmt::format("has {} as `{}` instead of {}", shownJson(value), key, expected);
+    rpc_.formatError = value.isMissing() ? fmt::format("has no `{}`", key)
+                                         : fmt::format("has {} as `{}` instead of {}",
+                                                       shownJson(value), key, expected);
   }
 
   std::uint64_t count(std::string_view key) {
@@ -165,16 +165,19 @@ std::optional<Rpc> rpcIn(JsonSlice value) {
 
 std::string readReadyLine(const JsonMembers& line, Answer& answer) {
   Ready ready = answer.ready.value_or(Ready{});
-  if (const JsonSlice election = line["election"]; !election.isNothing()) {
+  if (const JsonSlice election = line["election"]; !election.isMissingOrNull()) {
     const std::vector<JsonSlice> ends = election.parts();
     const bool isPair = election.isArray() && ends.size() == 2;
     const double first = isPair ? ends[0].number().value_or(0) : 0;
     const double second = isPair ? ends[1].number().value_or(0) : 0;
     const double longest = std::max(first, second);
-    if (std::min(first, second) <= 0 || longest < 1 || longest > 600'000) {
-      return wrongValueIn("ready", "election", election,
-                          "the shortest and the longest timeout in milliseconds, such as "
-                          "[150,300], the longest from 1 to 600000");
+    if (std::min(first, second) <= 0 || longest < 1 ||
+        longest > static_cast<double>(maxElectionTimeout.count())) {
+      return invalidValueError(
+          "ready", "election", election,
+          fmt::format("the shortest and the longest timeout in milliseconds, such as "
+                      "[150,300], the longest from 1 to {}",
+                      maxElectionTimeout.count()));
     }
     ready.longestTimeout = Duration(std::llround(longest * 1000));
   }
@@ -187,14 +190,15 @@ std::string readReadyLine(const JsonMembers& line, Answer& answer) {
 
 std::string readSendLine(const JsonMembers& line, std::uint32_t servers, Answer& answer) {
   const std::optional<ServerId> to = serverIn(line["to"], servers);
-  if (!to) return wrongValueIn("send", "to", line["to"], namesOfServers(servers));
+  if (!to) return invalidValueError("send", "to", line["to"], namesOfServers(servers));
   const JsonSlice body = line["body"];
-  if (body.isMissing()) return wrongValueIn("send", "body", body, "the message, as any JSON value");
+  if (body.isMissing())
+    return invalidValueError("send", "body", body, "the message, as any JSON value");
   answer.lines.emplace_back(SendLine{*to, std::string(body.text()), rpcIn(body)});
   return {};
 }
 
-// One spelling for each key, and the program's own for one that is no Unicode.
+// Normalises the escapes in a key. A key that is no valid Unicode stays as the program wrote it.
 std::string storeKeyIn(JsonSlice key) {
   std::string characters = key.string();
   const std::string_view written = key.text().substr(1, key.text().size() - 2);
@@ -206,7 +210,7 @@ std::string storeKeyIn(JsonSlice key) {
 std::string readStoreLine(const JsonMembers& line, Answer& answer) {
   const JsonSlice set = line["set"];
   if (!set.isObject() && !isEmptyCollection(set)) {
-    return wrongValueIn("store", "set", set, R"(an object such as {"term":2})");
+    return invalidValueError("store", "set", set, R"(an object such as {"term":2})");
   }
   StoreLine store;
   const std::vector<JsonSlice> parts = set.parts();
@@ -219,8 +223,8 @@ std::string readStoreLine(const JsonMembers& line, Answer& answer) {
 
 std::string readAppliedLine(const JsonMembers& line, Answer& answer) {
   if (!line["command"].isString()) return {};
-  const std::optional<std::int64_t> index = line["index"].whole();
-  if (!index) return wrongValueIn("applied", "index", line["index"], "a whole number");
+  const std::optional<std::int64_t> index = line["index"].integer();
+  if (!index) return invalidValueError("applied", "index", line["index"], "a whole number");
   answer.lines.emplace_back(AppliedLine{*index, line["command"].string()});
   return {};
 }
@@ -229,61 +233,64 @@ std::string readReplyLine(const JsonMembers& line, Answer& answer) {
   const JsonSlice id = line["id"];
   const std::optional<double> number = id.number();
   if (!number || std::floor(*number) != *number) {
-    return wrongValueIn("reply", "id", id, "the `id` of a command");
+    return invalidValueError("reply", "id", id, "the `id` of a command");
   }
   answer.lines.emplace_back(ReplyLine{countIn(id).value_or(UINT64_MAX)});  // which no command has
   return {};
 }
 
-std::string readToldVote(JsonSlice vote, std::uint32_t servers, State& state) {
+std::string readReportedVote(JsonSlice vote, std::uint32_t servers, ReportedState& state) {
   if (vote.isMissing()) return {};
-  const bool isNobody = vote.isNothing() || vote.text() == "false" || vote.text() == R"("")";
+  const bool isNobody = vote.isMissingOrNull() || vote.text() == "false" || vote.text() == R"("")";
   state.votedFor = isNobody ? ServerId(0) : serverIn(vote, servers);
   if (state.votedFor) return {};
-  return wrongValueIn("state", "votedFor", vote, "null for nobody, or " + namesOfServers(servers));
+  return invalidValueError("state", "votedFor", vote,
+                           "null for nobody, or " + namesOfServers(servers));
 }
 
-std::string readToldState(const JsonMembers& told, std::uint32_t servers, State& state) {
-  if (const JsonSlice role = told["role"]; !role.isNothing()) {
+std::string readReportedState(const JsonMembers& reported, std::uint32_t servers,
+                              ReportedState& state) {
+  if (const JsonSlice role = reported["role"]; !role.isMissingOrNull()) {
     state.role = roleIn(role);
     if (!state.role) {
-      return wrongValueIn("state", "role", role, R"("follower", "candidate" or "leader")");
+      return invalidValueError("state", "role", role, R"("follower", "candidate" or "leader")");
     }
   }
-  if (const JsonSlice term = told["term"]; !term.isNothing()) {
+  if (const JsonSlice term = reported["term"]; !term.isMissingOrNull()) {
     state.term = countIn(term);
-    if (!state.term) return wrongValueIn("state", "term", term, "a whole number from 0");
+    if (!state.term) return invalidValueError("state", "term", term, "a whole number from 0");
   }
-  if (const JsonSlice log = told["log"]; !log.isMissing()) {
+  if (const JsonSlice log = reported["log"]; !log.isMissing()) {
     std::optional<Terms> terms = termsIn(log);
-    if (!terms) return wrongValueIn("state", "log", log, "the entries' terms, such as [1,1,2]");
+    if (!terms)
+      return invalidValueError("state", "log", log, "the entries' terms, such as [1,1,2]");
     state.log = std::make_shared<const Terms>(std::move(*terms));
   }
-  if (const JsonSlice committed = told["committed"]; !committed.isNothing()) {
+  if (const JsonSlice committed = reported["committed"]; !committed.isMissingOrNull()) {
     state.committed = countIn(committed);
     if (!state.committed) {
-      return wrongValueIn("state", "committed", committed,
-                          "the number of committed entries, which is 0 at first");
+      return invalidValueError("state", "committed", committed,
+                               "the number of committed entries, which is 0 at first");
     }
   }
-  return readToldVote(told["votedFor"], servers, state);
+  return readReportedVote(reported["votedFor"], servers, state);
 }
 
 std::string readDoneLine(const JsonMembers& line, std::uint32_t servers, Answer& answer) {
-  constexpr double never = 1e12;  // 31 years, and still a Duration
   std::optional<double> wake;
-  if (const JsonSlice value = line["wake"]; !value.isNothing()) {
+  if (const JsonSlice value = line["wake"]; !value.isMissingOrNull()) {
     wake = value.number();
-    if (!wake) return wrongValueIn("done", "wake", value, "a time in milliseconds, or null");
-    wake = std::clamp(*wake, 0.0, never);
+    if (!wake) return invalidValueError("done", "wake", value, "a time in milliseconds, or null");
+    wake = std::clamp(*wake, 0.0, static_cast<double>(maxWake.count()));
   }
-  const JsonSlice told = line["state"];
-  if (!told.isObject() && !told.isMissing() && !isEmptyCollection(told)) {
-    return wrongValueIn("done", "state", told, R"(an object such as {"role":"leader","term":2})");
+  const JsonSlice reported = line["state"];
+  if (!reported.isObject() && !reported.isMissing() && !isEmptyCollection(reported)) {
+    return invalidValueError("done", "state", reported,
+                             R"(an object such as {"role":"leader","term":2})");
   }
-  State state;
-  std::string wrong = readToldState(JsonMembers(told), servers, state);
-  if (!wrong.empty()) return wrong;
+  ReportedState state;
+  std::string problem = readReportedState(JsonMembers(reported), servers, state);
+  if (!problem.empty()) return problem;
   answer.wake = wake;
   answer.state = std::move(state);
   answer.done = true;
@@ -303,9 +310,10 @@ std::optional<std::string> readTypedLine(const JsonMembers& line, std::uint32_t 
   return std::nullopt;
 }
 
-std::string whyLineIsNoJson(std::string_view line, std::size_t place) {
-  const std::string_view rest = line.substr(place);
-  std::string cause = fmt::format("at byte {} it continues with {}", place + 1, text::quoted(rest));
+std::string whyLineIsNoJson(std::string_view line, std::size_t offset) {
+  const std::string_view rest = line.substr(offset);
+  std::string cause =
+      fmt::format("at byte {} it continues with {}", offset + 1, text::quoted(rest));
   if (rest.empty()) cause = "it ends too early; write each object on one line";
   if (rest.starts_with("{\"")) cause += "; end each object with a line break";
   for (const std::string_view word : {"NaN", "nan", "Inf", "inf", "+Inf"}) {
@@ -350,9 +358,9 @@ std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view com
 
 void keepPrinted(std::string_view line, std::vector<std::string>& printed) {
   if (line.ends_with('\r')) line.remove_suffix(1);
-  if (line.empty() || printed.size() > mostPrintedLines) return;
-  if (printed.size() == mostPrintedLines) line = "… and more lines";
-  std::size_t length = std::min(line.size(), longestPrintedLine);
+  if (line.empty() || printed.size() > maxPrintedLines) return;
+  if (printed.size() == maxPrintedLines) line = "… and more lines";
+  std::size_t length = std::min(line.size(), maxPrintedLineBytes);
   // Not in the middle of a character.
   for (int i = 0; i < 3 && length < line.size() && (line[length] & 0xc0) == 0x80; ++i) --length;
   printed.emplace_back(line.substr(0, length));
@@ -362,10 +370,10 @@ void keepPrinted(std::string_view line, std::vector<std::string>& printed) {
 std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer) {
   if (line.starts_with("{\"")) {
     if (line.ends_with('\r')) line.remove_suffix(1);
-    if (const auto place = firstMistakeInJson(line)) return whyLineIsNoJson(line, *place);
-    if (auto wrong = readTypedLine(JsonMembers(JsonSlice(line)), servers, answer)) {
+    if (const auto offset = findJsonSyntaxError(line)) return whyLineIsNoJson(line, *offset);
+    if (auto problem = readTypedLine(JsonMembers(JsonSlice(line)), servers, answer)) {
       answer.text.append(line) += '\n';
-      return std::move(*wrong);
+      return std::move(*problem);
     }
   }
   keepPrinted(line, answer.printed);

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "grade/limits.h"
 #include "raft/fact.h"
 #include "raft/types.h"
 
@@ -40,8 +41,8 @@ std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view com
 
 using Terms = std::vector<std::uint64_t>;  // of a log's entries; [0] is that of entry 1
 
-// What a server tells of itself. An absent member is not told.
-struct State {
+// The state that a server reports. A member that it does not report is absent.
+struct ReportedState {
   std::optional<RoleName> role = {};  // a pre-candidate is a follower
   std::optional<std::uint64_t> term = {};
   std::optional<ServerId> votedFor = {};  // 0: nobody
@@ -60,15 +61,15 @@ struct Ready {
 struct Rpc {
   enum class Kind : std::uint8_t { RequestVote, VoteResponse, AppendEntries, AppendResponse };
   Kind kind = Kind::RequestVote;
-  // Why it lacks the paper's form: "has no `prevLogTerm`". Empty if it has it; only then do the
-  // other members count.
-  std::string flaw = {};
+  // Why it lacks the paper's form, such as "has no `prevLogTerm`". The other members are valid only
+  // if this is empty.
+  std::string formatError = {};
   std::uint64_t term = 0;
   std::uint64_t logIndex = 0;  // lastLogIndex or prevLogIndex
   std::uint64_t logTerm = 0;   // lastLogTerm or prevLogTerm
   Terms entries = {};
   std::uint64_t leaderCommit = 0;
-  bool yes = false;  // voteGranted or success
+  bool accepted = false;  // voteGranted or success
   std::optional<std::uint64_t> matchIndex = {};
 };
 
@@ -91,20 +92,17 @@ using Line = std::variant<SendLine, StoreLine, AppliedLine, ReplyLine>;
 
 // All that a program writes in one step.
 struct Answer {
-  std::vector<Line> lines = {};  // without an `applied` whose command is no string
+  std::vector<Line> lines = {};  // except an `applied` whose command is no string
   std::optional<Ready> ready = {};
-  std::optional<double> wake = {};  // from 0 to 10^12
-  State state = {};                 // only the keys of this `done`
+  std::optional<double> wake = {};  // in milliseconds, from 0 to maxWake
+  ReportedState state = {};         // only the keys of this `done`
   std::string text = {};            // its lines of the protocol, as it wrote them
-  // The author's own lines, from both streams. They may contain any bytes; long ones are cut.
+  // Debug output from both streams. It may contain any bytes; long lines are cut.
   std::vector<std::string> printed = {};
   bool done = false;
 };
 
-inline constexpr std::size_t mostPrintedLines = 200;     // of one stream in one step
-inline constexpr std::size_t longestPrintedLine = 1000;  // in bytes
-
-// Adds a line of the author's within these limits, and marks what it cuts. Skips an empty one.
+// Adds a line of debug output within the limits, and marks where it cuts. Skips an empty line.
 void keepPrinted(std::string_view line, std::vector<std::string>& printed);
 
 // Adds a line of a program, without its line break, to `answer`. Returns what is wrong with it, as

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "grade/process/protocol_json.h"
+#include "grade/process/json_slice.h"
 
 namespace raft::grade::protocol_test {
 namespace {
@@ -23,15 +23,15 @@ Answer answerOfLine(const std::string& line) {
 
 std::string complaintOfLine(const std::string& line) {
   Answer answer;
-  std::string wrong = readLine(line, 3, answer);
+  std::string problem = readLine(line, 3, answer);
   EXPECT_TRUE(answer.lines.empty() && !answer.done && !answer.ready) << line;
-  return wrong;
+  return problem;
 }
 
 std::string doneWithState(const std::string& members) {
   return R"({"type":"done","state":{)" + members + "}}";
 }
-State stateOfMembers(const std::string& members) {
+ReportedState stateOfMembers(const std::string& members) {
   return answerOfLine(doneWithState(members)).state;
 }
 
@@ -41,7 +41,7 @@ SendLine sendOfBody(const std::string& body) {
 }
 
 Rpc rpcOfBody(const std::string& body) {
-  return sendOfBody(body).rpc.value_or(Rpc{.flaw = "is none of the four"});
+  return sendOfBody(body).rpc.value_or(Rpc{.formatError = "is none of the four"});
 }
 
 TEST(Protocol, TheGradersLinesAreThoseOfTheManual) {
@@ -68,11 +68,11 @@ TEST(Protocol, OtherLinesAreTheAuthorsOwn) {
 }
 
 TEST(Protocol, OnlyAPartOfTheAuthorsOutputIsKept) {
-  const std::string start(longestPrintedLine - 1, 'x');
+  const std::string start(maxPrintedLineBytes - 1, 'x');
   Answer answer = answerOfLine(start + "ä and more");
   for (int i = 0; i < 1000; ++i) readLine("line", 3, answer);
   EXPECT_EQ(answer.printed.front(), start + "…");
-  EXPECT_EQ(answer.printed.size(), mostPrintedLines + 1);
+  EXPECT_EQ(answer.printed.size(), maxPrintedLines + 1);
   EXPECT_EQ(answer.printed.back(), "… and more lines");
   EXPECT_THAT(answerOfLine("\r").printed, IsEmpty());
 }
@@ -115,15 +115,15 @@ TEST(Protocol, AStoredKeyHasOneSpellingAndReturnsAsJson) {
 }
 
 TEST(Protocol, AStateTellsOnlyItsKeys) {
-  const State all =
+  const ReportedState all =
       stateOfMembers(R"("role":"leader","term":2.0,"votedFor":"n1","log":[1,1,2],"committed":"2")");
   EXPECT_EQ(all.role, RoleName::Leader);
   EXPECT_EQ(all.term, 2U);
   EXPECT_EQ(all.votedFor, ServerId(1));
   EXPECT_THAT(*all.log, ElementsAre(1, 1, 2));
   EXPECT_EQ(all.committed, 2U);
-  for (const State& none : {stateOfMembers(R"("role":null,"term":null,"committed":null)"),
-                            answerOfLine(R"({"type":"done","state":null})").state}) {
+  for (const ReportedState& none : {stateOfMembers(R"("role":null,"term":null,"committed":null)"),
+                                    answerOfLine(R"({"type":"done","state":null})").state}) {
     EXPECT_FALSE(none.role || none.term || none.votedFor || none.log || none.committed);
   }
 }
@@ -218,21 +218,22 @@ TEST(Protocol, AWrongValueIsNamedWithWhatIsExpected) {
 TEST(Protocol, ThePapersMessagesAreRead) {
   const Rpc vote = rpcOfBody(R"({"type":"RequestVote","term":3,"candidateId":"n1",)"
                              R"("lastLogIndex":5,"lastLogTerm":2})");
-  EXPECT_EQ(std::tie(vote.flaw, vote.term, vote.logIndex, vote.logTerm),
+  EXPECT_EQ(std::tie(vote.formatError, vote.term, vote.logIndex, vote.logTerm),
             std::tuple("", 3U, 5U, 2U));
   const Rpc append =
       rpcOfBody(R"({"type":"AppendEntries","term":3,"leaderId":"n1","prevLogIndex":5,)"
                 R"("prevLogTerm":2,"entries":[{"term":2},{"term":3}],"leaderCommit":4})");
   EXPECT_EQ(append.kind, Rpc::Kind::AppendEntries);
-  EXPECT_EQ(std::tie(append.flaw, append.logIndex, append.logTerm, append.leaderCommit),
+  EXPECT_EQ(std::tie(append.formatError, append.logIndex, append.logTerm, append.leaderCommit),
             std::tuple("", 5U, 2U, 4U));
   EXPECT_THAT(append.entries, ElementsAre(2, 3));
-  const Rpc yes = rpcOfBody(R"({"type":"RequestVoteResponse","term":3,"voteGranted":true})");
-  EXPECT_TRUE(yes.kind == Rpc::Kind::VoteResponse && yes.yes && yes.flaw.empty());
+  const Rpc accepted = rpcOfBody(R"({"type":"RequestVoteResponse","term":3,"voteGranted":true})");
+  EXPECT_TRUE(accepted.kind == Rpc::Kind::VoteResponse && accepted.accepted &&
+              accepted.formatError.empty());
   const std::string response = R"({"type":"AppendEntriesResponse","term":3,"success":)";
   EXPECT_EQ(rpcOfBody(response + R"(true,"matchIndex":7})").matchIndex, 7U);
   const Rpc no = rpcOfBody(response + R"(false,"matchIndex":-1})");
-  EXPECT_TRUE(!no.yes && !no.matchIndex && no.flaw.empty());
+  EXPECT_TRUE(!no.accepted && !no.matchIndex && no.formatError.empty());
   EXPECT_FALSE(sendOfBody(R"({"type":"PreVote"})").rpc);
   EXPECT_FALSE(sendOfBody(R"(["type","RequestVote"])").rpc);
 }
@@ -248,19 +249,19 @@ TEST(Protocol, AMessageOfAnotherFormHasAFlawAndIsStillSent) {
        R"(has [["x",1]] as `entries` instead of a list of entries that have a `term`)"},
       {R"({"type":"RequestVoteResponse","term":1,"voteGranted":1})",
        "has 1 as `voteGranted` instead of true or false"}};
-  for (const auto& [body, flaw] : flaws) EXPECT_EQ(rpcOfBody(body).flaw, flaw);
+  for (const auto& [body, formatError] : flaws) EXPECT_EQ(rpcOfBody(body).formatError, formatError);
 }
 
 // Writes each slice anew from its parts.
 nlohmann::json rebuiltFromSlices(JsonSlice value) {
   if (!value.isObject() && !value.isArray()) return nlohmann::json::parse(value.text());
-  nlohmann::json whole = value.isObject() ? nlohmann::json::object() : nlohmann::json::array();
+  nlohmann::json integer = value.isObject() ? nlohmann::json::object() : nlohmann::json::array();
   const std::vector<JsonSlice> parts = value.parts();
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    nlohmann::json& place = value.isObject() ? whole[parts[i++].string()] : whole[i];
-    place = rebuiltFromSlices(parts.at(i));
+    nlohmann::json& offset = value.isObject() ? integer[parts[i++].string()] : integer[i];
+    offset = rebuiltFromSlices(parts.at(i));
   }
-  return whole;
+  return integer;
 }
 
 TEST(Protocol, TheSlicesAgreeWithALibraryOnDamagedLines) {
@@ -272,12 +273,12 @@ TEST(Protocol, TheSlicesAgreeWithALibraryOnDamagedLines) {
   for (int round = 0; round < 5000; ++round) {
     std::string line = sound;
     for (auto changes = 1 + random() % 3; changes > 0; --changes) {
-      const std::size_t place = 2 + random() % (line.size() - 2);
+      const std::size_t offset = 2 + random() % (line.size() - 2);
       const std::size_t removed = random() % 3;
       const std::size_t added = random() % 2;
-      line.replace(place, removed, added, signs[random() % signs.size()]);
+      line.replace(offset, removed, added, signs[random() % signs.size()]);
     }
-    const bool isJson = !firstMistakeInJson(line);
+    const bool isJson = !findJsonSyntaxError(line);
     ASSERT_EQ(isJson, nlohmann::json::accept(line)) << line;
     Answer answer;
     ASSERT_EQ(readLine(line, 3, answer).contains("no JSON"), !isJson) << line;

@@ -34,25 +34,20 @@ void throwIfCallFailed(int result) {
   if (result < 0) throw std::system_error(errno, std::generic_category());
 }
 
-struct PipeEnds {
-  Descriptor reader;
-  Descriptor writer;
-};
-
-PipeEnds newPipeEnds() {
-  std::array<int, 2> ends = {};
-  throwIfCallFailed(pipe2(ends.data(), O_CLOEXEC));
-  return {Descriptor(ends[0]), Descriptor(ends[1])};
+posix::Pipe makePipeOrThrow() {
+  std::optional<posix::Pipe> pipe = posix::makePipe();
+  if (!pipe) throw std::system_error(errno, std::generic_category());
+  return *std::move(pipe);
 }
 
-Descriptor withoutBlocking(Descriptor file) {
-  throwIfCallFailed(fcntl(file.number(), F_SETFL, O_NONBLOCK));
+posix::Descriptor nonBlocking(posix::Descriptor file) {
+  throwIfCallFailed(fcntl(file.get(), F_SETFL, O_NONBLOCK));
   return file;
 }
 
 // Many threads with several servers each need more than the usual 1024 files. Returns the limit
 // that the user has set.
-rlimit raiseLimitOfFiles() {
+rlimit raiseFileLimit() {
   rlimit users = {};
   getrlimit(RLIMIT_NOFILE, &users);
   const rlimit raised = {users.rlim_max, users.rlim_max};
@@ -60,12 +55,12 @@ rlimit raiseLimitOfFiles() {
   return users;
 }
 
-// All that the keeper needs to start the command. It must not allocate memory, because another
+// All that the supervisor needs to start the command. It must not allocate memory, because another
 // thread may hold the allocator's lock during fork().
 class CommandLaunch {
  public:
   explicit CommandLaunch(std::vector<std::string> command) : command_(std::move(command)) {
-    static const rlimit usersLimit = raiseLimitOfFiles();
+    static const rlimit usersLimit = raiseFileLimit();
     files_ = usersLimit;
     for (std::string& word : command_) arguments_.push_back(word.data());
     arguments_.push_back(nullptr);
@@ -107,24 +102,24 @@ class CommandLaunch {
   rlimit files_ = {};
 };
 
-// The keeper. It blocks all signals, so only SIGKILL ends it before its work is done.
+// The supervisor. It blocks all signals, so only SIGKILL ends it before its work is done.
 
-constexpr int keepersSocket = 3;
-using KeepersFiles = std::array<int, 4>;  // the command's three streams, and the socket
+constexpr int supervisorSocket = 3;
+using SupervisorFiles = std::array<int, 4>;  // the command's three streams, and the socket
 
-// Gives the files the numbers 0 to 3, and closes all others: they belong to other processes.
-void keepOnlyTheseFiles(KeepersFiles files) {
-  constexpr int count = keepersSocket + 1;
+// Renumbers the files as 0 to 3, and closes all others: they belong to other processes.
+void keepOnlyTheseFiles(SupervisorFiles files) {
+  constexpr int count = supervisorSocket + 1;
   for (int& file : files) {
     if (file < count) file = fcntl(file, F_DUPFD, count);
   }
   for (int number = 0; const int file : files) dup2(file, number++);
-  fcntl(keepersSocket, F_SETFD, FD_CLOEXEC);
+  fcntl(supervisorSocket, F_SETFD, FD_CLOEXEC);
 #ifdef SYS_close_range
   if (syscall(SYS_close_range, count, ~0U, 0) == 0) return;
 #endif
-  const long most = std::min(sysconf(_SC_OPEN_MAX), 65'536L);
-  for (int file = count; file < most; ++file) close(file);
+  const long maxFiles = std::min(sysconf(_SC_OPEN_MAX), 65'536L);
+  for (int file = count; file < maxFiles; ++file) close(file);
 }
 
 // Returns when the command has ended or the socket has closed. Leaves the command a zombie, so that
@@ -143,28 +138,28 @@ void awaitEndOfCommand(pid_t command) {
     }
     fd_set socket;
     FD_ZERO(&socket);
-    FD_SET(keepersSocket, &socket);
+    FD_SET(supervisorSocket, &socket);
     const int ready =
-        pselect(keepersSocket + 1, &socket, nullptr, nullptr, nullptr, &allButChildren);
+        pselect(supervisorSocket + 1, &socket, nullptr, nullptr, nullptr, &allButChildren);
     if (ready >= 0 || errno != EINTR) return;
   }
 }
 
 // In a container, /proc may show the numbers that processes have outside.
-bool isKeepersChild(pid_t process) {
+bool isSupervisorChild(pid_t process) {
   siginfo_t ignored = {};
   return waitid(P_PID, static_cast<id_t>(process), &ignored, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
 // Returns whether the system let it kill a child.
-bool killKeepersChildren() {
-  const Descriptor list(open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC));
+bool killSupervisorChildren() {
+  const posix::Descriptor list(open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC));
   std::array<char, 4096> text = {};  // "12 13 "; a later call reads what does not fit
-  if (read(list.number(), text.data(), text.size() - 1) <= 0) return false;
+  if (read(list.get(), text.data(), text.size() - 1) <= 0) return false;
   bool killed = false;
   pid_t child = 0;
   for (const char c : std::string_view(text.data())) {
-    if (c == ' ' && isKeepersChild(child) && kill(child, SIGKILL) == 0) killed = true;
+    if (c == ' ' && isSupervisorChild(child) && kill(child, SIGKILL) == 0) killed = true;
     child = c == ' ' ? 0 : child * 10 + (c - '0');
   }
   return killed;
@@ -176,19 +171,19 @@ int killCommandAndOrphans(pid_t command) {
   kill(-command, SIGKILL);
   // A command that runs as another user cannot be killed, and may never end.
   waitpid(command, &status, kill(command, SIGKILL) == 0 ? 0 : WNOHANG);
-  // Each death makes the next generation our children.
+  // The children of each killed process become ours, so this repeats until none is left.
   for (pid_t reaped = 0; reaped >= 0;) {
     reaped = waitpid(-1, nullptr, WNOHANG);
-    if (reaped == 0) reaped = killKeepersChildren() ? waitpid(-1, nullptr, 0) : -1;
+    if (reaped == 0) reaped = killSupervisorChildren() ? waitpid(-1, nullptr, 0) : -1;
   }
   return status;
 }
 
-[[noreturn]] void beKeeper(const CommandLaunch& launch, KeepersFiles files) {
+[[noreturn]] void runSupervisor(const CommandLaunch& launch, SupervisorFiles files) {
   setpgid(0, 0);  // so that it survives a SIGKILL for the grader's group
 #ifdef __linux__
   prctl(PR_SET_CHILD_SUBREAPER, 1);
-  prctl(PR_SET_NAME, "grade-keeper");  // and one for the grader's name
+  prctl(PR_SET_NAME, "grade-keeper");  // and a SIGKILL sent by the grader's name
 #endif
   keepOnlyTheseFiles(files);
   struct sigaction wake {};
@@ -196,13 +191,13 @@ int killCommandAndOrphans(pid_t command) {
   sigaction(SIGCHLD, &wake, nullptr);
 
   pid_t command = 0;
-  ProcessTree::Ending ending = {.error = launch.start(command)};
+  ProcessTree::ExitStatus exitStatus = {.error = launch.start(command)};
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) close(stream);
-  if (ending.error == 0) {
+  if (exitStatus.error == 0) {
     awaitEndOfCommand(command);
-    ending.status = killCommandAndOrphans(command);
+    exitStatus.status = killCommandAndOrphans(command);
   }
-  _exit(write(keepersSocket, &ending, sizeof ending) < 0 ? 1 : 0);
+  _exit(write(supervisorSocket, &exitStatus, sizeof exitStatus) < 0 ? 1 : 0);
 }
 
 // What /proc says of a process or a thread.
@@ -210,7 +205,7 @@ struct ProcStat {
   pid_t id = 0;
   char state = '?';
   pid_t parent = 0;
-  std::int64_t ticks = 0;  // of the processor, with those of the children that it has waited for
+  std::int64_t ticks = 0;  // CPU time, including the children that it has waited for
 };
 
 std::optional<ProcStat> readProcStat(const std::filesystem::path& folder) {
@@ -243,54 +238,50 @@ std::vector<ProcStat> procStatsIn(const std::filesystem::path& folder) {
 
 }  // namespace
 
-Descriptor::~Descriptor() {
-  if (number_ >= 0) close(number_);
-}
-
 ProcessTree::ProcessTree(const std::vector<std::string>& command) {
   const CommandLaunch launch(command);
-  PipeEnds in = newPipeEnds();
-  PipeEnds out = newPipeEnds();
-  PipeEnds err = newPipeEnds();
-  input_ = withoutBlocking(std::move(in.writer));
-  inputsReader_ = std::move(in.reader);
-  output_ = withoutBlocking(std::move(out.reader));
-  errors_ = withoutBlocking(std::move(err.reader));
+  posix::Pipe in = makePipeOrThrow();
+  posix::Pipe out = makePipeOrThrow();
+  posix::Pipe err = makePipeOrThrow();
+  input_ = nonBlocking(std::move(in.writer));
+  inputReader_ = std::move(in.reader);
+  output_ = nonBlocking(std::move(out.reader));
+  stderr_ = nonBlocking(std::move(err.reader));
   std::array<int, 2> ends = {};
   throwIfCallFailed(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()));
-  socket_ = Descriptor(ends[0]);
-  const Descriptor keepers(ends[1]);
+  socket_ = posix::Descriptor(ends[0]);
+  const posix::Descriptor supervisorEnd(ends[1]);
 
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
-  keeper_ = fork();
-  if (keeper_ == 0) {
-    beKeeper(launch,
-             {inputsReader_.number(), out.writer.number(), err.writer.number(), keepers.number()});
+  supervisor_ = fork();
+  if (supervisor_ == 0) {
+    runSupervisor(launch,
+                  {inputReader_.get(), out.writer.get(), err.writer.get(), supervisorEnd.get()});
   }
   pthread_sigmask(SIG_SETMASK, &before, nullptr);  // leaves errno as it is
-  throwIfCallFailed(keeper_);
+  throwIfCallFailed(supervisor_);
 }
 
 ProcessTree::~ProcessTree() {
-  shutdown(socket_.number(), SHUT_WR);  // a keeper that is just starting has a copy of the socket
-  while (waitpid(keeper_, nullptr, 0) < 0 && errno == EINTR) {
+  shutdown(socket_.get(), SHUT_WR);  // a supervisor that is just starting has a copy of the socket
+  while (waitpid(supervisor_, nullptr, 0) < 0 && errno == EINTR) {
   }
 }
 
-ProcessTree::Ending ProcessTree::ending() const {
-  Ending ending = {.status = SIGKILL};  // if the keeper has said nothing
-  recv(socket_.number(), &ending, sizeof ending, MSG_DONTWAIT);
-  return ending;
+ProcessTree::ExitStatus ProcessTree::exitStatus() const {
+  ExitStatus exitStatus = {.status = SIGKILL};  // if the supervisor has sent nothing
+  recv(socket_.get(), &exitStatus, sizeof exitStatus, MSG_DONTWAIT);
+  return exitStatus;
 }
 
 std::optional<ProcessTree::Usage> ProcessTree::usage() const {
   std::multimap<pid_t, ProcStat> byParent;
   std::vector<ProcStat> tree;
   for (const ProcStat& process : procStatsIn("/proc")) {
-    if (process.id == keeper_ && process.parent == getpid()) tree.push_back(process);
+    if (process.id == supervisor_ && process.parent == getpid()) tree.push_back(process);
     byParent.emplace(process.parent, process);
   }
   if (tree.empty()) return std::nullopt;
@@ -298,7 +289,7 @@ std::optional<ProcessTree::Usage> ProcessTree::usage() const {
   while (!tree.empty()) {
     const ProcStat process = tree.back();
     tree.pop_back();
-    usage.processor += std::chrono::milliseconds(process.ticks * 1000 / sysconf(_SC_CLK_TCK));
+    usage.cpu += std::chrono::milliseconds(process.ticks * 1000 / sysconf(_SC_CLK_TCK));
     for (const ProcStat& thread : procStatsIn("/proc/" + std::to_string(process.id) + "/task")) {
       if (thread.state != 'S' && thread.state != 'Z') usage.asleep = false;
     }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "grade/limits.h"
 #include "grade/story/page_servers.h"
 #include "grade/story/passages.h"
 #include "grade/story/story.h"
@@ -15,42 +16,38 @@ namespace raft::grade::story {
 
 namespace {
 
-// These bound the size of a page. It shows the end of a run that has more.
-constexpr std::size_t mostItems = 60'000;  // facts and entries
-constexpr std::size_t mostQuiet = 4'000;   // heartbeats and the like
-constexpr std::size_t mostPrinted = 10;    // lines of one step
 constexpr std::size_t eventsOfFinding = 10;
 
-struct Look {
-  Kind kind;
+struct FactStyle {
+  ActionKind kind;
   const char* name;                        // of the fact
   std::optional<RunData::Mark> mark = {};  // on the bar of time
 };
-constexpr auto looks = std::to_array<Look>({
-    {Kind::Network, "networkChanged"},
-    {Kind::Crashed, "crashed", RunData::Mark::Crash},
-    {Kind::Restarted, "started", RunData::Mark::Restart},
-    {Kind::Stopped, "paused", RunData::Mark::Crash},
-    {Kind::Resumed, "resumed", RunData::Mark::Restart},
-    {Kind::BecameLeader, "becameLeader", RunData::Mark::Leader},
-    {Kind::Truncated, "entriesTruncated"},
-    {Kind::Replied, "replied"},
-    {Kind::Applied, "applied"},
-    {Kind::Committed, "commitAdvanced"},
-    {Kind::Appended, "entriesAppended"},
-    {Kind::BecameCandidate, "becameCandidate", RunData::Mark::Election},
-    {Kind::Voted, "voteChanged"},
-    {Kind::BecameFollower, "becameFollower"},
-    {Kind::TermChanged, "termChanged"},
-    {Kind::Command, "commandOffered"},
-    {Kind::Stored, "stored"},
-    {Kind::Sent, "messageSent"},
-    {Kind::Lost, "messageLost"},
-    {Kind::Copied, "messageDuplicated"},
-    {Kind::Started, "started"},
-    {Kind::Received, "messageDelivered"},
-    {Kind::Woken, "woken"},
-    {Kind::Printed, "printed"},
+constexpr auto factStyles = std::to_array<FactStyle>({
+    {ActionKind::Network, "networkChanged"},
+    {ActionKind::Crashed, "crashed", RunData::Mark::Crash},
+    {ActionKind::Restarted, "started", RunData::Mark::Restart},
+    {ActionKind::Stopped, "paused", RunData::Mark::Crash},
+    {ActionKind::Resumed, "resumed", RunData::Mark::Restart},
+    {ActionKind::BecameLeader, "becameLeader", RunData::Mark::Leader},
+    {ActionKind::Truncated, "entriesTruncated"},
+    {ActionKind::Replied, "replied"},
+    {ActionKind::Applied, "applied"},
+    {ActionKind::Committed, "commitAdvanced"},
+    {ActionKind::Appended, "entriesAppended"},
+    {ActionKind::BecameCandidate, "becameCandidate", RunData::Mark::Election},
+    {ActionKind::Voted, "voteChanged"},
+    {ActionKind::BecameFollower, "becameFollower"},
+    {ActionKind::TermChanged, "termChanged"},
+    {ActionKind::Command, "commandOffered"},
+    {ActionKind::Stored, "stored"},
+    {ActionKind::Sent, "messageSent"},
+    {ActionKind::Lost, "messageLost"},
+    {ActionKind::Copied, "messageDuplicated"},
+    {ActionKind::Started, "started"},
+    {ActionKind::Received, "messageDelivered"},
+    {ActionKind::Woken, "woken"},
+    {ActionKind::Printed, "printed"},
 });
 
 void addRpc(Json& out, const Rpc& rpc) {
@@ -58,10 +55,10 @@ void addRpc(Json& out, const Rpc& rpc) {
   switch (rpc.kind) {
     case Rpc::Kind::RequestVote: out["rpc"] = "RequestVote"; break;
     case Rpc::Kind::VoteResponse:
-      out.update({{"rpc", "RequestVoteResponse"}, {"voteGranted", rpc.yes}});
+      out.update({{"rpc", "RequestVoteResponse"}, {"voteGranted", rpc.accepted}});
       break;
     case Rpc::Kind::AppendResponse:
-      out.update({{"rpc", "AppendEntriesResponse"}, {"success", rpc.yes}});
+      out.update({{"rpc", "AppendEntriesResponse"}, {"success", rpc.accepted}});
       break;
     case Rpc::Kind::AppendEntries:
       out.update({{"rpc", "AppendEntries"}, {"prevLogIndex", rpc.logIndex}});
@@ -73,10 +70,10 @@ void addRpc(Json& out, const Rpc& rpc) {
 // The fact that the page shows as its alarm.
 Json alarmOf(const Finding& finding) {
   std::string reason = excerpt(finding.sentence, 560);
-  if (reason.ends_with('.')) reason.pop_back();
+  if (reason.ends_with('.')) reason.pop_back();  // the page adds its own full stop
   Json evidence = Json::array();
   if (!finding.advice.empty()) evidence.push_back(excerpt(finding.advice, 560));
-  for (const std::string& line : finding.lastWords) evidence.push_back(excerpt(line, 200));
+  for (const std::string& line : finding.stderrTail) evidence.push_back(excerpt(line, 200));
   return {{"kind", "ruleBroken"}, {"reason", reason}, {"evidence", evidence}};
 }
 
@@ -96,7 +93,7 @@ class RunWriter {
     for (std::size_t i = 0; i < narration_.passages.size(); ++i) {
       const Passage& passage = narration_.passages[i];
       if (i == first) begin(first == 0 ? Time() : passage.time, first > 0);
-      // A step without a passage changes nothing, but it may tell a key for the first time.
+      // A step without a passage changes nothing, but it may report a key for the first time.
       for (; event <= passage.event; ++event) servers_.take(record_.events[event]);
       if (i >= first && isShown(passage)) add(passage, i);
     }
@@ -110,21 +107,21 @@ class RunWriter {
 
  private:
   bool isShown(std::uint64_t message) const {
-    return !narration_.quiet[message] || message + mostQuiet >= record_.messages.size();
+    return !narration_.quiet[message] || message + maxPageQuietMessages >= record_.messages.size();
   }
-  bool isShown(const Act& act) const { return !act.message || isShown(*act.message); }
+  bool isShown(const Action& action) const { return !action.message || isShown(*action.message); }
   bool isShown(const Passage& passage) const {
-    return !passage.routine || std::ranges::any_of(passage.acts, [&](const Act& act) {
-      return act.kind != Kind::Woken && isShown(act);
+    return !passage.routine || std::ranges::any_of(passage.actions, [&](const Action& action) {
+      return action.kind != ActionKind::Woken && isShown(action);
     });
   }
 
   std::size_t itemsOf(const Passage& passage) const {
     if (!isShown(passage)) return 0;
-    std::size_t items = passage.acts.size();
-    for (const Act& act : passage.acts) {
+    std::size_t items = passage.actions.size();
+    for (const Action& action : passage.actions) {
       const Rpc* rpc =
-          act.message ? rpcOf(record_.lineOf(record_.messages[*act.message])) : nullptr;
+          action.message ? rpcOf(record_.lineOf(record_.messages[*action.message])) : nullptr;
       if (rpc) items += rpc->entries.size();
     }
     const Step* step = std::get_if<Step>(&record_.events[passage.event].what);
@@ -133,7 +130,7 @@ class RunWriter {
 
   std::size_t firstShown() const {
     std::size_t first = narration_.passages.size();
-    for (std::size_t items = 0; first > 0 && items < mostItems; --first) {
+    for (std::size_t items = 0; first > 0 && items < maxPageItems; --first) {
       items += itemsOf(narration_.passages[first - 1]);
     }
     return first;
@@ -168,44 +165,43 @@ class RunWriter {
     const std::size_t first = factCount();
     const std::string subject = passage.server == 0 ? "" : nameOf(passage.server) + " ";
     std::vector<std::string> printed;
-    for (const Act& act : passage.acts) {
-      if (act.kind == Kind::Printed) {
-        if (printed.size() == mostPrinted) break;
-        printed.push_back(subject + act.words);
+    for (const Action& action : passage.actions) {
+      if (action.kind == ActionKind::Printed) {
+        if (printed.size() == maxPagePrintedLines) break;
+        printed.push_back(subject + action.words);
       }
-      if (isShown(act) || !passage.routine) add(act, passage, subject + act.words);
+      if (isShown(action) || !passage.routine) add(action, passage, subject + action.words);
     }
     const bool wasCut = servers_.isCut();
     servers_.addChanges(first, data_.changes);
-    if (passage.kind == Kind::Network && (wasCut || servers_.isCut())) {
+    if (passage.kind == ActionKind::Network && (wasCut || servers_.isCut())) {
       data_.marks.emplace_back(first, servers_.isCut() ? RunData::Mark::Cut : RunData::Mark::Heal);
     }
     if (!passage.routine || !printed.empty()) addSentence(passage.sentence, printed);
     lastPlaces_[number] = factCount() - 1;
   }
 
-  void add(const Act& act, const Passage& passage, std::string deed) {
-    if (act.kind == Kind::Network && deed.ends_with('.')) deed.pop_back();
-    const Look& look = *std::ranges::find(looks, act.kind, &Look::kind);
-    Json fact = {{"kind", look.name}};
+  void add(const Action& action, const Passage& passage, std::string deed) {
+    const FactStyle& style = *std::ranges::find(factStyles, action.kind, &FactStyle::kind);
+    Json fact = {{"kind", style.name}};
     if (passage.server != 0) fact["server"] = nameOf(passage.server);
-    if (act.message) fact["message"] = messageOf(*act.message);
+    if (action.message) fact["message"] = messageOf(*action.message);
     const auto* lost = std::get_if<MessageLost>(&record_.events[passage.event].what);
     if (lost && lost->why == trace::Lost::ReceiverDown) fact["why"] = "receiverDown";
     const std::size_t place = addFact(std::move(fact), std::move(deed));
-    if (look.mark) data_.marks.emplace_back(place, *look.mark);
-    if (act.kind > Kind::Network && act.kind <= Kind::Command) {
-      data_.notes.push_back({place, static_cast<int>(act.kind)});
+    if (style.mark) data_.marks.emplace_back(place, *style.mark);
+    if (action.kind > ActionKind::Network && action.kind <= ActionKind::Command) {
+      data_.notes.push_back({place, static_cast<int>(action.kind)});
     }
-    if (!act.message) return;
-    std::deque<std::size_t>& flying = flying_[*act.message];
-    if (act.kind == Kind::Sent || act.kind == Kind::Copied) {
+    if (!action.message) return;
+    std::deque<std::size_t>& flying = flying_[*action.message];
+    if (action.kind == ActionKind::Sent || action.kind == ActionKind::Copied) {
       flying.push_back(place);
     } else if (!flying.empty()) {
-      data_.flights.push_back({flying.front(), place, act.kind == Kind::Lost});
+      data_.flights.push_back({flying.front(), place, action.kind == ActionKind::Lost});
       flying.pop_front();
     }
-    if (flying.empty()) flying_.erase(*act.message);
+    if (flying.empty()) flying_.erase(*action.message);
   }
 
   Json messageOf(std::uint64_t id) const {
@@ -230,10 +226,11 @@ class RunWriter {
     for (const KeyEvent& event : keyEvents(record_, narration_, eventsOfFinding)) {
       const auto place = lastPlaces_.find(event.passage);
       if (place == lastPlaces_.end()) continue;
-      fact["events"].push_back({place->second, event.told.time.count(), event.told.sentence});
+      fact["events"].push_back({place->second, event.line.time.count(), event.line.sentence});
     }
     time_ = std::max(time_, wholeMilliseconds(finding.time));
-    // As a part of the step that broke the rule, it shows what that step has changed.
+    // It shares the number of the step that broke the rule, so that the page shows what that step
+    // has changed.
     if (!narration_.culprit || lastPlaces_[*narration_.culprit] + 1 < factCount()) ++step_;
     const std::size_t place = addFact(std::move(fact), headingOf(finding));
     data_.marks.emplace_back(place, RunData::Mark::Violation);
@@ -258,7 +255,7 @@ class RunWriter {
   Time time_ = {};
   std::uint64_t step_ = 1;
   RunData data_;
-  std::map<std::uint64_t, std::deque<std::size_t>> flying_;  // by message: where it and copies left
+  std::map<std::uint64_t, std::deque<std::size_t>> flying_;  // by message: the places of its sends
   std::map<std::size_t, std::size_t> lastPlaces_;            // by passage
 };
 

@@ -4,20 +4,20 @@
 
 #include <fmt/format.h>
 
-#include "grade/story/words.h"
+#include "grade/limits.h"
+#include "grade/story/phrases.h"
 
 namespace raft::grade::story {
 
 namespace {
 
-constexpr std::size_t mostEntries = 2'000;  // of a log on the page
-constexpr int untold = -1;                  // as a term
+constexpr int unknownTerm = -1;  // the page's value for a term that is not reported
 
-std::size_t shownLength(const State& state) {
-  return state.log ? std::min(state.log->size(), mostEntries) : 0;
+std::size_t shownLength(const ReportedState& state) {
+  return state.log ? std::min(state.log->size(), maxPageLogEntries) : 0;
 }
 
-Json logPatch(const State& before, const State& after) {
+Json logPatch(const ReportedState& before, const ReportedState& after) {
   Json patch = Json::object();
   const std::size_t length = shownLength(after);
   for (std::size_t i = commonEntries(before, after); i < std::max(shownLength(before), length);
@@ -35,17 +35,17 @@ PageServers::PageServers(const Record& record)
   for (const Event& event : record.events) {
     const Step* step = std::get_if<Step>(&event.what);
     if (!step) continue;
-    if (step->after.role) told_.insert("role");
-    if (step->after.term) told_.insert("currentTerm");
-    if (step->after.votedFor) told_.insert("votedFor");
-    if (step->after.log) told_.insert("log");
-    if (step->after.committed) told_.insert("commitIndex");
+    if (step->after.role) reportedKeys_.insert("role");
+    if (step->after.term) reportedKeys_.insert("currentTerm");
+    if (step->after.votedFor) reportedKeys_.insert("votedFor");
+    if (step->after.log) reportedKeys_.insert("log");
+    if (step->after.committed) reportedKeys_.insert("commitIndex");
     for (const Line& line : step->answer.lines) {
       if (const auto* applied = std::get_if<AppliedLine>(&line)) indexes.insert(applied->index);
     }
   }
   indexes_.assign(indexes.begin(), indexes.end());
-  indexes_.resize(std::min(indexes_.size(), mostEntries));
+  indexes_.resize(std::min(indexes_.size(), maxPageLogEntries));
 }
 
 void PageServers::take(const Event& event) {
@@ -61,15 +61,15 @@ void PageServers::take(const Event& event) {
     Server& server = servers_[crash->server.value - 1];
     server.running = "down";
     server.applied.clear();
-    server.forgot = true;
+    server.hasCrashed = true;
   }
 }
 
 void PageServers::take(const Step& step) {
   Server& server = servers_[step.server.value - 1];
   server.running = "up";
-  server.state = step.counted || !step.answer.done ? step.before : step.after;
-  for (const Line& line : step.countedLines()) {
+  server.state = step.linesBeforeCrash || !step.answer.done ? step.before : step.after;
+  for (const Line& line : step.effectiveLines()) {
     if (const auto* applied = std::get_if<AppliedLine>(&line)) {
       server.applied[applied->index] = excerpt(applied->command, 40);
     }
@@ -92,7 +92,7 @@ void PageServers::take(const NetworkChange& change) {
 void PageServers::addChanges(std::size_t place, std::vector<RunData::Change>& changes) {
   for (const ServerId id : ServerSet::firstServers(record_.servers)) {
     Server& server = servers_[id.value - 1];
-    if (std::exchange(server.forgot, false)) {
+    if (std::exchange(server.hasCrashed, false)) {
       Json gone = {{"machine", nullptr}};
       if (std::exchange(server.shownColumns, 0) > 0) gone["log"] = nullptr;
       changes.push_back({place, id, std::move(gone)});
@@ -108,10 +108,10 @@ void PageServers::addChanges(std::size_t place, std::vector<RunData::Change>& ch
 }
 
 Json PageServers::patchOf(Server& server) const {
-  const State& state = server.state;
+  const ReportedState& state = server.state;
   Json now = {{"running", server.running},
               {"role", state.role ? roleText(*state.role) : "server"},
-              {"currentTerm", state.term ? Json(*state.term) : Json(untold)},
+              {"currentTerm", state.term ? Json(*state.term) : Json(unknownTerm)},
               {"commitIndex", state.committed.value_or(0)},
               {"lastApplied", 0},
               {"configuration", "{}"}};
@@ -129,13 +129,13 @@ void PageServers::addApplied(Server& server, Json& patch) const {
     const auto at = std::ranges::lower_bound(indexes_, index);
     if (at == indexes_.end()) break;
     patch["machine"][fmt::format("{}: {}", index, command)] = true;
-    if (told_.contains("log")) continue;
+    if (reportedKeys_.contains("log")) continue;
     const auto column = static_cast<std::size_t>(at - indexes_.begin()) + 1;
     // The page's logs have no gaps, so an index that a server skips gets an entry without a text.
     while (server.shownColumns < column) {
-      patch["log"][std::to_string(++server.shownColumns)] = {{"term", untold}};
+      patch["log"][std::to_string(++server.shownColumns)] = {{"term", unknownTerm}};
     }
-    patch["log"][std::to_string(column)] = {{"term", untold}, {"text", command}};
+    patch["log"][std::to_string(column)] = {{"term", unknownTerm}, {"text", command}};
   }
 }
 
@@ -157,14 +157,14 @@ Json PageServers::linksDown() const {
 
 std::size_t PageServers::entriesChangedBy(const Step& step) const {
   const std::size_t longest = std::max(shownLength(step.before), shownLength(step.after));
-  const bool fillsGaps = step.cause == Step::Cause::Restart && !told_.contains("log");
+  const bool fillsGaps = step.cause == Step::Cause::Restart && !reportedKeys_.contains("log");
   return longest - std::min(longest, commonEntries(step.before, step.after)) +
          step.answer.lines.size() - step.sent.size() + (fillsGaps ? indexes_.size() : 0);
 }
 
 RunData::Foreign PageServers::description() const {
-  RunData::Foreign out = {.told = {told_.begin(), told_.end()}};
-  if (told_.contains("log")) return out;
+  RunData::Foreign out = {.told = {reportedKeys_.begin(), reportedKeys_.end()}};
+  if (reportedKeys_.contains("log")) return out;
   std::vector<std::string>& indexes = out.indexes.emplace();
   for (const std::int64_t index : indexes_) indexes.push_back(std::to_string(index));
   return out;

@@ -16,7 +16,7 @@ namespace raft::grade::story {
 using page::Json;
 using page::RunData;
 
-// Follows a run event by event. For a program that tells no log, the table of logs shows the
+// Follows a run event by event. For a program that reports no log, the table of logs shows the
 // applied commands, with a column for each index at which a server has applied one.
 class PageServers {
  public:
@@ -28,7 +28,7 @@ class PageServers {
   // Whether a link was down at the last addChanges().
   bool isCut() const { return !shownDown_.empty(); }
 
-  // About so many entries the step adds to the changes.
+  // Roughly how many log entries the step adds to the changes.
   std::size_t entriesChangedBy(const Step& step) const;
   // The value of `foreign` in a run.
   RunData::Foreign description() const;
@@ -36,12 +36,12 @@ class PageServers {
  private:
   struct Server {
     const char* running = "up";
-    State state = {};
+    ReportedState state = {};
     std::map<std::int64_t, std::string> applied = {};  // since the last addChanges()
-    bool forgot = false;                               // what it has applied, since then
+    bool hasCrashed = false;                           // it has crashed since then
 
     Json shown = Json::object();  // without the log and the applied commands
-    State shownState = {};
+    ReportedState shownState = {};
     std::size_t shownColumns = 0;
   };
 
@@ -52,9 +52,9 @@ class PageServers {
   Json linksDown() const;
 
   const Record& record_;
-  std::set<std::string> told_;         // the keys of ServerState that the program ever tells
-  std::vector<std::int64_t> indexes_;  // of the columns of applied commands, rising
-  std::vector<Server> servers_;        // [0] is n1
+  std::set<std::string> reportedKeys_;  // the keys of ServerState that the program ever reports
+  std::vector<std::int64_t> indexes_;   // of the columns of applied commands, rising
+  std::vector<Server> servers_;         // [0] is n1
   std::vector<ServerSet> groups_;
   std::set<std::pair<ServerId, ServerId>> cut_;
   bool networkChanged_ = false;

@@ -14,72 +14,101 @@ namespace raft::grade::story {
 namespace {
 
 constexpr std::uint32_t bodyColumns = 90;        // in the sentence of a step
-constexpr std::uint32_t wholeBodyColumns = 200;  // in an act, and in the step with the finding
-constexpr std::size_t mostListed = 3;            // commands, keys or kinds of messages
+constexpr std::uint32_t wholeBodyColumns = 200;  // in an action, and in the step with the finding
+constexpr std::size_t maxListed = 3;             // commands, keys or kinds of messages
 
-std::string someOf(std::vector<std::string> words) {
-  if (words.size() > mostListed + 1) {
-    const std::size_t more = words.size() - mostListed;
-    words.erase(words.begin() + mostListed - 1, words.end() - 1);
+std::string shortList(std::vector<std::string> words) {
+  if (words.size() > maxListed + 1) {
+    const std::size_t more = words.size() - maxListed;
+    words.erase(words.begin() + maxListed - 1, words.end() - 1);
     words.insert(words.end() - 1, fmt::format("{} more", more));
   }
   return text::andList(words);
 }
 
-// A key that is told for the first time is a change only if a fresh server would differ in it.
-void addRoleAndVote(const Step& step, std::vector<Act>& acts) {
-  const State& before = step.before;
-  const State& after = step.after;
+// An Action::pattern from the values that distinguish an action from others of its kind.
+std::string patternOf(const auto&... values) { return (fmt::format("{}\n", values) + ...); }
+
+// Distinguishes the lengths of lists, except of those that shortList() shortens.
+std::string listPattern(const std::vector<std::string>& items) {
+  return patternOf(std::min(items.size(), maxListed + 2));
+}
+
+// Distinguishes one entry from several, and one term from several.
+std::string entriesPattern(const Terms& log, std::size_t skipped) {
+  return patternOf(log.size() - skipped == 1, log[skipped] == log.back());
+}
+
+// A key that is reported for the first time is a change only if a new server would differ in it.
+void addRoleAndVote(const Step& step, std::vector<Action>& actions) {
+  const ReportedState& before = step.before;
+  const ReportedState& after = step.after;
   const bool newTerm = after.term && *after.term != before.term.value_or(0);
   const std::string inTerm = after.term ? fmt::format(" in term {}", *after.term) : "";
   const bool newRole = after.role && *after.role != before.role.value_or(RoleName::Follower);
-  const bool stands = after.role == RoleName::Candidate && (newRole || newTerm);
-  if (stands) {
-    acts.push_back({Kind::BecameCandidate, "becomes a candidate" + inTerm});
+  const bool startsElection = after.role == RoleName::Candidate && (newRole || newTerm);
+  if (startsElection) {
+    actions.push_back({ActionKind::BecameCandidate, "becomes a candidate" + inTerm});
   } else if (after.role == RoleName::Leader && (newRole || newTerm)) {
-    acts.push_back({Kind::BecameLeader, (newRole ? "becomes leader" : "stays leader") + inTerm});
+    actions.push_back({ActionKind::BecameLeader,
+                       (newRole ? "becomes leader" : "stays leader") + inTerm,
+                       {},
+                       patternOf(newRole)});
   } else if (newRole) {
-    acts.push_back({Kind::BecameFollower, "becomes a follower" + inTerm});
+    actions.push_back({ActionKind::BecameFollower, "becomes a follower" + inTerm});
   } else if (newTerm) {
     const bool back = *after.term < before.term.value_or(0);
-    acts.push_back(
-        {Kind::TermChanged, fmt::format("moves {}to term {}", back ? "back " : "", *after.term)});
+    actions.push_back({ActionKind::TermChanged,
+                       fmt::format("moves {}to term {}", back ? "back " : "", *after.term),
+                       {},
+                       patternOf(back)});
   }
   if (!after.votedFor) return;
   const ServerId vote = *after.votedFor;
   const bool newVote = vote != before.votedFor.value_or(0);
   if (vote == 0) {
-    if (newVote && !newTerm) acts.push_back({Kind::Voted, "clears its vote"});
-  } else if (vote == step.server && stands) {
-    return;  // every candidate does
+    if (newVote && !newTerm) actions.push_back({ActionKind::Voted, "clears its vote"});
+  } else if (vote == step.server && startsElection) {
+    return;  // every candidate votes for itself
   } else if (newVote || newTerm) {
     // With an unchanged vote in a new term, the state does not show whether it voted again.
-    acts.push_back({Kind::Voted, (newVote ? "votes for " : "still has a vote for ") +
-                                     (vote == step.server ? "itself" : nameOf(vote)) +
-                                     (newTerm || newRole ? "" : inTerm)});
+    actions.push_back({ActionKind::Voted,
+                       (newVote ? "votes for " : "still has a vote for ") +
+                           (vote == step.server ? "itself" : nameOf(vote)) +
+                           (newTerm || newRole ? "" : inTerm),
+                       {},
+                       patternOf(newVote, vote, newTerm || newRole)});
   }
 }
 
-void addLogAndCommit(const Step& step, std::vector<Act>& acts) {
-  const State& before = step.before;
-  const State& after = step.after;
+void addLogAndCommit(const Step& step, std::vector<Action>& actions) {
+  const ReportedState& before = step.before;
+  const ReportedState& after = step.after;
   const std::size_t common = commonEntries(before, after);
   if (before.log && after.log && common < before.log->size()) {
-    acts.push_back({Kind::Truncated, "deletes " + entriesAfter(*before.log, common)});
+    actions.push_back({ActionKind::Truncated,
+                       "deletes " + entriesAfter(*before.log, common),
+                       {},
+                       entriesPattern(*before.log, common)});
   }
   if (after.log && common < after.log->size()) {
-    acts.push_back({Kind::Appended, "appends " + entriesAfter(*after.log, common)});
+    actions.push_back({ActionKind::Appended,
+                       "appends " + entriesAfter(*after.log, common),
+                       {},
+                       entriesPattern(*after.log, common)});
   }
   const std::uint64_t was = before.committed.value_or(0);
   const std::uint64_t now = after.committed.value_or(was);
   if (now == was) return;
-  acts.push_back(
-      {Kind::Committed, now < was       ? fmt::format("lowers its commit from {} to {}", was, now)
-                        : now - was > 1 ? fmt::format("commits entries {} to {}", was + 1, now)
-                                        : fmt::format("commits entry {}", now)});
+  actions.push_back({ActionKind::Committed,
+                     now < was       ? fmt::format("lowers its commit from {} to {}", was, now)
+                     : now - was > 1 ? fmt::format("commits entries {} to {}", was + 1, now)
+                                     : fmt::format("commits entry {}", now),
+                     {},
+                     patternOf(now < was, now == was + 1)});
 }
 
-// The step with which the finding came. A rule about time is broken by no step.
+// The step that broke the rule. A liveness rule is broken by no step.
 std::optional<std::size_t> culpritOf(const Record& record) {
   if (!record.finding) return std::nullopt;
   for (std::size_t i = record.events.size(); i-- > 0;) {
@@ -108,7 +137,7 @@ class Narrator {
     }
     out_.quiet.resize(record_.messages.size());
     for (event_ = 0; event_ < record_.events.size(); ++event_) {
-      std::visit([&](const auto& what) { tell(what); }, record_.events[event_].what);
+      std::visit([&](const auto& what) { describe(what); }, record_.events[event_].what);
     }
     return std::move(out_);
   }
@@ -116,43 +145,47 @@ class Narrator {
  private:
   Time now() const { return wholeMilliseconds(record_.events[event_].time); }
 
-  void add(ServerId server, Act act, bool routine = false) {
-    std::string sentence = server == 0 ? act.words : nameOf(server) + " " + act.words;
-    if (!sentence.ends_with('.')) sentence += '.';
-    const Kind kind = act.kind;
-    out_.passages.push_back({event_, now(), server, {std::move(act)}, kind, sentence, routine});
+  void add(ServerId server, Action action, bool routine = false) {
+    const std::string sentence = (server == 0 ? "" : nameOf(server) + " ") + action.words + ".";
+    const ActionKind kind = action.kind;
+    out_.passages.push_back({event_, now(), server, {std::move(action)}, kind, sentence, routine});
   }
 
-  void tell(const Crash& crash) {
+  void describe(const Crash& crash) {
     const Step* last = std::exchange(lastSteps_[crash.server], nullptr);
-    const bool isInside = last && last->counted;
-    add(crash.server,
-        {Kind::Crashed, isInside ? "crashes inside a step: " + cutOf(*last) : "crashes"});
+    const bool isInside = last && last->linesBeforeCrash;
+    add(crash.server, {ActionKind::Crashed,
+                       isInside ? "crashes inside a step: " + crashPointText(*last) : "crashes"});
   }
-  void tell(const Stop& stop) { add(stop.server, {Kind::Stopped, "is stopped"}); }
-  void tell(const Resume& resume) { add(resume.server, {Kind::Resumed, "resumes"}); }
+  void describe(const Stop& stop) { add(stop.server, {ActionKind::Stopped, "is stopped"}); }
+  void describe(const Resume& resume) { add(resume.server, {ActionKind::Resumed, "resumes"}); }
 
-  void tell(const MessageLost& lost) {
+  void describe(const MessageLost& lost) {
     if (!hasLeft(lost.message)) return;
     const std::string_view why = lost.why == trace::Lost::LinkDown       ? ": the link is cut"
                                  : lost.why == trace::Lost::ReceiverDown ? ": the receiver is down"
                                                                          : "";
     const std::string words = fmt::format("The network loses {}{}", routeOf(lost.message), why);
-    // A cut or a crash is told once, and not with each message that it costs.
-    add(0, {Kind::Lost, words, lost.message}, !why.empty() || out_.quiet[lost.message]);
+    // A cut link or a crash is shown once, and not with each message that it loses.
+    const Message& message = record_.messages[lost.message];
+    const std::string pattern = patternOf(out_.labels[lost.message].name, message.from, message.to,
+                                          static_cast<int>(lost.why));
+    add(0, {ActionKind::Lost, words, lost.message, pattern},
+        !why.empty() || out_.quiet[lost.message]);
   }
-  // The arrival of the copy says that it is one.
-  void tell(const MessageCopied& copied) {
+  // This is routine: the story mentions the copy when it arrives.
+  void describe(const MessageCopied& copied) {
     if (!hasLeft(copied.message)) return;
-    add(0, {Kind::Copied, "The network copies " + routeOf(copied.message), copied.message}, true);
+    add(0, {ActionKind::Copied, "The network copies " + routeOf(copied.message), copied.message},
+        true);
   }
 
-  void tell(const NetworkChange& change) {
+  void describe(const NetworkChange& change) {
     if (const auto* partition = std::get_if<trace::Partitioned>(&change)) {
-      return add(0, {Kind::Network, partitionSentence(*partition)});
+      return add(0, {ActionKind::Network, partitionText(*partition)});
     }
     const auto* link = std::get_if<trace::LinkChanged>(&change);
-    if (!link) return add(0, {Kind::Network, "The network heals: all links work."});
+    if (!link) return add(0, {ActionKind::Network, "The network heals: all links work"});
     links_.push_back(*link);
     if (event_ + 1 < record_.events.size()) {
       const Event& next = record_.events[event_ + 1];
@@ -160,35 +193,36 @@ class Narrator {
       const bool isLink = more && std::holds_alternative<trace::LinkChanged>(*more);
       if (isLink && wholeMilliseconds(next.time) == now()) return;
     }
-    add(0, {Kind::Network, linksSentence(std::exchange(links_, {}), record_.servers)});
+    add(0, {ActionKind::Network, linksText(std::exchange(links_, {}), record_.servers)});
   }
 
-  void tell(const Step& step) {
+  void describe(const Step& step) {
     lastSteps_[step.server] = &step;
     Passage passage{event_, now(), step.server, {causeOf(step, wholeBodyColumns)}};
-    std::vector<Act>& acts = passage.acts;
+    std::vector<Action>& actions = passage.actions;
     const bool starts = step.cause == Step::Cause::Start || step.cause == Step::Cause::Restart;
-    if (step.answer.done && !step.counted && !starts) {
-      addRoleAndVote(step, acts);
-      addLogAndCommit(step, acts);
+    if (step.answer.done && !step.linesBeforeCrash && !starts) {
+      addRoleAndVote(step, actions);
+      addLogAndCommit(step, actions);
     }
-    addLines(step, acts);
-    const bool changes = std::ranges::min(acts, {}, &Act::kind).kind < Kind::Sent;
-    const bool isNews = addSends(step, changes, acts);
-    const bool isIdle = acts.size() == 1 && step.cause == Step::Cause::Time;
-    const bool isWhole = step.answer.done && !step.counted;
+    addLines(step, actions);
+    const bool changes = std::ranges::min(actions, {}, &Action::kind).kind < ActionKind::Sent;
+    const bool isNews = addSends(step, changes, actions);
+    const bool isIdle = actions.size() == 1 && step.cause == Step::Cause::Time;
+    const bool isWhole = step.answer.done && !step.linesBeforeCrash;
     if (isIdle && isWhole && step.answer.printed.empty()) return;
     const bool isCulprit = event_ == culprit_ && !(isIdle && isWhole);
     if (isCulprit) out_.culprit = out_.passages.size();
-    passage.kind = std::ranges::min(acts, {}, &Act::kind).kind;
+    passage.kind = std::ranges::min(actions, {}, &Action::kind).kind;
     passage.routine = !changes && !isNews && !starts && isWhole && !isCulprit;
-    passage.sentence = sentenceOf(step, acts, isCulprit);
+    passage.sentence = sentenceOf(step, actions, isCulprit);
     if (step.cause == Step::Cause::Message) {
       arrived_[step.message] = true;
       if (changes || isCulprit) out_.quiet[step.message] = false;
     }
     for (const std::string& line : step.answer.printed) {
-      acts.push_back({Kind::Printed, "prints: " + excerpt(line, wholeBodyColumns)});
+      const std::string shown = excerpt(line, wholeBodyColumns);
+      actions.push_back({ActionKind::Printed, "prints: " + shown, {}, withoutDigits(shown)});
     }
     out_.passages.push_back(std::move(passage));
   }
@@ -210,37 +244,47 @@ class Narrator {
     return story::contentOf(record_.lineOf(record_.messages[id]), out_.labels[id], columns);
   }
 
+  std::string messagePattern(std::uint64_t id) const {
+    return contentPatternOf(record_.lineOf(record_.messages[id]), out_.labels[id],
+                            wholeBodyColumns);
+  }
+
   std::string commandOf(std::uint64_t id) const {
     const bool isKnown = id >= 1 && id <= record_.commands.size();
     return isKnown ? record_.commands[id - 1] : fmt::format("command {}", id);
   }
 
-  Act causeOf(const Step& step, std::uint32_t columns) const {
+  Action causeOf(const Step& step, std::uint32_t columns) const {
     switch (step.cause) {
-      case Step::Cause::Start: return {Kind::Started, "starts"};
+      case Step::Cause::Start: return {ActionKind::Started, "starts"};
       case Step::Cause::Restart:
-        return {Kind::Restarted, "restarts" + (step.counted ? "" : standingOf(step.after))};
-      case Step::Cause::Time: return {Kind::Woken, "is woken"};
-      case Step::Cause::Command: return {Kind::Command, "is offered " + commandOf(step.message)};
+        return {ActionKind::Restarted,
+                "restarts" + (step.linesBeforeCrash ? "" : stateText(step.after))};
+      case Step::Cause::Time: return {ActionKind::Woken, "is woken"};
+      case Step::Cause::Command:
+        return {ActionKind::Command,
+                "is offered " + commandOf(step.message),
+                {},
+                withoutDigits(commandOf(step.message))};
       case Step::Cause::Message: break;
     }
     const Message& message = record_.messages[step.message];
     const bool isCopy = arrived_[step.message];
     const bool isLate = now() - message.sent > record_.timeout / 6;
-    return {Kind::Received,
+    return {ActionKind::Received,
             fmt::format("receives {}{} from {}{}{}", isCopy ? "a copy of " : "",
                         out_.labels[step.message].name, nameOf(message.from),
                         contentOf(step.message, columns),
                         isLate ? ", sent at " + timeText(message.sent) : ""),
-            step.message};
+            step.message, patternOf(isCopy, isLate, message.from, messagePattern(step.message))};
   }
 
-  // All but its sends. A store that changes no value is left out.
-  void addLines(const Step& step, std::vector<Act>& acts) {
+  // Adds the step's lines except its sends. A store that changes no value is left out.
+  void addLines(const Step& step, std::vector<Action>& actions) {
     std::vector<std::string> keys;
     std::vector<std::string> applied;
     std::vector<std::string> confirmed;
-    for (const Line& line : step.countedLines()) {
+    for (const Line& line : step.effectiveLines()) {
       if (const auto* store = std::get_if<StoreLine>(&line)) {
         for (const auto& [key, value] : store->set) {
           if (std::exchange(stored_[{step.server, key}], value) == value) continue;
@@ -254,13 +298,21 @@ class Narrator {
     }
     std::ranges::sort(keys);
     keys.erase(std::ranges::unique(keys).begin(), keys.end());
-    if (!keys.empty()) acts.push_back({Kind::Stored, "stores " + someOf(keys)});
-    if (!applied.empty()) acts.push_back({Kind::Applied, "applies " + someOf(applied)});
-    if (!confirmed.empty()) acts.push_back({Kind::Replied, "confirms " + someOf(confirmed)});
+    if (!keys.empty())
+      actions.push_back({ActionKind::Stored,
+                         "stores " + shortList(keys),
+                         {},
+                         withoutDigits(fmt::format("{}", fmt::join(keys, "\n")))});
+    if (!applied.empty())
+      actions.push_back(
+          {ActionKind::Applied, "applies " + shortList(applied), {}, listPattern(applied)});
+    if (!confirmed.empty())
+      actions.push_back(
+          {ActionKind::Replied, "confirms " + shortList(confirmed), {}, listPattern(confirmed)});
   }
 
-  // Returns whether one of them tells something new.
-  bool addSends(const Step& step, bool changes, std::vector<Act>& acts) {
+  // Returns whether one of the messages says something new.
+  bool addSends(const Step& step, bool changes, std::vector<Action>& actions) {
     bool isNews = false;
     for (const std::uint64_t id : sentBy(step)) {
       const SendLine& line = record_.lineOf(record_.messages[id]);
@@ -269,19 +321,19 @@ class Narrator {
       if (const Rpc* rpc = rpcOf(line)) {
         isUsual = rpc->kind == Rpc::Kind::AppendEntries
                       ? rpc->entries.empty()
-                      : rpc->kind == Rpc::Kind::AppendResponse && rpc->yes;
+                      : rpc->kind == Rpc::Kind::AppendResponse && rpc->accepted;
       }
       out_.quiet[id] = isUsual && !changes;
       isNews = isNews || !isUsual;
-      acts.push_back({Kind::Sent,
-                      fmt::format("sends {} to {}{}", label.name, nameOf(line.to),
-                                  contentOf(id, wholeBodyColumns)),
-                      id});
+      actions.push_back({ActionKind::Sent,
+                         fmt::format("sends {} to {}{}", label.name, nameOf(line.to),
+                                     contentOf(id, wholeBodyColumns)),
+                         id, patternOf(line.to, messagePattern(id))});
     }
     return isNews;
   }
 
-  // "sends RequestVote to n2 and n3". The content of a single message is told if `inFull`.
+  // "sends RequestVote to n2 and n3". The content of a single message is added if `inFull`.
   std::string sendsOf(const std::vector<std::uint64_t>& sent, bool inFull) const {
     std::map<std::string_view, ServerSet> receivers;
     for (const std::uint64_t id : sent) {
@@ -295,26 +347,27 @@ class Narrator {
     if (inFull && sent.size() == 1) {
       parts[0] += contentOf(sent[0], bodyColumns);
     }
-    return "sends " + someOf(parts);
+    return "sends " + shortList(parts);
   }
 
-  std::string sentenceOf(const Step& step, std::span<const Act> acts, bool isCulprit) const {
-    std::vector<std::string> deeds;
-    for (const Act& act : acts.subspan(1)) {
+  std::string sentenceOf(const Step& step, std::span<const Action> actions, bool isCulprit) const {
+    std::vector<std::string> clauses;
+    for (const Action& action : actions.subspan(1)) {
       // Stores explain something only in a run with a crash.
-      const bool isTold = act.kind != Kind::Stored || hasCrash_ || acts.size() == 2;
-      if (act.kind != Kind::Sent && isTold) deeds.push_back(act.words);
+      const bool isDescribed =
+          action.kind != ActionKind::Stored || hasCrash_ || actions.size() == 2;
+      if (action.kind != ActionKind::Sent && isDescribed) clauses.push_back(action.words);
     }
     const std::vector<std::uint64_t> sent = sentBy(step);
-    if (!sent.empty()) deeds.push_back(sendsOf(sent, isCulprit || deeds.empty()));
-    if (!step.answer.done) deeds.emplace_back("does not finish this step");
+    if (!sent.empty()) clauses.push_back(sendsOf(sent, isCulprit || clauses.empty()));
+    if (!step.answer.done) clauses.emplace_back("does not finish this step");
     const std::string name = nameOf(step.server);
-    if (step.cause == Step::Cause::Time && !deeds.empty() && !isCulprit && step.answer.done) {
-      return fmt::format("{} {}.", name, text::andList(deeds));
+    if (step.cause == Step::Cause::Time && !clauses.empty() && !isCulprit && step.answer.done) {
+      return fmt::format("{} {}.", name, text::andList(clauses));
     }
-    const std::string cause = isCulprit ? acts[0].words : causeOf(step, bodyColumns).words;
-    return deeds.empty() ? fmt::format("{} {}.", name, cause)
-                         : fmt::format("{} {}. It {}.", name, cause, text::andList(deeds));
+    const std::string cause = isCulprit ? actions[0].words : causeOf(step, bodyColumns).words;
+    return clauses.empty() ? fmt::format("{} {}.", name, cause)
+                           : fmt::format("{} {}. It {}.", name, cause, text::andList(clauses));
   }
 
   const Record& record_;
@@ -322,7 +375,7 @@ class Narrator {
   bool hasCrash_;
   std::vector<bool> arrived_;  // of each message
   std::size_t event_ = 0;
-  std::vector<trace::LinkChanged> links_;  // of this instant, not yet told
+  std::vector<trace::LinkChanged> links_;  // of this instant, not yet described
   std::map<ServerId, const Step*> lastSteps_;
   std::map<std::pair<ServerId, std::string_view>, std::string_view> stored_;
   std::map<std::pair<ServerId, ServerId>, std::size_t> shapes_;  // of the last message on a link

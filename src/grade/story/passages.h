@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "grade/record.h"
+#include "grade/story/phrases.h"
 #include "grade/story/story.h"
-#include "grade/story/words.h"
 
 namespace raft::grade::story {
 
-// The most telling come first.
-enum class Kind : std::uint8_t {
+// In order of importance. Code compares kinds by this order.
+enum class ActionKind : std::uint8_t {
   Network,
   Crashed,
   Restarted,
@@ -42,20 +42,24 @@ enum class Kind : std::uint8_t {
 };
 
 // One thing that happens in an event.
-struct Act {
-  Kind kind;
+struct Action {
+  ActionKind kind;
   std::string words;                          // after the server's name: "votes for n1"
   std::optional<std::uint64_t> message = {};  // that it sends, receives, loses or copies
+  // Actions of one server with the same kind and pattern are repeats: they differ only in numbers.
+  std::string pattern = {};
 };
 
+// The description of one event.
 struct Passage {
-  std::size_t event = 0;       // its place in Record::events; of merged changes of links, the last
-  Time time = {};              // in whole milliseconds
-  ServerId server = 0;         // 0: the network, and the words of its act are whole
-  std::vector<Act> acts = {};  // of a step: its cause, its changes, its lines, what it printed
-  Kind kind = Kind::Woken;     // of its most telling act
-  std::string sentence = {};   // without what it printed
-  bool routine = false;        // nothing changes, and its messages tell nothing new
+  std::size_t event = 0;  // its index in Record::events; for merged link changes, the last
+  Time time = {};         // in whole milliseconds
+  ServerId server = 0;    // 0: the network; then the words have their own subject
+  std::vector<Action> actions =
+      {};  // of a step: its cause, its changes, its lines, what it printed
+  ActionKind kind = ActionKind::Woken;  // of its most important action
+  std::string sentence = {};            // without what it printed
+  bool routine = false;                 // nothing changes, and its messages say nothing new
 };
 
 struct Narration {
@@ -67,10 +71,10 @@ struct Narration {
 
 Narration narrate(const Record& record);
 
-// lastEvents(), each with the place of its passage.
+// lastEvents(), each with the index of its passage.
 struct KeyEvent {
   std::size_t passage;
-  Told told;
+  StoryLine line;
 };
 std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration,
                                 std::size_t count);

@@ -14,140 +14,137 @@ namespace raft::grade::story {
 
 namespace {
 
-constexpr std::size_t leastFolded = 4;
+constexpr std::size_t minRepeatsToFold = 4;  // fewer repeats are listed one by one
 
-// A passage, or a line that was printed in it, that may be told.
+// A passage, or a line printed in it, that may be chosen for the story.
 struct Candidate {
   KeyEvent event;
-  const Act* act;  // its most telling one
+  const Action* action;  // its most important action
   ServerId server;
-  std::size_t times = 1;  // it stands for so many
-  double cost = 0;        // the cheapest are told
+  std::size_t times = 1;  // the number of repeats that it stands for
+  double cost = 0;        // those with the lowest cost are chosen
 };
 
-bool isFault(Kind kind) { return kind <= Kind::Resumed; }
+bool isFault(ActionKind kind) { return kind <= ActionKind::Resumed; }
 
-// What prompted the step that broke the rule: the step that sent its message or, if it was woken,
-// the last message to its server.
-std::optional<std::size_t> promptOf(const Record& record, const Narration& narration) {
+// What triggered the step that broke the rule: the step that sent its message or, if a timer woke
+// it, the last message to its server.
+std::optional<std::size_t> triggerOf(const Record& record, const Narration& narration) {
   if (!narration.culprit) return std::nullopt;
   const Passage& culprit = narration.passages[*narration.culprit];
-  const Act& cause = culprit.acts[0];
+  const Action& cause = culprit.actions[0];
   for (std::size_t i = *narration.culprit; i-- > 0;) {
     const Passage& passage = narration.passages[i];
     if (cause.message && passage.event == record.messages[*cause.message].step) return i;
-    const bool isHeard = passage.server == culprit.server && passage.acts[0].kind == Kind::Received;
-    if (cause.kind == Kind::Woken && isHeard) return i;
+    const bool isHeard =
+        passage.server == culprit.server && passage.actions[0].kind == ActionKind::Received;
+    if (cause.kind == ActionKind::Woken && isHeard) return i;
   }
   return std::nullopt;
 }
 
-// What a second vote follows: the step in which its server last voted, or cleared its vote.
+// For a second vote: the step in which its server last voted, or cleared its vote.
 std::optional<std::size_t> earlierVoteOf(const Record& record, const Narration& narration) {
   if (!narration.culprit || !record.finding) return std::nullopt;
   if (record.finding->rule != rule::oneVote.name) return std::nullopt;
   const ServerId voter = narration.passages[*narration.culprit].server;
   for (std::size_t i = *narration.culprit; i-- > 0;) {
     const Passage& passage = narration.passages[i];
-    const bool hasVoted = std::ranges::count(passage.acts, Kind::Voted, &Act::kind) != 0;
+    const bool hasVoted =
+        std::ranges::count(passage.actions, ActionKind::Voted, &Action::kind) != 0;
     if (passage.server == voter && hasVoted) return i;
   }
   return std::nullopt;
 }
 
-std::vector<Candidate> candidatesOf(const Narration& narration, std::optional<std::size_t> prompt) {
+std::vector<Candidate> candidatesOf(const Narration& narration,
+                                    std::optional<std::size_t> trigger) {
   std::vector<Candidate> all;
   for (std::size_t i = 0; i < narration.passages.size(); ++i) {
     const Passage& passage = narration.passages[i];
-    const auto add = [&](const Act& act, std::string sentence) {
-      all.push_back({{i, {passage.time, std::move(sentence)}}, &act, passage.server});
+    const auto add = [&](const Action& action, std::string sentence) {
+      all.push_back({{i, {passage.time, std::move(sentence)}}, &action, passage.server});
     };
-    for (const Act& act : passage.acts) {
-      if (act.kind == Kind::Printed) add(act, nameOf(passage.server) + " " + act.words);
+    for (const Action& action : passage.actions) {
+      if (action.kind == ActionKind::Printed)
+        add(action, nameOf(passage.server) + " " + action.words);
     }
-    const bool isBareStart = passage.kind == Kind::Started && i != narration.culprit;
-    if ((!passage.routine && !isBareStart) || i == prompt) {
-      add(*std::ranges::find(passage.acts, passage.kind, &Act::kind), passage.sentence);
+    const bool isBareStart = passage.kind == ActionKind::Started && i != narration.culprit;
+    if ((!passage.routine && !isBareStart) || i == trigger) {
+      add(*std::ranges::find(passage.actions, passage.kind, &Action::kind), passage.sentence);
     }
     if (i == narration.culprit) break;
   }
   return all;
 }
 
-// The words without their numbers, but with the names of servers.
-std::string patternOf(std::string_view words) {
-  std::string out;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const bool isDigit = words[i] >= '0' && words[i] <= '9';
-    if (!isDigit || (i > 0 && words[i - 1] == 'n')) out += words[i];
-  }
-  return out;
-}
-
-// Of the events between two faults in which a server does the same but for numbers, keeps the last.
-void fold(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
-          std::optional<std::size_t> prompt) {
-  std::map<std::tuple<std::size_t, ServerId, std::string>, std::vector<Candidate*>> alike;
+// Where a server repeats an action between two faults, keeps only the last repeat.
+void foldRepeats(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
+                 std::optional<std::size_t> trigger) {
+  std::map<std::tuple<std::size_t, ServerId, ActionKind, std::string>, std::vector<Candidate*>>
+      alike;
   std::size_t faults = 0;
   for (Candidate& each : all) {
-    if (isFault(each.act->kind)) ++faults;
+    if (isFault(each.action->kind)) ++faults;
     if (each.event.passage == culprit) continue;
-    alike[{faults, each.server, patternOf(each.act->words)}].push_back(&each);
+    alike[{faults, each.server, each.action->kind, each.action->pattern}].push_back(&each);
   }
   for (const auto& [pattern, group] : alike) {
-    if (group.size() < leastFolded) continue;
+    if (group.size() < minRepeatsToFold) continue;
     Candidate* last = group.back();
     last->times = group.size();
-    last->event.told.sentence += fmt::format(" ({} times like this since {})", group.size(),
-                                             timeText(group.front()->event.told.time));
+    last->event.line.sentence += fmt::format(" ({} times like this since {})", group.size(),
+                                             timeText(group.front()->event.line.time));
     for (Candidate* each : group) {
-      if (each != last && each->event.passage != prompt) each->act = nullptr;
+      if (each != last && each->event.passage != trigger) each->action = nullptr;
     }
   }
-  std::erase_if(all, [](const Candidate& each) { return each.act == nullptr; });
+  std::erase_if(all, [](const Candidate& each) { return each.action == nullptr; });
 }
 
-double weightOf(const Candidate& candidate, const ServerSet& about) {
-  const Kind kind = candidate.act->kind;
-  // To send the same again and again may be all that is wrong with a program.
-  const bool matters = kind <= Kind::Command || (kind == Kind::Sent && candidate.times > 1);
-  const double weight = kind <= Kind::Committed ? 8 : matters ? 4 : 1;
-  if (about.empty() || about.contains(candidate.server) || kind == Kind::Network) return weight;
-  if (kind == Kind::BecameLeader) return 4;
-  return kind <= Kind::Truncated || kind == Kind::Appended ? 2 : weight / 8;
+double weightOf(const Candidate& candidate, const ServerSet& involved) {
+  const ActionKind kind = candidate.action->kind;
+  // Sending the same message again and again may be the program's only mistake.
+  const bool matters =
+      kind <= ActionKind::Command || (kind == ActionKind::Sent && candidate.times > 1);
+  const double weight = kind <= ActionKind::Committed ? 8 : matters ? 4 : 1;
+  if (involved.empty() || involved.contains(candidate.server) || kind == ActionKind::Network)
+    return weight;
+  if (kind == ActionKind::BecameLeader) return 4;
+  return kind <= ActionKind::Truncated || kind == ActionKind::Appended ? 2 : weight / 8;
 }
 
-// The latest event of each kind and server explains most, and old events explain less. A crash has
-// the same sort as its restart, so that a story never tells of a fault without its end.
-void price(std::vector<Candidate>& all, const ServerSet& about) {
-  std::map<std::pair<ServerId, Kind>, std::size_t> later;
+// The latest event of each kind and server explains most, and old events explain less. All faults
+// count as one kind, so that a story never shows a crash without its later restart.
+void assignCosts(std::vector<Candidate>& all, const ServerSet& involved) {
+  std::map<std::pair<ServerId, ActionKind>, std::size_t> later;
   double age = 10;
   for (Candidate& each : std::views::reverse(all)) {
-    const Kind sort = isFault(each.act->kind) ? Kind::Network : each.act->kind;
-    const double weight = weightOf(each, about);
-    each.cost = age * static_cast<double>(++later[{each.server, sort}]) / weight;
+    const ActionKind group = isFault(each.action->kind) ? ActionKind::Network : each.action->kind;
+    const double weight = weightOf(each, involved);
+    each.cost = age * static_cast<double>(++later[{each.server, group}]) / weight;
     if (weight >= 4) age += static_cast<double>(each.times);
   }
 }
 
-// The step that broke the rule comes with its prompt and its printed lines, and a crash with the
-// step that it has cut.
-void favour(std::vector<Candidate>& all, const Record& record, const Narration& narration,
-            std::optional<std::size_t> prompt) {
+// Makes sure that the violating step is chosen, with its trigger and its debug output, and that a
+// crash comes with the step that it interrupted.
+void prioritizeCauses(std::vector<Candidate>& all, const Record& record, const Narration& narration,
+                      std::optional<std::size_t> trigger) {
   const std::optional<std::size_t> earlierVote = earlierVoteOf(record, narration);
   std::map<ServerId, double> crashCosts;
   for (Candidate& each : std::views::reverse(all)) {
     const Event& event = record.events[narration.passages[each.event.passage].event];
     const Step* step = std::get_if<Step>(&event.what);
-    if (each.act->kind == Kind::Printed) {
+    if (each.action->kind == ActionKind::Printed) {
       if (each.event.passage == narration.culprit) each.cost = 0;
     } else if (each.event.passage == narration.culprit) {
       each.cost = -2;
-    } else if (each.event.passage == prompt || each.event.passage == earlierVote) {
+    } else if (each.event.passage == trigger || each.event.passage == earlierVote) {
       each.cost = -1;
-    } else if (each.act->kind == Kind::Crashed) {
+    } else if (each.action->kind == ActionKind::Crashed) {
       crashCosts[each.server] = each.cost;
-    } else if (step && step->counted && crashCosts.contains(each.server)) {
+    } else if (step && step->linesBeforeCrash && crashCosts.contains(each.server)) {
       each.cost = std::min(each.cost, crashCosts[each.server]);
     }
   }
@@ -165,11 +162,11 @@ void appendLines(std::string& out, std::string_view head, std::string_view lines
 
 std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration,
                                 std::size_t count) {
-  const std::optional<std::size_t> prompt = promptOf(record, narration);
-  std::vector<Candidate> all = candidatesOf(narration, prompt);
-  fold(all, narration.culprit, prompt);
-  price(all, record.finding ? record.finding->servers : ServerSet{});
-  favour(all, record, narration, prompt);
+  const std::optional<std::size_t> trigger = triggerOf(record, narration);
+  std::vector<Candidate> all = candidatesOf(narration, trigger);
+  foldRepeats(all, narration.culprit, trigger);
+  assignCosts(all, record.finding ? record.finding->servers : ServerSet{});
+  prioritizeCauses(all, record, narration, trigger);
   std::vector<Candidate*> cheapest;
   for (Candidate& each : std::views::reverse(all)) cheapest.push_back(&each);
   std::ranges::stable_sort(cheapest, {}, &Candidate::cost);
@@ -177,7 +174,7 @@ std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration
   std::size_t printed = 0;
   for (Candidate* each : cheapest) {
     if (chosen.size() == count) break;
-    if (each->act->kind != Kind::Printed || printed++ <= count / 4) chosen.push_back(each);
+    if (each->action->kind != ActionKind::Printed || printed++ <= count / 4) chosen.push_back(each);
   }
   std::ranges::sort(chosen);
   std::vector<KeyEvent> events;
@@ -190,10 +187,10 @@ std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration
 
 namespace raft::grade {
 
-std::vector<Told> lastEvents(const Record& record, std::size_t count) {
-  std::vector<Told> all;
+std::vector<StoryLine> lastEvents(const Record& record, std::size_t count) {
+  std::vector<StoryLine> all;
   for (story::KeyEvent& event : story::keyEvents(record, story::narrate(record), count)) {
-    all.push_back(std::move(event.told));
+    all.push_back(std::move(event.line));
   }
   return all;
 }
@@ -208,16 +205,16 @@ std::string transcriptOf(const Record& record) {
   auto passage = narration.passages.begin();
   for (std::size_t i = 0; i < record.events.size(); ++i) {
     const Event& event = record.events[i];
-    const bool isTold = passage != narration.passages.end() && passage->event == i;
+    const bool isDescribed = passage != narration.passages.end() && passage->event == i;
     if (const Step* step = std::get_if<Step>(&event.what)) {
       const std::string name = nameOf(step->server);
-      add(event.time, name, "<-", step->asked);
+      add(event.time, name, "<-", step->input);
       for (const std::string& line : step->answer.printed) add(event.time, name, "..", line);
       add(event.time, name, "->", step->answer.text);
-    } else if (isTold) {
+    } else if (isDescribed) {
       add(event.time, "", "!!", passage->sentence);
     }
-    if (isTold) ++passage;
+    if (isDescribed) ++passage;
   }
   if (record.finding) add(record.finding->time, "", "!!", record.finding->sentence);
   return out;

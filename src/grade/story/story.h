@@ -9,14 +9,14 @@
 
 namespace raft::grade {
 
-struct Told {
+struct StoryLine {
   Time time;
   std::string sentence;  // one line. It may contain any bytes of the program: escape them.
 };
 
 // At most `count` events that lead to the finding, or to the end, in order. Leaves out heartbeats
-// and other steps that change nothing. The author's own lines are events, too.
-std::vector<Told> lastEvents(const Record& record, std::size_t count);
+// and other steps that change nothing. Lines of debug output count as events.
+std::vector<StoryLine> lastEvents(const Record& record, std::size_t count);
 
 // Every line of both sides, with its time and its server, and the faults between them.
 std::string transcriptOf(const Record& record);

@@ -30,10 +30,10 @@ class Story : public testing::Test {
   Step& step(ServerId server, Step::Cause cause, const Lines& lines, std::uint64_t message = 0) {
     Step step{server, cause, message, "{\"type\":\"asked\"}\n"};
     for (const std::string& line : lines) EXPECT_EQ(readLine(line, 3, step.answer), "") << line;
-    State& state = states[server];
+    ReportedState& state = states[server];
     if (cause == Step::Cause::Restart) state = {};
     step.before = state;
-    const State& told = step.answer.state;
+    const ReportedState& told = step.answer.state;
     if (told.role) state.role = told.role;
     if (told.term) state.term = told.term;
     if (told.votedFor) state.votedFor = told.votedFor;
@@ -58,13 +58,13 @@ class Story : public testing::Test {
 
   Lines told(std::size_t count = 10) const {
     Lines all;
-    for (const Told& each : lastEvents(record, count)) all.push_back(each.sentence);
+    for (const StoryLine& each : lastEvents(record, count)) all.push_back(each.sentence);
     return all;
   }
 
   Record record = {.servers = 3, .timeout = milliseconds(300)};
   Time now = milliseconds(100);
-  std::map<ServerId, State> states;
+  std::map<ServerId, ReportedState> states;
 };
 
 TEST_F(Story, TellsHowTheStateChanges) {
@@ -158,7 +158,7 @@ TEST_F(Story, PrefersTheServersOfTheFinding) {
 
 TEST_F(Story, SaysWhereACrashCutsAStep) {
   const std::string store = R"({"type":"store","set":{"term":3}})";
-  wake(2, {send(1, "1"), store, send(3, "1"), done(R"("term":3)")}).counted = 1;
+  wake(2, {send(1, "1"), store, send(3, "1"), done(R"("term":3)")}).linesBeforeCrash = 1;
   add(MessageLost{1, trace::Lost::Chance});
   add(Crash{2});
   step(2, Step::Cause::Restart, {done(R"("role":"follower","term":2,"votedFor":null,"log":[])")});
@@ -217,7 +217,7 @@ TEST_F(Story, ALongRunMakesNoLongerPage) {
     for (int i = 0; i < steps; ++i, now += milliseconds(1)) {
       // Each step replaces the whole log.
       const auto log = std::make_shared<const Terms>(100, i);
-      const State before = std::exchange(states[1], {.log = log});
+      const ReportedState before = std::exchange(states[1], {.log = log});
       add(Step{1, Step::Cause::Time, 0, "", {.done = true}, before, states[1]});
     }
     return pageOf(record, "long", "").size();

@@ -1,4 +1,4 @@
-#include "grade/process/protocol_json.h"
+#include "grade/process/json_slice.h"
 
 #include <charconv>
 #include <cmath>
@@ -10,89 +10,90 @@
 namespace raft::grade {
 namespace {
 
-bool isJsonBlank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
+bool isJsonWhitespace(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
 
-// Follows the grammar without recursion, so that no nesting overflows the stack. Each function
-// takes what it names, or returns false at the mistake.
-class JsonGrammar {
+// Checks the syntax without recursion, so that no nesting overflows the stack. Each function
+// consumes what it names, or stops at the error and returns false.
+class JsonValidator {
  public:
-  explicit JsonGrammar(std::string_view text) : text_(text) {}
-  std::size_t place() const { return at_; }
+  explicit JsonValidator(std::string_view text) : text_(text) {}
+  std::size_t offset() const { return at_; }
 
-  bool wholeNumberText() { return number() && at_ == text_.size(); }
+  bool isNumber() { return number() && at_ == text_.size(); }
 
-  bool wholeText() {
+  bool isValue() {
     std::string closers;
     do {
       if (closers.ends_with('}') && !key()) return false;
-      blanks();
-      if (const char opener = next(); opener == '{' || opener == '[') {
+      skipWhitespace();
+      if (const char opener = peek(); opener == '{' || opener == '[') {
         closers += opener == '{' ? '}' : ']';
         ++at_;
-        blanks();
-        if (next() != closers.back()) continue;
+        skipWhitespace();
+        if (peek() != closers.back()) continue;
       } else if (!scalar()) {
         return false;
       }
-      for (blanks(); !closers.empty() && take(closers.back()); blanks()) closers.pop_back();
-      if (!closers.empty() && !take(',')) return false;
+      for (skipWhitespace(); !closers.empty() && consume(closers.back()); skipWhitespace())
+        closers.pop_back();
+      if (!closers.empty() && !consume(',')) return false;
     } while (!closers.empty());
     return at_ == text_.size();
   }
 
  private:
-  char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
-  bool take(char c) {
-    if (next() != c) return false;
+  char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
+  bool consume(char c) {
+    if (peek() != c) return false;
     ++at_;
     return true;
   }
-  bool takeOneOf(std::string_view these) { return these.contains(next()) && take(next()); }
+  bool consumeOneOf(std::string_view these) { return these.contains(peek()) && consume(peek()); }
   bool word(std::string_view word) {
     if (!text_.substr(at_).starts_with(word)) return false;
     at_ += word.size();
     return true;
   }
-  void blanks() {
-    while (isJsonBlank(next())) ++at_;
+  void skipWhitespace() {
+    while (isJsonWhitespace(peek())) ++at_;
   }
   bool digits() {
     const std::size_t first = at_;
-    while (next() >= '0' && next() <= '9') ++at_;
+    while (peek() >= '0' && peek() <= '9') ++at_;
     return at_ > first;
   }
   bool number() {
-    take('-');
-    if (!take('0') && !digits()) return false;
-    if (take('.') && !digits()) return false;
-    if (!take('e') && !take('E')) return true;
-    takeOneOf("+-");
+    consume('-');
+    if (!consume('0') && !digits()) return false;
+    if (consume('.') && !digits()) return false;
+    if (!consume('e') && !consume('E')) return true;
+    consumeOneOf("+-");
     return digits();
   }
   bool escape() {
-    if (!take('u')) return takeOneOf("\"\\/bfnrt");
+    if (!consume('u')) return consumeOneOf("\"\\/bfnrt");
     for (int digit = 0; digit < 4; ++digit) {
-      if (!takeOneOf("0123456789abcdefABCDEF")) return false;
+      if (!consumeOneOf("0123456789abcdefABCDEF")) return false;
     }
     return true;
   }
   bool string() {
-    if (!take('"')) return false;
-    for (char c = next(); c != '"'; c = next()) {
+    if (!consume('"')) return false;
+    for (char c = peek(); c != '"'; c = peek()) {
       if (static_cast<unsigned char>(c) < ' ') return false;
       ++at_;
       if (c == '\\' && !escape()) return false;
     }
-    return take('"');
+    return consume('"');
   }
   bool key() {
-    blanks();
+    skipWhitespace();
     if (!string()) return false;
-    blanks();
-    return take(':');
+    skipWhitespace();
+    return consume(':');
   }
   bool scalar() {
-    switch (next()) {
+    switch (peek()) {
       case '"': return string();
       case 't': return word("true");
       case 'f': return word("false");
@@ -105,9 +106,9 @@ class JsonGrammar {
   std::size_t at_ = 0;
 };
 
-bool separatesJson(char c) { return c == ',' || c == ':' || isJsonBlank(c); }
+bool separatesJson(char c) { return c == ',' || c == ':' || isJsonWhitespace(c); }
 
-// Requires a value inside an array or an object without a mistake, whose bracket ends the search.
+// Requires a value inside a valid array or object, whose closing bracket bounds the search.
 const char* endOfJsonValue(const char* at) {
   for (std::size_t depth = 0;; ++at) {
     const char c = *at;
@@ -129,10 +130,10 @@ std::string_view withoutJsonQuotes(std::string_view text) {
 
 }  // namespace
 
-std::optional<std::size_t> firstMistakeInJson(std::string_view text) {
-  JsonGrammar grammar(text);
-  if (grammar.wholeText()) return std::nullopt;
-  return grammar.place();
+std::optional<std::size_t> findJsonSyntaxError(std::string_view text) {
+  JsonValidator validator(text);
+  if (validator.isValue()) return std::nullopt;
+  return validator.offset();
 }
 
 std::string JsonSlice::string() const {
@@ -146,11 +147,11 @@ std::string JsonSlice::string() const {
 
 std::optional<double> JsonSlice::number() const {
   const std::string_view digits = withoutJsonQuotes(text_);
-  if (!JsonGrammar(digits).wholeNumberText()) return std::nullopt;
+  if (!JsonValidator(digits).isNumber()) return std::nullopt;
   return std::strtod(std::string(digits).c_str(), nullptr);
 }
 
-std::optional<std::int64_t> JsonSlice::whole() const {
+std::optional<std::int64_t> JsonSlice::integer() const {
   const std::string_view digits = withoutJsonQuotes(text_);
   const char* const begin = std::to_address(digits.begin());
   const char* const end = begin + digits.size();

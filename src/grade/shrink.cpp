@@ -1,17 +1,14 @@
-#include "grade/repeat.h"
+#include "grade/shrink.h"
 
 #include <algorithm>
 #include <atomic>
 
+#include "grade/limits.h"
 #include "grade/words.h"
 #include "hunt/shrink.h"
 
 namespace raft::grade {
 namespace {
-
-// The shrinker replays from the start. It stops after so many runs, or about so many steps.
-constexpr std::uint64_t mostShrinkingRuns = 150;
-constexpr std::uint64_t mostShrinkingSteps = 100'000;
 
 std::uint64_t digestOf(const Record& record) {
   std::uint64_t digest = 0;
@@ -22,28 +19,29 @@ std::uint64_t digestOf(const Record& record) {
   return digest;
 }
 
-// Findings are of one kind if they give the same advice, or end with the same error.
+// What shrinking must preserve. One rule has several causes, which differ in their advice or in the
+// program's last line of standard error.
 hunt::Finding kindOf(const Finding& finding) {
-  const std::string error = finding.lastWords.empty() ? "" : finding.lastWords.back();
+  const std::string error = finding.stderrTail.empty() ? "" : finding.stderrTail.back();
   return {finding.rule + finding.section + finding.advice + error, finding.sentence, finding.time};
 }
 
-Script shrunk(Program& program, const Traits& traits, const Played& played,
-              const Options& options) {
+Script shrinkScript(Program& program, const Traits& traits, const TrialResult& played,
+                    const Options& options) {
   Script script = played.script;
   script.scenario = hunt::without(script.scenario, played.skipped);
   const std::uint64_t runs =
-      std::min(mostShrinkingRuns, mostShrinkingSteps / (played.record.events.size() + 1));
+      std::min(maxShrinkRuns, maxShrinkSteps / (played.record.events.size() + 1));
   if (runs == 0) return script;
   std::atomic<std::uint64_t> done = 0;
   std::atomic<bool> hasHung = false;
   const auto run = [&](const scenario::Scenario& candidate) -> hunt::RunOutcome {
-    // Other links would make it another test, and fewer servers no cluster.
+    // With other links it would be a different test, and a cluster needs three servers.
     const sim::WorldSettings& world = candidate.world;
     if (world.link != script.scenario.world.link || world.servers < 3) return {};
     Script variant = script;
     variant.scenario = candidate;
-    const Played again = Trial::play(program, traits, variant);
+    const TrialResult again = Trial::play(program, traits, variant);
     ++done;
     if (again.hasHung()) hasHung = true;
     if (!again.record.finding) return {};
@@ -60,9 +58,9 @@ Script shrunk(Program& program, const Traits& traits, const Played& played,
   return script;
 }
 
-// The text as it is read back, and its run. Absent unless that breaks the same rule.
-std::optional<Failure> fromFile(Program& program, const Traits& traits, Script script,
-                                const Finding& finding) {
+// Writes the script as text, reads it back and plays it. Absent unless that breaks the same rule.
+std::optional<Failure> reproduceFromText(Program& program, const Traits& traits, Script script,
+                                         const Finding& finding) {
   scenario::Scenario& scenario = script.scenario;
   if (!scenario.steps.empty())
     scenario.until = std::max(scenario.until, scenario.steps.back().time);
@@ -71,37 +69,40 @@ std::optional<Failure> fromFile(Program& program, const Traits& traits, Script s
                           script.test, scenario.world.seed, finding.rule));
   const ReadScript read = readScript(text);
   if (!read.script) return {};
-  Played again = Trial::play(program, traits, *read.script);
+  TrialResult again = Trial::play(program, traits, *read.script);
   if (!again.record.finding || again.record.finding->rule != finding.rule) return {};
   return Failure{script.test, std::move(again.record), text};
 }
 
 }  // namespace
 
-const Finding& findingIn(const Played& played) {
+const Finding& findingIn(const TrialResult& played) {
   static const Finding none = {};
   return played.record.finding ? *played.record.finding : none;
 }
 
-bool areAlike(const Record& one, const Record& other) { return digestOf(one) == digestOf(other); }
+bool haveSameOutput(const Record& one, const Record& other) {
+  return digestOf(one) == digestOf(other);
+}
 
-Failure failureOf(Program& program, const Traits& traits, const Played& played, bool repeatable,
-                  const Options& options) {
+Failure shrinkFailure(Program& program, const Traits& traits, const TrialResult& played,
+                      bool repeatable, const Options& options) {
   const Finding& finding = findingIn(played);
-  Failure asItIs{played.script.test, played.record};
-  if (!repeatable) return asItIs;
+  Failure unshrunk{played.script.test, played.record};
+  if (!repeatable) return unshrunk;
   if (played.hasHung() || (options.stop && options.stop())) {
     Script script = played.script;
     script.scenario = hunt::without(script.scenario, played.skipped);
-    asItIs.scenario =
+    unshrunk.scenario =
         textOf(script, fmt::format("The test {} with seed {}.", script.test, played.record.seed));
-    return asItIs;
+    return unshrunk;
   }
-  if (!areAlike(played.record, Trial::play(program, traits, played.script).record)) return asItIs;
+  if (!haveSameOutput(played.record, Trial::play(program, traits, played.script).record))
+    return unshrunk;
   std::optional<Failure> failure =
-      fromFile(program, traits, shrunk(program, traits, played, options), finding);
-  if (!failure) failure = fromFile(program, traits, played.script, finding);
-  return failure.value_or(asItIs);
+      reproduceFromText(program, traits, shrinkScript(program, traits, played, options), finding);
+  if (!failure) failure = reproduceFromText(program, traits, played.script, finding);
+  return failure.value_or(unshrunk);
 }
 
 }  // namespace raft::grade

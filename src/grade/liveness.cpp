@@ -1,21 +1,17 @@
-// The rules about what must happen: a leader, and progress. They hold only for a connected majority
-// on a good network, and allow far more time than a correct program needs.
+// The liveness rules: a leader is elected, and commands are applied. They hold only for a connected
+// majority on a good network.
 #include <algorithm>
 #include <map>
 
 #include "grade/diagnosis.h"
+#include "grade/limits.h"
 #include "grade/trial.h"
 
 namespace raft::grade {
 namespace {
 
-// In election timeouts.
-constexpr std::int64_t timeToElect = 30;
-constexpr std::int64_t timeToStay = 10;
-constexpr std::int64_t timeToApply = 40;  // and one more for each earlier command
-
 // Whether a message from before `begin` has arrived later than a good network would deliver it.
-bool hasHeardOfThePast(const Record& record, Time begin) {
+bool hasLateMessage(const Record& record, Time begin) {
   return std::ranges::any_of(record.events, [&](const Event& event) {
     const auto* step = std::get_if<Step>(&event.what);
     return step && step->cause == Step::Cause::Message &&
@@ -27,14 +23,14 @@ bool hasHeardOfThePast(const Record& record, Time begin) {
 
 ServerId Trial::demand(Demand demand) {
   const ServerSet group = connectedMajority();
-  if (group.empty()) throw Over();
+  if (group.empty()) throw RunEnded();
   const Time begin = now_;
   const std::size_t steps = script_.scenario.steps.size();
   const std::uint64_t commands = record().commands.size();
   std::optional<Finding> finding;
-  if (demand == Demand::Leader && tellsRoles()) {
+  if (demand == Demand::Leader && reportsRoles()) {
     finding = awaitLeader(group);
-  } else if (demand == Demand::StableLeader && tellsRoles()) {
+  } else if (demand == Demand::StableLeader && reportsRoles()) {
     finding = awaitStableLeader(group);
   } else {
     finding = awaitCommand(group, demand == Demand::Progress);
@@ -45,16 +41,18 @@ ServerId Trial::demand(Demand demand) {
                                                                  : likelyLeader(group);
   }
   cluster_.judgeBefore(Time::max());
-  endIfOver();
+  throwIfOver();
   cluster_.fail(*std::move(finding));
-  // The demand replaces its offers: without some of them, a correct program might fail, too.
+  // The script records the demand instead of the commands that it proposed. If the shrinker removed
+  // some of those, a correct program might fail, too.
   script_.scenario.steps.resize(steps);
   script_.scenario.until = begin;
   script_.demand = demand;
-  throw Over();
+  throw RunEnded();
 }
 
-// Running servers with quick, faultless links among them, and none to another running server.
+// A majority of running servers with fast, reliable links among them, and no link to any other
+// running server. Empty if there is none.
 ServerSet Trial::connectedMajority() const {
   const sim::Network& network = run_.world().network();
   const auto isGood = [&](ServerId from, ServerId to) {
@@ -76,7 +74,7 @@ ServerSet Trial::connectedMajority() const {
   return {};
 }
 
-// Without roles: a leader sends more messages than any follower.
+// If no server reports to be leader, guesses the one that has recently sent most messages.
 ServerId Trial::likelyLeader(const ServerSet& group) const {
   if (const std::optional<ServerId> leader = leaderOf(group)) return *leader;
   std::map<ServerId, std::uint64_t> sent;
@@ -89,8 +87,8 @@ ServerId Trial::likelyLeader(const ServerSet& group) const {
   return std::ranges::max_element(sent, {}, [](const auto& each) { return each.second; })->first;
 }
 
-// Whether two legal choices explain why these servers wait: one in a newer term ignores the leader,
-// and those that hear the leader ignore its requests for votes.
+// Whether two legal behaviours together explain why `waiting` apply nothing: a server with a newer
+// term ignores the leader, and the servers that hear the leader ignore its RequestVotes.
 bool Trial::areShutOut(const ServerSet& group, const ServerSet& waiting, Time since) const {
   const ServerSet leaders =
       those(group, [&](ServerId id) { return state(id).role == RoleName::Leader; });
@@ -98,17 +96,20 @@ bool Trial::areShutOut(const ServerSet& group, const ServerSet& waiting, Time si
   const std::vector<Message>& messages = record().messages;
   const ServerSet outside = those(waiting - ServerSet{leader}, [&](ServerId id) {
     if (state(id).term) return state(id).term > state(leader).term;
-    // Without terms, it shows by what no follower does: it writes to other followers.
+    // If it reports no term, it is recognised by its messages to other followers, which no follower
+    // sends.
     return std::ranges::any_of(messages, [&](const Message& each) {
       return each.sent > now_ - timeouts(2) && each.from == id && each.to != leader &&
              each.to != id;
     });
   });
   if (outside == waiting) return group.size() - waiting.size() >= majority();
-  // The leader may need them. Then it has led all the time, while nobody applied anything.
+  // Or the leader lacks a majority without them. Then it has led all the time, and nobody has
+  // applied anything.
   const auto changesLeader = [&](const Event& event) {
     const auto* step = std::get_if<Step>(&event.what);
-    return step && step->server == leader && event.time > since + timeouts(timeToStay / 2) &&
+    return step && step->server == leader &&
+           event.time > since + timeouts(timeoutsToStayLeader / 2) &&
            step->before.role != step->after.role;
   };
   return waiting == group && leaders.size() == 1 && group.size() - outside.size() < majority() &&
@@ -123,19 +124,19 @@ std::optional<Finding> Trial::awaitLeader(const ServerSet& group) {
     if (leaders.size() != 1 || leaderOf(group)) return leaders.size() == 1;
     const auto follows = [&](ServerId id) { return state(id).term == state(leaders.last()).term; };
     const bool othersAreShutOut =
-        now_ - begin > timeouts(timeToElect - 1) && those(group, follows).size() >= majority();
+        now_ - begin > timeouts(timeoutsToElect - 1) && those(group, follows).size() >= majority();
     wasShutOut_ |= othersAreShutOut;
     return othersAreShutOut;
   };
-  if (until(timeouts(timeToElect), hasOneLeader)) return {};
+  if (runUntil(timeouts(timeoutsToElect), hasOneLeader)) return {};
   return whyNoLeader({cluster_, group, begin, now_});
 }
 
-// An election may follow another at once. But when all have followed a leader for a whole timeout,
-// nothing is left that could depose it.
+// One election may legally follow another. But once all have followed a leader for a whole timeout,
+// nothing may depose it.
 std::optional<Finding> Trial::awaitStableLeader(const ServerSet& group) {
   const Time begin = now_;
-  while (now_ - begin < timeouts(timeToElect)) {
+  while (now_ - begin < timeouts(timeoutsToElect)) {
     if (std::optional<Finding> finding = awaitLeader(group)) return finding;
     const ServerId leader = likelyLeader(group);
     const std::optional<std::uint64_t> term = state(leader).term;
@@ -148,33 +149,34 @@ std::optional<Finding> Trial::awaitStableLeader(const ServerSet& group) {
       if (!followed && those(group, follows).size() + 1 == group.size()) followed = now_;
       return false;
     };
-    if (!until(timeouts(timeToStay), isDeposed)) return {};
+    if (!runUntil(timeouts(timeoutsToStayLeader), isDeposed)) return {};
     const bool wasSettled = followed && now_ - *followed > timeouts(1) + ms(20);
-    if (wasSettled && !hasHeardOfThePast(record(), begin)) break;
+    if (wasSettled && !hasLateMessage(record(), begin)) break;
   }
   return whyNoLeader({cluster_, group, begin, now_});
 }
 
-// Offers again and again: without a no-op, a leader commits nothing old by itself, and some commit
-// or apply an entry only with the next one.
+// Proposes repeatedly: without a no-op, a leader commits no entry of an earlier term by itself, and
+// some programs commit or apply an entry only with the next one.
 std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhere) {
   const Time begin = now_;
   const std::uint64_t earlier = record().commands.size();
-  const Time end = begin + timeouts(timeToApply + static_cast<std::int64_t>(earlier));
+  const Time end = begin + timeouts(timeoutsToApply + static_cast<std::int64_t>(earlier));
   const auto haveApplied = [&] {
     return those(group, [&](ServerId id) { return cluster_.newestApplied(id) > earlier; });
   };
   const auto isDone = [&] { return everywhere ? haveApplied() == group : !haveApplied().empty(); };
   for (bool first = true; now_ < end; first = false) {
     // A program whose roles are wrong still gets its commands.
-    if (tellsRoles()) until(timeouts(2), [&] { return leaderOf(group).has_value(); });
+    if (reportsRoles()) runUntil(timeouts(2), [&] { return leaderOf(group).has_value(); });
     const std::optional<ServerId> leader = leaderOf(group);
-    const ServerSet asked = leader || first ? ServerSet{likelyLeader(group)} : group;
-    for (const ServerId id : asked) offer(id);
-    until(std::max(std::min(timeouts(1), end - now_), Duration(0)),
-          [&] { return isDone() || (leader && leaderOf(group) != leader); });
+    const ServerSet targets = leader || first ? ServerSet{likelyLeader(group)} : group;
+    for (const ServerId id : targets) propose(id);
+    runUntil(std::max(std::min(timeouts(1), end - now_), Duration(0)),
+             [&] { return isDone() || (leader && leaderOf(group) != leader); });
     if (isDone()) return {};
-    if (now_ - begin > timeouts(timeToStay) && areShutOut(group, group - haveApplied(), begin)) {
+    if (now_ - begin > timeouts(timeoutsToStayLeader) &&
+        areShutOut(group, group - haveApplied(), begin)) {
       wasShutOut_ = true;
       return {};
     }

@@ -1,4 +1,4 @@
-#include "grade/story/words.h"
+#include "grade/story/phrases.h"
 
 #include <algorithm>
 #include <map>
@@ -17,9 +17,9 @@ namespace {
 std::string rpcName(const Rpc& rpc) {
   switch (rpc.kind) {
     case Rpc::Kind::RequestVote: return "RequestVote";
-    case Rpc::Kind::VoteResponse: return rpc.yes ? "a vote" : "a refused vote";
+    case Rpc::Kind::VoteResponse: return rpc.accepted ? "a vote" : "a refused vote";
     case Rpc::Kind::AppendEntries: return rpc.entries.empty() ? "a heartbeat" : "AppendEntries";
-    case Rpc::Kind::AppendResponse: return rpc.yes ? "an acknowledgement" : "a refusal";
+    case Rpc::Kind::AppendResponse: return rpc.accepted ? "an acknowledgement" : "a refusal";
   }
   return {};
 }
@@ -30,7 +30,7 @@ std::string rpcDetails(const Rpc& rpc) {
     return rpc.logIndex == 0 ? ", empty log" : ", last " + place;
   }
   if (rpc.kind != Rpc::Kind::AppendEntries) {
-    return rpc.matchIndex && rpc.yes ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
+    return rpc.matchIndex && rpc.accepted ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
   }
   if (rpc.entries.empty() && rpc.logIndex == 0 && rpc.leaderCommit == 0) return ", prevLogIndex 0";
   const std::string count =
@@ -79,14 +79,14 @@ std::vector<std::string> membersOf(std::string_view object) {
 }
 
 // The body without the `type` that names it.
-std::string bodyText(std::string_view body, std::string_view name, std::uint32_t most) {
-  if (!body.starts_with('{')) return excerpt(body, most);
+std::string bodyText(std::string_view body, std::string_view name, std::uint32_t maxColumns) {
+  if (!body.starts_with('{')) return excerpt(body, maxColumns);
   std::string out;
-  for (const std::string& member : membersOf(body.substr(0, std::size_t{16} * most))) {
+  for (const std::string& member : membersOf(body.substr(0, std::size_t{16} * maxColumns))) {
     const auto names = [&](const char* key) { return member == fmt::format("{} {}", key, name); };
     if (std::ranges::none_of(typeKeys, names)) out += (out.empty() ? "" : ", ") + member;
   }
-  return excerpt(out, most);
+  return excerpt(out, maxColumns);
 }
 
 std::string typeIn(const nlohmann::json& body) {
@@ -129,7 +129,7 @@ std::string conditionOf(const trace::LinkChanged& change) {
 using Links = std::set<std::pair<ServerId, ServerId>>;
 
 // The subject and its verb: "The links n1 – n2 and n1 → n3 are".
-std::string linksAre(const Links& links, std::uint32_t servers) {
+std::string linksSubject(const Links& links, std::uint32_t servers) {
   if (links.size() == std::size_t{servers} * (servers - 1)) return "All links are";
   for (ServerId server : ServerSet::firstServers(servers)) {
     const auto touches = [&](auto link) { return link.first == server || link.second == server; };
@@ -156,13 +156,14 @@ Time wholeMilliseconds(Time time) {
 
 std::string timeText(Time time) { return trace::text(wholeMilliseconds(time)); }
 
-std::string excerpt(std::string_view bytes, std::uint32_t most) {
-  // A character has at most four bytes, so the rest of a huge text needs no look.
-  return text::shortened(trace::withoutControls(bytes.substr(0, std::size_t{4} * most + 4)), most);
+std::string excerpt(std::string_view bytes, std::uint32_t maxColumns) {
+  // A character has at most four bytes, so the rest of a huge text need not be read.
+  return text::shortened(trace::withoutControls(bytes.substr(0, std::size_t{4} * maxColumns + 4)),
+                         maxColumns);
 }
 
 const Rpc* rpcOf(const SendLine& line) {
-  return line.rpc && line.rpc->flaw.empty() ? &*line.rpc : nullptr;
+  return line.rpc && line.rpc->formatError.empty() ? &*line.rpc : nullptr;
 }
 
 Label labelOf(const SendLine& line) {
@@ -178,19 +179,40 @@ Label labelOf(const SendLine& line) {
   return {type.empty() ? "a message" : type, std::hash<std::string>{}(shape)};
 }
 
-std::string contentOf(const SendLine& line, const Label& label, std::uint32_t most) {
+std::string contentOf(const SendLine& line, const Label& label, std::uint32_t maxColumns) {
   const Rpc* rpc = rpcOf(line);
   const std::string content = rpc ? fmt::format("term {}{}", rpc->term, rpcDetails(*rpc))
-                                  : bodyText(line.body, label.name, most);
+                                  : bodyText(line.body, label.name, maxColumns);
   return content.empty() ? "" : " (" + content + ")";
 }
 
+std::string contentPatternOf(const SendLine& line, const Label& label, std::uint32_t maxColumns) {
+  const Rpc* rpc = rpcOf(line);
+  if (!rpc)
+    return withoutDigits(label.name) + '\n' +
+           withoutDigits(bodyText(line.body, label.name, maxColumns));
+  const bool isFirstHeartbeat =
+      rpc->entries.empty() && rpc->logIndex == 0 && rpc->leaderCommit == 0;
+  return fmt::format("{} {} {} {} {} {}", static_cast<int>(rpc->kind), rpc->accepted,
+                     rpc->accepted && rpc->matchIndex, rpc->logIndex == 0,
+                     std::min<std::size_t>(rpc->entries.size(), 2), isFirstHeartbeat);
+}
+
+std::string withoutDigits(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool isDigit = text[i] >= '0' && text[i] <= '9';
+    if (!isDigit || (i > 0 && text[i - 1] == 'n')) out += text[i];
+  }
+  return out;
+}
+
 std::string entriesAfter(const Terms& log, std::size_t skipped) {
-  constexpr std::size_t most = 6;
+  constexpr std::size_t maxRuns = 6;
   std::vector<std::string> runs;  // of entries with one term
-  for (std::size_t i = skipped; i < log.size() && runs.size() <= most; ++i) {
+  for (std::size_t i = skipped; i < log.size() && runs.size() <= maxRuns; ++i) {
     if (i != skipped && log[i] == log[i - 1]) continue;
-    runs.push_back(runs.size() == most ? "others" : std::to_string(log[i]));
+    runs.push_back(runs.size() == maxRuns ? "others" : std::to_string(log[i]));
   }
   const std::string terms = (runs.size() == 1 ? "term " : "terms ") + text::andList(runs);
   return skipped + 1 == log.size()
@@ -198,7 +220,7 @@ std::string entriesAfter(const Terms& log, std::size_t skipped) {
              : fmt::format("entries {} to {} of {}", skipped + 1, log.size(), terms);
 }
 
-std::size_t commonEntries(const State& one, const State& other) {
+std::size_t commonEntries(const ReportedState& one, const ReportedState& other) {
   if (!one.log || !other.log) return 0;
   if (one.log == other.log) return one.log->size();
   return static_cast<std::size_t>(std::ranges::mismatch(*one.log, *other.log).in1 -
@@ -211,7 +233,7 @@ std::string_view roleText(RoleName role) {
                                        : "follower";
 }
 
-std::string standingOf(const State& state) {
+std::string stateText(const ReportedState& state) {
   std::string out;
   if (state.role) out += fmt::format(" as a {}", roleText(*state.role));
   if (state.term) out += fmt::format(" in term {}", *state.term);
@@ -223,20 +245,20 @@ std::string standingOf(const State& state) {
   return has.empty() ? out : out + " with " + text::andList(has);
 }
 
-std::string cutOf(const Step& step) {
+std::string crashPointText(const Step& step) {
   const std::span<const Line> lines = step.answer.lines;
-  const std::size_t counted = std::min(step.counted.value_or(0), lines.size());
+  const std::size_t kept = std::min(step.linesBeforeCrash.value_or(0), lines.size());
   if (lines.empty()) return "before its end";
-  if (counted == 0) return "before its " + lineNames(lines);
-  std::string after = "after its " + lineNames(lines.first(counted));
-  if (counted == lines.size()) return after;
-  const auto isLikeNext = [&](const Line& line) { return line.index() == lines[counted].index(); };
-  const bool again = std::ranges::any_of(lines.first(counted), isLikeNext);
+  if (kept == 0) return "before its " + lineNames(lines);
+  std::string after = "after its " + lineNames(lines.first(kept));
+  if (kept == lines.size()) return after;
+  const auto isLikeNext = [&](const Line& line) { return line.index() == lines[kept].index(); };
+  const bool again = std::ranges::any_of(lines.first(kept), isLikeNext);
   return after + (again ? ", before its next " : ", before its ") +
-         std::string(lineName(lines[counted]));
+         std::string(lineName(lines[kept]));
 }
 
-std::string linksSentence(std::span<const trace::LinkChanged> changes, std::uint32_t servers) {
+std::string linksText(std::span<const trace::LinkChanged> changes, std::uint32_t servers) {
   // Of several settings of one link, the last one holds.
   std::map<std::tuple<ServerId, ServerId, bool>, std::string> latest;
   for (const trace::LinkChanged& change : changes) {
@@ -249,19 +271,19 @@ std::string linksSentence(std::span<const trace::LinkChanged> changes, std::uint
   }
   std::string out;
   for (const auto& [condition, links] : byCondition) {
-    out += fmt::format("{}{} {}.", out.empty() ? "" : " ", linksAre(links, servers), condition);
+    out += fmt::format("{}{} {}", out.empty() ? "" : ". ", linksSubject(links, servers), condition);
   }
-  return out.empty() ? "The network changes." : out;
+  return out.empty() ? "The network changes" : out;
 }
 
-std::string partitionSentence(const trace::Partitioned& partition) {
-  if (partition.groups.size() == 1) return "The partition ends.";
+std::string partitionText(const trace::Partitioned& partition) {
+  if (partition.groups.size() == 1) return "The partition ends";
   std::string out = "The network is partitioned:";
   for (const ServerSet& group : partition.groups) {
     if (&group != partition.groups.data()) out += " |";
     for (ServerId server : group) out += " " + nameOf(server);
   }
-  return out + ".";
+  return out;
 }
 
 }  // namespace raft::grade::story

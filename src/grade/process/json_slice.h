@@ -9,11 +9,11 @@
 
 namespace raft::grade {
 
-// The place of the first byte that JSON's grammar forbids, or nothing if `text` is one value. A
-// string may contain any bytes but control characters.
-std::optional<std::size_t> firstMistakeInJson(std::string_view text);
+// The offset of the first syntax error, or nothing if `text` is one JSON value. A string may
+// contain any bytes but control characters.
+std::optional<std::size_t> findJsonSyntaxError(std::string_view text);
 
-// One value of a text that has no mistake. It does not own the text.
+// One value of a valid JSON text. It does not own the text.
 class JsonSlice {
  public:
   JsonSlice() = default;  // the value of a missing key
@@ -21,17 +21,17 @@ class JsonSlice {
 
   std::string_view text() const { return text_; }
   bool isMissing() const { return text_.empty(); }
-  bool isNothing() const { return text_.empty() || text_ == "null"; }
+  bool isMissingOrNull() const { return text_.empty() || text_ == "null"; }
   bool isObject() const { return text_.starts_with('{'); }
   bool isArray() const { return text_.starts_with('['); }
   bool isString() const { return text_.starts_with('"'); }
 
-  // The characters of a string; as they are written if an escape is no Unicode. Else empty.
+  // The decoded string, or the raw one if an escape is no valid Unicode. Empty for other types.
   std::string string() const;
   // A number, also in quotes, as some libraries write those of 64 bits. It may be infinite.
   std::optional<double> number() const;
-  // The same if it is whole and fits: 2, 2.0, 2e0.
-  std::optional<std::int64_t> whole() const;
+  // The same, if it is an integer that fits: 2, 2.0, 2e0.
+  std::optional<std::int64_t> integer() const;
   // The elements of an array, or the keys and values of an object in turn. Else empty.
   std::vector<JsonSlice> parts() const;
 

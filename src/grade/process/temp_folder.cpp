@@ -1,0 +1,50 @@
+#include "grade/process/temp_folder.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+namespace raft::grade {
+namespace {
+
+// Lets us list and change the folder and all folders in it. Follows no link.
+void unlockFolders(const std::filesystem::path& top) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  for (std::vector<fs::path> left = {top}; !left.empty();) {
+    const fs::path path = std::move(left.back());
+    left.pop_back();
+    if (!fs::is_directory(fs::symlink_status(path, ignored))) continue;
+    fs::permissions(path, fs::perms::owner_all, ignored);
+    for (fs::directory_iterator entry(path, ignored), end; entry != end; entry.increment(ignored)) {
+      left.push_back(entry->path());
+    }
+  }
+}
+
+}  // namespace
+
+TempFolder::TempFolder() {
+  const char* const chosen = std::getenv("TMPDIR");  // NOLINT(concurrency-mt-unsafe): none sets it
+  const std::filesystem::path parent =
+      std::filesystem::absolute(chosen && *chosen ? chosen : "/tmp");
+  std::string name = parent / "raftlab-grade-XXXXXX";
+  if (!mkdtemp(name.data())) {
+    const std::error_code error(errno, std::generic_category());
+    throw std::system_error(error, "cannot make a folder in " + parent.string());
+  }
+  path_ = name;
+}
+
+TempFolder::~TempFolder() {
+  std::error_code error;
+  std::filesystem::remove_all(path_, error);
+  if (!error) return;
+  unlockFolders(path_);
+  std::filesystem::remove_all(path_, error);
+}
+
+}  // namespace raft::grade
