@@ -11,7 +11,7 @@ import sys
 import tempfile
 import unittest
 
-from grade_test_support import GRADING, PROGRAM, ROOT, grade, outcomes, run
+from grade_test_support import GRADING, PROGRAM, ROOT, grade, main, outcomes, run
 
 sys.path.insert(0, str(ROOT / "tools"))
 import readme_test  # noqa: E402
@@ -112,4 +112,4 @@ raftlab.run(Server)""")
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -1,6 +1,6 @@
 """The grader passes etcd's raft, and tells PySyncObj the fault that its source shows.
 
-usage: grade_peers_test.py <path of raftlab> [Etcd | PySyncObj]
+usage: grade_peers_test.py <path of raftlab> [--list | TEST...]
 Exit code 77: a package is missing, the last line says which.
 """
 import importlib.metadata
@@ -12,12 +12,11 @@ import sys
 import tempfile
 import unittest
 
-from grade_test_support import ROOT, grade, outcomes
+from grade_test_support import ROOT, grade, main, outcomes
 
 ADAPTERS = ROOT / "tests/grading"
 GOPATH = pathlib.Path("/usr/share/gocode")
 SEEDS = f"1..{max(3, 3 * int(os.environ.get('RAFTLAB_EFFORT', '100')) // 100)}"
-SKIPPED = 77
 
 
 def go(*command):
@@ -81,7 +80,4 @@ class PySyncObj(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    run = unittest.main(exit=False).result
-    for _, reason in run.skipped:
-        print(reason)
-    sys.exit(1 if not run.wasSuccessful() else SKIPPED if run.skipped else 0)
+    main()

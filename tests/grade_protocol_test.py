@@ -124,7 +124,7 @@ class Page(unittest.TestCase):
                                     .split("## The file")[0], re.M),
                          [test["name"] for test in report["tests"]])
         rules = re.findall(r'Rule \w+\{"([^"]+)", "§?([^"]+)"',
-                           (ROOT / "src" / "grade" / "rules.h").read_text())
+                           (ROOT / "src" / "grade" / "judge" / "rules.h").read_text())
         self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", page, re.M)),
                          set(rules))
 

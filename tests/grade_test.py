@@ -270,7 +270,9 @@ class Reports(Grading):
         self.assertIn(b"\x1b[1;31mfailed", seen)
 
     def test_an_interruption_is_never_a_pass(self):
-        program = self.idle("event['now'] and (open('waits', 'w'), sys.stdin.read())")
+        # A stopped process neither computes nor sleeps, so only the signal ends its step.
+        program = self.idle("import os, signal; event['now'] and "
+                            "(open('waits', 'w'), os.kill(os.getpid(), signal.SIGSTOP))")
         child = subprocess.Popen([PROGRAM, "grade", "--json", "--junit", "results.xml", *program],
                                  cwd=self.folder, stdout=subprocess.PIPE)
         self.addCleanup(child.kill)

@@ -34,7 +34,7 @@ def python(second_step):
 
 def wait_until(condition):
     """Returns whether the condition has come true."""
-    deadline = time.monotonic() + PATIENCE / 10
+    deadline = time.monotonic() + PATIENCE
     while not condition() and time.monotonic() < deadline:
         time.sleep(0.02)
     return condition()

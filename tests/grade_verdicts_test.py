@@ -1,16 +1,17 @@
 """The grader passes correct programs, and names the rule that a wrong one breaks.
 
-usage: grade_verdicts_test.py RAFTLAB [CLASS...]
+usage: grade_verdicts_test.py RAFTLAB [--list | TEST...]
 
 The programs are grading/python/reference.py and those in tests/grading/. With RAFTLAB_EFFORT=10000
-the reference runs on 200 seeds, and each variation on 50.
+the reference runs on 200 seeds, and each variation on 50. Each program has a test of its own,
+so that no test takes long.
 """
 import os
 import sys
 import tempfile
 import unittest
 
-from grade_test_support import GRADING, ROOT, grade, outcomes
+from grade_test_support import GRADING, ROOT, add_case, grade, main, outcomes
 
 PROGRAMS = ROOT / "tests" / "grading"
 sys.path.insert(0, str(PROGRAMS))
@@ -67,62 +68,59 @@ class Reference(Verdicts):
 
 
 class Variations(Verdicts):
-    def test_each_passes_at_its_level(self):
-        for name, options in variations.VARIATIONS.items():
-            for flags in batches(max(2, EFFORT // 200)):
-                with self.subTest(name, flags=flags):
-                    report = self.passes(program("variations.py", name), *flags)
-                    self.assertEqual(report["level"], options.level())
-                    self.check_skipped(report, options)
+    def check(self, name, *topic):
+        options = variations.VARIATIONS[name]
+        for flags in batches(max(2, EFFORT // 200)):
+            with self.subTest(flags=flags):
+                report = self.passes(program("variations.py", name), *topic, *flags)
+                self.assertEqual(report["level"], options.level())
+                self.check_skipped(outcomes(report), options)
 
-    def check_skipped(self, report, options):
-        skipped = {name for name, outcome in outcomes(report).items() if outcome == "skipped"}
-        self.assertEqual("stable-leader" in skipped, "role" not in options.keys)
-        self.assertEqual(bool(skipped - {"stable-leader"}), options.ordered, skipped)
+    def check_skipped(self, results, options):
+        skipped = {name for name, outcome in results.items() if outcome == "skipped"}
+        if "stable-leader" in results:
+            self.assertEqual("stable-leader" in skipped, "role" not in options.keys)
+        if "disorder" in results:
+            self.assertEqual(bool(skipped - {"stable-leader"}), options.ordered, skipped)
+        else:
+            self.assertLessEqual(skipped, {"stable-leader"})
 
 
 class Mistakes(Verdicts):
-    def check(self, first, last):
-        numbers = [str(number) for number in range(first, last + 1)]
-        numbers += [number + "b" for number in numbers if number + "b" in mistakes.MISTAKES]
-        for number in numbers:
-            mistake = mistakes.MISTAKES[number]
-            with self.subTest(f"{number}: {mistake.what}"):
-                self.fails_and_replays(program("mistakes.py", number), mistake)
-
-    def fails_and_replays(self, command, mistake):
+    def check(self, number):
+        command, mistake = program("mistakes.py", number), mistakes.MISTAKES[number]
         with tempfile.TemporaryDirectory() as folder:
             failure = self.fails(mistake.rules, command, folder=folder)["failure"]
             self.assertEqual(failure["section"].lstrip("§"), mistake.section)
             self.assertEqual(failure["file"], "failure.yaml")
             self.fails([failure["rule"]], command, "--replay", failure["file"], folder=folder)
 
-    def test_elections(self):
-        self.check(1, 17)
-
-    def test_replication(self):
-        self.check(18, 31)
-
-    def test_storage_and_clients(self):
-        self.check(32, 35)
-
 
 class Challenge(Verdicts):
-    def test_each_flavour_solves_it_and_is_told_the_log_check_in_votes(self):
-        for name in challenge.FLAVOURS:
-            with self.subTest(name):
-                report = self.fails(["up to date"], program("challenge.py", name), *FEW_SEEDS)
-                self.assertTrue(report["solvesChallenge"])
+    def check(self, name, next_rules):
+        report = self.fails(next_rules, program("challenge.py", name), *FEW_SEEDS)
+        self.assertTrue(report["solvesChallenge"])
 
     def test_without_state_it_solves_the_challenge_and_no_more(self):
         report = self.fails(["agreement"], program("challenge.py", "literal", "--level", "1"))
         self.assertEqual((report["level"], report["solvesChallenge"]), (1, True))
 
-    def test_each_stair_is_told_the_next_rule(self):
-        for name, (lacks, rules, _) in challenge.STAIRS.items():
-            with self.subTest(f"{name} lacks {lacks}"):
-                report = self.fails(rules, program("challenge.py", name), *FEW_SEEDS)
-                self.assertTrue(report["solvesChallenge"])
+
+def add_a_test_for_each_program():
+    for name, options in variations.VARIATIONS.items():
+        if options.reusable:
+            add_case(Variations, f"{name} passes", Variations.check, name)
+            continue
+        for topic in ("challenge", "paper"):  # each run starts new processes, which takes long
+            add_case(Variations, f"{name} passes the {topic}", Variations.check, name,
+                     "--topic", topic)
+    for number in mistakes.MISTAKES:
+        add_case(Mistakes, f"{number} fails by its rule and replays", Mistakes.check, number)
+    for name in challenge.FLAVOURS:
+        add_case(Challenge, f"{name} is told the log check in votes", Challenge.check, name,
+                 ["up to date"])
+    for name, (_, rules, _) in challenge.STAIRS.items():
+        add_case(Challenge, f"{name} is told its next rule", Challenge.check, name, rules)
 
 
 class Quick(Verdicts):
@@ -135,4 +133,5 @@ class Quick(Verdicts):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    add_a_test_for_each_program()
+    main()
