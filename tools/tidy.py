@@ -11,6 +11,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
 
 import prose
 from cpp_text import code_only, line_of, outline, without_directives
@@ -42,6 +43,8 @@ SCRIPTS = (".ts", ".mjs", ".js")
 CODE = CPP + SCRIPTS + (".css", ".py", ".sh", ".cmake", "CMakeLists.txt", "raftlab", "dev", "run")
 TEXT = CODE + (".md", ".json", ".yaml", ".yml", ".in", ".txt", ".html")
 PAGE = "src/page/ui/"
+# The imports that may close a circle. Add none.
+CIRCULAR = {("facts", "dock"), ("search-box", "dock"), ("space-time-input", "dock"), ("why", "ask")}
 STANDARD_FOLDERS = "bin boot dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var"
 
 
@@ -118,6 +121,29 @@ def check_imports(path, text, _code):
                 yield line, f'"{name}" in {PAGE}', f'a file of {PAGE}, such as "./dom"'
         elif "page/ui/" in name:
             yield line, f'"{name}"', f"nothing outside imports {PAGE}"
+
+
+def page_imports(name: str, text: str | None = None) -> list[str]:
+    """The modules that a module of the page imports, also for their types alone."""
+    file = ROOT / PAGE / f"{name}.ts"
+    if text is None:
+        text = file.read_text("utf-8") if file.is_file() else ""
+    imported = re.findall(r'\b(?:from|import) "\./([\w-]+)"', text)
+    return [each for each in imported if (name, each) not in CIRCULAR]
+
+
+def check_circles(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    if not path.startswith(PAGE):
+        return
+    name = pathlib.PurePosixPath(path).stem
+    ways, seen = [[name, each] for each in page_imports(name, text)], set()
+    for way in ways:
+        if way[-1] == name:
+            line = line_of(text, text.index(f'"./{way[1]}"'))
+            yield line, f"the circle {' -> '.join(way)}", "what they share in a file of its own"
+        elif way[-1] not in seen:
+            seen.add(way[-1])
+            ways += [[*way, each] for each in page_imports(way[-1])]
 
 
 def check_page(path, text, _code):
@@ -249,6 +275,7 @@ RULES = [
     (CPP, check_header),
     (CPP, check_namespace),
     (SCRIPTS, check_imports),
+    (SCRIPTS, check_circles),
     (SCRIPTS, check_page),
     (CODE, check_sizes),
     (TEXT, check_text),

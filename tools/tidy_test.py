@@ -24,6 +24,12 @@ class Layers(unittest.TestCase):
         self.assertEqual(
             found("src/raft/log.cpp", '#include "trace/fact.h"\n'), ['1: "trace/fact.h" in raft/'])
 
+    def test_the_imports_of_the_page_form_no_circle(self):
+        text = 'import type { Library } from "./library";\n'
+        self.assertIn("1: the circle free-play -> library -> free-play",
+                      found("src/page/ui/free-play.ts", text))
+        self.assertEqual(found("src/page/ui/lab.ts", text), [])
+
     def test_sim_and_check_do_not_know_each_other_even_in_tests(self):
         self.assertEqual(
             found("src/sim/bus.cpp", '\n#include "check/all.h"\n'), ['2: "check/all.h" in sim/'])

@@ -11,6 +11,8 @@ export interface File {
   seed?: string;
 }
 
+export type Titled = File & { title: string };
+
 export interface Mistake {
   line: number;
   /** In bytes of UTF-8, from 1, as the terminal counts. */

@@ -1,5 +1,5 @@
 // Free play: running servers, and nothing happens to them but what the person does.
-import type { Titled } from "./library";
+import type { Titled } from "./core";
 
 export const sizes = [3, 5, 7];
 /** Virtual microseconds per real second: the eye follows a message, and an election comes soon. */

@@ -1,10 +1,10 @@
 // The lab: a page that runs scenarios itself, with the same core as the terminal.
 import type { Ask } from "./ask";
-import { Core } from "./core";
+import { Core, type Titled } from "./core";
 import { findingsOf } from "./findings";
 import { freeSpeed, isFreePlay } from "./free-play";
 import type { Landing } from "./landing";
-import { Library, type Titled } from "./library";
+import { Library } from "./library";
 import { damaged } from "./open";
 import { dataIn, Unreadable } from "./packed";
 import { showRun } from "./page";

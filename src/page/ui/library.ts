@@ -1,7 +1,7 @@
 // The scenarios of a lab: those of the page, with its lessons, and those from links and files. The
 // session plays them. This class adds their lessons, links and buttons to the page.
 import { Course, listOf } from "./course";
-import type { File as Scenario } from "./core";
+import type { File as Scenario, Titled } from "./core";
 import { el } from "./dom";
 import { freePlay, isFreePlay, sizes } from "./free-play";
 import { plainHeader } from "./header";
@@ -15,8 +15,6 @@ import type { Run } from "./run";
 import type { Session } from "./session";
 import { isLesson } from "./task";
 import { welcome } from "./welcome";
-
-export type Titled = Scenario & { title: string };
 
 export interface Host {
   showOnly(elements: HTMLElement[]): void;

@@ -1,12 +1,5 @@
 // Finds room on the ring for words, where no message passes and no server stands.
-import { lane, type Layout, onWay } from "./ring-layout";
-
-export interface Box {
-  x: number;
-  y: number;
-  width: number;
-  height: number;
-}
+import { type Box, lane, type Layout, onWay } from "./ring-layout";
 
 /** From the middle of a message to its edges, with its arrowhead. */
 const message = { x: 28, y: 18 };

@@ -2,8 +2,7 @@
 // button lies over it, for the keyboard and for screen readers.
 import { logRange, type Standing } from "./cluster";
 import { attribute, el, svg, text } from "./dom";
-import type { Layout, Spot } from "./ring-layout";
-import type { Box } from "./ring-room";
+import type { Box, Layout, Spot } from "./ring-layout";
 import type { ServerState } from "./run";
 import { cross, roleWord, serverShape, shortened, termClass, termWords } from "./shapes";
 import { textWidth } from "./text-width";
