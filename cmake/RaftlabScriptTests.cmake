@@ -147,6 +147,17 @@ if(TARGET raftlab)
   raftlab_script_test(NAME released/data NEEDS ${product} COMMAND ${released} data)
   raftlab_script_test(NAME released/bytes SLOW NEEDS ${product} COMMAND ${released} bytes)
   raftlab_script_test(NAME released/programs SLOW NEEDS ${product} COMMAND ${released} programs)
+  raftlab_script_test(
+    NAME released/grading
+    COMMAND ${RAFTLAB_PYTHON} tests/released_grading_test.py $<TARGET_FILE:raftlab>)
+  if(TARGET raftlab_runtime)
+    raftlab_script_test(NAME released/runtime SLOW NEEDS ${product} COMMAND ${released} runtime)
+  endif()
+  if(TARGET raftlab-server)
+    raftlab_script_test(
+      NAME released/server
+      COMMAND ${RAFTLAB_PYTHON} tests/released_server_test.py $<TARGET_FILE:raftlab-server>)
+  endif()
 
   # What others install: Debian's package of this build, looked at, and used on a bare Debian.
   raftlab_script_test(
