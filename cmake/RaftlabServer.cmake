@@ -10,20 +10,18 @@ find_path(RAFTLAB_LUA_INCLUDE_DIR lua.hpp PATH_SUFFIXES lua5.1 lua-5.1 lua51
 find_library(RAFTLAB_LUA_C_LIBRARY lua5.1 DOC "Lua 5.1, compiled as C")
 find_library(RAFTLAB_LUA_CJSON_LIBRARY lua5.1-cjson DOC "Lua CJSON, for Lua 5.1")
 find_library(RAFTLAB_LUA_BITOP_LIBRARY lua5.1-bitop DOC "Lua BitOp, for Lua 5.1")
+find_path(RAFTLAB_HTTP_PARSER_INCLUDE_DIR http_parser.h DOC "The folder with http_parser.h")
+find_library(RAFTLAB_HTTP_PARSER_LIBRARY http_parser DOC "http-parser 2.9")
 find_package(CLI11 QUIET)
 find_package(fmt QUIET)
 find_package(nlohmann_json QUIET)
-find_package(PkgConfig QUIET)
-if(PKG_CONFIG_FOUND)
-  pkg_check_modules(RAFTLAB_HTTPLIB QUIET cpp-httplib)
-endif()
 set(found RAFTLAB_LUA_C_LIBRARY RAFTLAB_LUA_INCLUDE_DIR RAFTLAB_LUA_CJSON_LIBRARY
           RAFTLAB_LUA_BITOP_LIBRARY CLI11_FOUND fmt_FOUND RAFTLAB_ASIO_INCLUDE_DIR
           RAFTLAB_XXHASH_INCLUDE_DIR OpenSSL_FOUND nlohmann_json_FOUND)
 set(packages liblua5.1-0-dev liblua5.1-0-dev lua-cjson-dev lua-bitop-dev libcli11-dev libfmt-dev
              libasio-dev libxxhash-dev libssl-dev nlohmann-json3-dev)
-list(APPEND found PKG_CONFIG_FOUND RAFTLAB_HTTPLIB_FOUND)
-list(APPEND packages pkgconf libcpp-httplib-dev)
+list(APPEND found RAFTLAB_HTTP_PARSER_INCLUDE_DIR RAFTLAB_HTTP_PARSER_LIBRARY)
+list(APPEND packages libhttp-parser-dev libhttp-parser-dev)
 set(lacks "")
 foreach(sign package IN ZIP_LISTS found packages)
   if(NOT ${sign})
@@ -50,9 +48,9 @@ endif()
 
 raftlab_floor(redis UNITS 3 LINKS machine raft
               TEST_LINKS hunt scenario sim check history linear explain trace kv text)
-raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft
+raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
-raftlab_floor(torment LINKS serve runtime node linear text raft PACKAGES fmt nlohmann_json)
+raftlab_floor(torment LINKS serve runtime node linear text raft posix PACKAGES fmt nlohmann_json)
 
 add_executable(raftlab-server src/server_cli/main.cpp)
 target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
@@ -71,14 +69,9 @@ endforeach()
 target_link_libraries(
   raftlab_redis PUBLIC "${RAFTLAB_LUA_CJSON_LIBRARY}" "${RAFTLAB_LUA_BITOP_LIBRARY}"
                        "${RAFTLAB_LUA_C_LIBRARY}" OpenSSL::Crypto)
-target_include_directories(raftlab_serve SYSTEM PUBLIC "${RAFTLAB_ASIO_INCLUDE_DIR}")
-target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL)
-
-# The library's classes depend on the definitions that it was built with.
-set_source_files_properties(
-  src/serve/http/message.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-                                        COMPILE_OPTIONS "${RAFTLAB_HTTPLIB_CFLAGS};-O0")
-target_link_libraries(raftlab_serve PUBLIC ${RAFTLAB_HTTPLIB_LINK_LIBRARIES})
+target_include_directories(
+  raftlab_serve SYSTEM PUBLIC "${RAFTLAB_ASIO_INCLUDE_DIR}" "${RAFTLAB_HTTP_PARSER_INCLUDE_DIR}")
+target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL "${RAFTLAB_HTTP_PARSER_LIBRARY}")
 
 # The page of --http becomes a source. It needs no bundler, and takes its colours from the lab.
 block()

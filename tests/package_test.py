@@ -102,7 +102,7 @@ class Contents(Package):
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
         for library in ("libc6 (>=", "libstdc++6 (>=", "libyaml-cpp", "libfmt", "zlib1g",
-                        "libssl3", "liblua5.1-0", "lua-cjson", "lua-bitop", "libcpp-httplib"):
+                        "libssl3", "liblua5.1-0", "lua-cjson", "lua-bitop", "libhttp-parser"):
             self.assertIn(library, self.field("Depends"))
         self.assertRegex(self.field("Version"), r"^\d+\.\d+\.\d+-\d+$")
 

@@ -5,6 +5,7 @@ Usage: server_http_test.py <path of raftlab-server> [unittest arguments]
 """
 import json
 import re
+import resource
 import shutil
 import signal
 import socket
@@ -48,6 +49,32 @@ class Requests(WatchedTest):
                 self.assertEqual(response[:12], b"HTTP/1.1 %d" % code)
                 self.assertTrue(response.endswith(end), response[-100:])
         self.assertEqual(self.exchange(member, start), b"")
+        member.stop()
+
+    def test_a_request_may_arrive_byte_by_byte_and_has_at_most_8_kib(self):
+        member = self.single()
+        connection = self.connect(member)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        for byte in b"HEAD http://a/livez?b HTTP/1.1\r\nHost: a\r\n\r\n":
+            connection.sendall(bytes([byte]))
+        self.assertRegex(connection.makefile("rb").read(),
+                         rb"(?s)\AHTTP/1.1 200 OK\r\n.*\nContent-Length: 3\r\n.*\r\n\r\n\Z")
+        for size, code in ((8192, b"200"), (8193, b"400")):
+            request = b"GET /livez HTTP/1.1\r\nA: ".ljust(size - 4, b"a") + b"\r\n\r\n"
+            self.assertEqual(self.exchange(member, request).split()[1], code)
+        member.stop()
+
+    def test_a_long_range_header_does_no_harm_under_an_unlimited_stack(self):
+        # With this limit, a thread gets a small stack, which a recursive parser overflows.
+        usual = resource.getrlimit(resource.RLIMIT_STACK)
+        if usual[1] != resource.RLIM_INFINITY:
+            self.skipTest("the stack has a hard limit")
+        resource.setrlimit(resource.RLIMIT_STACK, (usual[1], usual[1]))  # the member inherits it
+        self.addCleanup(resource.setrlimit, resource.RLIMIT_STACK, usual)
+        member = self.single()
+        for ranges in (b"0-0" + b",0-0" * 2000, b"-" + b",-" * 4000, b"0-" + b"0" * 8000):
+            request = b"GET /livez HTTP/1.1\r\nRange: bytes=" + ranges + b"\r\n\r\n"
+            self.assertRegex(self.exchange(member, request), rb"(?s)\AHTTP/1.1 200 .*\nok\n\Z")
         member.stop()
 
     def test_idle_and_slow_connections_keep_no_probe_out(self):

@@ -160,7 +160,7 @@ class Raftlab(Checkout):
         both = "apt-get install cmake ninja-build g++ libcli11-dev libfmt-dev "
         self.assertIn(f"{both}nlohmann-json3-dev libasio-dev libxxhash-dev libssl-dev "
                       "liblua5.1-0-dev lua-cjson-dev "
-                      "lua-bitop-dev libcpp-httplib-dev pkgconf\n",
+                      "lua-bitop-dev libhttp-parser-dev\n",
                       run(self.raftlab, "cluster", path=tools).stderr)
         self.assertIn(f"{both}libyaml-cpp-dev nlohmann-json3-dev zlib1g-dev esbuild\n",
                       run(self.raftlab, "demo", path=tools).stderr)

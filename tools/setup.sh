@@ -32,11 +32,10 @@ base  esbuild             esbuild                  esbuild 0.17
 runtime,server libasio-dev   <asio.hpp>            standalone Asio 1.22
 runtime,server libxxhash-dev <xxhash.h>            xxHash 0.8
 runtime,server libssl-dev    <openssl/ssl.h>       OpenSSL 3
-server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1
+server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1, compiled as C
 server lua-cjson-dev      <lua5.1/lua-cjson.h>     Lua CJSON 2.1
 server lua-bitop-dev      <lua5.1/lua-bitop.h>     Lua BitOp 1.0
-server libcpp-httplib-dev <httplib.h>              cpp-httplib 0.11, with its file for pkg-config
-server pkgconf            pkg-config               pkg-config
+server libhttp-parser-dev <http_parser.h>          http-parser 2.9
 test  libgtest-dev        <gtest/gtest.h>          GoogleTest
 test  libgmock-dev        <gmock/gmock.h>          GoogleMock
 test  git                 git                      git

@@ -35,7 +35,8 @@ std::vector<Flag> allFlagsOf(const Subcommand& command) {
 
 void define(CLI::App& program, const Subcommand& command) {
   CLI::App& app = *program.add_subcommand(command.name, command.summary);
-  app.footer(command.footer)->allow_extras();  // leftOver() reports them, with a suggestion
+  app.footer(command.footer)
+      ->allow_extras();  // unexpectedArgument() reports them, with a suggestion
   for (const Flag& flag : allFlagsOf(command)) {
     const std::string name = "--" + flag.name;
     CLI::Option* option =
@@ -44,7 +45,7 @@ void define(CLI::App& program, const Subcommand& command) {
   }
 }
 
-std::string leftOver(const Subcommand& command, const std::string& word) {
+std::string unexpectedArgument(const Subcommand& command, const std::string& word) {
   if (!word.starts_with('-')) {
     return "`" + command.name + "` takes no " + text::quoted(word) +
            ": expected a flag before it, or commas without blanks in a list";
@@ -56,8 +57,8 @@ std::string leftOver(const Subcommand& command, const std::string& word) {
          text::suggestion(flag, known, "one of: " + text::orList(known));
 }
 
-Result<GivenValues> givenFlags(const Subcommand& command, const CLI::App& app) {
-  GivenValues values;
+Result<FlagValues> givenFlags(const Subcommand& command, const CLI::App& app) {
+  FlagValues values;
   for (const Flag& flag : allFlagsOf(command)) {
     const std::string name = "--" + flag.name;
     const Words& given = app.get_option(name)->results();
@@ -68,14 +69,14 @@ Result<GivenValues> givenFlags(const Subcommand& command, const CLI::App& app) {
   }
   for (const std::string& word : app.remaining()) {
     if (command.operands == nullptr || word.starts_with('-'))
-      return notDone(leftOver(command, word));
+      return notDone(unexpectedArgument(command, word));
     command.operands->push_back(word);
   }
   return values;
 }
 
 Result<> configure(const Subcommand& command, const CLI::App& app) {
-  Result<GivenValues> values = givenFlags(command, app);
+  Result<FlagValues> values = givenFlags(command, app);
   if (!values) return std::unexpected(values.error());
   if (command.hasSettings) addEnvironment(allFlagsOf(command), *values);
   if (const auto file = values->extract("settings")) {
@@ -84,7 +85,7 @@ Result<> configure(const Subcommand& command, const CLI::App& app) {
   return setFlags(command.flags, *values);
 }
 
-// What may stand in place of the last word, in the form of cli::completions().
+// The completions of the last word, in the form of cli::completions().
 std::string completions(const Subcommand& command, const Words& words) {
   std::string line;
   for (const std::string& word : words) line += " " + word;
@@ -100,9 +101,9 @@ std::string completions(const Subcommand& command, const Words& words) {
   return flags;
 }
 
-int say(const std::string& answer) {
+int printOutput(const std::string& answer) {
   const bool isWritten = std::fputs(answer.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
-  return isWritten ? exitSuccess : refuseToRun("cannot write the output");
+  return isWritten ? exitSuccess : reportBadInput("cannot write the output");
 }
 
 int parseAndRun(CLI::App& program, const Subcommand& command, Words words) {
@@ -110,16 +111,16 @@ int parseAndRun(CLI::App& program, const Subcommand& command, Words words) {
     std::ranges::reverse(words);  // as the library wants them
     program.parse(words);
   } catch (const CLI::CallForHelp&) {
-    return say(program.help());
+    return printOutput(program.help());
   } catch (const CLI::CallForVersion&) {
-    return say(programVersion() + "\n");
+    return printOutput(programVersion() + "\n");
   } catch (const CLI::ParseError& error) {
     const std::string what = error.what();
     const bool lacksValue = what.ends_with("missing");
-    return refuseToRun(lacksValue ? what.substr(0, what.find(':')) + " needs a value" : what);
+    return reportBadInput(lacksValue ? what.substr(0, what.find(':')) + " needs a value" : what);
   }
   const Result<> set = configure(command, *program.get_subcommand(command.name));
-  return set ? command.run() : refuseToRun(set.error().message);
+  return set ? command.run() : reportBadInput(set.error().message);
 }
 
 int runProgram(Words words) {
@@ -139,21 +140,21 @@ int runProgram(Words words) {
     if (isFirst) words.erase(words.begin());
     return isFirst;
   };
-  if (take("--version")) return say(programVersion() + "\n");
+  if (take("--version")) return printOutput(programVersion() + "\n");
   const bool wantsHelp = take("help") || take("--help") || take("-h");
   const bool completes = wantsHelp && take("--complete");
-  if (words.empty()) return say(program.help());
+  if (words.empty()) return printOutput(program.help());
   const auto command = std::ranges::find(commands, words[0], &Subcommand::name);
   if (command == commands.end()) {
-    return refuseToRun("there is no subcommand " + text::quoted(words[0]) +
-                       text::suggestion(words[0], names, text::orList(names) + " first"));
+    return reportBadInput("there is no subcommand " + text::quoted(words[0]) +
+                          text::suggestion(words[0], names, text::orList(names) + " first"));
   }
   invocation().subcommand = command->name;
-  if (completes) return say(completions(*command, words));
+  if (completes) return printOutput(completions(*command, words));
   return parseAndRun(program, *command, wantsHelp ? Words{words[0], "--help"} : words);
 }
 
-// Otherwise a socket or a file of the data would get the number of a closed stream, and its text.
+// Otherwise a socket or a data file could get the number of a closed stream, and receive its output.
 void fillStandardStreams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(stream, F_GETFD) < 0) ::open("/dev/null", O_RDWR);
@@ -166,11 +167,11 @@ void fillStandardStreams() {
 int main(int argc, char** argv) {
   try {
     if (argc > 0 && *argv[0] != '\0') raft::serve::invocation().program = argv[0];
-    raft::torment::WallClock::leaveNothingBehind();
+    raft::torment::WallClock::unlinkSharedMemory();
     raft::serve::fillStandardStreams();
     return raft::serve::runProgram({argv + std::min(argc, 1), argv + argc});
   } catch (const std::exception& exception) {
-    raft::serve::complain(exception.what());
+    raft::serve::printError(exception.what());
     return raft::serve::exitFailure;
   }
 }

@@ -112,12 +112,12 @@ std::string faultsAround(const Chart& chart, const Chart::Outage& outage) {
 }
 
 std::string outageSection(const Chart& chart) {
-  constexpr std::size_t mostRows = 10;
+  constexpr std::size_t maxRows = 10;
   std::vector<Chart::Outage> longest = chart.outages;
   std::ranges::sort(longest, std::greater(), [](const auto& it) { return it.end - it.begin; });
   std::string title = text::counted(longest.size(), "time") + " without service";
-  if (longest.size() > mostRows) title += fmt::format(": the {} longest", mostRows);
-  longest.resize(std::min(longest.size(), mostRows));
+  if (longest.size() > maxRows) title += fmt::format(": the {} longest", maxRows);
+  longest.resize(std::min(longest.size(), maxRows));
   std::string rows;
   for (const Chart::Outage& outage : longest) {
     rows += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td></tr>\n", chartMoment(outage.begin),

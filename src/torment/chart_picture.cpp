@@ -17,7 +17,7 @@ class ChartPicture {
   explicit ChartPicture(const Chart& chart)
       : chart_(chart),
         length_(std::max<Time>(chart.length, std::chrono::seconds(1))),
-        step_(roundTime(length_ / mostSteps)) {
+        step_(roundTime(length_ / maxSteps)) {
     measure();
   }
 
@@ -25,7 +25,7 @@ class ChartPicture {
     drawFaults();
     drawThroughput();
     drawLatency();
-    words("", (left + right) / 2, y_ + 8, "middle", "time of the run, in minutes and seconds");
+    drawText("", (left + right) / 2, y_ + 8, "middle", "time of the run, in minutes and seconds");
     return fmt::format(
         "<figure>\n<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"The picture\">\n"
         "<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"Faults, throughput and latency over "
@@ -38,7 +38,7 @@ class ChartPicture {
   using Time = Chart::Time;
   static constexpr double width = 1000, left = 150, right = 976;
   static constexpr double rowHeight = 20, panelHeight = 170;
-  static constexpr int mostSteps = 400;
+  static constexpr int maxSteps = 400;
 
   // The operations that ended in one step of time.
   struct Step {
@@ -48,19 +48,19 @@ class ChartPicture {
   };
 
   // The next time that suits a clock.
-  static Time roundTime(Time least) {
+  static Time roundTime(Time minimum) {
     for (const int tenths : {1, 2, 5, 10, 20, 50, 100, 150, 300, 600, 1200, 3000, 6000, 18000}) {
       const Time time = std::chrono::milliseconds(100) * tenths;
-      if (time >= least) return time;
+      if (time >= minimum) return time;
     }
-    return std::chrono::ceil<std::chrono::hours>(least);
+    return std::chrono::ceil<std::chrono::hours>(minimum);
   }
 
   // The next of 1, 2, 5, 10, 20…
-  static double roundNumber(double least) {
-    const double power = std::pow(10, std::floor(std::log10(std::max(least, 1.0))));
+  static double roundNumber(double minimum) {
+    const double power = std::pow(10, std::floor(std::log10(std::max(minimum, 1.0))));
     for (const double factor : {1, 2, 5}) {
-      if (factor * power >= least) return factor * power;
+      if (factor * power >= minimum) return factor * power;
     }
     return 10 * power;
   }
@@ -94,44 +94,44 @@ class ChartPicture {
     return left + (right - left) * (within / length_);
   }
 
-  void words(std::string_view style, double x, double y, std::string_view anchor,
-             std::string_view text) {
+  void drawText(std::string_view style, double x, double y, std::string_view anchor,
+                std::string_view text) {
     out_ +=
         fmt::format("<text class=\"{}\" x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n",
                     style, x, y, anchor, chartText(text));
   }
-  void path(std::string_view style, std::string_view points) {
+  void drawPath(std::string_view style, std::string_view points) {
     out_ += fmt::format("<path class=\"{}\" d=\"{}\"/>\n", style, points);
   }
   // At least `least` wide. A pointer above it shows `title`.
-  void bar(std::string_view style, Time begin, Time end, double top, double height, double least,
-           const std::string& title) {
+  void drawBar(std::string_view style, Time begin, Time end, double top, double height,
+               double minimum, const std::string& title) {
     out_ += fmt::format(
         "<rect class=\"{}\" x=\"{:.2f}\" y=\"{}\" width=\"{:.2f}\" height=\"{}\">"
         "<title>{}: {}</title></rect>\n",
-        style, xOf(begin), top, std::max(xOf(end) - xOf(begin), least), height, chartMoment(begin),
-        chartText(title));
+        style, xOf(begin), top, std::max(xOf(end) - xOf(begin), minimum), height,
+        chartMoment(begin), chartText(title));
   }
-  void outageBars(std::string_view style, double top, double height, double least) {
+  void drawOutages(std::string_view style, double top, double height, double minimum) {
     for (const Chart::Outage& outage : chart_.outages) {
-      bar(style, outage.begin, outage.end, top, height, least,
-          "no service for " + chartDuration(outage.end - outage.begin));
+      drawBar(style, outage.begin, outage.end, top, height, minimum,
+              "no service for " + chartDuration(outage.end - outage.begin));
     }
   }
-  void level(double y, std::string_view label, std::string_view style = "grid") {
-    path(style, fmt::format("M{} {:.1f}H{}", left, y, right));
-    words("", left - 8, y + 4, "end", label);
+  void drawLevel(double y, std::string_view label, std::string_view style = "grid") {
+    drawPath(style, fmt::format("M{} {:.1f}H{}", left, y, right));
+    drawText("", left - 8, y + 4, "end", label);
   }
 
   // Begins a panel of this height, and returns its top.
-  double panel(std::string_view title, double height) {
-    words("title", left, y_ + 16, "start", title);
+  double beginPanel(std::string_view title, double height) {
+    drawText("title", left, y_ + 16, "start", title);
     const double top = y_ + 28;
     const Time every = std::max<Time>(roundTime(length_ / 12), std::chrono::seconds(1));
     for (Time time = {}; time <= length_; time += every) {
-      path("grid", fmt::format("M{:.1f} {}v{}", xOf(time), top, height + 4));
+      drawPath("grid", fmt::format("M{:.1f} {}v{}", xOf(time), top, height + 4));
       const std::string moment = chartMoment(time);
-      words("", xOf(time), top + height + 18, "middle", moment.substr(0, moment.find('.')));
+      drawText("", xOf(time), top + height + 18, "middle", moment.substr(0, moment.find('.')));
     }
     y_ = top + height + 32;
     return top;
@@ -143,53 +143,53 @@ class ChartPicture {
       if (std::ranges::count(kinds, fault.kind) == 0) kinds.push_back(fault.kind);
     }
     std::ranges::sort(kinds);
-    double top = panel("Faults", rowHeight * static_cast<double>(kinds.size() + 1));
-    const double least = chart_.faults.size() > 100 ? 1 : 3;
+    double top = beginPanel("Faults", rowHeight * static_cast<double>(kinds.size() + 1));
+    const double minimum = chart_.faults.size() > 100 ? 1 : 3;
     for (const std::string& kind : kinds) {
-      level(top + rowHeight / 2, text::shortened(kind, 20));
+      drawLevel(top + rowHeight / 2, text::shortened(kind, 20));
       for (const Chart::Fault& fault : chart_.faults) {
         if (fault.kind != kind) continue;
-        bar("fault", fault.begin, fault.end, top + 4, rowHeight - 8, least, fault.what);
+        drawBar("fault", fault.begin, fault.end, top + 4, rowHeight - 8, minimum, fault.what);
       }
       top += rowHeight;
     }
-    level(top + rowHeight / 2, "no service");
-    outageBars("outage", top + 4, rowHeight - 8, least);
+    drawLevel(top + rowHeight / 2, "no service");
+    drawOutages("outage", top + 4, rowHeight - 8, minimum);
   }
 
   // Stairs. `yOf` gives NaN for a step without a value, which leaves a gap.
   template <class Height>
-  void curve(std::string_view style, Height yOf) {
+  void drawCurve(std::string_view style, Height yOf) {
     std::string points;
-    bool isBegun = false;
+    bool isDrawing = false;
     for (std::size_t i = 0; i < steps_.size(); ++i) {
       const double y = yOf(steps_[i]);
-      const bool continues = std::exchange(isBegun, !std::isnan(y));
-      if (!isBegun) continue;
+      const bool continues = std::exchange(isDrawing, !std::isnan(y));
+      if (!isDrawing) continue;
       points += continues ? "V" : fmt::format("M{:.1f} ", xOf(beginOf(i)));
       points += fmt::format("{:.1f}H{:.1f}", y, xOf(endOf(i)));
     }
-    path(style, points);
+    drawPath(style, points);
   }
 
   void drawThroughput() {
-    const double top = panel("Throughput, in operations a second", panelHeight);
+    const double top = beginPanel("Throughput, in operations a second", panelHeight);
     const double highest = std::ranges::max(steps_, {}, &Step::perSecond).perSecond;
     const double every = roundNumber(highest / 5);
     const int levels = std::max(1, static_cast<int>(std::ceil(highest / every)));
     const auto yOf = [&](double value) { return top + panelHeight * (1 - value / every / levels); };
-    outageBars("shade", top, panelHeight, 0);
+    drawOutages("shade", top, panelHeight, 0);
     for (int i = 0; i <= levels; ++i) {
-      level(yOf(i * every), fmt::format("{:.0f}", i * every), i == 0 ? "frame" : "grid");
+      drawLevel(yOf(i * every), fmt::format("{:.0f}", i * every), i == 0 ? "frame" : "grid");
     }
-    curve("rate", [&](const Step& step) { return yOf(step.perSecond); });
+    drawCurve("rate", [&](const Step& step) { return yOf(step.perSecond); });
   }
 
   // A fault makes it a thousand times as long, so each level is ten times the one below.
   void drawLatency() {
-    legend("median", "median", right - 250);
-    legend("high", "99th percentile", right - 140);
-    const double top = panel("Latency", panelHeight);
+    drawLegend("median", "median", right - 250);
+    drawLegend("high", "99th percentile", right - 140);
+    const double top = beginPanel("Latency", panelHeight);
     const auto powerOf = [](Time time) { return std::log10(static_cast<double>(time.count())); };
     int lowest = 3;  // of microseconds
     int highest = 4;
@@ -202,18 +202,18 @@ class ChartPicture {
       if (time == Time()) return std::nan("");
       return top + panelHeight * (highest - powerOf(time)) / (highest - lowest);
     };
-    outageBars("shade", top, panelHeight, 0);
+    drawOutages("shade", top, panelHeight, 0);
     for (int power = lowest; power <= highest; ++power) {
       const Time time(std::llround(std::pow(10, power)));
-      level(yOf(time), chartDuration(time), power == lowest ? "frame" : "grid");
+      drawLevel(yOf(time), chartDuration(time), power == lowest ? "frame" : "grid");
     }
-    curve("high", [&](const Step& step) { return yOf(step.high); });
-    curve("median", [&](const Step& step) { return yOf(step.median); });
+    drawCurve("high", [&](const Step& step) { return yOf(step.high); });
+    drawCurve("median", [&](const Step& step) { return yOf(step.median); });
   }
 
-  void legend(std::string_view style, std::string_view name, double x) {
-    path(style, fmt::format("M{} {}h32", x, y_ + 12));
-    words("", x + 40, y_ + 16, "start", name);
+  void drawLegend(std::string_view style, std::string_view name, double x) {
+    drawPath(style, fmt::format("M{} {}h32", x, y_ + 12));
+    drawText("", x + 40, y_ + 16, "start", name);
   }
 
   std::string caption() const {

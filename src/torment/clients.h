@@ -4,8 +4,8 @@
 #include <thread>
 #include <vector>
 
-#include "torment/ledger.h"
-#include "torment/tally.h"
+#include "torment/client_stats.h"
+#include "torment/object_pool.h"
 #include "torment/testbed.h"
 
 namespace raft::torment {
@@ -13,10 +13,10 @@ namespace raft::torment {
 constexpr const char* incrementsName = "increments";  // in the tally
 
 // They stop when the threads are destroyed.
-std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, Trial& trial,
-                                       Ledger& ledger, Tally& tally);
+std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, RunState& run,
+                                       ObjectPool& objects, ClientStats& stats);
 
 // Whether each kind of operation has succeeded often enough for a verdict.
-bool haveClientsDoneEnough(const Tally& tally);
+bool hasEnoughOperations(const ClientStats& stats);
 
 }  // namespace raft::torment

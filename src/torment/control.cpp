@@ -8,20 +8,20 @@
 #include <fmt/core.h>
 
 #include "text/text.h"
-#include "torment/ledger.h"
+#include "torment/object_pool.h"
 
 namespace raft::torment {
 namespace {
 
 using namespace std::chrono_literals;
-using Dictionary = std::map<std::string, std::string>;
+using StringMap = std::map<std::string, std::string>;
 
 // The fields of `INFO raft`. Empty without an answer.
-Dictionary raftInfoOf(const Testbed& testbed, std::size_t server, Duration timeout) {
+StringMap raftInfoOf(const Testbed& testbed, std::size_t server, Duration timeout) {
   const std::optional<serve::RespReply> reply =
-      askServer(testbed, server, {"INFO", "raft"}, timeout);
+      callServer(testbed, server, {"INFO", "raft"}, timeout);
   std::istringstream lines(reply ? reply->text : "");
-  Dictionary fields;
+  StringMap fields;
   for (std::string line; std::getline(lines, line);) {
     const std::size_t colon = line.find(':');
     if (colon == std::string::npos) continue;
@@ -31,14 +31,14 @@ Dictionary raftInfoOf(const Testbed& testbed, std::size_t server, Duration timeo
 }
 
 std::optional<MemberNumbers> agreedVoters(const Testbed& testbed) {
-  std::vector<Dictionary> views;
+  std::vector<StringMap> views;
   MemberNumbers numbers;
   for (const std::size_t server : testbed.members()) {
-    Dictionary& view = views.emplace_back(raftInfoOf(testbed, server, 1s));
+    StringMap& view = views.emplace_back(raftInfoOf(testbed, server, 1s));
     if (view.empty()) return std::nullopt;
     numbers[server] = view["raft_id"];
   }
-  for (Dictionary& view : views) {
+  for (StringMap& view : views) {
     if (view["raft_members"] != std::to_string(numbers.size())) return std::nullopt;
     for (const auto& [server, number] : numbers) {
       if (!view["raft_member" + number].contains("voter=1")) return std::nullopt;
@@ -47,16 +47,16 @@ std::optional<MemberNumbers> agreedVoters(const Testbed& testbed) {
   return numbers;
 }
 
-std::optional<Dictionary> contentsAt(const Testbed& testbed, std::size_t server) {
-  const std::optional<serve::RespReply> keys = askServer(testbed, server, {"KEYS", "*"}, 10s);
+std::optional<StringMap> contentsAt(const Testbed& testbed, std::size_t server) {
+  const std::optional<serve::RespReply> keys = callServer(testbed, server, {"KEYS", "*"}, 10s);
   if (!keys) return std::nullopt;
   constexpr std::size_t keysAtOnce = 10'000;
-  Dictionary contents;
+  StringMap contents;
   for (std::size_t first = 0; first < keys->elements.size(); first += keysAtOnce) {
     const std::size_t count = std::min(keysAtOnce, keys->elements.size() - first);
     serve::RespClient::Words command = {"MGET"};
     for (std::size_t i = 0; i < count; ++i) command.push_back(keys->elements[first + i].text);
-    const std::optional<serve::RespReply> values = askServer(testbed, server, command, 10s);
+    const std::optional<serve::RespReply> values = callServer(testbed, server, command, 10s);
     if (!values || values->elements.size() != count) return std::nullopt;
     for (std::size_t i = 0; i < count; ++i) {
       const serve::RespReply& value = values->elements[i];
@@ -67,7 +67,7 @@ std::optional<Dictionary> contentsAt(const Testbed& testbed, std::size_t server)
 }
 
 // A key that differs. One may expire between the two reads, but it must not return.
-std::optional<std::string> differenceOf(const Dictionary& earlier, const Dictionary& later) {
+std::optional<std::string> differenceOf(const StringMap& earlier, const StringMap& later) {
   for (const auto& [key, value] : later) {
     if (!earlier.contains(key) || earlier.at(key) != value) return key;
   }
@@ -78,32 +78,32 @@ std::optional<std::string> differenceOf(const Dictionary& earlier, const Diction
 }
 
 // Returns the contents of the first member, or the sentence about a difference, or no sentence if
-// the run is cut short.
-Result<Dictionary> compareMembers(const Testbed& testbed, Trial& trial) {
+// the run is aborted.
+Result<StringMap> compareMembers(const Testbed& testbed, RunState& run) {
   const Servers members = testbed.members();
-  std::optional<Dictionary> first;
+  std::optional<StringMap> first;
   for (const std::size_t server : members) {
-    std::optional<Dictionary> its;
-    const auto read = [&] { return (its = contentsAt(testbed, server)).has_value(); };
-    if (!trial.await(letterOf(server) + " answers a read", read) || !its) return notDone({});
-    if (!first) first = its;
-    if (const std::optional<std::string> key = differenceOf(*first, *its)) {
-      const auto valueIn = [&](const Dictionary& all) {
+    std::optional<StringMap> own;
+    const auto read = [&] { return (own = contentsAt(testbed, server)).has_value(); };
+    if (!run.await(letterOf(server) + " answers a read", read) || !own) return notDone({});
+    if (!first) first = own;
+    if (const std::optional<std::string> key = differenceOf(*first, *own)) {
+      const auto valueIn = [&](const StringMap& all) {
         return all.contains(*key) ? text::quoted(all.at(*key)) : "missing";
       };
       return notDone(fmt::format("The members differ at the end: {} is {} at {}, and {} at {}.",
                                  text::quoted(*key), valueIn(*first), letterOf(members[0]),
-                                 valueIn(*its), letterOf(server)));
+                                 valueIn(*own), letterOf(server)));
     }
   }
-  return first.value_or(Dictionary());
+  return first.value_or(StringMap());
 }
 
 }  // namespace
 
-std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
-                                          const serve::RespClient::Words& command,
-                                          Duration timeout) {
+std::optional<serve::RespReply> callServer(const Testbed& testbed, std::size_t server,
+                                           const serve::RespClient::Words& command,
+                                           Duration timeout) {
   if (!testbed.isListening(server)) return std::nullopt;
   const auto client = serve::RespClient::open({testbed.clientAddress(server)}, timeout);
   if (!client) return std::nullopt;
@@ -115,7 +115,7 @@ std::optional<std::size_t> findLeader(const Testbed& testbed) {
   std::optional<std::size_t> leader;
   std::uint64_t highest = 0;
   for (const std::size_t server : testbed.members()) {
-    Dictionary info = raftInfoOf(testbed, server, 150ms);  // it may be paused
+    StringMap info = raftInfoOf(testbed, server, 150ms);  // it may be paused
     const std::uint64_t term = text::parseCount(info["raft_term"]).value_or(0);
     if (term > highest) leader.reset();
     highest = std::max(highest, term);
@@ -124,26 +124,26 @@ std::optional<std::size_t> findLeader(const Testbed& testbed) {
   return leader;
 }
 
-std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, Trial& trial) {
+std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, RunState& run) {
   std::optional<MemberNumbers> numbers;
-  trial.await("all members agree on the voters",
-              [&] { return (numbers = agreedVoters(testbed)).has_value(); });
+  run.await("all members agree on the voters",
+            [&] { return (numbers = agreedVoters(testbed)).has_value(); });
   return numbers;
 }
 
-// A write that a client gave up may still take effect between two reads. A member's later write
-// rules that out for those that it has taken, and a real difference also outlasts a second look.
-std::optional<Dictionary> awaitEqualContents(const Testbed& testbed, Trial& trial) {
-  constexpr int looks = 3;
-  for (int look = 1;; ++look) {
+// A write that timed out may still take effect between two reads. A new write at each member flushes
+// those that it has accepted, and only a difference that persists is a failure.
+std::optional<StringMap> awaitEqualContents(const Testbed& testbed, RunState& run) {
+  constexpr int maxAttempts = 3;
+  for (int attempt = 1;; ++attempt) {
     for (const std::size_t server : testbed.members()) {
-      const auto write = [&] { return askServer(testbed, server, {"DEL", "none"}).has_value(); };
-      if (!trial.await(letterOf(server) + " takes a write", write)) return std::nullopt;
+      const auto write = [&] { return callServer(testbed, server, {"DEL", "none"}).has_value(); };
+      if (!run.await(letterOf(server) + " takes a write", write)) return std::nullopt;
     }
-    Result<Dictionary> contents = compareMembers(testbed, trial);
+    Result<StringMap> contents = compareMembers(testbed, run);
     if (contents) return std::move(*contents);
-    if (trial.isCutShort()) return std::nullopt;
-    if (look == looks) trial.fail(contents.error().message);
+    if (run.isAborted()) return std::nullopt;
+    if (attempt == maxAttempts) run.fail(contents.error().message);
   }
 }
 

@@ -10,22 +10,22 @@
 
 namespace raft::torment {
 
-// One command on a connection of its own. Nothing after an error of any kind.
-std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
-                                          const serve::RespClient::Words& command,
-                                          Duration timeout = std::chrono::seconds(2));
+// One command on a connection of its own. Returns nothing after any error.
+std::optional<serve::RespReply> callServer(const Testbed& testbed, std::size_t server,
+                                           const serve::RespClient::Words& command,
+                                           Duration timeout = std::chrono::seconds(2));
 
 // The member that says it leads, in the highest term.
 std::optional<std::size_t> findLeader(const Testbed& testbed);
 
 // Each member's number, by its server.
 using MemberNumbers = std::map<std::size_t, std::string>;
-// Waits until each member says that just these members vote. Then the cluster survives the loss of
-// any one. Nothing if the run is cut short, as for the next function.
-std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, Trial& trial);
+// Waits until each member says that exactly these members vote. Then the cluster survives the loss
+// of any one. Like the next function, it returns nothing if the run is aborted.
+std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, RunState& run);
 
 // Waits until each member takes a write, and reads all its data. A difference is a failure.
 std::optional<std::map<std::string, std::string>> awaitEqualContents(const Testbed& testbed,
-                                                                     Trial& trial);
+                                                                     RunState& run);
 
 }  // namespace raft::torment

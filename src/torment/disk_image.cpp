@@ -1,7 +1,6 @@
 #include "torment/disk_image.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
@@ -16,8 +15,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "posix/descriptor.h"
 #include "text/text.h"
-#include "torment/owned_descriptor.h"
+#include "torment/system_error.h"
 
 namespace raft::torment {
 namespace {
@@ -37,12 +37,12 @@ ino_t mountNamespaceOfThisThread() {
   return ::stat("/proc/thread-self/ns/mnt", &status) == 0 ? status.st_ino : 0;
 }
 
-Result<OwnedDescriptor> namelessFile(const std::filesystem::path& beside, std::uint64_t bytes) {
+Result<posix::Descriptor> unlinkedFile(const std::filesystem::path& beside, std::uint64_t bytes) {
   std::string name = beside.string() + ".XXXXXX";
-  OwnedDescriptor file(::mkostemp(name.data(), O_CLOEXEC));
+  posix::Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
   if (!file || ::unlink(name.c_str()) != 0 ||
       ::ftruncate(file.get(), static_cast<off_t>(bytes)) != 0) {
-    return systemCannot("create an image beside " + beside.string());
+    return systemError("create an image beside " + beside.string());
   }
   return file;
 }
@@ -72,57 +72,56 @@ Result<pid_t> startMkfs(int image, int output) {
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&actions);
   if (error == ENOENT) return notDone("mkfs.ext4 is not installed (Debian: e2fsprogs).");
-  if (error != 0) return systemCannot("run mkfs.ext4", error);
+  if (error != 0) return systemError("run mkfs.ext4", error);
   return pid;
 }
 
-Result<> formatAsExt4(const OwnedDescriptor& image) {
+Result<> formatAsExt4(const posix::Descriptor& image) {
   static_cast<void>(std::signal(SIGCHLD, SIG_DFL));  // if it is ignored, waitpid() learns nothing
-  std::array<int, 2> ends = {};
-  if (::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0) return systemCannot("run mkfs.ext4");
-  const OwnedDescriptor reader(ends[0]);
-  const OwnedDescriptor writer(ends[1]);
-  const Result<pid_t> pid = startMkfs(image.get(), writer.get());
+  const std::optional<posix::Pipe> output = posix::makePipe(O_NONBLOCK);
+  if (!output) return systemError("run mkfs.ext4");
+  const Result<pid_t> pid = startMkfs(image.get(), output->writer.get());
   if (!pid) return std::unexpected(pid.error());
   int status = -1;
   while (::waitpid(*pid, &status, 0) < 0 && errno == EINTR) continue;
   if (status == 0) return {};
   if (WIFSIGNALED(status)) return notDone("mkfs.ext4 was ended by a signal.");
-  std::string said(1024, '\0');
-  said.resize(std::max<ssize_t>(::read(reader.get(), said.data(), said.size()), 0));
-  return notDone("mkfs.ext4 cannot format an image: " + text::printable(text::trimmed(said)));
+  std::string message(1024, '\0');
+  message.resize(
+      std::max<ssize_t>(::read(output->reader.get(), message.data(), message.size()), 0));
+  return notDone("mkfs.ext4 cannot format an image: " + text::printable(text::trimmed(message)));
 }
 
 struct LoopDevice {
   std::string path = {};
-  OwnedDescriptor descriptor = {};
+  posix::Descriptor descriptor = {};
 };
 
 // The system frees the device when it is neither open nor mounted.
-Result<LoopDevice> attachLoopDevice(const OwnedDescriptor& image) {
-  const OwnedDescriptor control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
-  if (!control) return systemCannot("open /dev/loop-control");
+Result<LoopDevice> attachLoopDevice(const posix::Descriptor& image) {
+  const posix::Descriptor control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
+  if (!control) return systemError("open /dev/loop-control");
   loop_config config = {};
   config.fd = image.get();
   config.info.lo_flags = LO_FLAGS_AUTOCLEAR;
   // Another program may take a free device first.
   for (int attempt = 0; attempt < 100; ++attempt) {
     const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
-    if (number < 0) return systemCannot("find a free loop device");
+    if (number < 0) return systemError("find a free loop device");
     const std::string path = "/dev/loop" + std::to_string(number);
-    OwnedDescriptor device(::open(path.c_str(), O_RDWR | O_CLOEXEC));
+    posix::Descriptor device(::open(path.c_str(), O_RDWR | O_CLOEXEC));
     if (device && ::ioctl(device.get(), LOOP_CONFIGURE, &config) == 0) {
       return LoopDevice{path, std::move(device)};
     }
-    if (errno != EBUSY && errno != ENXIO) return systemCannot("attach an image to " + path);
+    if (errno != EBUSY && errno != ENXIO) return systemError("attach an image to " + path);
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  return systemCannot("find a free loop device", EBUSY);
+  return systemError("find a free loop device", EBUSY);
 }
 
 class MountedImage final : public DiskImage {
  public:
-  MountedImage(std::filesystem::path mountPoint, OwnedDescriptor image, LoopDevice device)
+  MountedImage(std::filesystem::path mountPoint, posix::Descriptor image, LoopDevice device)
       : mountPoint_(std::move(mountPoint)), image_(std::move(image)), device_(std::move(device)) {}
   ~MountedImage() override {
     if (isMounted()) ::umount2(mountPoint_.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
@@ -135,15 +134,15 @@ class MountedImage final : public DiskImage {
     std::error_code error;
     std::filesystem::copy(data(), folder, std::filesystem::copy_options::recursive, error);
     if (!error) return {};
-    return systemCannot("copy " + data().string() + " to " + folder.string(), error.value());
+    return systemError("copy " + data().string() + " to " + folder.string(), error.value());
   }
 
   Result<> powerOn() override {
-    if (const Result<OwnedDescriptor> root = openRoot(); !root)
+    if (const Result<posix::Descriptor> root = openRoot(); !root)
       return std::unexpected(root.error());
     // A child that another thread is starting holds this process's files for a moment.
     for (int attempt = 0; ::umount2(mountPoint_.c_str(), UMOUNT_NOFOLLOW) != 0; ++attempt) {
-      if (errno != EBUSY || attempt == 500) return systemCannot("unmount " + mountPoint_.string());
+      if (errno != EBUSY || attempt == 500) return systemError("unmount " + mountPoint_.string());
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
     return mount();
@@ -151,40 +150,40 @@ class MountedImage final : public DiskImage {
 
   // It allocates blocks and writes none, so the image stays sparse.
   Result<> fill() override {
-    const Result<OwnedDescriptor> root = openRoot();
+    const Result<posix::Descriptor> root = openRoot();
     if (!root) return std::unexpected(root.error());
     const std::string action = "fill " + mountPoint_.string();
-    const OwnedDescriptor filler(
+    const posix::Descriptor filler(
         ::openat(root->get(), fillerName, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRWXU));
-    if (!filler) return systemCannot(action);
+    if (!filler) return systemError(action);
     for (off_t step = imageBlockBytes << 16; step >= imageBlockBytes;) {
       if (::fallocate(filler.get(), 0, ::lseek(filler.get(), 0, SEEK_END), step) == 0) continue;
-      if (errno != ENOSPC && errno != EINTR) return systemCannot(action);
+      if (errno != ENOSPC && errno != EINTR) return systemError(action);
       if (errno == ENOSPC) step /= 2;
     }
-    if (::fsync(filler.get()) != 0) return systemCannot(action);
+    if (::fsync(filler.get()) != 0) return systemError(action);
     return {};
   }
 
-  Result<> makeRoom() override {
-    const Result<OwnedDescriptor> root = openRoot();
+  Result<> removeFiller() override {
+    const Result<posix::Descriptor> root = openRoot();
     if (!root) return std::unexpected(root.error());
     const bool isRemoved = ::unlinkat(root->get(), fillerName, 0) == 0;
     // Without the sync, a power cut would bring the file back.
     if (isRemoved ? ::fsync(root->get()) == 0 : errno == ENOENT) return {};
-    return systemCannot("make room in " + mountPoint_.string());
+    return systemError("make room in " + mountPoint_.string());
   }
 
   Result<> mount() const {
     const unsigned long flags = MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_NOATIME;
     if (::mount(device_.path.c_str(), mountPoint_.c_str(), "ext4", flags, "") == 0) return {};
-    return systemCannot("mount an image at " + mountPoint_.string());
+    return systemError("mount an image at " + mountPoint_.string());
   }
 
   // The folder at the mount point, if it lies on the loop device and that holds the image. What is
   // done through this descriptor can harm no other file system.
-  Result<OwnedDescriptor> openRoot() const {
-    OwnedDescriptor root(
+  Result<posix::Descriptor> openRoot() const {
+    posix::Descriptor root(
         ::open(mountPoint_.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     struct stat folder = {};
     struct stat device = {};
@@ -193,7 +192,7 @@ class MountedImage final : public DiskImage {
     if (!root || ::fstat(root.get(), &folder) != 0 || ::fstat(image_.get(), &image) != 0 ||
         ::fstat(device_.descriptor.get(), &device) != 0 ||
         ::ioctl(device_.descriptor.get(), LOOP_GET_STATUS64, &loop) != 0) {
-      return systemCannot("examine " + mountPoint_.string());
+      return systemError("examine " + mountPoint_.string());
     }
     if (folder.st_dev == device.st_rdev && loop.lo_device == image.st_dev &&
         loop.lo_inode == image.st_ino) {
@@ -206,7 +205,7 @@ class MountedImage final : public DiskImage {
   bool isMounted() const { return openRoot().has_value(); }
 
   const std::filesystem::path mountPoint_;
-  const OwnedDescriptor image_;
+  const posix::Descriptor image_;
   const LoopDevice device_;
 };
 
@@ -217,13 +216,13 @@ Result<> DiskImage::prepare(const std::filesystem::path& folder) {
   // As a slave, the namespace passes none of its mounts on to the one that it was copied from.
   if (::unshare(CLONE_NEWNS) != 0 ||
       ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) {
-    return systemCannot("make a mount namespace");
+    return systemError("make a mount namespace");
   }
   preparedNamespace = mountNamespaceOfThisThread();
-  const Result<std::unique_ptr<DiskImage>> trial = make(folder / "trial", smallestImageBytes);
-  if (!trial) return std::unexpected(trial.error());
-  if (Result<> cut = cutPower({trial->get()}); !cut) return cut;
-  return (*trial)->powerOn();
+  const Result<std::unique_ptr<DiskImage>> probe = make(folder / "trial", smallestImageBytes);
+  if (!probe) return std::unexpected(probe.error());
+  if (Result<> cut = cutPower({probe->get()}); !cut) return cut;
+  return (*probe)->powerOn();
 }
 
 Result<std::unique_ptr<DiskImage>> DiskImage::make(const std::filesystem::path& mountPoint,
@@ -231,7 +230,7 @@ Result<std::unique_ptr<DiskImage>> DiskImage::make(const std::filesystem::path& 
   if (preparedNamespace == 0 || preparedNamespace != mountNamespaceOfThisThread()) {
     return notDone("An image needs a mount namespace of torment's own, and this thread has none.");
   }
-  Result<OwnedDescriptor> image = namelessFile(mountPoint, std::max(bytes, smallestImageBytes));
+  Result<posix::Descriptor> image = unlinkedFile(mountPoint, std::max(bytes, smallestImageBytes));
   if (!image) return std::unexpected(image.error());
   if (Result<> formatted = formatAsExt4(*image); !formatted) {
     return std::unexpected(formatted.error());
@@ -239,7 +238,7 @@ Result<std::unique_ptr<DiskImage>> DiskImage::make(const std::filesystem::path& 
   Result<LoopDevice> device = attachLoopDevice(*image);
   if (!device) return std::unexpected(device.error());
   if (::mkdir(mountPoint.c_str(), S_IRWXU) != 0) {
-    return systemCannot("create " + mountPoint.string());
+    return systemError("create " + mountPoint.string());
   }
   auto made = std::make_unique<MountedImage>(mountPoint, std::move(*image), std::move(*device));
   if (Result<> mounted = made->mount(); !mounted) return std::unexpected(mounted.error());
@@ -248,10 +247,10 @@ Result<std::unique_ptr<DiskImage>> DiskImage::make(const std::filesystem::path& 
 
 Result<> DiskImage::cutPower(const std::vector<DiskImage*>& images) {
   for (const DiskImage* image : images) {
-    const Result<OwnedDescriptor> root = dynamic_cast<const MountedImage&>(*image).openRoot();
+    const Result<posix::Descriptor> root = dynamic_cast<const MountedImage&>(*image).openRoot();
     if (!root) return std::unexpected(root.error());
     if (::ioctl(root->get(), shutdownRequest, &shutdownWithoutFlush) != 0) {
-      return systemCannot("cut the power of an image");
+      return systemError("cut the power of an image");
     }
   }
   return {};

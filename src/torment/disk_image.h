@@ -46,7 +46,7 @@ class DiskImage {
   // free again: a repeated call takes that too. The disk stays full through a power cut.
   virtual Result<> fill() = 0;
   // Ends that. It does nothing if the disk was not filled.
-  virtual Result<> makeRoom() = 0;
+  virtual Result<> removeFiller() = 0;
 };
 
 }  // namespace raft::torment

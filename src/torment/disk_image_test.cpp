@@ -9,8 +9,8 @@
 #include <sys/mount.h>
 #include <sys/wait.h>
 
+#include "posix/descriptor.h"
 #include "runtime/loopback_test_support.h"
-#include "torment/owned_descriptor.h"
 
 namespace raft::torment::disk_image_test {
 namespace {
@@ -25,7 +25,7 @@ std::string contentsOf(const fs::path& file) {
 
 // Writes at the start of the file. Returns 0, or the error.
 int put(const fs::path& path, const std::string& bytes, bool syncs = true) {
-  const OwnedDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, S_IRWXU));
+  const posix::Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, S_IRWXU));
   if (!file || ::write(file.get(), bytes.data(), bytes.size()) < 0) return errno;
   return syncs && ::fsync(file.get()) != 0 ? errno : 0;
 }
@@ -110,8 +110,8 @@ TEST_F(TormentDisk, AFullDiskRefusesEvenRootUntilThereIsRoom) {
   EXPECT_EQ(put(image->data() / "zeros", "a record"), 0);
   ASSERT_TRUE(DiskImage::cutPower({image.get()}) && image->powerOn());
   EXPECT_EQ(put(image->data() / "new", "x"), ENOSPC);
-  ASSERT_TRUE(image->makeRoom());
-  ASSERT_TRUE(image->makeRoom());
+  ASSERT_TRUE(image->removeFiller());
+  ASSERT_TRUE(image->removeFiller());
   ASSERT_TRUE(DiskImage::cutPower({image.get()}) && image->powerOn());
   EXPECT_EQ(put(image->data() / "new", std::string(1 << 20, 'x')), 0);
 }
@@ -122,8 +122,8 @@ TEST_F(TormentDisk, LeavesAnotherFileSystemAtItsMountPointAlone) {
   const fs::path mountPoint = outer->data() / "inner";
   const auto inner = make(mountPoint);
   ASSERT_EQ(::umount2(mountPoint.c_str(), 0), 0);
-  for (const Result<>& result :
-       {DiskImage::cutPower({inner.get()}), inner->fill(), inner->makeRoom(), inner->powerOn()}) {
+  for (const Result<>& result : {DiskImage::cutPower({inner.get()}), inner->fill(),
+                                 inner->removeFiller(), inner->powerOn()}) {
     ASSERT_FALSE(result);
     EXPECT_TRUE(result.error().message.contains("does not hold torment's image"));
   }

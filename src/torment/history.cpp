@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <map>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "serve/json.h"
 #include "text/text.h"
 
 namespace raft::torment {
@@ -15,28 +17,28 @@ namespace {
 using linear::Function;
 using linear::ObjectKind;
 using linear::Outcome;
+using serve::Json;
 
-std::string jsonOfValue(const Value& value, ObjectKind kind) {
-  if (kind == ObjectKind::Counter) return value.value_or("0");
-  return value ? text::inQuotes(text::printable(*value)) : "null";
+Json jsonOfValue(const Value& value, ObjectKind kind) {
+  if (!value) return kind == ObjectKind::Counter ? Json(0) : Json();
+  Json number = kind == ObjectKind::Counter ? Json::parse(*value, nullptr, false) : Json();
+  return number.is_number() ? number : Json(text::printable(*value));
 }
 
-// The `value` of a line. A call does not know what it will read.
-std::string jsonOfRequest(const Request& request, ObjectKind kind, bool isCall) {
-  std::string items;
+// The field `value` of a line. At its call, an operation does not know what it will read.
+Json jsonOfRequest(const Invocation& request, ObjectKind kind, bool isCall) {
+  const bool isTransaction = request.function == Function::Transact;
+  Json items = Json::array();
   for (const Access& access : request.accesses) {
     const bool isKnown = access.writes || !isCall || request.function == Function::CompareAndSet;
-    const std::string value = isKnown ? jsonOfValue(access.value, kind) : "null";
-    if (!items.empty()) items += ",";
-    items += request.function != Function::Transact
-                 ? value
-                 : fmt::format(R"(["{}","{}",{}])", access.writes ? "w" : "r", access.key, value);
+    const Json value = isKnown ? jsonOfValue(access.value, kind) : Json();
+    items.push_back(isTransaction ? Json::array({access.writes ? "w" : "r", access.key, value})
+                                  : value);
   }
-  const bool isList = request.function == Function::Transact || request.accesses.size() > 1;
-  return isList ? "[" + items + "]" : items;
+  return isTransaction || items.size() != 1 ? items : items.front();
 }
 
-const char* wordInFile(Function function) {
+const char* jepsenName(Function function) {
   if (function == Function::CompareAndSet) return "cas";
   return function == Function::Transact ? "txn" : linear::nameOf(function);
 }
@@ -47,12 +49,12 @@ std::string secondsOf(Duration time) {
   return fmt::format("{:.3f} s", std::chrono::duration<double>(time).count());
 }
 
-bool History::Entry::matters() const {
+bool History::Entry::isRelevant() const {
   if (outcome != Outcome::Unknown) return outcome != Outcome::NotDone;
   return std::ranges::any_of(request.accesses, &Access::writes);
 }
 
-std::size_t History::call(Request request, Duration now) {
+std::size_t History::call(Invocation request, Duration now) {
   entries_.push_back({.request = std::move(request), .call = events_++, .calledAt = now});
   return entries_.size() - 1;
 }
@@ -100,8 +102,9 @@ linear::Operation History::operationOf(const Entry& entry, linear::Values& value
 }
 
 std::string History::describe(const Entry& entry) const {
-  const std::string value = jsonOfRequest(entry.request, kind_, entry.outcome == Outcome::Unknown);
-  if (carried_ > 0 && &entry == entries_.data()) {
+  const std::string value =
+      serve::toUtf8Json(jsonOfRequest(entry.request, kind_, entry.outcome == Outcome::Unknown));
+  if (carriedOver_ > 0 && &entry == entries_.data()) {
     return fmt::format("the state {} that {} read at {}", value, entry.request.client,
                        secondsOf(entry.answeredAt));
   }
@@ -111,12 +114,12 @@ std::string History::describe(const Entry& entry) const {
                      entry.response == linear::never ? "never" : secondsOf(entry.answeredAt));
 }
 
-Finding History::judge(const linear::Limits& limits) const {
+CheckResult History::check(const linear::Limits& limits) const {
   linear::Values values;
   linear::Part part;
   std::vector<const Entry*> sources;
   for (const Entry& entry : entries_) {
-    if (!entry.matters()) continue;
+    if (!entry.isRelevant()) continue;
     part.push_back(operationOf(entry, values));
     sources.push_back(&entry);
   }
@@ -141,18 +144,21 @@ Finding History::judge(const linear::Limits& limits) const {
 std::string History::lineOf(std::size_t number, const char* type, bool isCall) const {
   const Entry& entry = entries_[number];
   const Duration time = isCall ? entry.calledAt : entry.answeredAt;
-  return fmt::format(
-      R"({{"process":"{}","op_id":{},"type":"{}","f":"{}","key":"{}","value":{},"at":{:.4f}}})"
-      "\n",
-      entry.request.client, number, type, wordInFile(entry.request.function), name_,
-      jsonOfRequest(entry.request, kind_, isCall), std::chrono::duration<double>(time).count());
+  const Json line = {{"process", entry.request.client},
+                     {"op_id", number},
+                     {"type", type},
+                     {"f", jepsenName(entry.request.function)},
+                     {"key", name_},
+                     {"value", jsonOfRequest(entry.request, kind_, isCall)},
+                     {"at", std::round(std::chrono::duration<double>(time).count() * 1e4) / 1e4}};
+  return serve::toUtf8Json(line) + "\n";
 }
 
 std::string History::jsonLines() const {
   std::map<std::uint32_t, std::string> byEvent;
-  for (std::size_t i = carried_; i < entries_.size(); ++i) {
+  for (std::size_t i = carriedOver_; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
-    if (!entry.matters()) continue;
+    if (!entry.isRelevant()) continue;
     byEvent[entry.call] = lineOf(i, "invoke", true);
     if (entry.outcome == Outcome::Unknown) {
       byEvent[entry.call] += lineOf(i, "info", true);
@@ -165,8 +171,9 @@ std::string History::jsonLines() const {
   return lines;
 }
 
-// A write without a response stays even if it has taken effect. That can only excuse a server.
-void History::shorten() {
+// A write without a response stays even if it has taken effect. That can hide a violation, but
+// never invent one.
+void History::compact() {
   Entry state = entries_.back();
   for (Access& access : state.request.accesses) access.writes = true;
   if (kind_ == ObjectKind::Register) state.request.function = Function::Write;
@@ -176,12 +183,12 @@ void History::shorten() {
   events_ = 2;
   std::vector<Entry> kept = {std::move(state)};
   for (Entry& entry : entries_) {
-    if (entry.outcome != Outcome::Unknown || !entry.matters()) continue;
+    if (entry.outcome != Outcome::Unknown || !entry.isRelevant()) continue;
     entry.call = events_++;
     kept.push_back(std::move(entry));
   }
   entries_ = std::move(kept);
-  carried_ = entries_.size();
+  carriedOver_ = entries_.size();
 }
 
 }  // namespace raft::torment

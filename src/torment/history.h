@@ -20,13 +20,13 @@ struct Access {
 
 // A read, a write or an addition has one access. A compare-and-set has two: the read that it
 // expects, and the write. A transaction has any.
-struct Request {
+struct Invocation {
   std::string client = {};
   linear::Function function = linear::Function::Read;
   std::vector<Access> accesses = {};
 };
 
-struct Finding {
+struct CheckResult {
   linear::Verdict verdict = linear::Verdict::Linearizable;
   std::string why = {};  // if it is not linearizable, or the search has given up
 };
@@ -37,19 +37,19 @@ class History {
   History(linear::ObjectKind kind, std::string name) : kind_(kind), name_(std::move(name)) {}
 
   // Returns the operation's number. Without a response, it may take effect at any later time.
-  std::size_t call(Request request, Duration now);
+  std::size_t call(Invocation request, Duration now);
   // `read` has a value for each access that reads, if the outcome is Ok. A compare-and-set needs
   // none.
   void respond(std::size_t operation, linear::Outcome outcome, const std::vector<Value>& read,
                Duration now);
 
-  Finding judge(const linear::Limits& limits) const;
-  // The operations since the last shorten(), for `raftlab check`. Those without any effect or
+  CheckResult check(const linear::Limits& limits) const;
+  // The operations since the last compact(), for `raftlab check`. Those without any effect or
   // result are left out, so `fail` means a compare-and-set that found another value.
   std::string jsonLines() const;
-  // Forgets all but what later operations depend on: the last read, and the writes that may still
+  // Discards all but what later operations depend on: the last read, and the writes that may still
   // take effect. Requires that the last operation has read all keys, and that no other is open.
-  void shorten();
+  void compact();
 
   linear::ObjectKind kind() const { return kind_; }
   const std::string& name() const { return name_; }
@@ -57,13 +57,13 @@ class History {
 
  private:
   struct Entry {
-    Request request = {};
+    Invocation request = {};
     linear::Outcome outcome = linear::Outcome::Unknown;
     std::uint32_t call = 0;
     std::uint32_t response = linear::never;
     Duration calledAt = {};
     Duration answeredAt = {};
-    bool matters() const;
+    bool isRelevant() const;
   };
 
   linear::Operation operationOf(const Entry& entry, linear::Values& values) const;
@@ -74,7 +74,7 @@ class History {
   std::string name_;
   std::vector<Entry> entries_ = {};
   std::uint32_t events_ = 0;
-  std::size_t carried_ = 0;  // the first entries are from shorten()
+  std::size_t carriedOver_ = 0;  // the first entries are from compact()
 };
 
 // "12.345 s".

@@ -1,4 +1,4 @@
-// Carries out the faults of a schedule, and notes which of them took effect.
+// Injects the faults of a schedule, and counts those that took effect.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "torment/chart.h"
+#include "torment/client_stats.h"
 #include "torment/control.h"
 #include "torment/schedule.h"
-#include "torment/tally.h"
 #include "torment/testbed.h"
 
 namespace raft::torment {
@@ -21,10 +21,10 @@ class Nemesis {
     std::uint64_t effective = 0;
   };
 
-  Nemesis(Testbed& testbed, Trial& trial, Tally& tally, MemberNumbers numbers)
-      : testbed_(testbed), trial_(trial), tally_(tally), numbers_(std::move(numbers)) {}
+  Nemesis(Testbed& testbed, RunState& run, ClientStats& stats, MemberNumbers numbers)
+      : testbed_(testbed), run_(run), stats_(stats), numbers_(std::move(numbers)) {}
 
-  // Runs each lane on a thread until the trial's time is over. Then all is healed.
+  // Runs each lane on a thread until the fault phase is over. Then all faults are healed.
   void run(std::uint64_t seed, const FaultKinds& kinds);
 
   // Both after run().
@@ -33,44 +33,44 @@ class Nemesis {
 
  private:
   // A fault while it lasts.
-  struct Strike {
+  struct ActiveFault {
     Fault fault = {};
     Random random = {};
     Servers victims = {};
-    Servers others = {};   // also the server without a member, which may get one meanwhile
-    std::string who = {};  // "A (the leader)"
+    Servers others = {};           // also the server without a member, which may get one meanwhile
+    std::string victimNames = {};  // "A (the leader)"
     Chart::Fault mark = {};
   };
 
   void runLane(Schedule schedule);
-  Strike aim(const Fault& fault) const;
-  void announce(Strike& strike, const std::string& what) const;
-  bool succeeds(const Result<>& result) const;  // or else the trial is given up
+  ActiveFault chooseVictims(const Fault& fault) const;
+  void announce(ActiveFault& active, const std::string& what) const;
+  bool checkSetup(const Result<>& result) const;  // an error makes the run inconclusive
 
   // Each returns when its fault is healed, and whether that took effect.
-  bool carryOut(Strike& strike);
-  bool kill(Strike& strike);
-  bool pause(Strike& strike);
-  bool cut(Strike& strike);
-  bool delay(Strike& strike);
-  bool reset(Strike& strike);
-  bool jumpClock(Strike& strike);
-  bool cutPower(Strike& strike);
-  bool fillDisk(Strike& strike);
+  bool inject(ActiveFault& active);
+  bool kill(ActiveFault& active);
+  bool pause(ActiveFault& active);
+  bool cut(ActiveFault& active);
+  bool delay(ActiveFault& active);
+  bool reset(ActiveFault& active);
+  bool jumpClock(ActiveFault& active);
+  bool cutPower(ActiveFault& active);
+  bool fillDisk(ActiveFault& active);
   // nemesis_members.cpp has the rest.
-  bool transfer(Strike& strike);
-  bool changeMembers(Strike& strike);
-  bool flipBit(Strike& strike);
+  bool transfer(ActiveFault& active);
+  bool changeMembers(ActiveFault& active);
+  bool flipBit(ActiveFault& active);
 
-  // Both return false if the run is cut short.
+  // Both return false if the run is aborted.
   bool addMember(std::size_t server, Random& random);
   bool removeMember(std::size_t server, Random& random);
   std::size_t anyMemberBut(std::size_t server, Random& random) const;
 
   Testbed& testbed_;
-  Trial& trial_;
-  Tally& tally_;
-  MemberNumbers numbers_;  // for the lane of the membership alone
+  RunState& run_;
+  ClientStats& stats_;
+  MemberNumbers numbers_;  // only the Membership lane uses it
   std::mutex mutex_ = {};
   std::map<FaultKind, Count> counts_ = {};
   std::vector<Chart::Fault> marks_ = {};

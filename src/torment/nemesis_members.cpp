@@ -1,4 +1,4 @@
-// The faults that change who the members are. Each runs to its end, also after the trial's time.
+// The faults that change who the members are. Each is completed, even after the fault phase.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -8,8 +8,9 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include "posix/descriptor.h"
 #include "torment/nemesis.h"
-#include "torment/owned_descriptor.h"
+#include "torment/system_error.h"
 
 namespace raft::torment {
 namespace {
@@ -29,9 +30,9 @@ Result<std::string> flipBitIn(const std::filesystem::path& folder, Random& rando
   const std::size_t offset =
       random.below(std::max<std::size_t>(bytes.find_last_not_of('\0') + 1, 1));
   const auto flipped = static_cast<char>(bytes[offset] ^ (1 << random.below(8)));
-  const OwnedDescriptor file(::open(path.c_str(), O_WRONLY | O_SYNC | O_CLOEXEC));
+  const posix::Descriptor file(::open(path.c_str(), O_WRONLY | O_SYNC | O_CLOEXEC));
   if (!file || ::pwrite(file.get(), &flipped, 1, static_cast<off_t>(offset)) != 1) {
-    return systemCannot("change " + path.string());
+    return systemError("change " + path.string());
   }
   return fmt::format("offset {} of {}", offset, path.filename().string());
 }
@@ -44,12 +45,12 @@ std::size_t Nemesis::anyMemberBut(std::size_t server, Random& random) const {
   return members[random.below(members.size())];
 }
 
-bool Nemesis::transfer(Strike& strike) {
+bool Nemesis::transfer(ActiveFault& active) {
   const std::optional<std::size_t> leader = findLeader(testbed_);
-  const std::size_t next = leader ? anyMemberBut(*leader, strike.random) : strike.victims[0];
-  announce(strike, fmt::format("{} is to lead", letterOf(next)));
+  const std::size_t next = leader ? anyMemberBut(*leader, active.random) : active.victims[0];
+  announce(active, fmt::format("{} is to lead", letterOf(next)));
   const serve::RespClient::Words command = {"RAFT", "TRANSFER", numbers_[next]};
-  return askServer(testbed_, strike.victims[0], command).has_value() && leader.has_value();
+  return callServer(testbed_, active.victims[0], command).has_value() && leader.has_value();
 }
 
 bool Nemesis::addMember(std::size_t server, Random& random) {
@@ -64,64 +65,64 @@ bool Nemesis::addMember(std::size_t server, Random& random) {
   } else {
     testbed_.install(server, {"--wait-for-add"});
     const serve::RespClient::Words command = {"RAFT", "ADD", testbed_.peerAddress(server)};
-    trial_.await("RAFT ADD of " + letterOf(server) + " succeeds", [&] {
-      return askServer(testbed_, anyMemberBut(server, random), command).has_value();
+    run_.await("RAFT ADD of " + letterOf(server) + " succeeds", [&] {
+      return callServer(testbed_, anyMemberBut(server, random), command).has_value();
     });
   }
-  const std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed_, trial_);
+  const std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed_, run_);
   if (!numbers) return false;
   numbers_ = *numbers;
-  trial_.say(fmt::format("{:10} {} votes as member {}, after {}", "", letterOf(server),
-                         numbers_[server], joins ? "--join" : "RAFT ADD"));
+  run_.log(fmt::format("{:10} {} votes as member {}, after {}", "", letterOf(server),
+                       numbers_[server], joins ? "--join" : "RAFT ADD"));
   return true;
 }
 
-// The member stays until the cluster has done without it: the change itself may need its vote.
+// The member stays until its removal is committed: the change itself may need its vote.
 bool Nemesis::removeMember(std::size_t server, Random& random) {
   testbed_.allowExit(server, true);
   const serve::RespClient::Words command = {"RAFT", "REMOVE", numbers_[server]};
-  const bool isRemoved = trial_.await("RAFT REMOVE of " + letterOf(server) + " succeeds", [&] {
-    return askServer(testbed_, anyMemberBut(server, random), command).has_value();
+  const bool isRemoved = run_.await("RAFT REMOVE of " + letterOf(server) + " succeeds", [&] {
+    return callServer(testbed_, anyMemberBut(server, random), command).has_value();
   });
   if (!isRemoved) return false;
-  trial_.say(fmt::format("{:10} {} is removed", "", letterOf(server)));
-  trial_.sleep(random.between(Duration(0), std::chrono::seconds(1)));  // it may still be talking
+  run_.log(fmt::format("{:10} {} is removed", "", letterOf(server)));
+  run_.sleep(random.between(Duration(0), std::chrono::seconds(1)));  // it may still be talking
   testbed_.retire(server);
-  return awaitAgreedVoters(testbed_, trial_).has_value();
+  return awaitAgreedVoters(testbed_, run_).has_value();
 }
 
-bool Nemesis::changeMembers(Strike& strike) {
+bool Nemesis::changeMembers(ActiveFault& active) {
   const Servers members = testbed_.members();
   std::size_t vacant = 0;
   while (std::ranges::count(members, vacant) != 0) ++vacant;
-  announce(strike, fmt::format("{} comes, and then {} goes", letterOf(vacant), strike.who));
-  if (!addMember(vacant, strike.random)) return false;
-  trial_.sleep(strike.fault.length);
-  return removeMember(strike.victims[0], strike.random);
+  announce(active, fmt::format("{} comes, and then {} goes", letterOf(vacant), active.victimNames));
+  if (!addMember(vacant, active.random)) return false;
+  run_.sleep(active.fault.length);
+  return removeMember(active.victims[0], active.random);
 }
 
-bool Nemesis::flipBit(Strike& strike) {
-  const std::size_t server = strike.victims[0];
+bool Nemesis::flipBit(ActiveFault& active) {
+  const std::size_t server = active.victims[0];
   testbed_.hold({server});
   testbed_.awaitEnd(testbed_.kill({server}));
   std::unique_lock lock = testbed_.lockDisks();
-  const Result<std::string> where = flipBitIn(testbed_.data(server), strike.random);
+  const Result<std::string> where = flipBitIn(testbed_.data(server), active.random);
   lock.unlock();
-  if (!where) return succeeds(std::unexpected(where.error()));
-  announce(strike, fmt::format("{} is killed, and a bit flips at {}", strike.who, *where));
+  if (!where) return checkSetup(std::unexpected(where.error()));
+  announce(active, fmt::format("{} is killed, and a bit flips at {}", active.victimNames, *where));
   testbed_.allowExit(server, true);
-  trial_.sleep(strike.fault.length);
+  run_.sleep(active.fault.length);
   testbed_.release({server});
 
-  trial_.await(letterOf(server) + " refuses its folder or answers a read", [&] {
-    return testbed_.exitOf(server) || askServer(testbed_, server, {"GET", "none"});
+  run_.await(letterOf(server) + " refuses its folder or answers a read", [&] {
+    return testbed_.exitOf(server) || callServer(testbed_, server, {"GET", "none"});
   });
   testbed_.allowExit(server, false);
   const std::optional<std::string> refusal = testbed_.exitOf(server);
-  if (trial_.isCutShort()) return true;
-  trial_.say(fmt::format("{:10} {} {}", "", letterOf(server),
-                         refusal ? "refuses to run, and is replaced" : "runs in spite of the bit"));
-  if (refusal && removeMember(server, strike.random)) addMember(server, strike.random);
+  if (run_.isAborted()) return true;
+  run_.log(fmt::format("{:10} {} {}", "", letterOf(server),
+                       refusal ? "refuses to run, and is replaced" : "runs in spite of the bit"));
+  if (refusal && removeMember(server, active.random)) addMember(server, active.random);
   return true;
 }
 

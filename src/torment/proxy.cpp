@@ -13,6 +13,7 @@
 #include "runtime/threads.h"
 #include "serve/cluster/ports.h"
 #include "torment/proxy_connection.h"
+#include "torment/system_error.h"
 
 namespace raft::torment {
 namespace {
@@ -20,7 +21,7 @@ namespace {
 // Its thread holds the mutex except while it polls, so a call changes the state directly.
 class PollingProxy final : public Proxy {
  public:
-  explicit PollingProxy(OwnedDescriptor alarm) : alarm_(std::move(alarm)) {
+  explicit PollingProxy(posix::Descriptor wakeup) : wakeup_(std::move(wakeup)) {
     thread_ = runtime::startThread("torment proxy", nullptr, [this] { run(); });
   }
   ~PollingProxy() override {
@@ -28,14 +29,14 @@ class PollingProxy final : public Proxy {
     thread_.join();
   }
 
-  // A socket keeps its port through a time without listening only if it has asked for that very
-  // port. So another one finds it.
+  // After shutdown(), a socket keeps its port only if it was bound to that port explicitly. So
+  // another socket finds a free port first.
   Result<std::uint16_t> add(std::uint64_t member, std::uint16_t realPort) override {
-    const OwnedDescriptor finder = newProxySocket();
-    OwnedDescriptor listener = newProxySocket();
+    const posix::Descriptor finder = newProxySocket();
+    posix::Descriptor listener = newProxySocket();
     const std::uint16_t port = bindTo(finder, 0);
     if (port == 0 || bindTo(listener, port) == 0 || ::listen(listener.get(), SOMAXCONN) != 0) {
-      return systemCannot("open a port of the proxy");
+      return systemError("open a port of the proxy");
     }
     remove(member);
     change([&] { members_[member] = {std::move(listener), serve::loopbackAt(port), realPort}; });
@@ -46,7 +47,7 @@ class PollingProxy final : public Proxy {
     setRunning(member, false);  // a socket that is being polled outlives its descriptor
     change([&] {
       members_.erase(member);
-      passages_.remove_if([&](const Passage& it) { return it.to == member || it.from == member; });
+      links_.remove_if([&](const Link& it) { return it.to == member || it.from == member; });
       std::erase_if(faults_, [&](const auto& it) {
         return it.first.first == member || it.first.second == member;
       });
@@ -89,8 +90,8 @@ class PollingProxy final : public Proxy {
   void healAll() override {
     change([&] {
       faults_.clear();
-      for (Passage& passage : passages_) {
-        for (const Side side : sides) passage.connection.resetWithNextBytes(side, false);
+      for (Link& link : links_) {
+        for (const Side side : sides) link.connection.resetWithNextBytes(side, false);
       }
     });
   }
@@ -106,19 +107,19 @@ class PollingProxy final : public Proxy {
   static constexpr std::array sides = {Side::Dialler, Side::Listener};
 
   struct Port {
-    OwnedDescriptor listener = {};
+    posix::Descriptor listener = {};
     std::string address = {};
     std::uint16_t realPort = 0;
     bool listens = true;
   };
-  struct Passage {
+  struct Link {
     ProxyConnection connection;
     std::uint64_t to = 0;
-    std::optional<std::uint64_t> from = {};  // no fault affects a stranger
+    std::optional<std::uint64_t> from = {};  // unknown until the Hello; no fault applies then
   };
 
   // Returns the port, or 0.
-  static std::uint16_t bindTo(const OwnedDescriptor& socket, std::uint16_t port) {
+  static std::uint16_t bindTo(const posix::Descriptor& socket, std::uint16_t port) {
     const int on = 1;
     sockaddr_in endpoint = loopbackEndpoint(port);
     auto* address = reinterpret_cast<sockaddr*>(&endpoint);
@@ -134,7 +135,7 @@ class PollingProxy final : public Proxy {
   void change(Action action) {
     const std::lock_guard lock(mutex_);
     action();
-    ::eventfd_write(alarm_.get(), 1);
+    ::eventfd_write(wakeup_.get(), 1);
   }
 
   bool areKnown(std::uint64_t from, std::uint64_t to) const {
@@ -142,7 +143,7 @@ class PollingProxy final : public Proxy {
   }
 
   void setReset(std::uint64_t from, std::uint64_t to, bool isWanted) {
-    for (Passage& it : passages_) {
+    for (Link& it : links_) {
       if (it.from == from && it.to == to) it.connection.resetWithNextBytes(Side::Dialler, isWanted);
       if (it.from == to && it.to == from)
         it.connection.resetWithNextBytes(Side::Listener, isWanted);
@@ -163,12 +164,12 @@ class PollingProxy final : public Proxy {
   }
 
   std::vector<pollfd> wanted() const {
-    std::vector<pollfd> sockets = {{alarm_.get(), POLLIN, 0}};
+    std::vector<pollfd> sockets = {{wakeup_.get(), POLLIN, 0}};
     for (const auto& [member, port] : members_) {
       if (port.listens) sockets.push_back({port.listener.get(), POLLIN, 0});
     }
-    for (const Passage& passage : passages_) {
-      for (const Side side : sides) sockets.push_back(passage.connection.wanted(side));
+    for (const Link& link : links_) {
+      for (const Side side : sides) sockets.push_back(link.connection.wanted(side));
     }
     return sockets;
   }
@@ -176,8 +177,8 @@ class PollingProxy final : public Proxy {
   int millisecondsToWait() const {
     const Clock::time_point now = Clock::now();
     Clock::time_point end = now + std::chrono::minutes(1);
-    for (const Passage& passage : passages_) {
-      end = std::clamp(passage.connection.nextDue().value_or(end), now, end);
+    for (const Link& link : links_) {
+      end = std::clamp(link.connection.nextDue().value_or(end), now, end);
     }
     return static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(end - now).count());
   }
@@ -186,58 +187,58 @@ class PollingProxy final : public Proxy {
   void serve(const std::vector<pollfd>& ready) {
     const auto isReady = [&](int number) { return std::ranges::count(ready, number, &pollfd::fd); };
     eventfd_t ignored = 0;
-    if (isReady(alarm_.get())) ::eventfd_read(alarm_.get(), &ignored);
+    if (isReady(wakeup_.get())) ::eventfd_read(wakeup_.get(), &ignored);
     for (const auto& [member, port] : members_) {
       if (!isReady(port.listener.get())) continue;
-      OwnedDescriptor socket(
+      posix::Descriptor socket(
           ::accept4(port.listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-      if (socket) passages_.push_back({{std::move(socket), port.realPort, counts_}, member});
+      if (socket) links_.push_back({{std::move(socket), port.realPort, counts_}, member});
     }
-    for (Passage& passage : passages_) {
-      applyFaults(passage);
+    for (Link& link : links_) {
+      applyFaults(link);
       for (const Side side : sides) {
-        if (isReady(passage.connection.wanted(side).fd)) passage.connection.receive(side);
+        if (isReady(link.connection.wanted(side).fd)) link.connection.receive(side);
       }
-      if (!passage.from) identify(passage);
-      passage.connection.deliver();
+      if (!link.from) identify(link);
+      link.connection.deliver();
     }
-    passages_.remove_if([](const Passage& passage) { return passage.connection.isOver(); });
+    links_.remove_if([](const Link& link) { return link.connection.isOver(); });
   }
 
-  void identify(Passage& passage) const {
+  void identify(Link& link) const {
     for (const auto& [member, port] : members_) {
-      if (port.address == passage.connection.diallerAddress()) passage.from = member;
+      if (port.address == link.connection.diallerAddress()) link.from = member;
     }
-    applyFaults(passage);
+    applyFaults(link);
   }
 
-  void applyFaults(Passage& passage) const {
-    if (!passage.from) return;
+  void applyFaults(Link& link) const {
+    if (!link.from) return;
     const auto faultsOf = [&](std::uint64_t from, std::uint64_t to) {
       const auto found = faults_.find({from, to});
       return found == faults_.end() ? ProxyConnection::Faults() : found->second;
     };
-    const std::uint64_t from = *passage.from;
-    passage.connection.setFaults(Side::Dialler, faultsOf(from, passage.to));
-    passage.connection.setFaults(Side::Listener, faultsOf(passage.to, from));
+    const std::uint64_t from = *link.from;
+    link.connection.setFaults(Side::Dialler, faultsOf(from, link.to));
+    link.connection.setFaults(Side::Listener, faultsOf(link.to, from));
   }
 
-  const OwnedDescriptor alarm_;  // ends the poll after a change
+  const posix::Descriptor wakeup_;  // ends the poll after a change
   std::mutex mutex_;
   bool isStopped_ = false;
   Counts counts_;
   std::map<std::uint64_t, Port> members_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, ProxyConnection::Faults> faults_;
-  std::list<Passage> passages_;
+  std::list<Link> links_;
   std::thread thread_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<Proxy>> Proxy::start() {
-  OwnedDescriptor alarm(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-  if (!alarm) return systemCannot("start the proxy");
-  return std::make_unique<PollingProxy>(std::move(alarm));
+  posix::Descriptor wakeup(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+  if (!wakeup) return systemError("start the proxy");
+  return std::make_unique<PollingProxy>(std::move(wakeup));
 }
 
 }  // namespace raft::torment

@@ -8,7 +8,7 @@
 
 namespace raft::torment {
 
-// A TCP proxy on loopback, on a thread of its own, which takes no signals. It knows a member by any
+// A TCP proxy on loopback, on a thread of its own, which blocks signals. It knows a member by any
 // number that the caller gives it. It learns who dials from the address in the first frame, so the
 // members must not use TLS. It holds about 1 MiB at most for each direction of a connection.
 //

@@ -1,6 +1,7 @@
 #include "torment/proxy_connection.h"
 
 #include <algorithm>
+#include <cerrno>
 
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -13,14 +14,14 @@ namespace raft::torment {
 namespace {
 
 // Beyond this, the proxy reads no more, and the sender's own buffers fill.
-constexpr std::size_t mostMemoryInFlight = std::size_t{1} << 20;
-constexpr std::size_t mostChunkBytes = std::size_t{64} << 10;
-constexpr std::uint64_t mostGreetingBytes = std::uint64_t{128} << 10;
+constexpr std::size_t maxBytesInFlight = std::size_t{1} << 20;
+constexpr std::size_t maxChunkBytes = std::size_t{64} << 10;
+constexpr std::uint64_t maxHelloBytes = std::uint64_t{128} << 10;
 
 }  // namespace
 
-OwnedDescriptor newProxySocket() {
-  OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+posix::Descriptor newProxySocket() {
+  posix::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   const int on = 1;
   // An accepted socket inherits it.
   if (socket) ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -35,7 +36,7 @@ sockaddr_in loopbackEndpoint(std::uint16_t port) {
   return endpoint;
 }
 
-ProxyConnection::ProxyConnection(OwnedDescriptor accepted, std::uint16_t realPort,
+ProxyConnection::ProxyConnection(posix::Descriptor accepted, std::uint16_t realPort,
                                  Proxy::Counts& counts)
     : realPort_(realPort), counts_(counts) {
   ends_[Dialler].socket = std::move(accepted);
@@ -43,7 +44,7 @@ ProxyConnection::ProxyConnection(OwnedDescriptor accepted, std::uint16_t realPor
 
 pollfd ProxyConnection::wanted(Side side) const {
   const End& end = ends_[side];
-  const bool reads = end.memory < mostMemoryInFlight;
+  const bool reads = end.memory < maxBytesInFlight;
   const bool writes = ends_[otherThan(side)].isBlocked;
   // poll() reports a closed socket whatever it is asked for.
   return {.fd = end.hasEnded || !(reads || writes) ? -1 : end.socket.get(),
@@ -63,31 +64,31 @@ std::optional<ProxyConnection::Clock::time_point> ProxyConnection::nextDue() con
 
 void ProxyConnection::receive(Side from) {
   End& end = ends_[from];
-  if (end.hasEnded || end.memory >= mostMemoryInFlight) return;
-  std::array<char, mostChunkBytes> buffer;
+  if (end.hasEnded || end.memory >= maxBytesInFlight) return;
+  std::array<char, maxChunkBytes> buffer;
   const ssize_t count = ::recv(end.socket.get(), buffer.data(), buffer.size(), 0);
   if (count < 0 && errno == EAGAIN) return;
-  if (count <= 0) return noteEnd(from, count < 0);
+  if (count <= 0) return handleEnd(from, count < 0);
   if (ends_[otherThan(from)].hasEnded) return;
   const std::string_view bytes(buffer.data(), count);
-  if (!diallerAddress_) readGreeting(bytes);
+  if (!diallerAddress_) readHello(bytes);
   end.inFlight.push_back({Clock::now(), std::string(bytes)});
   end.memory += sizeof(Chunk) + bytes.size();
 }
 
-void ProxyConnection::readGreeting(std::string_view bytes) {
-  std::string_view all = greeting_.append(bytes);
-  const auto frame = node::takeFrame(all, mostGreetingBytes);
+void ProxyConnection::readHello(std::string_view bytes) {
+  std::string_view all = helloBytes_.append(bytes);
+  const auto frame = node::takeFrame(all, maxHelloBytes);
   const std::optional<std::string_view> body = frame.value_or(std::string_view());
   if (!body) return;
   const std::optional<node::Packet> packet = wire::valueOf<node::Packet>(*body);
   const node::Hello* hello = packet ? std::get_if<node::Hello>(&*packet) : nullptr;
   diallerAddress_ = hello ? hello->from.address : "";
-  greeting_ = {};
+  helloBytes_ = {};
 }
 
 // The end travels like bytes: a cut holds it back.
-void ProxyConnection::noteEnd(Side side, bool isBroken) {
+void ProxyConnection::handleEnd(Side side, bool isBroken) {
   End& end = ends_[side];
   End& other = ends_[otherThan(side)];
   end.hasEnded = true;
@@ -133,7 +134,7 @@ void ProxyConnection::deliverFrom(Side from, Clock::time_point now) {
   while (!end.inFlight.empty() && !end.faults.isCut) {
     Chunk& chunk = end.inFlight.front();
     if (chunk.arrival + end.faults.delay > now) return;
-    if (!other.socket && !dial()) return noteEnd(Listener, true);
+    if (!other.socket && !dial()) return handleEnd(Listener, true);
     if (chunk.bytes.empty()) {
       if (end.isBroken) return abort();
       if (other.socket) ::shutdown(other.socket.get(), SHUT_WR);
@@ -149,9 +150,9 @@ void ProxyConnection::deliverFrom(Side from, Clock::time_point now) {
   }
 }
 
-// Until the connection stands, its socket takes no bytes. A refusal shows as its end.
+// Until it is connected, the socket takes no bytes. A refused connection shows as its end.
 bool ProxyConnection::dial() {
-  OwnedDescriptor& socket = ends_[Listener].socket = newProxySocket();
+  posix::Descriptor& socket = ends_[Listener].socket = newProxySocket();
   const sockaddr_in to = loopbackEndpoint(realPort_);
   if (!socket) return false;
   return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ||
@@ -162,7 +163,7 @@ bool ProxyConnection::dial() {
 std::size_t ProxyConnection::send(Side from, std::string_view bytes) {
   const Side to = otherThan(from);
   const ssize_t count = ::send(ends_[to].socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-  if (count < 0 && errno != EAGAIN) noteEnd(to, true);
+  if (count < 0 && errno != EAGAIN) handleEnd(to, true);
   if (count <= 0) return 0;
   if (!std::exchange(hasReached_, true)) ++counts_.connections;
   counts_.passedBytes += count;
@@ -185,7 +186,7 @@ void ProxyConnection::resetInFlight(Side from) {
   abort();
 }
 
-// A socket that may not linger sends a reset when it is closed.
+// With a linger time of 0, close() sends a reset.
 void ProxyConnection::abort() {
   const linger never = {.l_onoff = 1, .l_linger = 0};
   for (const End& end : ends_) {

@@ -10,16 +10,16 @@
 #include <netinet/in.h>
 #include <poll.h>
 
-#include "torment/owned_descriptor.h"
+#include "posix/descriptor.h"
 #include "torment/proxy.h"
 
 namespace raft::torment {
 
-// A TCP socket that never waits, and an address for it.
-OwnedDescriptor newProxySocket();
+// A non-blocking TCP socket, and an address for it.
+posix::Descriptor newProxySocket();
 sockaddr_in loopbackEndpoint(std::uint16_t port);
 
-// It never waits. Members do not close half of a connection, so one that has ended reads no more.
+// It never blocks. Members do not close half of a connection, so one that has ended reads no more.
 class ProxyConnection {
  public:
   using Clock = std::chrono::steady_clock;
@@ -32,7 +32,7 @@ class ProxyConnection {
   };
 
   // It dials `realPort` when the first bytes may pass.
-  ProxyConnection(OwnedDescriptor accepted, std::uint16_t realPort, Proxy::Counts& counts);
+  ProxyConnection(posix::Descriptor accepted, std::uint16_t realPort, Proxy::Counts& counts);
 
   // The dialler's own address. Nothing until its first frame is whole; empty if that is no Hello.
   const std::optional<std::string>& diallerAddress() const { return diallerAddress_; }
@@ -56,7 +56,7 @@ class ProxyConnection {
   };
   // A side, with what it has sent.
   struct End {
-    OwnedDescriptor socket = {};
+    posix::Descriptor socket = {};
     std::deque<Chunk> inFlight = {};
     std::size_t memory = 0;  // of `inFlight`
     Faults faults = {};
@@ -67,8 +67,8 @@ class ProxyConnection {
   };
 
   static Side otherThan(Side side) { return side == Dialler ? Listener : Dialler; }
-  void readGreeting(std::string_view bytes);
-  void noteEnd(Side side, bool isBroken);
+  void readHello(std::string_view bytes);
+  void handleEnd(Side side, bool isBroken);
   void countAffected(End& end, Clock::time_point now);
   void deliverFrom(Side from, Clock::time_point now);
   bool dial();
@@ -79,7 +79,7 @@ class ProxyConnection {
   std::array<End, 2> ends_;
   const std::uint16_t realPort_;
   Proxy::Counts& counts_;
-  std::string greeting_;
+  std::string helloBytes_;
   std::optional<std::string> diallerAddress_;
   bool hasReached_ = false;
   bool isOver_ = false;

@@ -17,7 +17,7 @@ using runtime::eventually;
 using runtime::TestSocket;
 
 struct Socket {
-  OwnedDescriptor descriptor = {};
+  posix::Descriptor descriptor = {};
   int error = 0;  // that ended it
 
   bool isReadable(std::chrono::milliseconds within = {}) const {
@@ -62,7 +62,7 @@ class TormentProxy : public testing::Test {
     return out;
   }
   Socket dial(int to) const {
-    Socket socket = {OwnedDescriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0))};
+    Socket socket = {posix::Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0))};
     const sockaddr_in endpoint = loopbackEndpoint(ports[to]);
     const auto* address = reinterpret_cast<const sockaddr*>(&endpoint);
     const int number = socket.descriptor.get();
@@ -72,7 +72,7 @@ class TormentProxy : public testing::Test {
   Socket accept(int member, std::chrono::milliseconds within = runtime::patience) const {
     pollfd wanted = {listeners[member].descriptor(), POLLIN, 0};
     if (::poll(&wanted, 1, static_cast<int>(within.count())) != 1) return {};
-    return {OwnedDescriptor(::accept4(wanted.fd, nullptr, nullptr, SOCK_CLOEXEC))};
+    return {posix::Descriptor(::accept4(wanted.fd, nullptr, nullptr, SOCK_CLOEXEC))};
   }
   std::pair<Socket, Socket> connect(int from, int to) const {
     Socket dialler = dial(to);
@@ -144,7 +144,7 @@ TEST_F(TormentProxy, ACutHoldsBoundedMemoryAndTheStreamStaysWhole) {
     EXPECT_EQ(::send(socket, stream.data(), stream.size(), MSG_NOSIGNAL), std::ssize(stream));
   });
   EXPECT_TRUE(eventually([&] { return proxy->counts().heldBytes > 900'000; }));
-  for (int turn = 0; turn < 50; ++turn) {  // in each, the proxy could read more
+  for (int lease = 0; lease < 50; ++lease) {  // in each, the proxy could read more
     two.send("x");
     EXPECT_EQ(one.read(1), "x");
   }

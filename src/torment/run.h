@@ -26,7 +26,7 @@ struct RunRecord {
 };
 
 // Prints the faults and the progress. Afterwards no process or mount is left, and the folder has
-// the histories, the logs and the members' folders. An error means that the run could not begin.
+// the histories, the logs and the members' folders. An error means that the run could not start.
 Result<RunRecord> runPlan(const RunPlan& plan);
 
 }  // namespace raft::torment

@@ -96,7 +96,7 @@ Fault Schedule::next() {
   round_.pop_back();
   return {.kind = variant.kind,
           .victims = variant.victims,
-          .calm = random_.between(500ms, 4s),
+          .pauseBefore = random_.between(500ms, 4s),
           .length = random_.between(variant.shortest, variant.longest),
           .seed = random_.next()};
 }

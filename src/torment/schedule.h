@@ -1,4 +1,4 @@
-// The faults that a seed draws. Nothing here has an effect: nemesis.h carries them out.
+// The faults that a seed draws. Nothing here has an effect: nemesis.h injects them.
 #pragma once
 #include <cstdint>
 #include <set>
@@ -37,13 +37,13 @@ Result<FaultKinds> parseFaultKinds(const std::string& list);
 // member away for good is in one lane, so the cluster never lacks more than one.
 enum class FaultLane : std::uint8_t { Processes, Network, Membership, Machines };
 
-// Who that is depends on the moment. Several: at least one, and not all.
+// Whom a fault hits; the nemesis picks the members when it begins. Several: at least one, and not all.
 enum class Victims : std::uint8_t { Leader, One, Several, All };
 
 struct Fault {
   FaultKind kind = FaultKind::Kill;
   Victims victims = Victims::One;
-  Duration calm = {};  // before it
+  Duration pauseBefore = {};
   Duration length = {};
   std::uint64_t seed = 0;  // for its further choices
   bool operator==(const Fault&) const = default;

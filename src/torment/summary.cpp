@@ -1,9 +1,9 @@
 #include "torment/summary.h"
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
 #include "text/text.h"
 
 namespace raft::torment {
@@ -50,7 +50,7 @@ const char* verdictOf(const Conclusion& conclusion) {
 Conclusion conclusionOf(const Summary& summary) {
   if (summary.failure) return {serve::exitFailure, "✗ Failed. " + *summary.failure};
   if (summary.isInterrupted) return {serve::exitInterrupted, "Interrupted, without a verdict."};
-  if (summary.doubt) return inconclusive(*summary.doubt);
+  if (summary.inconclusiveReason) return inconclusive(*summary.inconclusiveReason);
   if (kindsWithoutEffect(summary) == summary.kinds) {
     return inconclusive("No fault took effect. Give a longer --time.");
   }
@@ -90,14 +90,14 @@ std::vector<std::string> notesOf(const Summary& summary) {
   return notes;
 }
 
-nlohmann::ordered_json jsonOf(const Summary& summary) {
-  auto faults = nlohmann::ordered_json::array();
+serve::Json jsonOf(const Summary& summary) {
+  auto faults = serve::Json::array();
   for (const FaultKind kind : summary.kinds) {
     const Nemesis::Count count = countOf(kind, summary);
     faults.push_back(
         {{"kind", nameOf(kind)}, {"drawn", count.tried}, {"tookEffect", count.effective}});
   }
-  auto operations = nlohmann::ordered_json::array();
+  auto operations = serve::Json::array();
   for (const Outcomes& each : summary.operations) {
     operations.push_back({{"kind", each.kind},
                           {"done", each.done},

@@ -7,8 +7,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "torment/client_stats.h"
 #include "torment/nemesis.h"
-#include "torment/tally.h"
 
 namespace raft::torment {
 
@@ -27,7 +27,7 @@ struct Summary {
   std::size_t members = 0;
   std::size_t keys = 0;
   std::optional<std::string> failure = {};
-  std::optional<std::string> doubt = {};
+  std::optional<std::string> inconclusiveReason = {};
   bool isInterrupted = false;
 };
 

@@ -16,11 +16,12 @@
 #include <unistd.h>
 
 #include "node/words.h"
+#include "posix/descriptor.h"
 #include "serve/cluster/member_process.h"
 #include "serve/cluster/ports.h"
 #include "text/text.h"
 #include "torment/history.h"
-#include "torment/owned_descriptor.h"
+#include "torment/system_error.h"
 
 namespace raft::torment {
 
@@ -45,11 +46,11 @@ class ReservedPort {
   std::uint16_t number() const { return number_; }  // 0: there is none
 
  private:
-  OwnedDescriptor socket_ = OwnedDescriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  posix::Descriptor socket_ = posix::Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   std::uint16_t number_ = 0;
 };
 
-constexpr std::uint64_t bytesOfAnImage = std::uint64_t{64} << 20;
+constexpr std::uint64_t diskImageBytes = std::uint64_t{64} << 20;
 
 namespace {
 
@@ -57,9 +58,9 @@ namespace {
 Result<> removeDurably(const std::filesystem::path& folder) {
   std::error_code error;
   if (std::filesystem::remove_all(folder, error) == 0) return {};
-  if (error) return systemCannot("remove " + folder.string(), error.value());
-  const OwnedDescriptor parent(::open(folder.parent_path().c_str(), O_RDONLY | O_CLOEXEC));
-  if (!parent || ::fsync(parent.get()) != 0) return systemCannot("remove " + folder.string());
+  if (error) return systemError("remove " + folder.string(), error.value());
+  const posix::Descriptor parent(::open(folder.parent_path().c_str(), O_RDONLY | O_CLOEXEC));
+  if (!parent || ::fsync(parent.get()) != 0) return systemError("remove " + folder.string());
   return {};
 }
 
@@ -75,7 +76,7 @@ struct Testbed::Slot {
   std::filesystem::path data = {};
   // The mutex guards the rest.
   std::ofstream log = {};
-  Seen seen = {};
+  LogCounts logCounts = {};
   bool hasMember = false;
   std::vector<std::string> flags = {};
   int holds = 0;
@@ -84,7 +85,7 @@ struct Testbed::Slot {
   std::unique_ptr<serve::MemberProcess> process = {};
   bool isKilled = false;
   bool isListening = false;
-  std::string lastWords = {};
+  std::string lastLine = {};
 };
 
 std::string letterOf(std::size_t server) { return {static_cast<char>('A' + server)}; }
@@ -96,15 +97,15 @@ std::string lettersOf(const Servers& servers) {
   return text::andList(letters);
 }
 
-Testbed::Testbed(const Plan& plan, Trial& trial, std::unique_ptr<Proxy> proxy)
-    : plan_(plan), trial_(trial), proxy_(std::move(proxy)) {}
+Testbed::Testbed(const Plan& plan, RunState& run, std::unique_ptr<Proxy> proxy)
+    : plan_(plan), run_(run), proxy_(std::move(proxy)) {}
 
 Testbed::~Testbed() = default;
 
-Result<std::unique_ptr<Testbed>> Testbed::make(const Plan& plan, Trial& trial) {
+Result<std::unique_ptr<Testbed>> Testbed::make(const Plan& plan, RunState& run) {
   Result<std::unique_ptr<Proxy>> proxy = Proxy::start();
   if (!proxy) return std::unexpected(proxy.error());
-  auto testbed = std::make_unique<Testbed>(plan, trial, std::move(*proxy));
+  auto testbed = std::make_unique<Testbed>(plan, run, std::move(*proxy));
   std::string founders;
   for (std::size_t i = 0; i <= plan.founders; ++i) {
     if (Result<> added = testbed->addSlot(); !added) return std::unexpected(added.error());
@@ -128,7 +129,7 @@ Result<> Testbed::addSlot() {
   slot.data = path;
   slot.log.open(path + ".log");
   if (plan_.hasImages) {
-    auto disk = DiskImage::make(path + ".disk", bytesOfAnImage);
+    auto disk = DiskImage::make(path + ".disk", diskImageBytes);
     if (!disk) return std::unexpected(disk.error());
     slot.disk = std::move(*disk);
     slot.data = slot.disk->data();
@@ -141,7 +142,7 @@ Result<> Testbed::addSlot() {
   return {};
 }
 
-void Testbed::tend() {
+void Testbed::supervise() {
   std::vector<pollfd> logs;
   {
     // A new process holds this one's open files for a moment, which would keep an image mounted.
@@ -150,12 +151,12 @@ void Testbed::tend() {
     for (const auto& slot : slots_) {
       if (slot->process) readLog(*slot);
       const bool isWanted = slot->hasMember && slot->holds == 0 && !slot->exit && !isClosed_;
-      if (!slot->process && isWanted && disks && !trial_.isCutShort()) start(*slot);
+      if (!slot->process && isWanted && disks && !run_.isAborted()) start(*slot);
       if (slot->process) logs.push_back({slot->process->descriptor(), POLLIN, 0});
     }
   }
-  constexpr int millisecondsBetweenLooks = 20;
-  ::poll(logs.data(), logs.size(), millisecondsBetweenLooks);
+  constexpr int pollMilliseconds = 20;
+  ::poll(logs.data(), logs.size(), pollMilliseconds);
 }
 
 void Testbed::start(Slot& slot) {
@@ -168,49 +169,49 @@ void Testbed::start(Slot& slot) {
   flags.insert(flags.end(), slot.flags.begin(), slot.flags.end());
   auto process = serve::MemberProcess::start(
       flags, slot.clock ? slot.clock->environment() : std::vector<std::string>());
-  if (!process) return trial_.giveUp(process.error().message);
+  if (!process) return run_.markInconclusive(process.error().message);
   slot.process = std::move(*process);
   slot.isKilled = false;
-  slot.lastWords.clear();
-  slot.log << secondsOf(trial_.now()) << "  --- process " << slot.process->pid() << " starts\n";
+  slot.lastLine.clear();
+  slot.log << secondsOf(run_.now()) << "  --- process " << slot.process->pid() << " starts\n";
   proxy_->setRunning(slot.server, true);
 }
 
 // The lines get the time of the run, because the member's own clock may jump.
 void Testbed::readLog(Slot& slot) {
   for (const serve::LogLine& line : slot.process->update()) {
-    const std::string& sentence = slot.lastWords = line.sentence;
-    slot.log << secondsOf(trial_.now()) << "  " << sentence << '\n';
+    const std::string& sentence = slot.lastLine = line.sentence;
+    slot.log << secondsOf(run_.now()) << "  " << sentence << '\n';
     slot.isListening |= sentence.starts_with(serve::listeningSentence);
-    slot.seen.writeFailures += sentence.contains("No space left") ? 1 : 0;
-    slot.seen.snapshots += sentence.starts_with("Saved a snapshot") ? 1 : 0;
+    slot.logCounts.writeFailures += sentence.contains("No space left") ? 1 : 0;
+    slot.logCounts.snapshots += sentence.starts_with("Saved a snapshot") ? 1 : 0;
     if (sentence.contains(node::stateDiffers)) {
-      trial_.fail(fmt::format("{} reports: {}", letterOf(slot.server), sentence));
+      run_.fail(fmt::format("{} reports: {}", letterOf(slot.server), sentence));
     }
   }
-  if (slot.process->state() == serve::MemberProcess::State::Ended) noteEnd(slot);
+  if (slot.process->state() == serve::MemberProcess::State::Ended) handleEnd(slot);
   slot.log.flush();
 }
 
-void Testbed::noteEnd(Slot& slot) {
+void Testbed::handleEnd(Slot& slot) {
   const int signal = slot.process->endSignal();
   const std::string how = signal != 0 ? fmt::format("by signal {}", signal)
                                       : fmt::format("with exit code {}", slot.process->exitCode());
-  slot.log << secondsOf(trial_.now()) << "  --- it ends " << how << '\n';
+  slot.log << secondsOf(run_.now()) << "  --- it ends " << how << '\n';
   slot.process.reset();
   slot.isListening = false;
   proxy_->setRunning(slot.server, false);
   if (signal == SIGKILL && slot.isKilled) return;
-  slot.exit = slot.lastWords;
+  slot.exit = slot.lastLine;
   if (signal == 0 && slot.mayExit) return;
   const std::string what = fmt::format("{} ended unasked, {}. Its last line: {}",
-                                       letterOf(slot.server), how, slot.lastWords);
+                                       letterOf(slot.server), how, slot.lastLine);
   if (signal == SIGKILL) {
-    trial_.giveUp(what + " Another program killed it, or the machine is out of memory.");
-  } else if (!slot.disk && slot.lastWords.contains("No space left")) {
-    trial_.giveUp(what);
+    run_.markInconclusive(what + " Another program killed it, or the machine is out of memory.");
+  } else if (!slot.disk && slot.lastLine.contains("No space left")) {
+    run_.markInconclusive(what);
   } else {
-    trial_.fail(what);
+    run_.fail(what);
   }
 }
 
@@ -256,18 +257,18 @@ std::filesystem::path Testbed::data(std::size_t server) const { return slots_[se
 DiskImage& Testbed::disk(std::size_t server) const { return *slots_[server]->disk; }
 const WallClock& Testbed::clock(std::size_t server) const { return *slots_[server]->clock; }
 
-Testbed::Seen Testbed::seen(std::size_t server) const {
+Testbed::LogCounts Testbed::logCounts(std::size_t server) const {
   const std::lock_guard lock(mutex_);
-  return slots_[server]->seen;
+  return slots_[server]->logCounts;
 }
 
 void Testbed::install(std::size_t server, std::vector<std::string> flags) {
   const std::scoped_lock lock(disksMutex_, mutex_);
   Slot& slot = *slots_[server];
   if (Result<> removed = removeDurably(slot.data); !removed) {
-    return trial_.giveUp(removed.error().message);
+    return run_.markInconclusive(removed.error().message);
   }
-  slot.log << secondsOf(trial_.now()) << "  --- a new member, with " << flags.at(0) << '\n';
+  slot.log << secondsOf(run_.now()) << "  --- a new member, with " << flags.at(0) << '\n';
   slot.flags = std::move(flags);
   slot.hasMember = true;
   slot.mayExit = false;

@@ -11,7 +11,7 @@
 #include "node/result.h"
 #include "torment/disk_image.h"
 #include "torment/proxy.h"
-#include "torment/trial.h"
+#include "torment/run_state.h"
 #include "torment/wall_clock.h"
 
 namespace raft::torment {
@@ -21,8 +21,8 @@ using Servers = std::vector<std::size_t>;
 std::string letterOf(std::size_t server);
 std::string lettersOf(const Servers& servers);  // "A and C"
 
-// It keeps each member running unless a fault holds it down, and fails the trial if one ends
-// unasked or reports a different state. Any thread may call it, but for tend() and close().
+// It keeps each member running unless a fault holds it down, and fails the run if one exits
+// unexpectedly or reports a diverged state. Any thread may call it, except supervise() and close().
 class Testbed {
  public:
   struct Plan {
@@ -31,19 +31,19 @@ class Testbed {
     bool hasImages = false;
     bool hasClocks = false;
   };
-  // What the logs of a server have shown.
-  struct Seen {
+  // Events in a server's logs.
+  struct LogCounts {
     std::uint64_t writeFailures = 0;
     std::uint64_t snapshots = 0;
   };
 
-  static Result<std::unique_ptr<Testbed>> make(const Plan& plan, Trial& trial);
-  Testbed(const Plan& plan, Trial& trial, std::unique_ptr<Proxy> proxy);
+  static Result<std::unique_ptr<Testbed>> make(const Plan& plan, RunState& run);
+  Testbed(const Plan& plan, RunState& run, std::unique_ptr<Proxy> proxy);
   ~Testbed();
 
-  // Copies logs, and starts processes. It waits a moment for news. The thread that made the testbed
-  // must call it again and again, because a process ends with the thread that started it.
-  void tend();
+  // Copies logs, and starts processes. It blocks briefly. The thread that made the testbed
+  // must call it in a loop, because a process ends with the thread that started it.
+  void supervise();
   // Kills all members, and starts none again.
   void close();
   // After close(): leaves each member's files in the folder, also those from an image.
@@ -54,7 +54,7 @@ class Testbed {
   std::string clientAddress(std::size_t server) const;
   std::string peerAddress(std::size_t server) const;
   std::filesystem::path data(std::size_t server) const;
-  Seen seen(std::size_t server) const;
+  LogCounts logCounts(std::size_t server) const;
   Proxy& proxy() const { return *proxy_; }
   const WallClock& clock(std::size_t server) const;  // requires hasClocks
   DiskImage& disk(std::size_t server) const;         // requires hasImages, and lockDisks()
@@ -75,9 +75,9 @@ class Testbed {
   void awaitEnd(const Servers& servers) const;  // of killed processes; requires hold()
   bool isListening(std::size_t server) const;
 
-  // Whether the member has a reason to exit. If it does so, it stays down.
+  // Sets whether an exit of the member is expected. After one, it stays down.
   void allowExit(std::size_t server, bool isAllowed);
-  // Its last words, after such an exit.
+  // The last line of its log, after such an exit.
   std::optional<std::string> exitOf(std::size_t server) const;
 
  private:
@@ -86,12 +86,12 @@ class Testbed {
   Result<> addSlot();
   void start(Slot& slot);
   void readLog(Slot& slot);
-  void noteEnd(Slot& slot);
+  void handleEnd(Slot& slot);
 
   const Plan plan_;
-  Trial& trial_;
+  RunState& run_;
   const std::unique_ptr<Proxy> proxy_;
-  std::mutex disksMutex_ = {};  // before mutex_
+  std::mutex disksMutex_ = {};  // lock it before mutex_
   mutable std::mutex mutex_ = {};
   std::vector<std::unique_ptr<Slot>> slots_;
   bool isClosed_ = false;

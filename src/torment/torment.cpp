@@ -9,10 +9,10 @@
 #include <system_error>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 #include <unistd.h>
 
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
 #include "text/text.h"
 #include "torment/run.h"
 
@@ -96,7 +96,7 @@ Result<std::filesystem::path> makeRunFolder(const TormentFlags& flags) {
 }
 
 // Takes out the kinds that this machine does not allow, and returns a sentence for each reason.
-std::vector<std::string> leaveOutImpossible(RunPlan& plan) {
+std::vector<std::string> dropUnavailableFaults(RunPlan& plan) {
   std::vector<std::string> sentences;
   const auto require = [&](FaultKinds kinds, const std::function<Result<>()>& check) {
     std::erase_if(kinds, [&](FaultKind kind) { return !plan.kinds.contains(kind); });
@@ -115,7 +115,7 @@ std::vector<std::string> leaveOutImpossible(RunPlan& plan) {
 Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::path& folder) {
   RunPlan plan = {folder, flags.seed, flags.servers, flags.time, flags.faults, !flags.html.empty()};
   if (flags.json) plan.story = stderr;
-  const std::vector<std::string> leftOut = leaveOutImpossible(plan);
+  const std::vector<std::string> leftOut = dropUnavailableFaults(plan);
   if (plan.kinds.empty()) return notDone("--faults: none is possible here. " + leftOut.front());
   printLine(plan.story,
             commandOf(flags) + "\nIt works in " + text::printable(folder.string()) + ".");
@@ -129,8 +129,8 @@ Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::
 bool writePage(const std::string& path, const std::string& page) {
   std::ofstream file(path, page.empty() ? std::ios::app : std::ios::trunc);
   if (file << page << std::flush) return true;
-  serve::complain(fmt::format("--html: cannot write {}: {}.", text::quoted(path),
-                              std::generic_category().message(errno)));
+  serve::printError(fmt::format("--html: cannot write {}: {}.", text::quoted(path),
+                                std::generic_category().message(errno)));
   return false;
 }
 
@@ -146,33 +146,32 @@ bool drawRun(const TormentFlags& flags, RunRecord& record, const Conclusion& con
 
 // `kept` is the folder of the run; empty if it is removed.
 void printResult(const RunRecord& record, const std::string& kept) {
-  const auto say = [](const std::string& line) { printLine(stdout, line); };
-  say("\n" + tablesOf(record.summary));
-  for (const std::string& note : notesOf(record.summary)) say(note);
-  say("\n" + text::printable(conclusionOf(record.summary).text));
-  if (!kept.empty()) say("The histories, logs and folders stay in " + kept + ".");
-  if (!record.commandToCheck.empty()) say("To see it again: " + record.commandToCheck);
+  const auto log = [](const std::string& line) { printLine(stdout, line); };
+  log("\n" + tablesOf(record.summary));
+  for (const std::string& note : notesOf(record.summary)) log(note);
+  log("\n" + text::printable(conclusionOf(record.summary).text));
+  if (!kept.empty()) log("The histories, logs and folders stay in " + kept + ".");
+  if (!record.commandToCheck.empty()) log("To see it again: " + record.commandToCheck);
 }
 
 void printResultAsJson(const TormentFlags& flags, const RunRecord& record,
                        const std::string& kept) {
-  using nlohmann::ordered_json;
   const auto orNull = [](const std::string& text) {
-    return text.empty() ? ordered_json() : ordered_json(text);
+    return text.empty() ? serve::Json() : serve::Json(text);
   };
-  ordered_json result = jsonOf(record.summary);
+  serve::Json result = jsonOf(record.summary);
   result["seed"] = flags.seed;
   result["repeat"] = commandOf(flags);
   result["folder"] = orNull(kept);
   result["check"] = orNull(record.commandToCheck);
-  printLine(stdout, result.dump(-1, ' ', true, ordered_json::error_handler_t::replace));
+  printLine(stdout, serve::toAsciiJson(result));
 }
 
 int runTorment(const TormentFlags& flags) {
   serve::catchStopSignals();
   dropMemberSettings();
   const Result<std::filesystem::path> folder = makeRunFolder(flags);
-  if (!folder) return serve::refuseToRun(folder.error().message);
+  if (!folder) return serve::reportBadInput(folder.error().message);
   std::error_code ignored;
   if (!flags.html.empty() && !writePage(flags.html, {})) {  // better now than in an hour
     std::filesystem::remove(*folder, ignored);
@@ -184,7 +183,7 @@ int runTorment(const TormentFlags& flags) {
   const bool keeps =
       conclusion.exitCode == serve::exitFailure || conclusion.exitCode == exitInconclusive;
   if (!keeps) std::filesystem::remove_all(*folder, ignored);
-  if (!record) return serve::refuseToRun(record.error().message);
+  if (!record) return serve::reportBadInput(record.error().message);
 
   const std::string kept = keeps ? folder->string() : "";
   if (flags.json) {

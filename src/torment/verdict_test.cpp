@@ -33,18 +33,18 @@ struct Story {
   Story& readsBoth(const Value& x, const Value& y) {
     return does(Function::Transact, {{false, "x"}, {false, "y"}}, Outcome::Ok, {x, y});
   }
-  Story& isShortened() {
-    history.shorten();
+  Story& isCompacted() {
+    history.compact();
     return *this;
   }
-  bool holds() const { return history.judge({}).verdict == Verdict::Linearizable; }
+  bool holds() const { return history.check({}).verdict == Verdict::Linearizable; }
 };
 
 TEST(TormentHistory, AStaleReadFailsWithAReason) {
-  const Finding finding = Story().writes("a").writes("b").reads("a").history.judge({});
-  EXPECT_EQ(finding.verdict, Verdict::NotLinearizable);
-  EXPECT_THAT(finding.why, HasSubstr("No order has room for A1's read \"a\""));
-  EXPECT_THAT(finding.why, HasSubstr("had replaced it"));
+  const CheckResult result = Story().writes("a").writes("b").reads("a").history.check({});
+  EXPECT_EQ(result.verdict, Verdict::NotLinearizable);
+  EXPECT_THAT(result.why, HasSubstr("No order has room for A1's read \"a\""));
+  EXPECT_THAT(result.why, HasSubstr("had replaced it"));
 }
 
 TEST(TormentHistory, AnUnknownWriteMayHappenLateButOneThatIsNotDoneNever) {
@@ -81,12 +81,12 @@ TEST(TormentHistory, AnExpiredKeyMustNotReturn) {
   story.writes({}, Outcome::Unknown).writes("a").reads("a").reads({});
   EXPECT_TRUE(story.holds());
   EXPECT_FALSE(Story(story).reads("a").holds());
-  EXPECT_FALSE(story.isShortened().reads("a").holds());
+  EXPECT_FALSE(story.isCompacted().reads("a").holds());
 }
 
 TEST(TormentHistory, AShortenedHistoryShowsALossAndAllowsALateWrite) {
   Story story;
-  story.writes("late", Outcome::Unknown).writes("a").writes("b").reads("b").isShortened();
+  story.writes("late", Outcome::Unknown).writes("a").writes("b").reads("b").isCompacted();
   EXPECT_EQ(story.history.size(), 2U);
   EXPECT_EQ(story.history.jsonLines(), "");
   EXPECT_TRUE(Story(story).reads("b").holds());
@@ -94,7 +94,7 @@ TEST(TormentHistory, AShortenedHistoryShowsALossAndAllowsALateWrite) {
   EXPECT_FALSE(Story(story).reads("a").holds());
 
   Story counter(ObjectKind::Counter);
-  counter.adds(Outcome::Ok).adds(Outcome::Ok).reads("2").isShortened();
+  counter.adds(Outcome::Ok).adds(Outcome::Ok).reads("2").isCompacted();
   EXPECT_TRUE(Story(counter).reads("2").holds());
   EXPECT_FALSE(Story(counter).reads("1").holds());
 }
@@ -109,12 +109,13 @@ TEST(TormentVerdict, OnlyAWholeRunWithFaultsAndOperationsPasses) {
     return conclusionOf(summary).exitCode;
   };
   EXPECT_EQ(conclusionOf(good).exitCode, serve::exitSuccess);
-  EXPECT_EQ(exitCodeIf([](Summary& its) { its.doubt = "The search gave up."; }), exitInconclusive);
-  EXPECT_EQ(exitCodeIf([](Summary& its) { its.hasEnoughOperations = false; }), exitInconclusive);
-  EXPECT_EQ(exitCodeIf([](Summary& its) { its.faults[FaultKind::Kill].effective = 0; }),
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.inconclusiveReason = "The search gave up."; }),
             exitInconclusive);
-  EXPECT_EQ(exitCodeIf([](Summary& its) { its.isInterrupted = true; }), serve::exitInterrupted);
-  EXPECT_EQ(exitCodeIf([](Summary& its) { its.doubt = its.failure = "Both."; }),
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.hasEnoughOperations = false; }), exitInconclusive);
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.faults[FaultKind::Kill].effective = 0; }),
+            exitInconclusive);
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.isInterrupted = true; }), serve::exitInterrupted);
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.inconclusiveReason = own.failure = "Both."; }),
             serve::exitFailure);
 }
 

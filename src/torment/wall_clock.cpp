@@ -6,8 +6,9 @@
 #include <semaphore.h>
 #include <sys/mman.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 
-#include "torment/owned_descriptor.h"
+#include "torment/system_error.h"
 
 namespace raft::torment {
 namespace {
@@ -63,10 +64,10 @@ Result<> WallClock::setOffset(std::chrono::seconds offset) const {
   out << std::showpos << offset.count() << '\n';
   out.close();
   if (out && ::rename(next.c_str(), file_.c_str()) == 0) return {};
-  return systemCannot("write " + file_.string());
+  return systemError("write " + file_.string());
 }
 
-void WallClock::leaveNothingBehind() {
+void WallClock::unlinkSharedMemory() {
   if (::secure_getenv("FAKETIME_TIMESTAMP_FILE") == nullptr) return;
   const std::string pid = std::to_string(::getpid());
   ::shm_unlink(("/faketime_shm_" + pid).c_str());

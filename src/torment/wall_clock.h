@@ -28,7 +28,7 @@ class WallClock {
 
   // For main(). libfaketime makes two files in /dev/shm for each process, and after SIGKILL they
   // would stay. This removes the names of this process's own, if it has such a clock.
-  static void leaveNothingBehind();
+  static void unlinkSharedMemory();
 
  private:
   WallClock(std::filesystem::path file, std::vector<std::string> environment)

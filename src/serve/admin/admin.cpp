@@ -6,10 +6,11 @@
 #include <cstdio>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
 #include "serve/flags/settings_file.h"
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
+#include "serve/limits.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -31,12 +32,19 @@ More: docs/operating.md.
 Exit codes: 0 done, 1 refused or no leader, 2 a bad flag or no connection, 3 it may still happen.)";
 
 constexpr int exitUnknown = 3;
-// Longer than a member's default --timeout, so that its own answer comes first.
-constexpr Duration adminPatience = std::chrono::seconds(30);
 
-int showStatus(const Admin& admin) {
-  const Result<RespReply> json = admin.ask({"RAFT", "STATUS", "JSON"});
-  const Result<RespReply> shown = json && !admin.json ? admin.ask({"RAFT", "STATUS"}) : json;
+// The number that a member has sent or accepted.
+Json jsonNumber(const std::string& digits) { return text::parseCount(digits).value_or(0); }
+
+// Returns the exit code.
+int printLine(const std::string& line) {
+  const bool isWritten = std::puts(line.c_str()) >= 0 && std::fflush(stdout) == 0;
+  return isWritten ? exitSuccess : reportBadInput("cannot write the output");
+}
+
+int statusVerb(const AdminContext& admin) {
+  const Result<RespReply> json = admin.call({"RAFT", "STATUS", "JSON"});
+  const Result<RespReply> shown = json && !admin.json ? admin.call({"RAFT", "STATUS"}) : json;
   if (!shown) return admin.fail(shown.error());
   std::string lines;
   for (std::string_view rest = shown->text; !rest.empty();) {
@@ -44,57 +52,56 @@ int showStatus(const Admin& admin) {
     lines += (lines.empty() ? "" : "\n") + text::printable(rest.substr(0, end));
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
-  const auto status = nlohmann::json::parse(json->text, nullptr, false);
+  const auto status = Json::parse(json->text, nullptr, false);
   const bool hasLeader = status.contains("leader") && !status["leader"].is_null();
-  const int code = admin.succeed(lines, lines);
+  const int code = printLine(lines);
   return hasLeader ? code : exitFailure;
 }
 
 // A repeated RAFT ADD waits for the same change, and a large state takes many timeouts.
-int addMember(const Admin& admin) {
+int addVerb(const AdminContext& admin) {
   const RespClient::Words command = {"RAFT", "ADD", admin.operands[0]};
-  Result<RespReply> id = admin.ask(command);
-  while (!id && id.error().message.starts_with("The change has begun") && !isAskedToStop()) {
-    complain("The new member does not vote yet. Still waiting; Ctrl-C ends only the wait.");
-    id = admin.ask(command);
+  Result<RespReply> id = admin.call(command);
+  while (!id && id.error().message.starts_with("The change has begun") && !isStopRequested()) {
+    printError("The new member does not vote yet. Still waiting; Ctrl-C ends only the wait.");
+    id = admin.call(command);
   }
   if (!id) return admin.fail(id.error());
   return admin.succeed(fmt::format("{} is member {}, and votes.", command[2], id->text),
-                       fmt::format(R"({{"added":{}}})", id->text));
+                       {{"added", jsonNumber(id->text)}});
 }
 
-int removeByNumber(const Admin& admin) {
+int removeVerb(const AdminContext& admin) {
   const std::string& id = admin.operands[0];
-  const Result<RespReply> removed = admin.ask({"RAFT", "REMOVE", id});
+  const Result<RespReply> removed = admin.call({"RAFT", "REMOVE", id});
   if (!removed) return admin.fail(removed.error());
-  return admin.succeed(fmt::format("Member {} is removed.", id),
-                       fmt::format(R"({{"removed":{}}})", id));
+  return admin.succeed(fmt::format("Member {} is removed.", id), {{"removed", jsonNumber(id)}});
 }
 
-int transferTo(const Admin& admin) {
+int transferVerb(const AdminContext& admin) {
   RespClient::Words command = {"RAFT", "TRANSFER"};
   command.insert(command.end(), admin.operands.begin(), admin.operands.end());
-  const Result<RespReply> leader = admin.ask(command);
+  const Result<RespReply> leader = admin.call(command);
   if (!leader) return admin.fail(leader.error());
   return admin.succeed(fmt::format("Member {} leads.", leader->text),
-                       fmt::format(R"({{"leader":{}}})", leader->text));
+                       {{"leader", jsonNumber(leader->text)}});
 }
 
 struct Verb {
   std::string_view name;
   std::string_view operand;  // in brackets if it is optional
-  int (*run)(const Admin&);
+  int (*run)(const AdminContext&);
 };
 
 constexpr auto adminVerbs = std::to_array<Verb>({
-    {"status", "", showStatus},
-    {"add", "HOST:PORT", addMember},
-    {"remove", "NUMBER", removeByNumber},
-    {"transfer", "[NUMBER]", transferTo},
-    {"backup", "FILE", saveBackup},
+    {"status", "", statusVerb},
+    {"add", "HOST:PORT", addVerb},
+    {"remove", "NUMBER", removeVerb},
+    {"transfer", "[NUMBER]", transferVerb},
+    {"backup", "FILE", backupVerb},
 });
 
-Result<Verb> verbOf(const std::vector<std::string>& words) {
+Result<Verb> parseVerb(const std::vector<std::string>& words) {
   std::vector<std::string> names;
   names.reserve(adminVerbs.size());
   for (const Verb& verb : adminVerbs) names.emplace_back(verb.name);
@@ -104,30 +111,30 @@ Result<Verb> verbOf(const std::vector<std::string>& words) {
     return notDone("`admin` has no verb " + text::quoted(words[0]) +
                    text::suggestion(words[0], names, "one of: " + text::orList(names)));
   }
-  const std::size_t most = verb->operand.empty() ? 1 : 2;
-  const std::size_t least = verb->operand.starts_with('[') ? 1 : most;
-  if (words.size() >= least && words.size() <= most) return *verb;
+  const std::size_t maxWords = verb->operand.empty() ? 1 : 2;
+  const std::size_t minWords = verb->operand.starts_with('[') ? 1 : maxWords;
+  if (words.size() >= minWords && words.size() <= maxWords) return *verb;
   return notDone(
-      fmt::format("`{}` takes {}", verb->name, most == 1 ? "nothing more" : verb->operand));
+      fmt::format("`{}` takes {}", verb->name, maxWords == 1 ? "nothing more" : verb->operand));
 }
 
 struct AdminFlags {
-  ServerAccess access = {.address = "127.0.0.1:7001"};
+  RespClientOptions target = {.address = "127.0.0.1:7001"};
   Tls tls = {};
   bool json = false;
   std::vector<std::string> words = {};
 };
 
-// Connects, and shows that the member takes this client's commands.
-Result<std::unique_ptr<RespClient>> connectAsAdmin(const ServerAccess& access) {
-  auto client = RespClient::open(access, adminPatience);
+// Connects, and checks with PING that the member accepts commands.
+Result<std::unique_ptr<RespClient>> connectAsAdmin(const RespClientOptions& target) {
+  auto client = RespClient::open(target, adminTimeout);
   const Result<RespReply> pong =
-      client ? (*client)->call({"PING"}, adminPatience) : std::unexpected(client.error());
+      client ? (*client)->call({"PING"}, adminTimeout) : std::unexpected(client.error());
   if (pong && !pong->isError()) return client;
   if (pong && pong->text.starts_with("NOAUTH")) {
-    return notDone(access.address + " needs a password. Give --password-file.");
+    return notDone(target.address + " needs a password. Give --password-file.");
   }
-  if (pong) return notDone(access.address + " answers: " + pong->text);
+  if (pong) return notDone(target.address + " answers: " + pong->text);
   if (!pong.error().message.starts_with("No reply")) return notDone(pong.error().message);
   return notDone(pong.error().message +
                  " --server must name the --listen of a running member; if that has TLS, give "
@@ -135,44 +142,41 @@ Result<std::unique_ptr<RespClient>> connectAsAdmin(const ServerAccess& access) {
 }
 
 int runAdmin(AdminFlags flags) {
-  const Result<Verb> verb = verbOf(flags.words);
-  if (!verb) return refuseToRun(verb.error().message);
+  const Result<Verb> verb = parseVerb(flags.words);
+  if (!verb) return reportBadInput(verb.error().message);
   const Tls& tls = flags.tls;
   if (tls.certificate.empty() != tls.key.empty() || (tls.ca.empty() && !tls.key.empty())) {
-    return refuseToRun("a certificate needs all of --tls-certificate, --tls-key and --tls-ca");
+    return reportBadInput("a certificate needs all of --tls-certificate, --tls-key and --tls-ca");
   }
-  if (!tls.ca.empty()) flags.access.tls = tls;
+  if (!tls.ca.empty()) flags.target.tls = tls;
   catchStopSignals();
-  const auto client = connectAsAdmin(flags.access);
+  const auto client = connectAsAdmin(flags.target);
   const int code =
       client ? verb->run({**client, {flags.words.begin() + 1, flags.words.end()}, flags.json})
-             : refuseToRun(client.error().message);
-  return code != exitSuccess && isAskedToStop() ? exitInterrupted : code;
+             : reportBadInput(client.error().message);
+  return code != exitSuccess && isStopRequested() ? exitInterrupted : code;
 }
 
 }  // namespace
 
-Result<RespReply> Admin::ask(const RespClient::Words& command) const {
-  Result<RespReply> reply = server.call(command, adminPatience);
+Result<RespReply> AdminContext::call(const RespClient::Words& command) const {
+  Result<RespReply> reply = server.call(command, adminTimeout);
   if (!reply || !reply->isError()) return reply;
   const std::string why = reply->text.substr(reply->text.find(' ') + 1);
   if (why.starts_with("unknown command")) return notDone("This server has no command RAFT.");
   return reply->text.starts_with("UNKNOWN") ? unknown(why) : notDone(why);
 }
 
-int Admin::succeed(const std::string& sentence, const std::string& jsonObject) const {
-  const bool isWritten = std::puts((json ? jsonObject : sentence).c_str()) >= 0;
-  return isWritten && std::fflush(stdout) == 0 ? exitSuccess
-                                               : refuseToRun("cannot write the output");
+int AdminContext::succeed(const std::string& sentence, const Json& object) const {
+  return printLine(json ? toAsciiJson(object) : sentence);
 }
 
-int Admin::fail(const Error& error) const {
+int AdminContext::fail(const Error& error) const {
   const bool mayHappen = error.kind == Error::Kind::Unknown;
   if (json) {
-    const nlohmann::json object = {{"error", error.message}, {"mayHappen", mayHappen}};
-    succeed({}, object.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace));
+    printLine(toAsciiJson({{"error", error.message}, {"mayHappen", mayHappen}}));
   } else {
-    complain(error.message);
+    printError(error.message);
   }
   return mayHappen ? exitUnknown : exitFailure;
 }
@@ -184,8 +188,8 @@ Subcommand adminSubcommand() {
       .name = "admin",
       .summary = "Show or change the members of a running cluster, or back it up",
       .footer = adminFooter,
-      .flags = {memberFlag("server", flags->access.address, "The --listen of any member"),
-                passwordFlag(flags->access.password, "Send the password in this file"),
+      .flags = {memberFlag("server", flags->target.address, "The --listen of any member"),
+                passwordFlag(flags->target.password, "Send the password in this file"),
                 pathFlag("tls-ca", "FILE", tls.ca, "Use TLS, and trust this authority"),
                 pathFlag("tls-certificate", "FILE", tls.certificate, "Show this certificate"),
                 pathFlag("tls-key", "FILE", tls.key, "Its private key"),

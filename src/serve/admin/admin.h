@@ -3,23 +3,25 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "serve/admin/resp_client.h"
 
 namespace raft::serve {
 
-struct Admin {
+struct AdminContext {
   RespClient& server;
   std::vector<std::string> operands;  // after the verb; their number is checked
   bool json;
 
-  // The server's reply. Its errors are Errors, too, with a sentence for the operator.
-  Result<RespReply> ask(const RespClient::Words& command) const;
+  // Sends the command, and returns the reply. An error reply becomes an Error.
+  Result<RespReply> call(const RespClient::Words& command) const;
   // These print the outcome, as JSON if that is wanted, and return the exit code.
-  int succeed(const std::string& sentence, const std::string& jsonObject) const;
+  int succeed(const std::string& sentence, const nlohmann::ordered_json& object) const;
   int fail(const Error& error) const;
 };
 
 // The verb `backup`. Returns the exit code.
-int saveBackup(const Admin& admin);
+int backupVerb(const AdminContext& admin);
 
 }  // namespace raft::serve

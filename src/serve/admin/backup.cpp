@@ -1,4 +1,4 @@
-// `admin backup FILE`: it fetches the pieces into a file of another name, and verifies that.
+// `admin backup FILE`: downloads into a temporary file, verifies it, and renames it.
 #include <algorithm>
 #include <array>
 #include <climits>
@@ -12,6 +12,7 @@
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
 #include "text/text.h"
 #include "wal/format.h"
 
@@ -20,25 +21,25 @@ namespace {
 
 std::array<char, PATH_MAX> unfinishedBackup = {};
 
-void dropBackupAndExit(int) {
+void removeBackupAndExit(int) {
   ::unlink(unfinishedBackup.data());
   ::_exit(exitInterrupted);
 }
 
 // A sync may take long, and a signal must not wait for it.
-void removeAtSignals(const std::string& path) {
+void removeOnSignal(const std::string& path) {
   path.copy(unfinishedBackup.data(), unfinishedBackup.size() - 1);
   for (const int stop : {SIGINT, SIGTERM, SIGHUP}) {
-    // A program under nohup goes on.
-    if (std::signal(stop, dropBackupAndExit) == SIG_IGN) std::ignore = std::signal(stop, SIG_IGN);
+    // A signal that is ignored, as under nohup, stays ignored.
+    if (std::signal(stop, removeBackupAndExit) == SIG_IGN) std::ignore = std::signal(stop, SIG_IGN);
   }
   std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
 }
 
-// One line on a terminal, which is gone at the end.
+// One line on a terminal. The destructor erases it.
 class ProgressBar {
  public:
-  explicit ProgressBar(const char* doing) : doing_(doing) {}
+  explicit ProgressBar(const char* label) : label_(label) {}
   ProgressBar(const ProgressBar&) = delete;
   ~ProgressBar() {
     if (shown_) writeError("\r" + std::string(columns, ' ') + "\r");
@@ -49,26 +50,26 @@ class ProgressBar {
     const std::uint64_t percent = done >= total ? 100 : std::min(done / (total / 100 + 1), 99UL);
     if (!isTerminal_ || shown_ == percent) return;
     shown_ = percent;
-    writeError(fmt::format("\r{:9} [{:{}}] {:3}% of {}", doing_,
+    writeError(fmt::format("\r{:9} [{:{}}] {:3}% of {}", label_,
                            std::string(percent * cells / 100, '#'), cells, percent,
-                           sizeInWords(total)));
+                           formatBytes(total)));
   }
 
  private:
   static constexpr std::size_t columns = 60;
 
-  const char* doing_;
+  const char* label_;
   bool isTerminal_ = ::isatty(STDERR_FILENO) != 0;
   std::optional<std::uint64_t> shown_;
 };
 
-Result<> fetchBackup(const Admin& admin, wal::File& file) {
-  const Result<RespReply> begun = admin.ask({"RAFT", "BACKUP"});
-  if (!begun) return std::unexpected(begun.error());
-  const std::uint64_t total = text::parseCount(begun->text).value_or(0);
+Result<> fetchBackup(const AdminContext& admin, wal::File& file) {
+  const Result<RespReply> size = admin.call({"RAFT", "BACKUP"});
+  if (!size) return std::unexpected(size.error());
+  const std::uint64_t total = text::parseCount(size->text).value_or(0);
   ProgressBar bar("Fetching");
   for (std::uint64_t done = 0; done < total;) {
-    const Result<RespReply> piece = admin.ask({"RAFT", "BACKUP", "NEXT"});
+    const Result<RespReply> piece = admin.call({"RAFT", "BACKUP", "NEXT"});
     if (!piece) return std::unexpected(piece.error());
     if (piece->text.empty()) return notDone("The member has sent too few bytes.");
     if (const auto written = file.write(done, piece->text); !written) {
@@ -95,17 +96,17 @@ Result<wal::BackupHeader> verifyBackup(wal::Folder& folder, const std::string& n
 
 }  // namespace
 
-int saveBackup(const Admin& admin) {
+int backupVerb(const AdminContext& admin) {
   const std::string& path = admin.operands[0];
   const auto refuse = [&](const std::string& why) {
     admin.fail({.message = why});
     return exitBadInput;
   };
-  const wal::Result<BackupPlace> place = BackupPlace::of(path);
+  const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return refuse(place.error().message);
-  const std::string stem = fmt::format("raftlab-backup-{:016x}", drawSeed());
+  const std::string stem = fmt::format("raftlab-backup-{:016x}", randomSeed());
   const std::string unfinished = stem + std::string(wal::unfinishedSuffix);
-  removeAtSignals(place->folder->pathOf(unfinished));
+  removeOnSignal(place->folder->pathOf(unfinished));
   const auto file = wal::NewFile::create(*place->folder, stem);
   if (!file) return refuse(file.error().message);
   const Result<> fetched = fetchBackup(admin, (*file)->file());
@@ -116,11 +117,13 @@ int saveBackup(const Admin& admin) {
     return admin.fail({.message = published.error().message});
   }
   return admin.succeed(
-      text::printable(fmt::format("Saved {} ({}): {}.", path, sizeInWords(header->fileBytes()),
+      text::printable(fmt::format("Saved {} ({}): {}.", path, formatBytes(header->fileBytes()),
                                   backupSummary(*header))),
-      fmt::format(R"({{"file":{},"bytes":{},"keys":{},"cluster":"{}","taken":"{}"}})",
-                  text::inQuotes(path), header->fileBytes(), header->keys,
-                  clusterIdText(header->cluster), timeOfBackup(*header)));
+      {{"file", path},
+       {"bytes", header->fileBytes()},
+       {"keys", header->keys},
+       {"cluster", clusterIdText(header->cluster)},
+       {"taken", timeOfBackup(*header)}});
 }
 
 }  // namespace raft::serve

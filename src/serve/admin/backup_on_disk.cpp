@@ -26,7 +26,7 @@ std::vector<std::filesystem::path> missingFolders(std::filesystem::path path) {
 
 }  // namespace
 
-wal::Result<BackupPlace> BackupPlace::of(const std::string& path) {
+wal::Result<BackupPath> BackupPath::of(const std::string& path) {
   std::error_code error;
   std::filesystem::path file = path;
   if (std::filesystem::is_symlink(file, error)) {
@@ -40,16 +40,16 @@ wal::Result<BackupPlace> BackupPlace::of(const std::string& path) {
   }
   auto folder = runtime::PosixFolder::openUnlocked(file.parent_path());
   if (!folder) return std::unexpected(folder.error());
-  return BackupPlace{std::move(*folder), file.filename()};
+  return BackupPath{std::move(*folder), file.filename()};
 }
 
-std::uint64_t drawSeed() {
+std::uint64_t randomSeed() {
   std::random_device device;
   return std::uniform_int_distribution<std::uint64_t>()(device);
 }
 
 Result<std::string> restoreBackup(const std::string& path, const Options& member) {
-  const wal::Result<BackupPlace> place = BackupPlace::of(path);
+  const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return notDone(place.error().message);
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (!backup) return notDone(backup.error().message + " Nothing was restored.");
@@ -58,7 +58,7 @@ Result<std::string> restoreBackup(const std::string& path, const Options& member
   if (!folder) return std::unexpected(folder.error());
   machine::MachineOf<redis::Store> store;
   const wal::Result<std::uint64_t> cluster =
-      node::restoreAlone(**folder, store, {*backup->blocks, path, member.address, drawSeed()});
+      node::restoreAlone(**folder, store, {*backup->blocks, path, member.address, randomSeed()});
   if (cluster) {
     return fmt::format(
         "Restored {}, as the new cluster {}. Start it without --restore from now on.",

@@ -11,16 +11,16 @@
 namespace raft::serve {
 
 // The folder of a file that need not exist, and its name there.
-struct BackupPlace {
+struct BackupPath {
   std::unique_ptr<wal::Folder> folder;
   std::string name;
 
-  // Follows a symbolic link. Refuses a path at which something else than a plain file stands.
-  static wal::Result<BackupPlace> of(const std::string& path);
+  // Follows a symbolic link. Refuses a path that exists and is no regular file.
+  static wal::Result<BackupPath> of(const std::string& path);
 };
 
 // From the system's source of randomness.
-std::uint64_t drawSeed();
+std::uint64_t randomSeed();
 
 // Founds a cluster of one in the folder of `member`, which is made if it is missing. Returns a
 // sentence for the log. A refusal leaves no new file or folder.

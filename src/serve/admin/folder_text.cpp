@@ -56,7 +56,7 @@ bool writeOutput(const std::string& lines) {
   if (std::fputs(text::printable(lines).c_str(), stdout) >= 0 && std::fflush(stdout) == 0) {
     return true;
   }
-  complain("cannot write the output");
+  printError("cannot write the output");
   return false;
 }
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
 #include "node/snapshot_stream.h"
 #include "runtime/posix_folder.h"
@@ -13,13 +12,13 @@
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
 #include "serve/member/checked_store.h"
 #include "text/text.h"
 
 namespace raft::serve {
 namespace {
 
-using InspectJson = nlohmann::ordered_json;
 using FolderVerdict = node::Inspection::Verdict;
 using wal::SurveyedFile;
 
@@ -38,9 +37,9 @@ constexpr const char* adviceOnDamage =
     "empty folder. Otherwise run `raftlab recover` on the whole folder of another member, or "
     "restore a backup.";
 
-// What is printed, in both forms.
-struct Findings {
-  InspectJson json = InspectJson::object();
+// The result, as JSON and as text.
+struct InspectionReport {
+  Json json = Json::object();
   std::string lines = {};
   int code = exitSuccess;
 
@@ -56,20 +55,16 @@ struct Findings {
   }
 };
 
-Findings unreadable(const std::string& sentence) {
+InspectionReport unreadable(const std::string& sentence) {
   return {{{"verdict", "none"}, {"error", sentence}}, sentence, exitBadInput};
 }
 
-InspectJson numberOrNull(std::optional<std::uint64_t> number) {
-  return number ? InspectJson(*number) : InspectJson();
-}
+Json numberOrNull(std::optional<std::uint64_t> number) { return number ? Json(*number) : Json(); }
 
-InspectJson entryOrNull(Index index) {
-  return index == Index{0} ? InspectJson() : InspectJson(index.value);
-}
+Json entryOrNull(Index index) { return index == Index{0} ? Json() : Json(index.value); }
 
-void listDamage(Findings& out, const std::vector<wal::Damage>& all) {
-  out.json["damage"] = InspectJson::array();
+void listDamage(InspectionReport& out, const std::vector<wal::Damage>& all) {
+  out.json["damage"] = Json::array();
   if (!all.empty()) out.lines += "\n";
   for (const wal::Damage& each : all) {
     out.json["damage"].push_back({{"file", each.file},
@@ -81,10 +76,10 @@ void listDamage(Findings& out, const std::vector<wal::Damage>& all) {
 }
 
 std::string contentsOfSegment(const SurveyedFile& file) {
-  std::string said = file.hasCheckpoint ? "a checkpoint, " : "";
-  if (file.last == Index{0}) return said + "no entries";
-  if (file.first == file.last) return said + fmt::format("entry {}", file.last.value);
-  return said + fmt::format("entries {} to {}", file.first.value, file.last.value);
+  std::string description = file.hasCheckpoint ? "a checkpoint, " : "";
+  if (file.last == Index{0}) return description + "no entries";
+  if (file.first == file.last) return description + fmt::format("entry {}", file.last.value);
+  return description + fmt::format("entries {} to {}", file.first.value, file.last.value);
 }
 
 std::string contentsOfFile(const SurveyedFile& file) {
@@ -92,20 +87,21 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Member) return "who the member is";
   if (file.kind == Unfinished) return "unfinished; a start does not read it";
   if (file.kind == Other) return "no file of a member";
-  std::string said = file.kind == Segment
-                         ? contentsOfSegment(file)
-                         : fmt::format("the state up to entry {}", file.last.value);
-  if (!file.isNeeded) return said + "; no longer needed";
+  std::string description = file.kind == Segment
+                                ? contentsOfSegment(file)
+                                : fmt::format("the state up to entry {}", file.last.value);
+  if (!file.isNeeded) return description + "; no longer needed";
   if (file.tornAt) {
-    said += fmt::format("; a torn tail at offset {}, which a start leaves out", *file.tornAt);
+    description +=
+        fmt::format("; a torn tail at offset {}, which a start leaves out", *file.tornAt);
   }
   if (file.repairedAt) {
-    said += fmt::format("; a start repairs the last record, at offset {}", *file.repairedAt);
+    description += fmt::format("; a start repairs the last record, at offset {}", *file.repairedAt);
   }
-  return said;
+  return description;
 }
 
-void listFiles(Findings& out, const std::vector<SurveyedFile>& files) {
+void listFiles(InspectionReport& out, const std::vector<SurveyedFile>& files) {
   constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other"};
   std::size_t width = 0;
   for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
@@ -114,7 +110,7 @@ void listFiles(Findings& out, const std::vector<SurveyedFile>& files) {
     const bool hasSize = file.kind != SurveyedFile::Kind::Other;
     out.json["files"].push_back({{"name", file.name},
                                  {"kind", kinds.at(std::to_underlying(file.kind))},
-                                 {"bytes", hasSize ? InspectJson(file.bytes) : InspectJson()},
+                                 {"bytes", hasSize ? Json(file.bytes) : Json()},
                                  {"needed", file.isNeeded},
                                  {"checkpoint", file.hasCheckpoint},
                                  {"firstEntry", entryOrNull(file.first)},
@@ -124,11 +120,11 @@ void listFiles(Findings& out, const std::vector<SurveyedFile>& files) {
     std::string name = file.name;
     std::ranges::replace(name, '\n', '?');
     out.lines += fmt::format("{:{}}  {:>10}  {}\n", name, width,
-                             hasSize ? sizeInWords(file.bytes) : "", contentsOfFile(file));
+                             hasSize ? formatBytes(file.bytes) : "", contentsOfFile(file));
   }
 }
 
-void describeMember(Findings& out, const node::Inspection& found) {
+void describeMember(InspectionReport& out, const node::Inspection& found) {
   for (const char* key : {"member", "address", "cluster", "members", "term", "lastEntry",
                           "lastEntryTerm", "snapshot"}) {
     out.json[key] = nullptr;
@@ -139,7 +135,7 @@ void describeMember(Findings& out, const node::Inspection& found) {
     out.json["member"] = roster.self.id.value;
     out.json["address"] = roster.self.address;
     out.json["cluster"] = clusterIdText(roster.cluster);
-    out.json["members"] = InspectJson::array();
+    out.json["members"] = Json::array();
     for (const node::Member& each : roster.members) {
       if (each.state == node::Member::State::Removed) continue;
       out.json["members"].push_back({{"id", each.id.value}, {"address", each.address}});
@@ -153,7 +149,7 @@ void describeMember(Findings& out, const node::Inspection& found) {
   out.json["snapshot"] = entryOrNull(found.log->snapshotIndex);
 }
 
-void concludeOnFolder(Findings& out, const node::Inspection& found, const wal::Folder& folder) {
+void addVerdict(InspectionReport& out, const node::Inspection& found, const wal::Folder& folder) {
   const FolderVerdict verdict = found.verdict();
   if (verdict == FolderVerdict::Damaged || !found.member) {
     out.conclude("damaged", exitFailure, adviceOnDamage);
@@ -165,7 +161,7 @@ void concludeOnFolder(Findings& out, const node::Inspection& found, const wal::F
   }
 }
 
-Findings inspectFolder(const std::string& path) {
+InspectionReport inspectFolder(const std::string& path) {
   const auto folder = runtime::PosixFolder::openUnlocked(path);
   if (!folder) return unreadable(folder.error().message);
   const bool wasInUse = (*folder)->isLockedByAnother();
@@ -181,8 +177,8 @@ Findings inspectFolder(const std::string& path) {
   if (found->verdict() == FolderVerdict::Empty) {
     return unreadable(path + " is no data folder: it has no member file, log or snapshot.");
   }
-  Findings out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
-                  fmt::format("Folder:      {}\n", path)};
+  InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
+                          fmt::format("Folder:      {}\n", path)};
   describeMember(out, *found);
   listFiles(out, found->survey.files);
   listDamage(out, found->survey.damage);
@@ -192,7 +188,7 @@ Findings inspectFolder(const std::string& path) {
     out.addNote(
         "Its snapshot is that of another program than raftlab-server. Only that can start.");
   }
-  concludeOnFolder(out, *found, **folder);
+  addVerdict(out, *found, **folder);
   return out;
 }
 
@@ -206,13 +202,14 @@ std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std:
   return all.empty() ? std::vector{isLoaded.error()} : all;
 }
 
-Findings inspectBackup(const std::string& path) {
-  const wal::Result<BackupPlace> place = BackupPlace::of(path);
+InspectionReport inspectBackup(const std::string& path) {
+  const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return unreadable(place.error().message);
   const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
   if (!isBackup) return unreadable(isBackup.error().message);
   if (!*isBackup) return unreadable(path + " is neither a backup nor a data folder.");
-  Findings out = {{{"path", path}, {"kind", "backup"}}, fmt::format("Backup:      {}\n", path)};
+  InspectionReport out = {{{"path", path}, {"kind", "backup"}},
+                          fmt::format("Backup:      {}\n", path)};
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (backup) {
     const wal::BackupHeader& header = backup->header;
@@ -221,7 +218,7 @@ Findings inspectBackup(const std::string& path) {
     out.json["keys"] = header.keys;
     out.json["bytes"] = header.fileBytes();
     out.lines += fmt::format("Contents:    {}\nSize:        {}\n", backupSummary(header),
-                             sizeInWords(header.fileBytes()));
+                             formatBytes(header.fileBytes()));
   }
   std::vector<wal::Damage> all;
   for (const wal::Error& each :
@@ -238,7 +235,7 @@ Findings inspectBackup(const std::string& path) {
   return out;
 }
 
-Findings inspectPath(const std::string& path) {
+InspectionReport inspectPath(const std::string& path) {
   std::error_code error;
   const std::filesystem::file_status status = std::filesystem::status(path, error);
   if (is_regular_file(status)) return inspectBackup(path);
@@ -252,12 +249,11 @@ struct InspectFlags {
 };
 
 int runInspect(const InspectFlags& flags) {
-  if (flags.paths.size() != 1) return refuseToRun("`inspect` takes one data folder or backup file");
-  const Findings found = inspectPath(flags.paths[0]);
-  if (!flags.json && found.code == exitBadInput) return refuseToRun(found.lines);
-  const std::string output =
-      flags.json ? found.json.dump(-1, ' ', true, InspectJson::error_handler_t::replace) + "\n"
-                 : found.lines;
+  if (flags.paths.size() != 1)
+    return reportBadInput("`inspect` takes one data folder or backup file");
+  const InspectionReport found = inspectPath(flags.paths[0]);
+  if (!flags.json && found.code == exitBadInput) return reportBadInput(found.lines);
+  const std::string output = flags.json ? toAsciiJson(found.json) + "\n" : found.lines;
   return writeOutput(output) ? found.code : exitBadInput;
 }
 

@@ -31,7 +31,7 @@ More: docs/operating.md.
 Exit codes: 0 recovered, 1 declined, damaged or failed, 2 a bad flag, no data folder, a folder in
 use, or neither a terminal nor --yes.)";
 
-constexpr const char* whatRecoveryRisks = R"(
+constexpr const char* recoveryWarning = R"(
 This makes the folder a new cluster of one, with a new id. It cannot be undone.
 - Writes that only the other members had are lost, even if they were acknowledged.
 - All entries of this log take effect, even those that were never acknowledged.
@@ -70,7 +70,7 @@ wal::Result<std::unique_ptr<runtime::PosixFolder>> openSurvivor(const std::strin
   return std::move(*locked);
 }
 
-bool answersYes() {
+bool askForConfirmation() {
   if (!writeOutput("Type yes to recover from this folder: ")) return false;
   std::array<char, 256> line = {};
   const bool hasLine = std::fgets(line.data(), line.size(), stdin) != nullptr;
@@ -78,7 +78,7 @@ bool answersYes() {
 }
 
 int failToRecover(const std::string& sentence) {
-  complain(sentence);
+  printError(sentence);
   return exitFailure;
 }
 
@@ -90,14 +90,14 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
       "Folder:      {}\n{}{}Keys:        {}\n{}{}", flags.data, rosterLines(survivor.roster),
       logLines(node::LogSummary::of(survivor.log.state())), keys,
       isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
-      whatRecoveryRisks);
+      recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
   if (!flags.yes && ::isatty(STDIN_FILENO) == 0) {
-    return refuseToRun(
+    return reportBadInput(
         "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
   }
-  if (!flags.yes && !answersYes()) return failToRecover("Nothing was changed.");
-  const auto cluster = node::recoverAlone(folder, std::move(survivor), drawSeed());
+  if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
+  const auto cluster = node::recoverAlone(folder, std::move(survivor), randomSeed());
   if (!cluster) return failToRecover(cluster.error().message + " Run `raftlab recover` again.");
   writeOutput(
       fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
@@ -108,11 +108,12 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
 }
 
 int runRecover(const RecoverFlags& flags) {
-  if (flags.data.empty()) return refuseToRun("`recover` needs --data, the folder of a survivor");
+  if (flags.data.empty()) return reportBadInput("`recover` needs --data, the folder of a survivor");
   const auto folder = openSurvivor(flags.data);
-  if (!folder) return refuseToRun(folder.error().message);
+  if (!folder) return reportBadInput(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {
-    return refuseToRun(flags.data + " is no data folder: it has no member file, log or snapshot.");
+    return reportBadInput(flags.data +
+                          " is no data folder: it has no member file, log or snapshot.");
   }
   CheckedStore store;
   wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store);
@@ -121,7 +122,7 @@ int runRecover(const RecoverFlags& flags) {
                          " Nothing was changed. Recover another survivor, or restore a backup.");
   }
   if (store.isForeign()) {
-    return refuseToRun(
+    return reportBadInput(
         flags.data + " has the data of another program than raftlab-server. Nothing was changed.");
   }
   return askAndRecover(flags, **folder, std::move(*survivor), store.keys());

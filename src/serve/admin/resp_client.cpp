@@ -6,42 +6,40 @@
 #include "redis/protocol/words.h"
 #include "runtime/listener.h"
 #include "serve/flags/subcommand.h"
+#include "serve/limits.h"
 
 namespace raft::serve {
 namespace {
 
 using ReplyKind = RespReply::Kind;
 
-constexpr std::size_t mostUnparsedBytes = std::size_t{256} << 20;
-constexpr int deepestReply = 8;
+enum class ParseResult : std::uint8_t { Complete, Incomplete, Malformed };
 
-enum class Taken : std::uint8_t { Whole, Partly, Malformed };
-
-Taken takeRespReply(std::string_view& bytes, RespReply& reply, int depth = 0) {
-  if (bytes.empty()) return Taken::Partly;
+ParseResult parseReply(std::string_view& bytes, RespReply& reply, int depth = 0) {
+  if (bytes.empty()) return ParseResult::Incomplete;
   const std::size_t type = std::string_view("+-:$*").find(bytes[0]);
-  if (type == std::string_view::npos || depth > deepestReply) return Taken::Malformed;
+  if (type == std::string_view::npos || depth > maxRespReplyDepth) return ParseResult::Malformed;
   const std::size_t end = bytes.find("\r\n");
-  if (end == std::string_view::npos) return Taken::Partly;
+  if (end == std::string_view::npos) return ParseResult::Incomplete;
   reply = {static_cast<ReplyKind>(type + 1), std::string(bytes.substr(1, end - 1))};
   bytes.remove_prefix(end + 2);
-  if (reply.kind < ReplyKind::Bulk) return Taken::Whole;
+  if (reply.kind < ReplyKind::Bulk) return ParseResult::Complete;
   const std::int64_t size = redis::parseInteger(std::exchange(reply.text, {})).value_or(-2);
   if (size < 0) {
     reply.kind = ReplyKind::Null;
-    return size == -1 ? Taken::Whole : Taken::Malformed;
+    return size == -1 ? ParseResult::Complete : ParseResult::Malformed;
   }
   if (reply.kind == ReplyKind::Bulk) {
-    if (std::ssize(bytes) - 2 < size) return Taken::Partly;
+    if (std::ssize(bytes) - 2 < size) return ParseResult::Incomplete;
     reply.text = bytes.substr(0, size);
     bytes.remove_prefix(size + 2);
-    return Taken::Whole;
+    return ParseResult::Complete;
   }
-  Taken taken = Taken::Whole;
-  while (taken == Taken::Whole && std::ssize(reply.elements) < size) {
-    taken = takeRespReply(bytes, reply.elements.emplace_back(), depth + 1);
+  ParseResult parsed = ParseResult::Complete;
+  while (parsed == ParseResult::Complete && std::ssize(reply.elements) < size) {
+    parsed = parseReply(bytes, reply.elements.emplace_back(), depth + 1);
   }
-  return taken;
+  return parsed;
 }
 
 class AsioRespClient final : public RespClient {
@@ -50,7 +48,7 @@ class AsioRespClient final : public RespClient {
     if (tls) tls_ = std::make_unique<asio::ssl::context>(tls.release());
     runtime::Connection::Handlers handlers = {
         .received = [this](std::string_view bytes) { input_ += bytes; },
-        .closed = [this](const std::string& why) { problem_ = why; }};
+        .closed = [this](const std::string& why) { failure_ = why; }};
     connection_ = std::make_shared<runtime::Connection>(runtime::Socket(io_), tls_.get(), handlers);
   }
 
@@ -70,31 +68,31 @@ class AsioRespClient final : public RespClient {
     while (!hasFailed_) {
       std::string_view rest = input_;
       RespReply reply;
-      const Taken taken = takeRespReply(rest, reply);
-      if (taken == Taken::Whole) {
+      const ParseResult parsed = parseReply(rest, reply);
+      if (parsed == ParseResult::Complete) {
         input_.erase(0, input_.size() - rest.size());
         return reply;
       }
-      if (taken == Taken::Malformed || input_.size() > mostUnparsedBytes) {
-        problem_ = "It does not speak the protocol of Redis";
+      if (parsed == ParseResult::Malformed || input_.size() > maxRespReplyBytes) {
+        failure_ = "It does not speak the protocol of Redis";
       }
       awaitBytes(deadline);
     }
-    const std::string sentence = "No reply from " + address_ + ": " + problem_ + ".";
+    const std::string sentence = "No reply from " + address_ + ": " + failure_ + ".";
     return connection_->hasOpened() ? unknown(sentence) : notDone(sentence);
   }
 
  private:
-  // Or gives the connection up.
+  // Returns when more bytes have arrived, or the connection has failed.
   void awaitBytes(std::chrono::steady_clock::time_point deadline) {
-    constexpr auto betweenLooks = std::chrono::milliseconds(100);
+    constexpr auto pollInterval = std::chrono::milliseconds(100);
     for (const std::size_t before = input_.size(); input_.size() == before && !hasFailed_;) {
       const auto now = std::chrono::steady_clock::now();
-      if (problem_.empty() && isAskedToStop()) problem_ = "Interrupted";
-      if (problem_.empty() && now >= deadline) problem_ = "Timed out";
-      hasFailed_ = !problem_.empty();
-      hasFailed_ ? connection_->fail(problem_)
-                 : static_cast<void>(io_.run_one_until(std::min(deadline, now + betweenLooks)));
+      if (failure_.empty() && isStopRequested()) failure_ = "Interrupted";
+      if (failure_.empty() && now >= deadline) failure_ = "Timed out";
+      hasFailed_ = !failure_.empty();
+      hasFailed_ ? connection_->fail(failure_)
+                 : static_cast<void>(io_.run_one_until(std::min(deadline, now + pollInterval)));
     }
   }
 
@@ -103,27 +101,28 @@ class AsioRespClient final : public RespClient {
   asio::io_context io_{1};
   std::shared_ptr<runtime::Connection> connection_;
   std::string input_;
-  std::string problem_;
+  std::string failure_;
   bool hasFailed_ = false;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<RespClient>> RespClient::open(const ServerAccess& access, Duration timeout) {
-  const Result<runtime::Address> address = runtime::parseAddress(access.address);
+Result<std::unique_ptr<RespClient>> RespClient::open(const RespClientOptions& target,
+                                                     Duration timeout) {
+  const Result<runtime::Address> address = runtime::parseAddress(target.address);
   if (!address) return std::unexpected(address.error());
   const auto ips =
       address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
-  if (!ips) return notDone("Cannot reach " + access.address + ": " + ips.error().message + ".");
+  if (!ips) return notDone("Cannot reach " + target.address + ": " + ips.error().message + ".");
   Result<runtime::TlsContext> tls = runtime::TlsContext(nullptr, SSL_CTX_free);
-  if (access.tls) tls = runtime::loadTlsOfClient(*access.tls);
+  if (target.tls) tls = runtime::loadTlsOfClient(*target.tls);
   if (!tls) return notDone(withTlsFlagNames(tls.error().message));
-  auto client = std::make_unique<AsioRespClient>(access.address, std::move(*tls));
+  auto client = std::make_unique<AsioRespClient>(target.address, std::move(*tls));
   client->connection().connect(*address, runtime::endpointsOf(*ips, address->port));
-  if (access.password.empty()) return client;
-  const Result<RespReply> reply = client->call({"AUTH", access.password}, timeout);
+  if (target.password.empty()) return client;
+  const Result<RespReply> reply = client->call({"AUTH", target.password}, timeout);
   if (!reply) return notDone(reply.error().message);
-  if (reply->isError()) return notDone(access.address + " refuses the password: " + reply->text);
+  if (reply->isError()) return notDone(target.address + " refuses the password: " + reply->text);
   return client;
 }
 

@@ -1,4 +1,4 @@
-// A client of a server, which waits for each reply. It speaks RESP2.
+// A blocking Redis client, for RESP2.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -20,7 +20,7 @@ struct RespReply {
   bool isError() const { return kind == Kind::Error; }
 };
 
-struct ServerAccess {
+struct RespClientOptions {
   std::string address = {};
   std::string password = {};  // empty: none
   // `ca` verifies the server. The other two are needed only if the server asks for a certificate.
@@ -32,15 +32,16 @@ class RespClient {
  public:
   using Words = std::vector<std::string>;
 
-  // Connects, and gives the password if there is one. Without one, a failure to connect shows at
+  // Connects, and sends the password if there is one. Without one, a failure to connect shows at
   // the first reply, as NotDone.
-  static Result<std::unique_ptr<RespClient>> open(const ServerAccess& access, Duration timeout);
+  static Result<std::unique_ptr<RespClient>> open(const RespClientOptions& target,
+                                                  Duration timeout);
   virtual ~RespClient() = default;
 
-  // Queues a command, which leaves at the next receive().
+  // Queues a command, which the next receive() sends.
   virtual void send(const Words& command) = 0;
   // The next reply, which may be an error of the server. An Error means that none came: NotDone if
-  // the connection never opened, else Unknown. It also gives up once isAskedToStop().
+  // the connection never opened, else Unknown. It also gives up once isStopRequested().
   virtual Result<RespReply> receive(Duration timeout) = 0;
 
   Result<RespReply> call(const Words& command, Duration timeout) {

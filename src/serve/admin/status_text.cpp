@@ -4,8 +4,8 @@
 #include <array>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
+#include "serve/json.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -25,10 +25,10 @@ StatusRow statusRowOf(const MemberStatus& member) {
                    "-"};
   if (const std::optional<MemberReport>& report = member.report) {
     row[2] =
-        member.isVoter || report->role == RoleName::Leader ? roleWord(report->role) : "learner";
+        member.isVoter || report->role == RoleName::Leader ? roleName(report->role) : "learner";
     row[3] = std::to_string(report->term.value);
-    row[5] = sizeInWords(report->diskBytes);
-    row[6] = sizeInWords(report->freeBytes);
+    row[5] = formatBytes(report->diskBytes);
+    row[6] = formatBytes(report->freeBytes);
   }
   return row;
 }
@@ -50,17 +50,17 @@ std::string tableOfMembers(const std::vector<MemberStatus>& members) {
   return table;
 }
 
-nlohmann::ordered_json jsonOfMember(const MemberStatus& member) {
-  nlohmann::ordered_json json = {{"id", member.id.value},
-                                 {"address", member.address},
-                                 {"voter", member.isVoter},
-                                 {"answers", member.answers}};
+Json jsonOfMember(const MemberStatus& member) {
+  Json json = {{"id", member.id.value},
+               {"address", member.address},
+               {"voter", member.isVoter},
+               {"answers", member.answers}};
   for (const char* key : {"role", "term", "lag", "applied", "diskBytes", "freeBytes", "problem"}) {
     json[key] = nullptr;
   }
   if (member.lag) json["lag"] = *member.lag;
   if (const std::optional<MemberReport>& report = member.report) {
-    json["role"] = roleWord(report->role);
+    json["role"] = roleName(report->role);
     json["term"] = report->term.value;
     json["applied"] = report->lastApplied.value;
     json["diskBytes"] = report->diskBytes;
@@ -90,17 +90,17 @@ std::string statusAsText(const Status& status) {
   return out;
 }
 
-std::string statusAsJson(const Status& status) {
-  nlohmann::ordered_json json = {{"cluster", clusterName(status)},
-                                 {"id", status.id.value},
-                                 {"term", status.term.value},
-                                 {"leader", nullptr},
-                                 {"problem", nullptr},
-                                 {"members", nlohmann::ordered_json::array()}};
+Json statusAsJson(const Status& status) {
+  Json json = {{"cluster", clusterName(status)},
+               {"id", status.id.value},
+               {"term", status.term.value},
+               {"leader", nullptr},
+               {"problem", nullptr},
+               {"members", Json::array()}};
   if (const auto leader = answeringLeader(status)) json["leader"] = leader->value;
   if (!status.problem.empty()) json["problem"] = status.problem;
   for (const MemberStatus& member : status.members) json["members"].push_back(jsonOfMember(member));
-  return json.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace);
+  return json;
 }
 
 std::optional<ServerId> answeringLeader(const Status& status) {
@@ -110,12 +110,12 @@ std::optional<ServerId> answeringLeader(const Status& status) {
   return std::ranges::any_of(status.members, isSilent) ? std::nullopt : status.leader;
 }
 
-const char* roleWord(RoleName role) {
+const char* roleName(RoleName role) {
   if (role == RoleName::Leader) return "leader";
   return role == RoleName::Follower ? "follower" : "candidate";
 }
 
-std::string sizeInWords(std::uint64_t bytes) {
+std::string formatBytes(std::uint64_t bytes) {
   constexpr std::array units = {"KiB", "MiB", "GiB", "TiB"};
   if (bytes < 1024) return fmt::format("{} B", bytes);
   double size = static_cast<double>(bytes) / 1024;

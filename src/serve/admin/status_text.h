@@ -3,21 +3,23 @@
 #include <cstdint>
 #include <string>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "node/status.h"
 
 namespace raft::serve {
 
 // A sentence on the leader, a table of the members, and their problems. It is safe for a terminal.
 std::string statusAsText(const Status& status);
-// One object in one line. docs/operating.md names its keys.
-std::string statusAsJson(const Status& status);
+// docs/operating.md names its keys.
+nlohmann::ordered_json statusAsJson(const Status& status);
 
-// The leader, unless it does not answer. A follower believes in a lost one until its timeout.
+// The leader, unless it does not answer. A follower names a dead one until its election timeout.
 std::optional<ServerId> answeringLeader(const Status& status);
 
 // "leader", "follower" or "candidate".
-const char* roleWord(RoleName role);
+const char* roleName(RoleName role);
 // "12.3 MiB".
-std::string sizeInWords(std::uint64_t bytes);
+std::string formatBytes(std::uint64_t bytes);
 
 }  // namespace raft::serve

@@ -44,7 +44,7 @@ bool isInBackground() {
 
 // "leader in term 2, committed up to entry 5".
 std::string roleAt(std::uint64_t port) {
-  const std::string info = askForRaftInfo(port);
+  const std::string info = fetchRaftInfo(port);
   const auto field = [&](const std::string& name) {
     const std::size_t at = info.find("raft_" + name + ":");
     if (at == std::string::npos) return std::string();
@@ -66,55 +66,57 @@ class LocalCluster {
   }
 
   int run() {
-    for (Slot& member : members_) start(member);
-    const auto isStarting = [](const Slot& each) { return each.isAlive() && !each.hasListened; };
-    while (!isAskedToStop() && std::ranges::any_of(members_, isStarting)) awaitNews(-1);
-    if (!isAskedToStop() && !isAnyAlive()) {
+    for (LocalMember& member : members_) start(member);
+    const auto isStarting = [](const LocalMember& each) {
+      return each.isAlive() && !each.hasListened;
+    };
+    while (!isStopRequested() && std::ranges::any_of(members_, isStarting)) pollMembers(-1);
+    if (!isStopRequested() && !isAnyAlive()) {
       writeError(story_.take());
-      return refuseToRun("no member has started");
+      return reportBadInput("no member has started");
     }
     show(introduction());
-    hasBegun_ = true;
-    while (!isAskedToStop() && !isToQuit_) {
+    isStarted_ = true;
+    while (!isStopRequested() && !shouldQuit_) {
       show(story_.take());
-      if (!isAnyAlive() && input_.descriptor() < 0) {
-        complain("no member runs any more");
+      if (!isAnyAlive() && input_.isClosed()) {
+        printError("no member runs any more");
         return exitFailure;
       }
       const bool readsInput = !isInBackground();
-      awaitNews(readsInput ? input_.descriptor() : -1);
+      pollMembers(readsInput ? input_.descriptor() : -1);
       if (!readsInput || isInBackground()) continue;
-      for (const std::string& line : input_.read()) obey(line);
+      for (const std::string& line : input_.readLines()) runTypedCommand(line);
     }
     return stopAll();
   }
 
  private:
   using State = MemberProcess::State;
-  struct Slot {
+  struct LocalMember {
     std::uint64_t number;
     PlannedMember planned;
     std::unique_ptr<MemberProcess> process = {};
-    State told = State::Ended;  // what the story has said of it
+    State reportedState = State::Ended;  // as the story last reported it
     bool hasListened = false;
     std::uint64_t httpPort = 0;
-    bool isAlive() const { return told != State::Ended; }
+    bool isAlive() const { return reportedState != State::Ended; }
   };
 
-  bool isAnyAlive() const { return std::ranges::any_of(members_, &Slot::isAlive); }
+  bool isAnyAlive() const { return std::ranges::any_of(members_, &LocalMember::isAlive); }
 
   // Without a reader, as after `| head`, the cluster stops.
   void show(const std::string& lines) {
-    if (std::fputs(lines.c_str(), stdout) < 0 || std::fflush(stdout) != 0) isToQuit_ = true;
+    if (std::fputs(lines.c_str(), stdout) < 0 || std::fflush(stdout) != 0) shouldQuit_ = true;
   }
 
-  static std::string rowOf(const Slot& member) {
+  static std::string rowOf(const LocalMember& member) {
     const std::string process =
         member.isAlive() ? fmt::format("process {}", member.process->pid()) : "down";
     return fmt::format("  member {}  port {}  {}", member.number, member.planned.port, process);
   }
 
-  static std::string pageOf(const Slot& member) {
+  static std::string pageOf(const LocalMember& member) {
     return "http://" + loopbackAt(member.httpPort) + "/";
   }
 
@@ -122,9 +124,9 @@ class LocalCluster {
     std::string out =
         fmt::format("A cluster of {} on 127.0.0.1, with {} data in {}:\n", members_.size(),
                     plan_.hasOldData ? "the earlier" : "its", text::printable(data_));
-    for (const Slot& member : members_) out += rowOf(member) + "\n";
+    for (const LocalMember& member : members_) out += rowOf(member) + "\n";
     std::string pages;
-    for (const Slot& member : members_) pages += pageOf(member) + " ";
+    for (const LocalMember& member : members_) pages += pageOf(member) + " ";
     out += "Watch it in a browser, at any member:\n" + text::wrapped(pages, 80, 2);
     return out + fmt::format(
                      "In another terminal, try: redis-cli -p {} set x 10\n"
@@ -132,7 +134,7 @@ class LocalCluster {
                      members_[members_.size() / 2].planned.port, typedCommands);
   }
 
-  void start(Slot& member) {
+  void start(LocalMember& member) {
     const std::uint64_t before =
         std::exchange(member.httpPort, freeHttpPortFor(member.planned.port));
     std::vector<std::string> flags = member.planned.flags;
@@ -141,38 +143,38 @@ class LocalCluster {
     if (!process)
       return story_.add(fmt::format("Member {}: {}", member.number, process.error().message));
     member.process = std::move(*process);
-    member.told = State::Running;
+    member.reportedState = State::Running;
     member.hasListened = false;
-    if (!hasBegun_) return;
+    if (!isStarted_) return;
     story_.add(fmt::format("Member {} is process {} now.", member.number, member.process->pid()));
     if (member.httpPort == before) return;
     story_.add(fmt::format("Member {} has its page at {} now.", member.number, pageOf(member)));
   }
 
-  // Waits for the members, for that descriptor, or for a signal. A pause wakes nobody.
-  void awaitNews(int input) {
-    constexpr int millisecondsBetweenLooks = 100;
+  // Waits for a log, for `input`, or for a signal. Only the timeout notices a paused member.
+  void pollMembers(int input) {
+    constexpr int pollMilliseconds = 100;
     std::vector<pollfd> all = {{input, POLLIN, 0}};
-    for (const Slot& member : members_) {
+    for (const LocalMember& member : members_) {
       if (member.isAlive()) all.push_back({member.process->descriptor(), POLLIN, 0});
     }
-    ::poll(all.data(), all.size(), millisecondsBetweenLooks);
-    collectNews();
+    ::poll(all.data(), all.size(), pollMilliseconds);
+    collectEvents();
   }
 
-  // A member logs before it sends. So after a round without lines, the story has the cause of each
-  // of its lines.
-  void collectNews() {
-    constexpr int mostRounds = 100;
-    for (int round = 0; round < mostRounds && readLogs();) ++round;
-    for (Slot& member : members_) {
-      if (member.isAlive() && member.process->state() != member.told) tellState(member);
+  // A member logs an event before it sends the messages that follow from it. So after a round
+  // without lines, the story has the cause of each of its lines.
+  void collectEvents() {
+    constexpr int maxRounds = 100;
+    for (int round = 0; round < maxRounds && readLogs();) ++round;
+    for (LocalMember& member : members_) {
+      if (member.isAlive() && member.process->state() != member.reportedState) reportState(member);
     }
   }
 
   bool readLogs() {
     bool hasRead = false;
-    for (Slot& member : members_) {
+    for (LocalMember& member : members_) {
       if (!member.isAlive()) continue;
       for (const LogLine& line : member.process->update()) {
         member.hasListened = member.hasListened || line.sentence.starts_with(listeningSentence);
@@ -183,19 +185,20 @@ class LocalCluster {
     return hasRead;
   }
 
-  void tellState(Slot& member) {
+  void reportState(LocalMember& member) {
     const MemberProcess& process = *member.process;
-    member.told = process.state();
+    member.reportedState = process.state();
     const std::string name = fmt::format("Member {} (process {})", member.number, process.pid());
-    if (member.told == State::Running) return story_.add(name + " resumes.");
-    if (member.told == State::Paused) return story_.add(name + " pauses.");
+    if (member.reportedState == State::Running) return story_.add(name + " resumes.");
+    if (member.reportedState == State::Paused) return story_.add(name + " pauses.");
     const std::string how =
         process.endSignal() != 0  ? fmt::format("crashes, by signal {}", process.endSignal())
         : process.exitCode() != 0 ? fmt::format("fails, with exit code {}", process.exitCode())
                                   : "stops";
     story_.addEnd(member.number,
                   fmt::format("{} {}. To restart it, type `start {}`.", name, how, member.number));
-    const auto alive = static_cast<std::uint32_t>(std::ranges::count_if(members_, &Slot::isAlive));
+    const auto alive =
+        static_cast<std::uint32_t>(std::ranges::count_if(members_, &LocalMember::isAlive));
     const std::uint32_t needed = majority(static_cast<std::uint32_t>(members_.size()));
     if (alive + 1 != needed) return;
     story_.add(
@@ -204,17 +207,17 @@ class LocalCluster {
                     alive, members_.size(), needed));
   }
 
-  void obey(const std::string& line) {
+  void runTypedCommand(const std::string& line) {
     std::istringstream words(line);
     std::string verb;
     std::string rest;
-    if (isToQuit_ || !(words >> verb)) return;
+    if (shouldQuit_ || !(words >> verb)) return;
     std::getline(words, rest);
     show(story_.take());
     if (verb == "quit" || verb == "exit") {
-      isToQuit_ = true;
+      shouldQuit_ = true;
     } else if (verb == "status") {
-      for (const Slot& member : members_) show(statusOf(member));
+      for (const LocalMember& member : members_) show(statusOf(member));
     } else if (verb == "kill" || verb == "start") {
       const std::uint64_t number = text::parseCount(text::trimmed(rest)).value_or(0);
       if (number == 0 || number > members_.size()) {
@@ -228,30 +231,30 @@ class LocalCluster {
     }
   }
 
-  static std::string statusOf(const Slot& member) {
+  static std::string statusOf(const LocalMember& member) {
     if (!member.isAlive()) return rowOf(member) + "\n";
-    const bool isPaused = member.told == State::Paused;
+    const bool isPaused = member.reportedState == State::Paused;
     return rowOf(member) + "  " + (isPaused ? "paused" : roleAt(member.planned.port)) + "\n";
   }
 
-  void kill(Slot& member) {
+  void kill(LocalMember& member) {
     if (!member.isAlive()) return show(fmt::format("Member {} is down already.\n", member.number));
     member.process->kill();
-    while (member.isAlive()) awaitNews(-1);
+    while (member.isAlive()) pollMembers(-1);
   }
 
-  void restart(Slot& member) {
+  void restart(LocalMember& member) {
     if (member.isAlive()) return show(fmt::format("Member {} runs already.\n", member.number));
     start(member);
   }
 
-  // The elections of members that stop are no news, but a failure is.
+  // It shows the story of the shutdown only if a member fails, since the elections are expected.
   int stopAll() {
     show(story_.take());
-    std::erase_if(members_, [](const Slot& each) { return !each.isAlive(); });
-    for (const Slot& member : members_) member.process->askToStop();
-    while (isAnyAlive()) awaitNews(-1);
-    const bool hasFailed = std::ranges::any_of(members_, [](const Slot& each) {
+    std::erase_if(members_, [](const LocalMember& each) { return !each.isAlive(); });
+    for (const LocalMember& member : members_) member.process->requestStop();
+    while (isAnyAlive()) pollMembers(-1);
+    const bool hasFailed = std::ranges::any_of(members_, [](const LocalMember& each) {
       const int signal = each.process->endSignal();  // SIGTERM: it had no handler yet
       return signal != 0 ? signal != SIGTERM : each.process->exitCode() != exitSuccess;
     });
@@ -263,27 +266,27 @@ class LocalCluster {
 
   const ClusterPlan plan_;
   const std::string data_;
-  std::vector<Slot> members_;
+  std::vector<LocalMember> members_;
   ClusterStory story_;
-  LineReader input_{STDIN_FILENO};
-  bool hasBegun_ = false;
-  bool isToQuit_ = false;
+  posix::LineReader input_{STDIN_FILENO};
+  bool isStarted_ = false;
+  bool shouldQuit_ = false;
 };
 
 }  // namespace
 
 Subcommand clusterSubcommand() {
-  const auto wish = std::make_shared<ClusterWish>();
-  const auto run = [wish] {
+  const auto options = std::make_shared<ClusterOptions>();
+  const auto run = [options] {
     catchStopSignals();
-    Result<ClusterPlan> plan = planCluster(*wish);
-    if (!plan) return refuseToRun(plan.error().message);
-    return LocalCluster(std::move(*plan), wish->data).run();
+    Result<ClusterPlan> plan = planCluster(*options);
+    if (!plan) return reportBadInput(plan.error().message);
+    return LocalCluster(std::move(*plan), options->data).run();
   };
   return {.name = "cluster",
           .summary = "Run a whole cluster on this machine, and tell its story",
           .footer = clusterFooter,
-          .flags = clusterFlags(*wish),
+          .flags = clusterFlags(*options),
           .run = run};
 }
 

@@ -1,7 +1,6 @@
 #include "serve/cluster/member_process.h"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -9,7 +8,6 @@
 #include <utility>
 
 #include <fcntl.h>
-#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,15 +17,15 @@
 namespace raft::serve {
 namespace {
 
-// By its name, which `ps` shows. If a build has replaced that file, the link still leads to it.
-std::string ownProgram() {
+// The real path, so that `ps` shows the name. If a build has replaced the file, the link still works.
+std::string executablePath() {
   const char* const link = "/proc/self/exe";
   std::error_code error;
   const std::filesystem::path path = std::filesystem::canonical(link, error);
   return error ? link : path.string();
 }
 
-std::vector<std::string> inheritedWith(const std::vector<std::string>& environment) {
+std::vector<std::string> mergedEnvironment(const std::vector<std::string>& environment) {
   std::vector<std::string> all = environment;
   for (char* const* each = environ; *each != nullptr; ++each) {
     const std::string_view variable = *each;
@@ -46,19 +44,19 @@ std::vector<char*> pointersTo(std::vector<std::string>& words) {
 }
 
 // Runs between fork() and exec(), so it must not allocate.
-[[noreturn]] void becomeMember(pid_t parent, int pipe, const char* program, char* const* arguments,
-                               char* const* environment) {
+[[noreturn]] void execMember(pid_t parent, int pipe, const char* program, char* const* arguments,
+                             char* const* environment) {
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) ::_exit(exitFailure);  // it has died before that call
-  const int nothing = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  if (nothing >= 0) ::dup2(nothing, STDIN_FILENO);
+  if (::getppid() != parent) ::_exit(exitFailure);  // the parent died before prctl()
+  const int devNull = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (devNull >= 0) ::dup2(devNull, STDIN_FILENO);
   ::dup2(pipe, STDOUT_FILENO);
   ::dup2(pipe, STDERR_FILENO);
   ::close_range(STDERR_FILENO + 1, ~0U, 0);  // Asio leaves its sockets open across exec()
   ::execve(program, arguments, environment);
-  constexpr std::string_view complaint = "The program raftlab-server cannot be run.\n";
-  [[maybe_unused]] const ssize_t written = ::write(pipe, complaint.data(), complaint.size());
+  constexpr std::string_view message = "The program raftlab-server cannot be run.\n";
+  [[maybe_unused]] const ssize_t written = ::write(pipe, message.data(), message.size());
   ::_exit(exitFailure);
 }
 
@@ -68,65 +66,40 @@ std::unexpected<Error> cannotStartProcess(int error) {
 
 }  // namespace
 
-std::vector<std::string> LineReader::read() {
-  constexpr std::size_t mostBytes = std::size_t{64} << 10;  // of a pipe, and of a line
-  pollfd ready = {.fd = descriptor_, .events = POLLIN, .revents = 0};
-  if (::poll(&ready, 1, 0) <= 0) return {};
-  std::string bytes(mostBytes, '\0');
-  const ssize_t count = ::read(descriptor_, bytes.data(), bytes.size());
-  if (count < 0 && (errno == EINTR || errno == EAGAIN)) return {};
-  if (count <= 0) descriptor_ = -1;
-  bytes.resize(std::max<ssize_t>(count, 0));
-  std::vector<std::string> lines;
-  for (const char c : bytes) {
-    if (c == '\n') {
-      lines.push_back(std::exchange(rest_, {}));
-    } else if (rest_.size() < mostBytes) {
-      rest_ += c;
-    }
-  }
-  if (descriptor_ < 0 && !rest_.empty()) lines.push_back(std::exchange(rest_, {}));
-  return lines;
-}
-
 Result<std::unique_ptr<MemberProcess>> MemberProcess::start(
     const std::vector<std::string>& flags, const std::vector<std::string>& environment) {
-  const std::string program = ownProgram();
+  const std::string program = executablePath();
   std::vector<std::string> words = {invocation().program, "serve"};
   words.insert(words.end(), flags.begin(), flags.end());
   const std::vector<char*> arguments = pointersTo(words);
-  std::vector<std::string> variables = inheritedWith(environment);
+  std::vector<std::string> variables = mergedEnvironment(environment);
   const std::vector<char*> variablePointers = pointersTo(variables);
   static_cast<void>(std::signal(SIGCHLD, SIG_DFL));  // if it is ignored, waitpid() learns nothing
-  std::array<int, 2> ends = {};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannotStartProcess(errno);
+  std::optional<posix::Pipe> log = posix::makePipe();
+  if (!log) return cannotStartProcess(errno);
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
-  if (pid == 0)
-    becomeMember(parent, ends[1], program.c_str(), arguments.data(), variablePointers.data());
-  const int error = errno;
-  ::close(ends[1]);
-  if (pid > 0) return std::unique_ptr<MemberProcess>(new MemberProcess(pid, ends[0]));
-  ::close(ends[0]);
-  return cannotStartProcess(error);
+  if (pid < 0) return cannotStartProcess(errno);
+  if (pid == 0) {
+    execMember(parent, log->writer.get(), program.c_str(), arguments.data(),
+               variablePointers.data());
+  }
+  return std::unique_ptr<MemberProcess>(new MemberProcess(pid, std::move(log->reader)));
 }
 
-MemberProcess::~MemberProcess() {
-  kill();
-  ::close(pipe_);
-}
+MemberProcess::~MemberProcess() { kill(); }
 
 std::vector<LogLine> MemberProcess::update() {
   std::vector<LogLine> lines;
-  for (const std::string& line : log_.read()) lines.push_back(parseLogLine(line));
-  const bool hasClosedLog = log_.descriptor() < 0;  // as a process does when it ends
+  for (const std::string& line : log_.readLines()) lines.push_back(parseLogLine(line));
+  const bool hasClosedLog = log_.isClosed();  // as a process does when it ends
   wait(hasClosedLog ? 0 : WNOHANG | WUNTRACED | WCONTINUED);
   if (hasClosedLog) state_ = State::Ended;
   return lines;
 }
 
 void MemberProcess::wait(int options) {
-  if (isGone_) return;
+  if (isReaped_) return;
   pid_t changed = ::waitpid(pid_, &status_, options);
   while (changed < 0 && errno == EINTR) changed = ::waitpid(pid_, &status_, options);
   if (changed == 0) return;
@@ -135,7 +108,7 @@ void MemberProcess::wait(int options) {
   } else if (changed > 0 && WIFCONTINUED(status_)) {
     state_ = State::Running;
   } else {
-    isGone_ = true;
+    isReaped_ = true;
   }
 }
 
@@ -143,10 +116,10 @@ int MemberProcess::endSignal() const { return WIFSIGNALED(status_) ? WTERMSIG(st
 int MemberProcess::exitCode() const { return WEXITSTATUS(status_); }
 
 void MemberProcess::signal(int number) const {
-  if (!isGone_) ::kill(pid_, number);
+  if (!isReaped_) ::kill(pid_, number);
 }
 
-void MemberProcess::askToStop() const {
+void MemberProcess::requestStop() const {
   signal(SIGTERM);
   if (state_ == State::Paused) signal(SIGCONT);
 }

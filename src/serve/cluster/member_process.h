@@ -8,25 +8,13 @@
 #include <sys/types.h>
 
 #include "node/result.h"
+#include "posix/descriptor.h"
+#include "posix/line_reader.h"
 #include "serve/member/log.h"
 
 namespace raft::serve {
 
-// Reads lines from a descriptor that it does not own. It never waits.
-class LineReader {
- public:
-  explicit LineReader(int descriptor) : descriptor_(descriptor) {}
-  // The whole lines that one read brings; at the end of the input, also an unfinished one.
-  std::vector<std::string> read();
-  // For poll(). Negative after the end of the input.
-  int descriptor() const { return descriptor_; }
-
- private:
-  int descriptor_;
-  std::string rest_;
-};
-
-// The system kills the process when the thread that started it ends, even by SIGKILL. Signals from
+// The process is killed when the thread that started it ends, for whatever reason. Signals from
 // the terminal do not reach it. It inherits the environment, and so the RAFTLAB_ variables.
 class MemberProcess {
  public:
@@ -40,30 +28,31 @@ class MemberProcess {
   ~MemberProcess();  // kills it
 
   pid_t pid() const { return pid_; }
-  // Readable when update() has lines, or finds the end. Negative afterwards.
+  // For poll(): readable when update() has news. Negative after the process has ended.
   int descriptor() const { return log_.descriptor(); }
-  // Returns new lines of the log, and brings state() up to date. Ended follows the last line.
+  // Returns new lines of the log, and brings state() up to date. Ended comes after the last line.
   std::vector<LogLine> update();
   State state() const { return state_; }
-  // After its end: the signal that ended it, or else 0 and its exit code.
+  // Once it has ended: the signal that killed it, or 0 if it has exited with exitCode().
   int endSignal() const;
   int exitCode() const;
 
-  // These do nothing after its end.
+  // These do nothing once it has ended.
   void signal(int number) const;
-  void askToStop() const;  // also if it is paused
-  void kill();             // returns when the process is gone
+  void requestStop() const;  // also if it is paused
+  void kill();               // returns when the process is gone
 
  private:
-  MemberProcess(pid_t pid, int pipe) : pid_(pid), pipe_(pipe), log_(pipe) {}
+  MemberProcess(pid_t pid, posix::Descriptor pipe)
+      : pid_(pid), pipe_(std::move(pipe)), log_(pipe_.get()) {}
   void wait(int options);
 
   const pid_t pid_;
-  const int pipe_;
-  LineReader log_;
+  const posix::Descriptor pipe_;
+  posix::LineReader log_;
   State state_ = State::Running;
-  bool isGone_ = false;  // its id may belong to another process now
-  int status_ = 0;       // as from waitpid()
+  bool isReaped_ = false;  // waitpid() has reaped it, so its id may be reused
+  int status_ = 0;         // as from waitpid()
 };
 
 }  // namespace raft::serve

@@ -12,14 +12,17 @@
 #include <unistd.h>
 
 #include "node/words.h"
+#include "posix/descriptor.h"
 #include "serve/cluster/ports.h"
 #include "serve/flags/settings_file.h"
+#include "serve/limits.h"
 #include "text/text.h"
 
 namespace raft::serve {
 namespace {
 
-constexpr std::uint64_t mostLocalServers = 25;
+static_assert(maxLocalMembers <= httpPortDistance);
+
 // A settings file with the keys `servers` and `port`.
 constexpr const char* planFile = "cluster.conf";
 
@@ -30,47 +33,45 @@ class LoopbackSocket {
     address_.sin_port = htons(static_cast<std::uint16_t>(port));
     address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   }
-  LoopbackSocket(const LoopbackSocket&) = delete;
-  LoopbackSocket& operator=(const LoopbackSocket&) = delete;
-  ~LoopbackSocket() { ::close(socket_); }
 
   // Returns 0, or the error.
   int bind() {
     const int yes = 1;
-    ::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-    return ::bind(socket_, address(), sizeof address_) == 0 ? 0 : errno;
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+    return ::bind(socket_.get(), address(), sizeof address_) == 0 ? 0 : errno;
   }
 
   // After bind().
   std::uint64_t port() {
     socklen_t size = sizeof address_;
-    ::getsockname(socket_, reinterpret_cast<sockaddr*>(&address_), &size);
+    ::getsockname(socket_.get(), reinterpret_cast<sockaddr*>(&address_), &size);
     return ntohs(address_.sin_port);
   }
 
   // Returns what arrives until the other side closes, or is silent for a second.
   std::string ask(std::string_view request) {
-    const timeval patience = {.tv_sec = 1, .tv_usec = 0};
-    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-    if (::connect(socket_, address(), sizeof address_) != 0) return {};
-    ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
+    const timeval timeout = {.tv_sec = 1, .tv_usec = 0};
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+    if (::connect(socket_.get(), address(), sizeof address_) != 0) return {};
+    ::send(socket_.get(), request.data(), request.size(), MSG_NOSIGNAL);
     std::string reply(std::size_t{64} << 10, '\0');
-    reply.resize(std::max<ssize_t>(::recv(socket_, reply.data(), reply.size(), MSG_WAITALL), 0));
+    reply.resize(
+        std::max<ssize_t>(::recv(socket_.get(), reply.data(), reply.size(), MSG_WAITALL), 0));
     return reply;
   }
 
  private:
   const sockaddr* address() const { return reinterpret_cast<const sockaddr*>(&address_); }
 
-  const int socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const posix::Descriptor socket_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   sockaddr_in address_ = {};
 };
 
-Flag optionalCountFlag(std::string name, std::optional<std::uint64_t>& out, std::uint64_t usual,
-                       std::uint64_t most, const std::string& help) {
-  const auto value = std::make_shared<std::uint64_t>(usual);
-  Flag flag = countFlag(std::move(name), *value, {1, most}, help);
+Flag optionalCountFlag(std::string name, std::optional<std::uint64_t>& out, std::uint64_t preferred,
+                       std::uint64_t max, const std::string& help) {
+  const auto value = std::make_shared<std::uint64_t>(preferred);
+  Flag flag = countFlag(std::move(name), *value, {1, max}, help);
   flag.set = [&out, value, set = flag.set](const std::string& given) {
     Result<> result = set(given);
     out = *value;
@@ -84,9 +85,9 @@ std::string memberFolder(const std::string& data, std::uint64_t number) {
 }
 
 // The servers and the port of the last start, if there was one.
-Result<ClusterWish> lastWishIn(const std::string& data) {
+Result<ClusterOptions> previousOptions(const std::string& data) {
   const std::filesystem::path folder = data;
-  ClusterWish last;
+  ClusterOptions last;
   std::error_code ignored;  // opening the folder reports it
   if (std::filesystem::is_regular_file(folder / "member", ignored)) {
     return notDone("'" + data + "' is the folder of one member. Start that with `raftlab serve`, " +
@@ -95,7 +96,7 @@ Result<ClusterWish> lastWishIn(const std::string& data) {
   const std::string path = folder / planFile;
   if (std::filesystem::exists(path, ignored)) {
     const std::vector<Flag> flags = clusterFlags(last);
-    GivenValues values;
+    FlagValues values;
     Result<> result = addSettingsFile({path, "--data"}, flags, values);
     if (result) result = setFlags(flags, values);
     if (!result) return std::unexpected(result.error());
@@ -131,13 +132,13 @@ Result<> checkPortsAreFree(std::uint64_t first, std::uint64_t servers) {
 }
 
 wal::Result<> writePlan(runtime::PosixFolder& folder, std::uint64_t servers, std::uint64_t port) {
-  const std::string draft = node::words(planFile, ".new");
-  const auto file = folder.create(draft);
+  const std::string temporary = node::words(planFile, ".new");
+  const auto file = folder.create(temporary);
   if (!file) return std::unexpected(file.error());
   wal::Result<> result =
       (*file)->write(0, node::words("servers = ", servers, "\nport = ", port, "\n"));
   if (result) result = (*file)->sync();
-  if (result) result = folder.rename(draft, planFile);
+  if (result) result = folder.rename(temporary, planFile);
   return result ? folder.sync() : result;
 }
 
@@ -161,46 +162,45 @@ std::vector<PlannedMember> planMembers(const std::string& data, std::uint64_t fi
 
 }  // namespace
 
-std::vector<Flag> clusterFlags(ClusterWish& out) {
-  return {optionalCountFlag("servers", out.servers, defaultServers, mostLocalServers,
+std::vector<Flag> clusterFlags(ClusterOptions& out) {
+  return {optionalCountFlag("servers", out.servers, defaultServers, maxLocalMembers,
                             "How many members"),
           optionalCountFlag("port", out.port, defaultFirstPort, highestPort,
                             "The first member's port for clients"),
           pathFlag("data", "DIR", out.data, "The folder for all members")};
 }
 
-Result<ClusterPlan> planCluster(const ClusterWish& wish) {
-  const Result<ClusterWish> last = lastWishIn(wish.data);
+Result<ClusterPlan> planCluster(const ClusterOptions& options) {
+  const Result<ClusterOptions> last = previousOptions(options.data);
   if (!last) return std::unexpected(last.error());
-  const std::uint64_t servers = wish.servers.value_or(last->servers.value_or(defaultServers));
-  const std::uint64_t port = wish.port.value_or(last->port.value_or(defaultFirstPort));
+  const std::uint64_t servers = options.servers.value_or(last->servers.value_or(defaultServers));
+  const std::uint64_t port = options.port.value_or(last->port.value_or(defaultFirstPort));
   if (const std::uint64_t before = last->servers.value_or(servers); before != servers) {
-    return notDone(node::words("--servers: '", wish.data, "' has a cluster of ", before, ", not ",
-                               servers, ". Leave out --servers to start that one, or name another ",
-                               "folder with --data."));
+    return notDone(node::words(
+        "--servers: '", options.data, "' has a cluster of ", before, ", not ", servers,
+        ". Leave out --servers to start that one, or name another ", "folder with --data."));
   }
   if (Result<> free = checkPortsAreFree(port, servers); !free) return std::unexpected(free.error());
-  auto folder = runtime::PosixFolder::open(wish.data);
+  auto folder = runtime::PosixFolder::open(options.data);
   if (!folder && folder.error().code == Error::Code::FolderInUse) {
-    return notDone("'" + wish.data + "' is in use by a cluster that runs. Stop that one, or name " +
+    return notDone("'" + options.data + "' is in use by a cluster that runs. Stop that one, or name " +
                    "another folder with --data.");
   }
   if (!folder) return std::unexpected(folder.error());
-  if (auto written = writePlan(**folder, servers, port); !written)
-    return notDone(written.error().message);
-  return ClusterPlan{planMembers(wish.data, port, servers), last->servers.has_value(),
+  if (auto written = writePlan(**folder, servers, port); !written) return notDone(written.error().message);
+  return ClusterPlan{planMembers(options.data, port, servers), last->servers.has_value(),
                      std::move(*folder)};
 }
 
 std::uint64_t freeHttpPortFor(std::uint64_t port) {
-  const std::uint64_t usual = port + httpPortDistance;
-  if (usual <= highestPort && LoopbackSocket(usual).bind() == 0) return usual;
+  const std::uint64_t preferred = port + httpPortDistance;
+  if (preferred <= highestPort && LoopbackSocket(preferred).bind() == 0) return preferred;
   LoopbackSocket any(0);
   any.bind();  // if it fails, the member refuses the port 0
   return any.port();
 }
 
-std::string askForRaftInfo(std::uint64_t port) {
+std::string fetchRaftInfo(std::uint64_t port) {
   return LoopbackSocket(port).ask("INFO raft\r\nQUIT\r\n");
 }
 

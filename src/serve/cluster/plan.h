@@ -14,14 +14,14 @@ namespace raft::serve {
 constexpr std::uint64_t defaultServers = 3;
 constexpr std::uint64_t defaultFirstPort = 7001;
 
-// What a user asks for. The rest is as at the last start in this folder, or else the default.
-struct ClusterWish {
+// The flags. One that is not given keeps its value of the last start, or else has its default.
+struct ClusterOptions {
   std::string data = "raftlab-cluster";
   std::optional<std::uint64_t> servers = {};
   std::optional<std::uint64_t> port = {};
 };
 // --servers, --port and --data.
-std::vector<Flag> clusterFlags(ClusterWish& out);
+std::vector<Flag> clusterFlags(ClusterOptions& out);
 
 struct PlannedMember {
   std::uint64_t port = 0;               // for clients
@@ -34,15 +34,15 @@ struct ClusterPlan {
   std::unique_ptr<runtime::PosixFolder> folder = {};  // keeps it locked
 };
 
-// Makes and locks the folder, and notes the plan in it. Refuses a port that is taken, and another
+// Creates and locks the folder, and saves the plan in it. Refuses a port that is taken, and another
 // number of servers than the folder has, before it changes anything. A cluster may move to other
 // ports.
-Result<ClusterPlan> planCluster(const ClusterWish& wish);
+Result<ClusterPlan> planCluster(const ClusterOptions& options);
 
 // A free port for HTTP that goes with this port for clients: the usual one, or else any.
 std::uint64_t freeHttpPortFor(std::uint64_t port);
 
 // The reply of the member at this port to `INFO raft`. Empty if none comes within a second.
-std::string askForRaftInfo(std::uint64_t port);
+std::string fetchRaftInfo(std::uint64_t port);
 
 }  // namespace raft::serve

@@ -7,8 +7,8 @@ namespace raft::serve {
 
 constexpr std::uint64_t highestPort = 65535;
 
-// The port for other members that goes with a port for clients: 8001 for 7001. Where no port is
-// that high, it is as much lower.
+// The port for other members that goes with a port for clients: 8001 for 7001. If that would exceed
+// the highest port, it lies as far below.
 constexpr std::uint64_t peerPortFor(std::uint64_t port) {
   constexpr std::uint64_t distance = 1000;
   return port + distance <= highestPort ? port + distance : port - distance;

@@ -21,7 +21,7 @@ struct Unit {
   std::uint64_t factor;
 };
 
-// A kind of number. Of the units that divide a value, the first one shows it.
+// A kind of number. A value is shown in the first unit that divides it.
 struct Quantity {
   std::string_view type;
   text::ParsedAmount (*parse)(std::string_view);
@@ -39,12 +39,12 @@ constexpr Quantity countQuantity = {"N", text::parseWholeNumber, countUnits};
 constexpr Quantity sizeQuantity = {"SIZE", text::parseBytes, sizeUnits};
 constexpr Quantity timeQuantity = {"TIME", text::parseMicroseconds, timeUnits};
 
-bool isSameWord(std::string_view one, std::string_view other) {
+bool equalsIgnoringCase(std::string_view one, std::string_view other) {
   const auto lower = [](unsigned char c) { return std::tolower(c); };
   return std::ranges::equal(one, other, {}, lower, lower);
 }
 
-std::string shownIn(const Quantity& quantity, std::uint64_t value) {
+std::string formatQuantity(const Quantity& quantity, std::uint64_t value) {
   if (value == 0) return "0";
   const auto unit = std::ranges::find_if(
       quantity.units, [&](const Unit& each) { return value % each.factor == 0; });
@@ -56,17 +56,17 @@ Result<std::uint64_t> parseQuantity(const Quantity& quantity, Bounds<std::uint64
   using enum text::BadAmount::Kind;
   const auto outOfBounds = [&](bool isSmall) {
     return notDone(node::words(text::quoted(given), isSmall ? " is too small" : " is too large",
-                               ": expected ", shownIn(quantity, bounds.least), " to ",
-                               shownIn(quantity, bounds.most)));
+                               ": expected ", formatQuantity(quantity, bounds.min), " to ",
+                               formatQuantity(quantity, bounds.max)));
   };
   const text::ParsedAmount amount = quantity.parse(given);
   if (!amount && amount.error().kind == Spelling) return notDone(amount.error().sentence);
   if (!amount) return outOfBounds(amount.error().kind == Negative);
   const std::uint64_t value = amount->nearest();
   // 0 may mean that there is no limit, so no other number is rounded to it.
-  const bool vanishes = value == 0 && amount->rest != text::Amount::Rest::None;
-  const bool isSmall = value < bounds.least || vanishes;
-  if (isSmall || value > bounds.most) return outOfBounds(isSmall);
+  const bool roundsToZero = value == 0 && amount->rest != text::Amount::Rest::None;
+  const bool isSmall = value < bounds.min || roundsToZero;
+  if (isSmall || value > bounds.max) return outOfBounds(isSmall);
   return value;
 }
 
@@ -78,7 +78,7 @@ template <class T>
 Flag quantityFlag(const Quantity& quantity, std::string name, T& out, Bounds<T> bounds,
                   const std::string& help) {
   const auto plain = [](T value) { return static_cast<std::uint64_t>(value / T(1)); };
-  const Bounds<std::uint64_t> range = {plain(bounds.least), plain(bounds.most)};
+  const Bounds<std::uint64_t> range = {plain(bounds.min), plain(bounds.max)};
   const auto set = [&quantity, &out, range](const std::string& given) -> Result<> {
     const Result<std::uint64_t> value = parseQuantity(quantity, range, given);
     if (!value) return std::unexpected(value.error());
@@ -86,7 +86,7 @@ Flag quantityFlag(const Quantity& quantity, std::string name, T& out, Bounds<T> 
     return {};
   };
   return {std::move(name), std::string(quantity.type),
-          withDefault(help, shownIn(quantity, plain(out))), set};
+          withDefault(help, formatQuantity(quantity, plain(out))), set};
 }
 
 Flag addressFlag(std::string name, std::string& out, const std::string& help,
@@ -104,7 +104,7 @@ Flag addressFlag(std::string name, std::string& out, const std::string& help,
 
 Flag switchFlag(std::string name, bool& out, std::string help) {
   const auto set = [&out](const std::string& given) -> Result<> {
-    const auto isGiven = [&](std::string_view word) { return isSameWord(word, given); };
+    const auto isGiven = [&](std::string_view word) { return equalsIgnoringCase(word, given); };
     out = std::ranges::any_of(std::array{"true", "yes", "on", "1"}, isGiven);
     if (out || std::ranges::any_of(std::array{"false", "no", "off", "0"}, isGiven)) return {};
     return notDone("unknown value " + text::quoted(given) +

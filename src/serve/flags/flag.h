@@ -15,14 +15,14 @@ struct Flag {
   std::string name;
   std::string type;  // of its value in the help, such as "SIZE"; empty for a switch
   std::string help;
-  // Takes a value that is not empty. An error says what is wrong with it, but not where it stands.
+  // Takes a value that is not empty. An error says what is wrong with it, but not where it came from.
   std::function<Result<>(const std::string&)> set;
 };
 
 template <class T>
 struct Bounds {
-  T least;
-  T most;
+  T min;
+  T max;
 };
 
 // Each of these flags sets `out`, which must outlive it. The help gets the present value of `out`

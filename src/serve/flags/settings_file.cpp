@@ -12,12 +12,12 @@
 
 #include "node/words.h"
 #include "serve/flags/subcommand.h"
+#include "serve/limits.h"
 #include "text/text.h"
 
 namespace raft::serve {
 namespace {
 
-constexpr std::size_t mostTextFileBytes = std::size_t{64} << 10;
 constexpr std::string_view variablePrefix = "RAFTLAB_";
 
 std::vector<std::string> namesOfFlags(const std::vector<Flag>& flags) {
@@ -49,7 +49,7 @@ std::string withPlainBlanks(std::string line) {
   return line;
 }
 
-// What follows the equals sign. A comment begins with a # after a blank.
+// Parses what follows the equals sign. A comment begins with a # after a blank.
 Result<std::string> valueInLine(std::string_view rest) {
   const std::string_view value = text::trimmed(rest);
   if (!value.starts_with('"') && !value.starts_with('\'')) {
@@ -63,8 +63,8 @@ Result<std::string> valueInLine(std::string_view rest) {
 }
 
 // Adds the setting of a line that is no comment.
-Result<> addSettingsLine(std::string_view line, const std::string& place,
-                         const std::vector<std::string>& keys, GivenValues& values) {
+Result<> addSettingsLine(std::string_view line, const std::string& origin,
+                         const std::vector<std::string>& keys, FlagValues& values) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) {
     return notDone(text::quoted(line) + " has no '=': expected a line such as max-clients = 100");
@@ -77,68 +77,70 @@ Result<> addSettingsLine(std::string_view line, const std::string& place,
   }
   const Result<std::string> value = valueInLine(line.substr(equals + 1));
   if (!value) return notDone(key + ": " + value.error().message);
-  if (values.try_emplace(key, GivenValue{*value, place + ": " + key}).second) return {};
+  if (values.try_emplace(key, FlagValue{*value, origin + ": " + key}).second) return {};
   return notDone(key + " is given more than once");
 }
 
 Result<std::string> readShortFile(const std::string& path) {
   const auto close = [](std::FILE* open) { return std::fclose(open); };
   const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "re"));
-  std::string bytes(mostTextFileBytes + 1, '\0');
+  std::string bytes(maxSettingsFileBytes + 1, '\0');
   if (file) bytes.resize(std::fread(bytes.data(), 1, bytes.size(), file.get()));
   if (!file || std::ferror(file.get()) != 0) {
     const std::string cause = std::generic_category().message(errno);
     return notDone("cannot read '" + path + "': " + cause);
   }
-  if (bytes.size() <= mostTextFileBytes) return bytes;
-  return notDone("'" + path + "' is too long: expected at most 64 KiB");
+  if (bytes.size() <= maxSettingsFileBytes) return bytes;
+  return notDone(node::words("'", path, "' is too long: expected at most ",
+                             maxSettingsFileBytes >> 10, " KiB"));
 }
 
 }  // namespace
 
-void addEnvironment(const std::vector<Flag>& flags, GivenValues& values) {
+void addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
   const std::vector<std::string> names = namesOfFlags(flags);
   for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view both = *entry;
-    const std::string variable(both.substr(0, both.find('=')));
-    if (!variable.starts_with(variablePrefix) || both.size() <= variable.size() + 1) continue;
+    const std::string_view assignment = *entry;
+    const std::string variable(assignment.substr(0, assignment.find('=')));
+    if (!variable.starts_with(variablePrefix) || assignment.size() <= variable.size() + 1) continue;
     const std::string name = flagNameOf(variable.substr(variablePrefix.size()));
     const std::optional<std::string> near =
         name == "password" ? "password-file" : text::nearest(name, names);
     if (std::ranges::count(names, name) != 0 && variable == variableOf(name)) {
-      values.try_emplace(name, GivenValue{std::string(both.substr(variable.size() + 1)), variable});
+      values.try_emplace(name,
+                         FlagValue{std::string(assignment.substr(variable.size() + 1)), variable});
     } else if (near) {  // other programs of Raftlab have variables, too
-      complain(variable + " is no setting, and is ignored; did you mean " + variableOf(*near) +
-               "?");
+      printError(variable + " is no setting, and is ignored; did you mean " + variableOf(*near) +
+                 "?");
     }
   }
 }
 
-Result<> addSettingsFile(const GivenValue& path, const std::vector<Flag>& flags,
-                         GivenValues& values) {
+Result<> addSettingsFile(const FlagValue& path, const std::vector<Flag>& flags,
+                         FlagValues& values) {
   const Result<std::vector<std::string>> lines = readTextLines(path.text);
-  if (!lines) return notDone(path.place + ": " + lines.error().message);
+  if (!lines) return notDone(path.origin + ": " + lines.error().message);
   const std::vector<std::string> keys = namesOfFlags(flags);
-  GivenValues inFile;
+  FlagValues inFile;
   for (std::size_t i = 0; i < lines->size(); ++i) {
     const std::string line(text::trimmed(withPlainBlanks((*lines)[i])));
     if (line.empty() || line.starts_with('#')) continue;
-    const std::string place = node::words(path.text, ":", i + 1);
-    const Result<> added = addSettingsLine(line, place, keys, inFile);
-    if (!added) return notDone(place + ": " + added.error().message);
+    const std::string origin = node::words(path.text, ":", i + 1);
+    const Result<> added = addSettingsLine(line, origin, keys, inFile);
+    if (!added) return notDone(origin + ": " + added.error().message);
   }
   values.merge(inFile);
   return {};
 }
 
-Result<> setFlags(const std::vector<Flag>& flags, const GivenValues& values) {
+Result<> setFlags(const std::vector<Flag>& flags, const FlagValues& values) {
   for (const Flag& flag : flags) {
     const auto given = values.find(flag.name);
     if (given == values.end()) continue;
-    const auto& [value, place] = given->second;
-    if (value.empty()) return notDone(place + " needs a value");
+    const auto& [value, origin] = given->second;
+    if (value.empty()) return notDone(origin + " needs a value");
     const Result<> set = flag.set(value);
-    if (!set) return notDone(place + ": " + set.error().message);
+    if (!set) return notDone(origin + ": " + set.error().message);
   }
   return {};
 }

@@ -10,25 +10,24 @@
 
 namespace raft::serve {
 
-struct GivenValue {
+struct FlagValue {
   std::string text;
-  std::string place;  // "--data", "RAFTLAB_DATA" or "my.conf:3: data"
+  std::string origin;  // "--data", "RAFTLAB_DATA" or "my.conf:3: data"
 };
 // By the name of the flag. Each function here keeps the values that are there already.
-using GivenValues = std::map<std::string, GivenValue>;
+using FlagValues = std::map<std::string, FlagValue>;
 
 // An empty variable counts as unset. Warns of a variable that looks like a misspelt one.
-void addEnvironment(const std::vector<Flag>& flags, GivenValues& values);
+void addEnvironment(const std::vector<Flag>& flags, FlagValues& values);
 // The file has lines `key = value`, and comments after #. A value may stand in quotes. An error
 // names the line.
-Result<> addSettingsFile(const GivenValue& path, const std::vector<Flag>& flags,
-                         GivenValues& values);
-// Sets each flag that has a value. An error begins with the place of the value.
-Result<> setFlags(const std::vector<Flag>& flags, const GivenValues& values);
+Result<> addSettingsFile(const FlagValue& path, const std::vector<Flag>& flags, FlagValues& values);
+// Sets each flag that has a value. An error begins with the origin of the value.
+Result<> setFlags(const std::vector<Flag>& flags, const FlagValues& values);
 
 // The lines of a short text file, without a byte order mark and line ends.
 Result<std::vector<std::string>> readTextLines(const std::string& path);
-// The one line of the file. An error never quotes it.
+// Returns the one line of the file. An error never contains it.
 Result<std::string> readPassword(const std::string& path);
 // --password-file, which reads one into `out`.
 Flag passwordFlag(std::string& out, std::string help);

@@ -13,7 +13,7 @@ namespace {
 
 std::atomic<bool> hasStopSignal = false;
 
-void noteStopSignal(int) {
+void onStopSignal(int) {
   if (hasStopSignal.exchange(true)) ::_exit(exitInterrupted);
 }
 
@@ -28,26 +28,26 @@ std::string programVersion() { return "raftlab-server " RAFTLAB_VERSION; }
 
 void writeError(const std::string& lines) { static_cast<void>(std::fputs(lines.c_str(), stderr)); }
 
-void complain(std::string_view sentence) {
+void printError(std::string_view sentence) {
   const auto& [program, subcommand] = invocation();
   const std::string command = subcommand.empty() ? program : program + " " + subcommand;
   writeError(text::printable(command) + ": " + text::printable(sentence) + "\n");
 }
 
-int refuseToRun(std::string_view sentence) {
-  complain(sentence);
+int reportBadInput(std::string_view sentence) {
+  printError(sentence);
   return exitBadInput;
 }
 
 void catchStopSignals() {
   struct sigaction action = {};
-  action.sa_handler = noteStopSignal;
+  action.sa_handler = onStopSignal;
   action.sa_flags = SA_RESTART;
   ::sigaction(SIGINT, &action, nullptr);
   ::sigaction(SIGTERM, &action, nullptr);
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
 }
 
-bool isAskedToStop() { return hasStopSignal; }
+bool isStopRequested() { return hasStopSignal; }
 
 }  // namespace raft::serve

@@ -41,16 +41,16 @@ Invocation& invocation();
 
 // "raftlab-server 1.2.3".
 std::string programVersion();
-// Writes to standard error at once. Nobody could be told of a failure.
+// Writes to standard error at once, and ignores a failure.
 void writeError(const std::string& lines);
-// Writes a line there, after the command that was typed. Control characters appear as \xNN.
-void complain(std::string_view sentence);
+// Writes a line there, with the typed command as its prefix. Control characters appear as \xNN.
+void printError(std::string_view sentence);
 // The same, and returns exitBadInput.
-int refuseToRun(std::string_view sentence);
+int reportBadInput(std::string_view sentence);
 
 // From now on, the first SIGINT or SIGTERM asks the program to stop, and a second one ends it at
-// once. Either ends a poll() of the calling thread. A closed pipe is an error, and no signal.
+// once. Either interrupts a poll() of the calling thread. SIGPIPE is ignored.
 void catchStopSignals();
-bool isAskedToStop();
+bool isStopRequested();
 
 }  // namespace raft::serve

@@ -1,10 +1,8 @@
-// The one source with the library's header. It is compiled apart, with the library's definitions.
-//
-// The library sees no socket. Its own server gives each connection a thread for as long as bytes
-// trickle in, takes any number of headers, shares its port, and fails on descriptors above 1023.
 #include "serve/http/message.h"
 
-#include <httplib.h>
+#include <fmt/core.h>
+
+#include "serve/limits.h"
 
 namespace raft::serve {
 namespace {
@@ -15,63 +13,57 @@ constexpr const char* contentPolicy =
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
     "require-trusted-types-for 'script'";
 
-// Answers one request in memory.
-class Exchange : private httplib::Server {
- public:
-  Exchange(std::string_view head, const HttpReply& reply) {
-    set_default_headers({{"Cache-Control", "no-store"},
-                         {"Content-Security-Policy", contentPolicy},
-                         {"X-Content-Type-Options", "nosniff"}});
-    set_pre_routing_handler([&](const httplib::Request& request, httplib::Response& out) {
-      answer(request, reply, out);
-      return HandlerResponse::Handled;
-    });
-    httplib::detail::BufferStream stream;  // the response follows the request in it
-    stream.write(head.data(), head.size());
-    process(stream);
-    response = stream.get_buffer().substr(head.size());
-  }
-
-  std::optional<std::string> path;
-  std::string response;
-
- private:
-  void answer(const httplib::Request& request, const HttpReply& reply, httplib::Response& out) {
-    if (request.method != "GET" && request.method != "HEAD") {
-      out.status = 405;
-      out.set_header("Allow", "GET, HEAD");
-      return out.set_content("This port only shows things: use GET or HEAD.\n", "text/plain");
-    }
-    path = request.path;
-    out.status = reply.status;
-    out.set_content(reply.body, reply.type);
-  }
-
-  // With many ranges, or with Brotli, a short request would cause much work.
-  static void simplify(httplib::Request& request) {
-    request.ranges.clear();
-    request.headers.erase("Accept-Encoding");
-  }
-
-  // Later versions of the library also take the two addresses.
-  template <class Self = Exchange>
-  void process(httplib::Stream& stream) {
-    Self& self = *this;
-    bool isClosed = false;
-    if constexpr (requires { self.process_request(stream, true, isClosed, simplify); }) {
-      self.process_request(stream, true, isClosed, simplify);
-    } else {
-      self.process_request(stream, "", 0, "", 0, true, isClosed, simplify);
-    }
-  }
-};
+HttpRequest badRequest() { return {.refusal = HttpReply{HTTP_STATUS_BAD_REQUEST}}; }
 
 }  // namespace
 
-std::optional<std::string> requestedPath(std::string_view head) { return Exchange(head, {}).path; }
+std::optional<HttpRequest> HttpRequestParser::feed(std::string_view bytes) {
+  if (bytes.empty()) return std::nullopt;  // the library would take it for the end of the input
+  http_parser_settings callbacks = {};
+  callbacks.on_url = [](http_parser* parser, const char* piece, std::size_t size) {
+    static_cast<HttpRequestParser*>(parser->data)->url_.append(piece, size);
+    return 0;
+  };
+  callbacks.on_headers_complete = [](http_parser* parser) {
+    static_cast<HttpRequestParser*>(parser->data)->isComplete_ = true;
+    http_parser_pause(parser, 1);
+    return 0;
+  };
+  parser_.data = this;
+  bytes = bytes.substr(0, maxHttpHeadBytes - parsedBytes_);
+  parsedBytes_ += http_parser_execute(&parser_, &callbacks, bytes.data(), bytes.size());
+  if (isComplete_) return completedRequest();
+  if (parser_.http_errno != HPE_OK || parsedBytes_ == maxHttpHeadBytes) return badRequest();
+  return std::nullopt;
+}
 
-std::string httpResponse(std::string_view head, const HttpReply& reply) {
-  return Exchange(head, reply).response;
+HttpRequest HttpRequestParser::completedRequest() const {
+  if (parser_.http_major != 1) return badRequest();
+  if (parser_.method != HTTP_GET && parser_.method != HTTP_HEAD) {
+    return {.refusal = HttpReply{HTTP_STATUS_METHOD_NOT_ALLOWED,
+                                 "This port only shows things: use GET or HEAD.\n", "text/plain"}};
+  }
+  http_parser_url parts = {};
+  if (http_parser_parse_url(url_.data(), url_.size(), 0, &parts) != 0) return badRequest();
+  const bool hasPath = (parts.field_set & (1U << UF_PATH)) != 0;
+  const auto& path = parts.field_data[UF_PATH];
+  return {hasPath ? url_.substr(path.off, path.len) : "/", parser_.method == HTTP_HEAD};
+}
+
+std::string httpResponse(const HttpRequest& request, const HttpReply& reply) {
+  return fmt::format(
+      "HTTP/1.1 {} {}\r\n"
+      "{}"
+      "Cache-Control: no-store\r\n"
+      "Connection: close\r\n"
+      "Content-Length: {}\r\n"
+      "Content-Security-Policy: {}\r\n"
+      "Content-Type: {}\r\n"
+      "X-Content-Type-Options: nosniff\r\n"
+      "\r\n{}",
+      reply.status, http_status_str(static_cast<http_status>(reply.status)),
+      reply.status == HTTP_STATUS_METHOD_NOT_ALLOWED ? "Allow: GET, HEAD\r\n" : "",
+      reply.body.size(), contentPolicy, reply.type, request.isHead ? "" : reply.body);
 }
 
 }  // namespace raft::serve

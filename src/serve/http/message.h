@@ -1,22 +1,45 @@
-// Requests and responses of HTTP as bytes, through cpp-httplib. Only GET and HEAD are served.
+// HTTP/1 requests and responses as bytes. Only GET and HEAD are served.
 #pragma once
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include <http_parser.h>
+
 namespace raft::serve {
 
 struct HttpReply {
-  int status = 200;
+  int status = HTTP_STATUS_OK;
   std::string body = {};
   std::string type = "text/plain; charset=utf-8";
 };
 
-// `head` is a request up to its empty line. Nothing if it is malformed, or has another method.
-std::optional<std::string> requestedPath(std::string_view head);
+struct HttpRequest {
+  std::string path = {};  // without the query
+  bool isHead = false;
+  // The reply to a request that is malformed, is too long, or has another method.
+  std::optional<HttpReply> refusal = {};
+};
 
-// The response with that reply, or the refusal of a request that has no requestedPath(). It says
-// that the connection closes.
-std::string httpResponse(std::string_view head, const HttpReply& reply);
+// Parses the head of one request as its bytes arrive. It stores no header, and reads no body.
+class HttpRequestParser {
+ public:
+  HttpRequestParser() { http_parser_init(&parser_, HTTP_REQUEST); }
+
+  // Returns the request as soon as it is complete or refused. Do not call it after that.
+  std::optional<HttpRequest> feed(std::string_view bytes);
+
+ private:
+  HttpRequest completedRequest() const;
+
+  http_parser parser_ = {};
+  std::string url_;
+  std::size_t parsedBytes_ = 0;
+  bool isComplete_ = false;
+};
+
+// The response says that the connection closes.
+std::string httpResponse(const HttpRequest& request, const HttpReply& reply);
 
 }  // namespace raft::serve

@@ -19,8 +19,8 @@ class MetricsWriter {
     name_ = name;
     text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, type);
   }
-  void add(std::string_view afterName, auto value) {
-    text_ += fmt::format("{}{} {}\n", name_, afterName, value);
+  void add(std::string_view suffix, auto value) {
+    text_ += fmt::format("{}{} {}\n", name_, suffix, value);
   }
 
   void gauge(std::string_view name, std::uint64_t value, std::string_view help) {
@@ -102,10 +102,10 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.add("{source=\"leader\"}", counts.receivedSnapshots);
 }
 
-void writeStoreMetrics(MetricsWriter& out, const Sample& sample) {
+void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
   out.gauge("raftlab_data_bytes", sample.dataBytes, "The data, as --max-memory counts it.");
-  out.gauge("raftlab_data_limit_bytes", sample.mostDataBytes, "--max-memory; 0 is no limit.");
+  out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes, "--max-memory; 0 is no limit.");
   out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
               "Connections beyond --max-clients.");
@@ -164,7 +164,7 @@ void StepMeter::synced(Duration took) {
   counts_.syncs.observe(took);
 }
 
-std::string metricsText(const Status& status, const Sample& sample) {
+std::string metricsText(const Status& status, const MetricsSample& sample) {
   MetricsWriter out;
   writeRaftMetrics(out, status, sample.steps);
   writeMemberMetrics(out, status);

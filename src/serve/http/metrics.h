@@ -20,8 +20,8 @@ struct Histogram {
 
   void observe(Duration time);
 
-  std::array<std::uint64_t, bounds.size() + 1> counts =
-      {};  // not cumulative; the last is unbounded
+  // Per bucket, not cumulative. The last bucket has no upper bound.
+  std::array<std::uint64_t, bounds.size() + 1> counts = {};
   Duration sum = {};
 };
 
@@ -41,19 +41,19 @@ struct FailedRequests {
   std::uint64_t unknown = 0;
 };
 
-// A copy of what only the member's loop may read.
-struct Sample {
+// A copy, for the HTTP thread, of values that belong to the member's loop.
+struct MetricsSample {
   StepCounts steps = {};
   FailedRequests failed = {};
   std::uint64_t keys = 0;
   std::uint64_t dataBytes = 0;
-  std::uint64_t mostDataBytes = 0;  // 0: no limit
+  std::uint64_t maxDataBytes = 0;  // 0: no limit
   std::uint64_t clients = 0;
   std::uint64_t refusedClients = 0;
   std::uint64_t commands = 0;
 };
 
-// Counts on the member's loop, and passes each call on to `next`, if that is not null.
+// Measures the steps of the Raft server, and forwards each call to `next` unless that is null.
 class StepMeter final : public StepListener {
  public:
   explicit StepMeter(std::shared_ptr<StepListener> next) : next_(std::move(next)) {}
@@ -68,11 +68,11 @@ class StepMeter final : public StepListener {
  private:
   const std::shared_ptr<StepListener> next_;
   StepCounts counts_;
-  Term termWithLeader_ = 0;                         // the last one
-  std::deque<std::pair<Index, Time>> uncommitted_;  // a leader's entries, and when it took them
+  Term termWithLeader_ = 0;                         // the latest term with a known leader
+  std::deque<std::pair<Index, Time>> uncommitted_;  // at a leader: entries, with their start
 };
 
 // In Prometheus's text format 0.0.4.
-std::string metricsText(const Status& status, const Sample& sample);
+std::string metricsText(const Status& status, const MetricsSample& sample);
 
 }  // namespace raft::serve

@@ -15,23 +15,23 @@ class Monitor {
  public:
   explicit Monitor(std::unique_ptr<HttpServer> http) : http_(std::move(http)) {}
 
-  // Begins to answer. The member must have stopped before the monitor ends, and must outlive it.
+  // Starts serving. The member must outlive the monitor, but must stop before it is destroyed.
   void start(runtime::Member& member);
-  // The member's loop calls it several times a second, and so also shows that it turns.
-  void publish(const Sample& sample);
+  // The member's loop calls it at each tick, which also proves that the loop is alive.
+  void publish(const MetricsSample& sample);
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  void answer(const std::string& path, const HttpServer::Respond& respond) const;
+  void route(const std::string& path, const HttpServer::Respond& respond) const;
   HttpReply metrics() const;
   HttpReply liveness() const;
-  void askReadiness(const HttpServer::Respond& respond) const;
-  HttpReply dataOfPage() const;
+  void checkReadiness(const HttpServer::Respond& respond) const;
+  HttpReply pageData() const;
 
   runtime::Member* member_ = nullptr;
-  mutable std::mutex mutex_;  // for the next two
-  Sample sample_;
+  mutable std::mutex mutex_;  // guards sample_ and publishedAt_
+  MetricsSample sample_;
   Clock::time_point publishedAt_ = Clock::now();
   const std::unique_ptr<HttpServer> http_;  // last, since its thread uses the others
 };

@@ -6,6 +6,6 @@ namespace raft::serve {
 
 extern const std::string_view pageHtml;
 extern const std::string_view pageScript;
-extern const std::string_view pageStyle;  // after the lab's colours and basics
+extern const std::string_view pageStyle;  // page/ui/frame.css, then page.css
 
 }  // namespace raft::serve

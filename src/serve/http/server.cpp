@@ -4,14 +4,11 @@
 
 #include "runtime/listener.h"
 #include "runtime/threads.h"
+#include "serve/limits.h"
 #include "serve/member/log.h"
 
 namespace raft::serve {
 namespace {
-
-constexpr std::size_t mostHttpHeadBytes = std::size_t{8} << 10;
-constexpr std::size_t mostHttpConnections = 64;  // a further one replaces the oldest
-constexpr auto httpConnectionLifetime = std::chrono::seconds(10);
 
 class RunningHttpServer final : public HttpServer {
  public:
@@ -32,15 +29,15 @@ class RunningHttpServer final : public HttpServer {
   }
 
  private:
-  struct Visit {
-    explicit Visit(asio::io_context& io) : deadline(io, httpConnectionLifetime) {}
+  struct Exchange {
+    explicit Exchange(asio::io_context& io) : deadline(io, httpConnectionLifetime) {}
 
     asio::steady_timer deadline;
     std::shared_ptr<runtime::Connection> connection = {};
-    std::string head = {};
-    bool hasAsked = false;    // further bytes are ignored
-    bool isAnswered = false;  // the bytes may still be unsent
-    bool hasEnded = false;    // the other side sends no more
+    HttpRequestParser parser = {};
+    std::optional<HttpRequest> request = {};  // once it is there, further bytes are ignored
+    bool isAnswered = false;                  // the bytes may still be unsent
+    bool isInputClosed = false;               // the client has closed its side
   };
 
   static void reportFailure(std::error_code error) {
@@ -49,66 +46,63 @@ class RunningHttpServer final : public HttpServer {
   }
 
   void accept(runtime::Socket socket) {
-    if (visits_.size() == mostHttpConnections) end(visits_.begin()->first);
-    const std::uint64_t id = ++accepted_;
-    Visit& visit = visits_.try_emplace(id, io_).first->second;
-    const auto ended = [this, id, &visit] {
-      visit.hasEnded = true;
-      settle(id, visit);
+    if (exchanges_.size() == maxHttpConnections) drop(exchanges_.begin()->first);
+    const std::uint64_t id = ++lastId_;
+    Exchange& exchange = exchanges_.try_emplace(id, io_).first->second;
+    const auto ended = [this, id, &exchange] {
+      exchange.isInputClosed = true;
+      closeIfFinished(id, exchange);
     };
-    visit.connection = std::make_shared<runtime::Connection>(
+    exchange.connection = std::make_shared<runtime::Connection>(
         std::move(socket), nullptr,
         runtime::Connection::Handlers{
-            [this, id, &visit](std::string_view bytes) { receive(id, visit, bytes); },
-            [this, id](const std::string&) { end(id); }, ended,
-            [this, id, &visit] { settle(id, visit); }});
-    visit.deadline.async_wait([this, id](std::error_code) { end(id); });
-    visit.connection->accept();
+            [this, id, &exchange](std::string_view bytes) { receive(id, exchange, bytes); },
+            [this, id](const std::string&) { drop(id); }, ended,
+            [this, id, &exchange] { closeIfFinished(id, exchange); }});
+    exchange.deadline.async_wait([this, id](std::error_code) { drop(id); });
+    exchange.connection->accept();
   }
 
-  // The library refuses a head that is cut short.
-  void receive(std::uint64_t id, Visit& visit, std::string_view bytes) {
-    if (visit.hasAsked) return;
-    std::string& head = visit.head;
-    head += bytes.substr(0, mostHttpHeadBytes - head.size());
-    const bool isWhole = head.contains("\n\r\n") || head.contains("\n\n");
-    if (!isWhole && head.size() < mostHttpHeadBytes) return;
-    visit.hasAsked = true;
+  void receive(std::uint64_t id, Exchange& exchange, std::string_view bytes) {
+    if (exchange.request) return;
+    exchange.request = exchange.parser.feed(bytes);
+    if (!exchange.request) return;
     const Respond respond = [this, id](HttpReply reply) {
-      asio::post(io_, [this, id, reply = std::move(reply)] { answer(id, reply); });
+      asio::post(io_, [this, id, reply = std::move(reply)] { sendResponse(id, reply); });
     };
-    const std::optional<std::string> path = requestedPath(head);
-    path ? handler_(*path, respond) : respond({});
+    const HttpRequest& request = *exchange.request;
+    request.refusal ? respond(*request.refusal) : handler_(request.path, respond);
   }
 
-  void answer(std::uint64_t id, const HttpReply& reply) {
-    const auto found = visits_.find(id);
-    if (found == visits_.end()) return;
-    Visit& visit = found->second;
-    visit.connection->send(httpResponse(visit.head, reply));
-    visit.connection->flush();
-    visit.isAnswered = true;
-    settle(id, visit);
+  void sendResponse(std::uint64_t id, const HttpReply& reply) {
+    const auto found = exchanges_.find(id);
+    if (found == exchanges_.drop()) return;
+    Exchange& exchange = found->second;
+    exchange.connection->send(httpResponse(exchange.request.value_or(HttpRequest()), reply));
+    exchange.connection->flush();
+    exchange.isAnswered = true;
+    closeIfFinished(id, exchange);
   }
 
-  // The other side closes first: a close with unread bytes could destroy the response.
-  void settle(std::uint64_t id, Visit& visit) {
-    const bool isSent = visit.isAnswered && visit.connection->unsentBytes() == 0;
-    if (isSent) visit.connection->endSending();
-    if (visit.hasEnded && (isSent || !visit.hasAsked)) {
-      asio::post(io_, [this, id] { end(id); });
+  // Lets the client close first: a close with unread input sends a reset, which could destroy the
+  // response.
+  void closeIfFinished(std::uint64_t id, Exchange& exchange) {
+    const bool isSent = exchange.isAnswered && exchange.connection->unsentBytes() == 0;
+    if (isSent) exchange.connection->endSending();
+    if (exchange.isInputClosed && (isSent || !exchange.request)) {
+      asio::post(io_, [this, id] { drop(id); });
     }
   }
 
-  void end(std::uint64_t id) {
-    if (const auto visit = visits_.extract(id)) visit.mapped().connection->drop();
+  void drop(std::uint64_t id) {
+    if (const auto exchange = exchanges_.extract(id)) exchange.mapped().connection->drop();
   }
 
   asio::io_context io_;
   runtime::Listener listener_{io_,
                               {std::bind_front(&RunningHttpServer::accept, this), reportFailure}};
-  std::map<std::uint64_t, Visit> visits_;
-  std::uint64_t accepted_ = 0;
+  std::map<std::uint64_t, Exchange> exchanges_;
+  std::uint64_t lastId_ = 0;
   Handler handler_;
   std::thread thread_;
 };

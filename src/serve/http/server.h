@@ -9,7 +9,7 @@
 
 namespace raft::serve {
 
-// It waits for no connection, so slow ones delay no others. Each carries one request.
+// It never blocks on a connection, so a slow one delays no other. Each carries one request.
 class HttpServer {
  public:
   // Call it once, on any thread, while the server exists.
@@ -17,7 +17,7 @@ class HttpServer {
   // Runs on the server's thread, and must not wait.
   using Handler = std::function<void(const std::string& path, const Respond&)>;
 
-  // Takes the port. Requests wait until start(). A refusal names --http.
+  // Binds the port. Requests wait until start(). An error names --http.
   static Result<std::unique_ptr<HttpServer>> open(const std::string& address);
   virtual ~HttpServer() = default;
 

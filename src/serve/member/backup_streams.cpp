@@ -9,27 +9,24 @@
 
 #include "redis/protocol/words.h"
 #include "runtime/threads.h"
+#include "serve/limits.h"
 #include "serve/member/client.h"
 #include "wal/backup_file.h"
 
 namespace raft::serve {
 namespace {
 
-constexpr std::uint64_t backupBlockBytes = std::uint64_t{1} << 20;
-// A frozen store keeps the old value of each key that changes, so both are bounded.
-constexpr std::size_t mostBackups = 4;
-constexpr std::chrono::seconds backupPatience(60);
-
-class SinkOf final : public SnapshotSink {
+class CallbackSink final : public SnapshotSink {
  public:
-  explicit SinkOf(std::function<void(std::string_view)> take) : take_(std::move(take)) {}
-  void write(std::string_view bytes) override { take_(bytes); }
+  explicit CallbackSink(std::function<void(std::string_view)> callback)
+      : callback_(std::move(callback)) {}
+  void write(std::string_view bytes) override { callback_(bytes); }
 
  private:
-  std::function<void(std::string_view)> take_;
+  std::function<void(std::string_view)> callback_;
 };
 
-Operation::Write backupError(const std::string& sentence) {
+AdminOperation::Write backupError(const std::string& sentence) {
   return [sentence](redis::Reply& reply) { reply.error("ERR " + sentence); };
 }
 
@@ -42,30 +39,30 @@ struct BackupStreams::FrozenStore {
 
 class BackupStreams::Stream {
  public:
-  // The thread answers `begun` when it knows the size.
-  Stream(FrozenStore frozen, const Operation& begun, Post post)
-      : post_(std::move(post)), frozen_(std::move(frozen)), waiting_(begun) {
+  // The thread replies to `first` when it knows the size.
+  Stream(FrozenStore frozen, const AdminOperation& first, Post post)
+      : post_(std::move(post)), frozen_(std::move(frozen)), pending_(first) {
     thread_ = runtime::startThread("raft backup", nullptr, [this] { run(); });
   }
   Stream(const Stream&) = delete;
   ~Stream() {
-    abandon();
+    cancel();
     thread_.join();
   }
 
-  void next(const Operation& operation) {
+  void next(const AdminOperation& operation) {
     std::unique_lock lock(mutex_);
-    if (const Operation::Write last = ending_) {
+    if (const AdminOperation::Write last = finalReply_) {
       lock.unlock();
       return operation.finish(last);
     }
-    waiting_.emplace(operation);
+    pending_.emplace(operation);
     changed_.notify_one();
   }
 
-  void abandon() {
+  void cancel() {
     const std::lock_guard lock(mutex_);
-    isAbandoned_ = true;
+    isCancelled_ = true;
     changed_.notify_one();
   }
 
@@ -74,57 +71,58 @@ class BackupStreams::Stream {
 
  private:
   void run() {
-    Operation::Write ending = [](redis::Reply& reply) { reply.null(); };
+    AdminOperation::Write finalReply = [](redis::Reply& reply) { reply.null(); };
     try {
       if (frozen_.state) send(*frozen_.state);
     } catch (const std::exception& exception) {
-      ending = backupError(std::string("The backup has ended early: ") + exception.what() + ".");
+      finalReply =
+          backupError(std::string("The backup has ended early: ") + exception.what() + ".");
     }
     frozen_.state.reset();  // here, since it may take long
     const std::lock_guard lock(mutex_);
     hasEnded_ = true;
-    ending_ = ending;
-    if (waiting_) answer(ending);
+    finalReply_ = finalReply;
+    if (pending_) replyToPending(finalReply);
   }
 
   // A first pass counts the bytes, since the header has their number.
   void send(const redis::Store::Frozen& state) {
     wal::BackupHeader& header = frozen_.header;
-    SinkOf counter([&](std::string_view bytes) {
-      if (isAbandoned_) throw std::runtime_error("it was abandoned");
+    CallbackSink counter([&](std::string_view bytes) {
+      if (isCancelled_) throw std::runtime_error("it was abandoned");
       header.size += bytes.size();
     });
     state.save(counter);
     const auto size = static_cast<std::int64_t>(header.fileBytes());
-    answerWhenAsked([size](redis::Reply& reply) { reply.integer(size); });
+    replyToNextRequest([size](redis::Reply& reply) { reply.integer(size); });
     wal::BackupEncoder encoder(header, [this](std::string bytes) {
-      answerWhenAsked([piece = std::move(bytes)](redis::Reply& reply) { reply.bulk(piece); });
+      replyToNextRequest([piece = std::move(bytes)](redis::Reply& reply) { reply.bulk(piece); });
     });
-    SinkOf sink([&](std::string_view bytes) { encoder.write(bytes); });
+    CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
     state.save(sink);
   }
 
-  // Only an exception can leave save() early.
-  void answerWhenAsked(Operation::Write write) {
+  // It throws, since only an exception can end save() early.
+  void replyToNextRequest(AdminOperation::Write write) {
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, backupPatience, [this] { return waiting_ || isAbandoned_; });
-    if (isAbandoned_ || !waiting_) throw std::runtime_error("nobody has asked for its next piece");
-    answer(std::move(write));
+    changed_.wait_for(lock, backupIdleTimeout, [this] { return pending_ || isCancelled_; });
+    if (isCancelled_ || !pending_) throw std::runtime_error("nobody has asked for its next piece");
+    replyToPending(std::move(write));
   }
 
   // Requires the lock.
-  void answer(Operation::Write write) {
-    if (waiting_) post_([finish = waiting_->finish, write = std::move(write)] { finish(write); });
-    waiting_.reset();
+  void replyToPending(AdminOperation::Write write) {
+    if (pending_) post_([finish = pending_->finish, write = std::move(write)] { finish(write); });
+    pending_.reset();
   }
 
   const Post post_;
-  FrozenStore frozen_;  // the thread's alone
+  FrozenStore frozen_;  // only the thread uses it
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::optional<Operation> waiting_;
-  Operation::Write ending_;  // the reply from the thread's end on
-  std::atomic<bool> isAbandoned_ = false;
+  std::optional<AdminOperation> pending_;
+  AdminOperation::Write finalReply_;  // the reply to each request after the thread has ended
+  std::atomic<bool> isCancelled_ = false;
   std::atomic<bool> hasEnded_ = false;
   std::thread thread_;
 };
@@ -132,42 +130,42 @@ class BackupStreams::Stream {
 BackupStreams::BackupStreams(Post post) : post_(std::move(post)) {}
 BackupStreams::~BackupStreams() = default;
 
-void BackupStreams::operate(const Operation& operation) {
+void BackupStreams::execute(const AdminOperation& operation) {
   const std::vector<std::string>& words = operation.words;
   if (words.size() == 2) return begin(operation);
   if (words.size() > 3 || !redis::equalsIgnoreCase(words[2], "next")) {
     return operation.finish([](redis::Reply& reply) { reply.error(redis::syntaxError); });
   }
-  const auto found = ofClient_.find(operation.client);
-  if (found != ofClient_.end()) return found->second->next(operation);
+  const auto found = byClient_.find(operation.client);
+  if (found != byClient_.end()) return found->second->next(operation);
   operation.finish(backupError("This connection has no backup. Send RAFT BACKUP first."));
 }
 
-void BackupStreams::abandon(std::uint64_t client) {
-  if (const auto own = ofClient_.extract(client)) own.mapped()->abandon();
+void BackupStreams::cancel(std::uint64_t client) {
+  if (const auto own = byClient_.extract(client)) own.mapped()->cancel();
 }
 
 // The read makes the backup linearizable.
-void BackupStreams::begin(const Operation& operation) {
-  abandon(operation.client);
+void BackupStreams::begin(const AdminOperation& operation) {
+  cancel(operation.client);
   const auto frozen = std::make_shared<FrozenStore>();
   const auto freeze = [frozen](const machine::Machine& machine) {
     const redis::Store& store = storeOf(machine);
     frozen->state = store.freeze();
     frozen->header.keys = store.data().keys.size();
-    frozen->header.milliseconds = static_cast<std::uint64_t>(clockNow());
+    frozen->header.milliseconds = static_cast<std::uint64_t>(wallClockMillis());
   };
   const auto done = [this, frozen, operation](const Result<>& read) {
     if (!read) return operation.fail(read.error());
     std::erase_if(running_, [](const auto& stream) { return stream->hasEnded(); });
-    if (running_.size() >= mostBackups) {
-      return operation.finish(backupError("This member sends " + std::to_string(mostBackups) +
+    if (running_.size() >= maxBackups) {
+      return operation.finish(backupError("This member sends " + std::to_string(maxBackups) +
                                           " backups already. Try later, or at another member."));
     }
     frozen->header.cluster = operation.member.status().cluster;
     try {
       running_.push_back(std::make_shared<Stream>(std::move(*frozen), operation, post_));
-      ofClient_[operation.client] = running_.back();
+      byClient_[operation.client] = running_.back();
     } catch (const std::system_error& error) {
       operation.finish(backupError(std::string("The backup has no thread: ") + error.what() + "."));
     }

@@ -20,21 +20,21 @@ class BackupStreams {
 
   explicit BackupStreams(Post post);
   BackupStreams(const BackupStreams&) = delete;
-  // Waits for the threads. Operations that are open get no reply.
+  // Waits for the threads. Pending operations get no reply.
   ~BackupStreams();
 
-  void operate(const Operation& operation);
+  void execute(const AdminOperation& operation);
   // Frees that client's backup, if it has one. It does not wait.
-  void abandon(std::uint64_t client);
+  void cancel(std::uint64_t client);
 
  private:
   struct FrozenStore;
   class Stream;
-  void begin(const Operation& operation);
+  void begin(const AdminOperation& operation);
 
   Post post_;
   std::vector<std::shared_ptr<Stream>> running_;  // until their threads have ended
-  std::map<std::uint64_t, std::shared_ptr<Stream>> ofClient_;
+  std::map<std::uint64_t, std::shared_ptr<Stream>> byClient_;
 };
 
 }  // namespace raft::serve

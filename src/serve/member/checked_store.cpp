@@ -6,21 +6,21 @@ namespace raft::serve {
 namespace {
 
 // Notes whether the bytes begin like the snapshot of a store, of any version.
-class WatchedSource final : public SnapshotSource {
+class MagicCheckingSource final : public SnapshotSource {
  public:
-  explicit WatchedSource(SnapshotSource& source) : source_(source) {}
+  explicit MagicCheckingSource(SnapshotSource& source) : source_(source) {}
 
   std::string_view read(std::uint64_t size) override {
     const std::string_view bytes = source_.read(size);
-    if (!isOfAStore_) isOfAStore_ = bytes.starts_with("RLSTORE");
+    if (!hasStoreMagic_) hasStoreMagic_ = bytes.starts_with("RLSTORE");
     return bytes;
   }
   std::uint64_t left() const override { return source_.left(); }
-  bool isOfAStore() const { return isOfAStore_.value_or(false); }
+  bool hasStoreMagic() const { return hasStoreMagic_.value_or(false); }
 
  private:
   SnapshotSource& source_;
-  std::optional<bool> isOfAStore_;
+  std::optional<bool> hasStoreMagic_;
 };
 
 }  // namespace
@@ -32,9 +32,9 @@ std::string CheckedStore::apply(const Context& context, std::string_view command
 
 bool CheckedStore::load(SnapshotSource& source) {
   if (!loads_) return true;
-  WatchedSource watched(source);
-  const bool isLoaded = store_.load(watched);
-  isForeign_ = !watched.isOfAStore();
+  MagicCheckingSource checked(source);
+  const bool isLoaded = store_.load(checked);
+  isForeign_ = !checked.hasStoreMagic();
   return isLoaded || isForeign_;
 }
 

@@ -1,11 +1,11 @@
-// The server's machine, for commands that may be given the data folder of another program.
+// The server's state machine for `inspect` and `recover`, which may get another program's folder.
 #pragma once
 #include "machine/machine.h"
 #include "redis/store.h"
 
 namespace raft::serve {
 
-// It passes over snapshots and commands that no server has written, and remembers that.
+// It skips snapshots and commands that raftlab-server has not written, and then isForeign().
 class CheckedStore final : public machine::Machine {
  public:
   // Without `loads`, it accepts each snapshot unread, and so needs no memory.

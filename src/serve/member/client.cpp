@@ -3,16 +3,12 @@
 #include <chrono>
 #include <limits>
 
+#include "serve/limits.h"
 #include "serve/member/operations.h"
 
 namespace raft::serve {
 
 namespace {
-
-constexpr std::size_t clientReadBytes = std::size_t{16} << 10;
-constexpr std::size_t mostBacklog = std::size_t{1} << 20;  // then the client must wait to send
-constexpr std::uint64_t mostUnreadWithoutPassword = std::uint64_t{64} << 10;
-constexpr int secondsOfPatience = 5;
 
 std::string addressOf(const runtime::Socket& socket) {
   std::error_code error;
@@ -23,18 +19,18 @@ std::string addressOf(const runtime::Socket& socket) {
 
 }  // namespace
 
-redis::Millis clockNow() {
+redis::Millis wallClockMillis() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::floor<std::chrono::milliseconds>(now).count();
 }
 
-Client::Client(Shared& shared, std::uint64_t id, runtime::Socket socket)
+ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket)
     : shared_(shared), session_(shared.service, id, addressOf(socket)) {
-  // So that a client whose machine has vanished does not keep its place for ever.
+  // Without keepalive, a client whose machine has vanished would hold its connection for ever.
   std::error_code ignored;
   std::ignore = socket.set_option(runtime::Socket::keep_alive(true), ignored);
   const auto ended = [this] {
-    hasEnded_ = true;
+    isInputClosed_ = true;
     proceed();
   };
   const auto closed = [this, ended](const std::string&) {
@@ -42,47 +38,50 @@ Client::Client(Shared& shared, std::uint64_t id, runtime::Socket socket)
     ended();
   };
   const auto wrote = [this] {
-    idleSeconds_ = 0;
+    stalledSeconds_ = 0;
     proceed();
   };
   connection_ = std::make_shared<runtime::Connection>(
       std::move(socket), shared.tls,
-      runtime::Connection::Handlers{std::bind_front(&Client::receive, this), closed, ended, wrote},
+      runtime::Connection::Handlers{std::bind_front(&ClientConnection::receive, this), closed,
+                                    ended, wrote},
       runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max()});
   connection_->accept();
 }
 
-void Client::receive(std::string_view bytes) {
+void ClientConnection::receive(std::string_view bytes) {
   session_.receive(bytes);
   proceed();
 }
 
-bool Client::hasRoom() const {
-  const bool isKnown = session_.client.isAuthenticated;
-  return unsent() + out_.size() <
-         (isKnown ? shared_.service.limits.replyBytes : mostUnreadWithoutPassword);
+bool ClientConnection::hasRoomForReplies() const {
+  const bool isAuthenticated = session_.client.isAuthenticated;
+  return unsentBytes() + replies_.size() <
+         (isAuthenticated ? shared_.service.limits.replyBytes : maxUnsentBytesBeforeAuth);
 }
 
-// A member that has stopped ends a call at once. That must not nest, since a client may have sent
-// very many.
-void Client::proceed() {
+// A stopped member runs each callback at once, which calls this again. It must not recurse, since a
+// client may have pipelined very many commands.
+void ClientConnection::proceed() {
   if (isDone_ || std::exchange(isProceeding_, true)) return;
-  const std::size_t before = out_.size();
-  while (session_.canProcessInput() && hasRoom() && out_.size() == before) {
-    if (auto request = session_.processInput(out_)) begin(std::move(*request));
+  const std::size_t before = replies_.size();
+  while (session_.canProcessInput() && hasRoomForReplies() && replies_.size() == before) {
+    if (auto request = session_.processInput(replies_)) submit(std::move(*request));
   }
   isProceeding_ = false;
-  connection_->send(std::exchange(out_, {}));
+  connection_->send(std::exchange(replies_, {}));
   connection_->flush();
-  settle();
+  updateConnection();
 }
 
-void Client::settle() {
+void ClientConnection::updateConnection() {
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
-  if (session_.canProcessInput() && hasRoom()) connection_->defer();  // others come first
-  connection_->pause(hasWork && !session_.isClosed() && session_.unansweredBytes() > mostBacklog);
-  if (hasWork || unsent() != 0) return;
-  if (hasEnded_) {
+  if (session_.canProcessInput() && hasRoomForReplies())
+    connection_->defer();  // other clients go first
+  connection_->pause(hasWork && !session_.isClosed() &&
+                     session_.unansweredBytes() > maxClientBacklogBytes);
+  if (hasWork || unsentBytes() != 0) return;
+  if (isInputClosed_) {
     isDone_ = true;
     disconnect();
     shared_.done(session_.client.id);
@@ -91,63 +90,63 @@ void Client::settle() {
   }
 }
 
-void Client::begin(redis::PendingRequest request) {
+void ClientConnection::submit(redis::PendingRequest request) {
   if (!request.adminCommand.empty()) {
-    const auto finish = [this](const Operation::Write& write) {
+    const auto finish = [this](const AdminOperation::Write& write) {
       std::string answer;
       const std::size_t place = redis::beginReply(answer);
       redis::Reply reply(answer, session_.client.protocol);
       write(reply);
       redis::endReply(answer, place);
-      end(answer);
+      complete(answer);
     };
-    return operate({std::move(request.adminCommand), *shared_.member, finish, session_.client.id,
+    return execute({std::move(request.adminCommand), *shared_.member, finish, session_.client.id,
                     *shared_.backups});
   }
-  request_ = std::move(request.bytes);
+  encodedRequest_ = std::move(request.bytes);
   request.isReadOnly ? read() : propose();
 }
 
-void Client::read() {
+void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
-    readAnswer_ = storeOf(machine).read(request_, clockNow(), shared_.random.next());
+    readResult_ = storeOf(machine).read(encodedRequest_, wallClockMillis(), shared_.random.next());
   };
-  const auto done = [this](const Result<>& ran) {
-    if (!ran) return end(std::unexpected(ran.error()));
-    if (!readAnswer_) return propose();
-    request_ = {};
-    end(*std::exchange(readAnswer_, std::nullopt));
+  const auto done = [this](const Result<>& result) {
+    if (!result) return complete(std::unexpected(result.error()));
+    if (!readResult_) return propose();
+    encodedRequest_ = {};
+    complete(*std::exchange(readResult_, std::nullopt));
   };
   shared_.member->read(reader, done, {});
 }
 
-void Client::propose() {
-  shared_.member->propose(std::exchange(request_, {}),
-                          [this](const Result<std::string>& answer) { end(answer); }, {});
+void ClientConnection::propose() {
+  shared_.member->propose(std::exchange(encodedRequest_, {}),
+                          [this](const Result<std::string>& answer) { complete(answer); }, {});
 }
 
-void Client::end(const Result<std::string>& answer) {
+void ClientConnection::complete(const Result<std::string>& answer) {
   if (answer) {
-    out_.reserve(out_.size() + answer->size());
-    session_.complete(*answer, out_);
+    replies_.reserve(replies_.size() + answer->size());
+    session_.complete(*answer, replies_);
   } else {
     const bool mayHappen = answer.error().kind == Error::Kind::Unknown;
     ++(mayHappen ? shared_.failed.unknown : shared_.failed.notDone);
-    session_.fail(mayHappen, answer.error().message, out_);
+    session_.fail(mayHappen, answer.error().message, replies_);
   }
   proceed();
 }
 
-// A client that is merely slow is made to wait. But one that writes all its commands before it
-// reads would then wait for ever.
-void Client::watch() {
-  const bool isBlocked = session_.canProcessInput() && !hasRoom();
-  const bool isLeaving = (session_.isClosed() || hasEnded_) && !session_.isWaiting();
-  idleSeconds_ = isBlocked || isLeaving ? idleSeconds_ + 1 : 0;
-  if (idleSeconds_ <= secondsOfPatience) return;
-  idleSeconds_ = 0;
+// Back pressure is enough for a slow client. But one that writes all its commands before it reads
+// would deadlock, so it gets an error.
+void ClientConnection::checkForStall() {
+  const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
+  const bool isClosing = (session_.isClosed() || isInputClosed_) && !session_.isWaiting();
+  stalledSeconds_ = isBlocked || isClosing ? stalledSeconds_ + 1 : 0;
+  if (stalledSeconds_ <= maxStalledSeconds) return;
+  stalledSeconds_ = 0;
   if (!isBlocked) return connection_->fail("The client does not leave");
-  redis::Reply(out_, session_.client.protocol)
+  redis::Reply(replies_, session_.client.protocol)
       .error(
           "ERR this client has too many unread replies (--max-reply), so this command and the "
           "later ones have not run");

@@ -1,4 +1,5 @@
-// One client: it joins a connection, a session and the member. It lives on the member's loop.
+// A client's connection: it passes bytes to a redis::Session, and that session's requests to the
+// member. It lives on the member's loop.
 #pragma once
 #include <functional>
 #include <memory>
@@ -15,16 +16,17 @@ namespace raft::serve {
 
 class BackupStreams;
 
-// The wall clock.
-redis::Millis clockNow();
+// The wall clock, since the Unix epoch.
+redis::Millis wallClockMillis();
 
-// Requires the machine of a server.
+// Requires that the machine is a MachineOf<redis::Store>.
 inline const redis::Store& storeOf(const machine::Machine& machine) {
   return static_cast<const machine::MachineOf<redis::Store>&>(machine).state();
 }
 
-class Client {
+class ClientConnection {
  public:
+  // What all connections of a server share.
   struct Shared {
     redis::ServerContext service = {};
     runtime::Member* member = nullptr;
@@ -32,39 +34,39 @@ class Client {
     asio::ssl::context* tls = nullptr;  // null: plain TCP
     Random random = {};
     FailedRequests failed = {};
-    // That client may be destroyed, but not within this call.
+    // Tells that this connection has ended. Destroy it later, not within the call.
     std::function<void(std::uint64_t id)> done = {};
   };
 
-  Client(Shared& shared, std::uint64_t id, runtime::Socket socket);
-  Client(const Client&) = delete;
+  ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket);
+  ClientConnection(const ClientConnection&) = delete;
 
-  // It must come before the destructor, unless the client is done.
+  // Call it before the destructor, unless `done` has been called.
   void disconnect() { connection_->drop(); }
-  // Does all that it can do without waiting.
+  // Runs commands and sends replies, as far as that is possible without waiting.
   void proceed();
-  // Call it once a second. It gives up on a client that takes no replies.
-  void watch();
+  // Call it once a second. It drops a client that has stalled.
+  void checkForStall();
 
  private:
   void receive(std::string_view bytes);
-  void begin(redis::PendingRequest request);
+  void submit(redis::PendingRequest request);
   void read();
   void propose();
-  void end(const Result<std::string>& answer);
-  void settle();
-  std::uint64_t unsent() const { return isConnected_ ? connection_->unsentBytes() : 0; }
-  bool hasRoom() const;
+  void complete(const Result<std::string>& answer);
+  void updateConnection();
+  std::uint64_t unsentBytes() const { return isConnected_ ? connection_->unsentBytes() : 0; }
+  bool hasRoomForReplies() const;
 
   Shared& shared_;
   redis::RespSession session_;
   std::shared_ptr<runtime::Connection> connection_;
-  std::string out_ = {};
-  std::string request_ = {};
-  std::optional<std::string> readAnswer_ = {};
-  int idleSeconds_ = 0;  // in which it was to take replies or to leave, and did not
+  std::string replies_ = {};
+  std::string encodedRequest_ = {};
+  std::optional<std::string> readResult_ = {};
+  int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
   bool isProceeding_ = false;
-  bool hasEnded_ = false;  // the client sends no more
+  bool isInputClosed_ = false;  // the client has closed its side
   bool isConnected_ = true;
   bool isDone_ = false;
 };

@@ -19,7 +19,7 @@ std::string portOf(const std::string& address) { return address.substr(address.r
 
 Fields raftFields(const Status& status) {
   Fields fields = {{"raft_id", to_string(status.id.value)},
-                   {"raft_role", roleWord(status.role)},
+                   {"raft_role", roleName(status.role)},
                    {"raft_term", to_string(status.term.value)},
                    {"raft_leader", to_string(status.leader.value_or(0).value)},
                    {"raft_commit_index", to_string(status.commitIndex.value)},
@@ -35,7 +35,7 @@ Fields raftFields(const Status& status) {
   return fields;
 }
 
-Fields memoryFields(const Settings& settings, const redis::Database& data) {
+Fields memoryFields(const ServerSettings& settings, const redis::Database& data) {
   return {{"used_memory", to_string(data.bytes())},
           {"maxmemory", to_string(settings.limits.memoryBytes)},
           {"maxmemory_policy", "noeviction"},
@@ -49,9 +49,10 @@ Fields keyspaceFields(const redis::Keyspace& keys) {
 
 }  // namespace
 
-std::vector<redis::InfoSection> infoOf(const Settings& settings,
-                                       const redis::ServerContext& service, const Counts& counts,
-                                       const Status& status, const redis::Store* store) {
+std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
+                                             const redis::ServerContext& service,
+                                             const ServerStats& stats, const Status& status,
+                                             const redis::Store* store) {
   return {{"Server",
            {{"redis_version", std::string(redis::redisVersion)},
             {"raftlab_version", RAFTLAB_VERSION},
@@ -59,7 +60,7 @@ std::vector<redis::InfoSection> infoOf(const Settings& settings,
             {"arch_bits", to_string(8 * sizeof(void*))},
             {"process_id", to_string(::getpid())},
             {"tcp_port", portOf(settings.listen)},
-            {"uptime_in_seconds", to_string(counts.seconds)}}},
+            {"uptime_in_seconds", to_string(stats.uptimeSeconds)}}},
           {"Clients",
            {{"connected_clients", to_string(service.sessions.size())},
             {"maxclients", to_string(settings.maxClients)},
@@ -67,9 +68,9 @@ std::vector<redis::InfoSection> infoOf(const Settings& settings,
           {"Memory", store != nullptr ? memoryFields(settings, store->data()) : Fields()},
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats",
-           {{"total_connections_received", to_string(counts.connections)},
+           {{"total_connections_received", to_string(stats.connections)},
             {"total_commands_processed", to_string(service.commandsProcessed)},
-            {"rejected_connections", to_string(counts.refusedConnections)}}},
+            {"rejected_connections", to_string(stats.refusedConnections)}}},
           // Each member takes writes, so to a client each is a master.
           {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
           {"Cluster", {{"cluster_enabled", "0"}}},
@@ -77,7 +78,7 @@ std::vector<redis::InfoSection> infoOf(const Settings& settings,
           {"Keyspace", store != nullptr ? keyspaceFields(store->data().keys) : Fields()}};
 }
 
-Fields configurationOf(const Settings& settings) {
+Fields configParameters(const ServerSettings& settings) {
   return {{"appendfsync", "always"},
           {"appendonly", "yes"},
           {"cluster-enabled", "no"},

@@ -1,4 +1,4 @@
-// What INFO and CONFIG GET tell.
+// The contents of INFO and CONFIG GET.
 #pragma once
 #include <cstdint>
 #include <vector>
@@ -10,21 +10,22 @@
 
 namespace raft::serve {
 
-struct Counts {
-  std::uint64_t seconds = 0;  // since the start
+struct ServerStats {
+  std::uint64_t uptimeSeconds = 0;
   std::uint64_t connections = 0;
   std::uint64_t refusedConnections = 0;
 };
 
 // `store` is null while the member loads a snapshot.
-std::vector<redis::InfoSection> infoOf(const Settings& settings,
-                                       const redis::ServerContext& service, const Counts& counts,
-                                       const Status& status, const redis::Store* store);
+std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
+                                             const redis::ServerContext& service,
+                                             const ServerStats& stats, const Status& status,
+                                             const redis::Store* store);
 
 // Under Redis's names, since clients and tools ask for those.
-redis::Fields configurationOf(const Settings& settings);
+redis::Fields configParameters(const ServerSettings& settings);
 
-// Of the voters that this member knows.
+// The size of a majority of the voters that this member knows.
 std::uint64_t majorityOf(const Status& status);
 
 }  // namespace raft::serve

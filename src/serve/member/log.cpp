@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
-#include <deque>
 #include <mutex>
 #include <utility>
 
@@ -12,6 +11,8 @@
 
 #include "node/words.h"
 #include "serve/flags/subcommand.h"
+#include "serve/json.h"
+#include "serve/limits.h"
 #include "serve/member/log_kind.h"
 #include "text/text.h"
 
@@ -52,8 +53,8 @@ class ProcessLog {
         formatTime(std::chrono::system_clock::now(), logTimeFormat, ::gmtime_r) + "Z";
     std::string printable;
     while (!sentence.empty()) printable += text::takePrintable(sentence);
-    remember(kind, asJson(time, kind, printable));
-    if (!hasRoom()) {
+    remember(asJson(time, kind, printable));
+    if (!isWritable()) {
       ++dropped_;
       return;
     }
@@ -64,20 +65,12 @@ class ProcessLog {
     write(time, kind, printable);
   }
 
-  std::vector<std::string> latest() const {
+  Json recent() const {
     const std::lock_guard lock(mutex_);
-    std::vector<std::string> lines;
-    lines.reserve(latest_.size());
-    for (const Remembered& each : latest_) lines.push_back(each.json);
-    return lines;
+    return recent_;
   }
 
  private:
-  struct Remembered {
-    std::string kind;
-    std::string json;
-  };
-
   // A member that joins learns its number late, and says so at once.
   void noteMember(std::string_view sentence) {
     if (!sentence.starts_with(memberSentence)) return;
@@ -85,39 +78,37 @@ class ProcessLog {
     member_ = text::parseCount(sentence.substr(0, sentence.find(' ')));
   }
 
-  std::string asJson(const std::string& time, std::string_view kind,
-                     const std::string& sentence) const {
-    return node::words(R"({"time":")", time, R"(","kind":")", kind, R"(","member":)",
-                       member_ ? std::to_string(*member_) : "null", R"(,"message":)",
-                       text::inQuotes(sentence), "}");
+  Json asJson(const std::string& time, std::string_view kind, const std::string& sentence) const {
+    return {{"time", time},
+            {"kind", kind},
+            {"member", member_ ? Json(*member_) : Json()},
+            {"message", sentence}};
   }
 
-  // Each kind has its own limit, so that frequent snapshots do not push the last election out.
-  void remember(std::string_view kind, std::string json) {
-    constexpr std::ptrdiff_t mostOfOneKind = 12;
-    if (std::ranges::count(latest_, kind, &Remembered::kind) == mostOfOneKind) {
-      latest_.erase(std::ranges::find(latest_, kind, &Remembered::kind));
+  void remember(Json line) {
+    const auto hasSameKind = [&](const Json& other) { return other["kind"] == line["kind"]; };
+    if (std::ranges::count_if(recent_, hasSameKind) == maxRecentLinesPerKind) {
+      recent_.erase(std::ranges::find_if(recent_, hasSameKind));
     }
-    latest_.push_back({std::string(kind), std::move(json)});
+    recent_.push_back(std::move(line));
   }
 
   // The member's loop writes each line itself, so that the line precedes its effects and survives a
   // crash. So it waits for a reader only briefly, and only once.
-  bool hasRoom() const {
-    constexpr int millisecondsOfPatience = 100;
+  bool isWritable() const {
     pollfd output = {.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-    return ::poll(&output, 1, dropped_ == 0 ? millisecondsOfPatience : 0) > 0;
+    return ::poll(&output, 1, dropped_ == 0 ? static_cast<int>(logWriteTimeout.count()) : 0) > 0;
   }
 
   void write(const std::string& time, std::string_view kind, const std::string& sentence) const {
-    writeError((isJson_ ? asJson(time, kind, sentence) : time + " " + sentence) + "\n");
+    writeError((isJson_ ? toUtf8Json(asJson(time, kind, sentence)) : time + " " + sentence) + "\n");
   }
 
   mutable std::mutex mutex_;
   bool isJson_ = false;
   std::optional<std::uint64_t> member_;
   std::uint64_t dropped_ = 0;  // since the last line that was written
-  std::deque<Remembered> latest_;
+  std::vector<Json> recent_;
 };
 
 }  // namespace
@@ -130,7 +121,7 @@ void logEvent(std::string_view kind, std::string_view sentence) {
 
 void logSentence(std::string_view sentence) { logEvent(kindOfSentence(sentence), sentence); }
 
-std::vector<std::string> latestLogAsJson() { return ProcessLog::instance().latest(); }
+Json recentLogAsJson() { return ProcessLog::instance().recent(); }
 
 LogLine parseLogLine(const std::string& line) {
   std::tm parts = {};

@@ -3,7 +3,8 @@
 #include <chrono>
 #include <string>
 #include <string_view>
-#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
 
 namespace raft::serve {
 
@@ -27,8 +28,8 @@ void logAsJson();
 void logEvent(std::string_view kind, std::string_view sentence);
 // The same, with its kindOfSentence().
 void logSentence(std::string_view sentence);
-// The latest lines as JSON, whatever the log's format is. The oldest comes first.
-std::vector<std::string> latestLogAsJson();
+// The latest lines as a JSON array, whatever the log's format is. The oldest comes first.
+nlohmann::ordered_json recentLogAsJson();
 
 // Reads a line that is a sentence. One without a time, such as a refusal to start, gets the
 // present time.

@@ -3,43 +3,44 @@
 #include "redis/protocol/words.h"
 #include "serve/admin/status_text.h"
 #include "serve/flags/flag.h"
+#include "serve/json.h"
 #include "serve/member/backup_streams.h"
 
 namespace raft::serve {
 namespace {
 
-void refuseOperation(const Operation& operation, std::string_view error) {
+void replyWithError(const AdminOperation& operation, std::string_view error) {
   operation.finish([&](redis::Reply& reply) { reply.error(error); });
 }
 
-void tellStatus(const Operation& operation) {
+void replyWithStatus(const AdminOperation& operation) {
   const std::vector<std::string>& words = operation.words;
   const bool asJson = words.size() == 3 && redis::equalsIgnoreCase(words[2], "json");
-  if (words.size() > 2 && !asJson) return refuseOperation(operation, redis::syntaxError);
+  if (words.size() > 2 && !asJson) return replyWithError(operation, redis::syntaxError);
   const Status status = operation.member.status();
   operation.finish([&](redis::Reply& reply) {
-    reply.verbatim("txt", asJson ? statusAsJson(status) : statusAsText(status));
+    reply.verbatim("txt", asJson ? toAsciiJson(statusAsJson(status)) : statusAsText(status));
   });
 }
 
-Callback<ServerId> replyWithMember(const Operation& operation) {
+Callback<ServerId> replyWithMember(const AdminOperation& operation) {
   return [operation](const Result<ServerId>& id) {
     if (!id) return operation.fail(id.error());
     operation.finish([&](redis::Reply& reply) { reply.integer(id->value); });
   };
 }
 
-// Nothing after a refusal.
-std::optional<ServerId> memberOperand(const Operation& operation) {
+// If the operand is invalid, it replies with an error and returns nothing.
+std::optional<ServerId> memberOperand(const AdminOperation& operation) {
   const std::int64_t number = redis::parseInteger(operation.words[2]).value_or(0);
   if (operation.words.size() == 3 && number >= 1 && number <= ServerSet::maxServers) {
     return static_cast<std::uint32_t>(number);
   }
-  refuseOperation(operation, "ERR Expected the number of one member, as the status shows it.");
+  replyWithError(operation, "ERR Expected the number of one member, as the status shows it.");
   return std::nullopt;
 }
 
-void removeMember(const Operation& operation) {
+void removeMember(const AdminOperation& operation) {
   const auto done = [operation](const Result<>& removed) {
     if (!removed) return operation.fail(removed.error());
     operation.finish([](redis::Reply& reply) { reply.ok(); });
@@ -47,7 +48,7 @@ void removeMember(const Operation& operation) {
   if (const auto id = memberOperand(operation)) operation.member.remove(*id, done, {});
 }
 
-void transferLeadership(const Operation& operation) {
+void transferLeadership(const AdminOperation& operation) {
   const bool isToAny = operation.words.size() == 2;
   const std::optional<ServerId> to = isToAny ? std::nullopt : memberOperand(operation);
   if (isToAny || to) operation.member.transfer(to, replyWithMember(operation), {});
@@ -55,22 +56,22 @@ void transferLeadership(const Operation& operation) {
 
 }  // namespace
 
-void Operation::fail(const Error& error) const {
+void AdminOperation::fail(const Error& error) const {
   const char* code = error.kind == Error::Kind::Unknown ? "UNKNOWN "
                      : answeringLeader(member.status()) ? "ERR "
                                                         : "CLUSTERDOWN ";
-  refuseOperation(*this, code + withFlagNames(error.message));
+  replyWithError(*this, code + withFlagNames(error.message));
 }
 
-void operate(const Operation& operation) {
+void execute(const AdminOperation& operation) {
   const std::string& verb = operation.words[1];
-  if (verb == "status") return tellStatus(operation);
+  if (verb == "status") return replyWithStatus(operation);
   if (verb == "add")
     return operation.member.add(operation.words[2], replyWithMember(operation), {});
   if (verb == "remove") return removeMember(operation);
   if (verb == "transfer") return transferLeadership(operation);
-  if (verb == "backup") return operation.backups.operate(operation);
-  refuseOperation(operation, redis::syntaxError);
+  if (verb == "backup") return operation.backups.execute(operation);
+  replyWithError(operation, redis::syntaxError);
 }
 
 }  // namespace raft::serve

@@ -1,4 +1,4 @@
-// The subcommands of RAFT. They act on the member, so the server carries them out, on its loop.
+// The subcommands of RAFT. They act on the member, not on the store, and run on its loop.
 // Their rows are in redis/commands/server.cpp.
 #pragma once
 #include <functional>
@@ -12,20 +12,20 @@ namespace raft::serve {
 
 class BackupStreams;
 
-struct Operation {
+struct AdminOperation {
   // Writes one reply.
   using Write = std::function<void(redis::Reply&)>;
 
-  std::vector<std::string> words;  // RAFT, a subcommand in lower case, and as many as its row says
+  std::vector<std::string> words;  // RAFT, a subcommand in lower case, and its arguments
   runtime::Member& member;
   std::function<void(const Write&)> finish;  // must be called once, now or later
   std::uint64_t client;                      // the id of its connection
   BackupStreams& backups;
 
-  // CLUSTERDOWN or UNKNOWN as for other commands, and ERR for a refusal while there is a leader.
+  // Replies UNKNOWN if it may still happen. Otherwise ERR, or CLUSTERDOWN without a leader.
   void fail(const Error& error) const;
 };
 
-void operate(const Operation& operation);
+void execute(const AdminOperation& operation);
 
 }  // namespace raft::serve

@@ -10,6 +10,7 @@
 #include "serve/cluster/ports.h"
 #include "serve/flags/settings_file.h"
 #include "serve/flags/subcommand.h"
+#include "serve/limits.h"
 #include "serve/member/log.h"
 #include "serve/member/server.h"
 #include "serve/member/story.h"
@@ -31,9 +32,9 @@ key of the settings file. A flag overrides a variable, and a variable overrides 
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
 or port, 130 ended by a second signal.)";
 
-// What the flags set. complete() makes Settings of it.
+// What the flags set. resolveSettings() makes Settings of it.
 struct ServeFlags {
-  Settings settings = {.member = {.data = "raftlab-data"}};
+  ServerSettings settings = {.member = {.data = "raftlab-data"}};
   Tls peerTls = {};
   bool noScripts = false;
   bool waitsForAdd = false;
@@ -55,7 +56,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
   constexpr std::uint64_t kib = 1024;
   constexpr std::uint64_t gib = kib << 20;
   constexpr std::uint64_t tib = kib << 30;
-  Settings& all = out.settings;
+  ServerSettings& all = out.settings;
   Options& member = all.member;
   redis::Limits& limits = all.limits;
   return {
@@ -75,7 +76,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                  "Go beyond loopback without a password, or without TLS for members"),
       switchFlag("no-scripts", out.noScripts, "Refuse Lua scripts"),
       countFlag("max-clients", all.maxClients, {1, 1'000'000}, "The most connections of clients"),
-      sizeFlag("max-request", limits.requestBytes, {kib, mostRequestBytes},
+      sizeFlag("max-request", limits.requestBytes, {kib, maxRequestBytes},
                "The largest command, transaction or value"),
       sizeFlag("max-reply", limits.replyBytes, {kib, gib},
                "The largest reply, and the most unread ones"),
@@ -99,19 +100,19 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
 }
 
-bool namesAnyFile(const Tls& tls) {
+bool hasAnyFile(const Tls& tls) {
   return !tls.certificate.empty() || !tls.key.empty() || !tls.ca.empty();
 }
 
 // Checks the flags that belong together, and fills in the defaults that depend on other flags.
-Result<Settings> complete(const ServeFlags& flags) {
-  Settings settings = flags.settings;
+Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
+  ServerSettings settings = flags.settings;
   const Tls& tls = settings.tls;
-  if (namesAnyFile(tls) && (tls.certificate.empty() || tls.key.empty())) {
+  if (hasAnyFile(tls) && (tls.certificate.empty() || tls.key.empty())) {
     return notDone("TLS for clients needs both --tls-certificate and --tls-key");
   }
   Options& member = settings.member;
-  if (const Tls& peer = flags.peerTls; namesAnyFile(peer)) {
+  if (const Tls& peer = flags.peerTls; hasAnyFile(peer)) {
     if (peer.certificate.empty() || peer.key.empty() || peer.ca.empty()) {
       return notDone(
           "TLS between members needs all of --peer-certificate, --peer-key and --peer-ca");
@@ -144,13 +145,15 @@ Result<Settings> complete(const ServeFlags& flags) {
 }
 
 // Raises the limit of open files. Returns how many clients fit below it, at most `wanted`.
-std::uint64_t makeRoomForClients(std::uint64_t wanted) {
-  constexpr std::uint64_t reserved = 256;  // so that clients leave files for the log and members
+std::uint64_t raiseFileLimit(std::uint64_t wanted) {
   rlimit files = {};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= wanted + reserved) return wanted;
-  const rlimit raised = {std::min<rlim_t>(wanted + reserved, files.rlim_max), files.rlim_max};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= wanted + reservedDescriptors)
+    return wanted;
+  const rlimit raised = {std::min<rlim_t>(wanted + reservedDescriptors, files.rlim_max),
+                         files.rlim_max};
   if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) files = raised;
-  const std::uint64_t fit = files.rlim_cur - std::min<rlim_t>(reserved, files.rlim_cur / 2);
+  const std::uint64_t fit =
+      files.rlim_cur - std::min<rlim_t>(reservedDescriptors, files.rlim_cur / 2);
   if (fit >= wanted) return wanted;
   logSentence(node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open ",
                           "only ", files.rlim_cur, " files. Raise that limit (ulimit -n)."));
@@ -166,34 +169,34 @@ std::string whyNotServing(const std::string& why, const Options& member) {
 }
 
 int refuseToServe(const std::string& why, bool logsJson) {
-  if (!logsJson) return refuseToRun(why);
+  if (!logsJson) return reportBadInput(why);
   logEvent("stop", why);
   return exitBadInput;
 }
 
-// The log has the reason already.
+// For a member that has stopped by itself. It has logged the reason already.
 int exitCodeOf(const Status& stopped) {
   const auto isSelf = [&](const MemberStatus& each) { return each.id == stopped.id; };
   const bool isRemoved = stopped.id != ServerId{0} && std::ranges::none_of(stopped.members, isSelf);
   return isRemoved ? exitSuccess : exitFailure;
 }
 
-int serveUntilStopped(Settings settings, bool logsJson) {
+int serveUntilStopped(ServerSettings settings, bool logsJson) {
   catchStopSignals();
-  settings.maxClients = makeRoomForClients(settings.maxClients);
+  settings.maxClients = raiseFileLimit(settings.maxClients);
   Options& member = settings.member;
   member.log = [](const std::string& sentence) { logSentence(withFlagNames(sentence)); };
   member.listener =
       listenForStory([](const auto& fact) { logEvent(storyKind(fact), storySentence(fact)); });
-  const Result<std::unique_ptr<Server>> server = Server::open(settings);
+  const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(whyNotServing(server.error().message, member), logsJson);
   if (!settings.http.empty()) logSentence(node::words(httpSentence, settings.http, "."));
   logSentence(
       node::words(listeningSentence, settings.listen, ". The data is in ", member.data, "."));
-  constexpr int millisecondsBetweenLooks = 100;
-  while (!isAskedToStop()) {
+  constexpr int pollMilliseconds = 100;
+  while (!isStopRequested()) {
     if (const Status status = (*server)->status(); status.isStopped) return exitCodeOf(status);
-    ::poll(nullptr, 0, millisecondsBetweenLooks);
+    ::poll(nullptr, 0, pollMilliseconds);
   }
   logSentence(stoppingSentence);
   return exitSuccess;
@@ -204,7 +207,7 @@ int serveUntilStopped(Settings settings, bool logsJson) {
 Subcommand serveSubcommand() {
   const auto flags = std::make_shared<ServeFlags>();
   const auto run = [flags] {
-    const Result<Settings> settings = complete(*flags);
+    const Result<ServerSettings> settings = resolveSettings(*flags);
     if (flags->logsJson) logAsJson();
     if (!settings) return refuseToServe(settings.error().message, flags->logsJson);
     return serveUntilStopped(*settings, flags->logsJson);

@@ -9,6 +9,7 @@
 #include "serve/admin/backup_on_disk.h"
 #include "serve/flags/flag.h"
 #include "serve/http/monitor.h"
+#include "serve/limits.h"
 #include "serve/member/backup_streams.h"
 #include "serve/member/client.h"
 #include "serve/member/info.h"
@@ -19,9 +20,9 @@ namespace {
 
 using Endpoints = std::vector<asio::ip::tcp::endpoint>;
 
-constexpr int ticksPerSecond = 10;
+constexpr std::uint64_t ticksPerSecond = std::chrono::seconds(1) / tickInterval;
 
-Result<Endpoints> endpointsForClients(const Settings& settings) {
+Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
   const Result<runtime::Address> address = runtime::parseAddress(settings.listen);
   if (!address) return notDone("In --listen, " + address.error().message);
   const auto ips =
@@ -48,26 +49,27 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
 }
 
 // All but the constructor, the destructor and status() runs on the member's loop.
-class RunningServer final : public Server, private runtime::Guest {
+class RunningStoreServer final : public StoreServer, private runtime::Guest {
  public:
-  RunningServer(Settings settings, Endpoints endpoints, std::unique_ptr<asio::ssl::context> tls)
+  RunningStoreServer(ServerSettings settings, Endpoints endpoints,
+                     std::unique_ptr<asio::ssl::context> tls)
       : settings_(std::move(settings)), endpoints_(std::move(endpoints)), tls_(std::move(tls)) {
     shared_.service = {.password = settings_.password,
                        .scripts = settings_.scripts,
                        .limits = settings_.limits,
-                       .configuration = configurationOf(settings_),
+                       .configuration = configParameters(settings_),
                        .info = [this] { return info(); },
                        .majority = [this] { return majorityOf(shared_.member->status()); },
                        .closed = [this](std::uint64_t id) { clients_.at(id).proceed(); }};
     shared_.tls = tls_.get();
     shared_.random.seed = std::random_device()();
     shared_.done = [this](std::uint64_t id) {
-      backups_->abandon(id);
+      backups_->cancel(id);
       asio::post(*loop_, [this, id] { clients_.erase(id); });
     };
   }
-  RunningServer(const RunningServer&) = delete;
-  ~RunningServer() override {
+  RunningStoreServer(const RunningStoreServer&) = delete;
+  ~RunningStoreServer() override {
     if (member_) member_->stop();
   }
 
@@ -94,11 +96,12 @@ class RunningServer final : public Server, private runtime::Guest {
     loop_ = &loop;
     shared_.member = &member;
     peek_ = std::move(peek);
-    const auto failing = [this](std::error_code error) {
+    const auto onFailure = [this](std::error_code error) {
       report("This member cannot accept clients: " + error.message() + ". It keeps trying.");
     };
     listener_ = std::make_unique<runtime::Listener>(
-        loop, runtime::Listener::Handlers{std::bind_front(&RunningServer::accept, this), failing});
+        loop,
+        runtime::Listener::Handlers{std::bind_front(&RunningStoreServer::accept, this), onFailure});
     if (const std::error_code error = listener_->listen(endpoints_)) {
       const char* advice = error.value() == EADDRINUSE
                                ? "Stop the program that has this port, or give --listen another."
@@ -107,14 +110,14 @@ class RunningServer final : public Server, private runtime::Guest {
                      ". " + advice);
     }
     timer_ = std::make_unique<asio::steady_timer>(loop);
-    awaitTick();
+    scheduleTick();
     backups_ = std::make_unique<BackupStreams>(
         [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); });
     shared_.backups = backups_.get();
     return restore();
   }
 
-  // It follows the listening, so that a port in use founds no cluster.
+  // It runs after the ports are bound, so that a port in use leaves no new cluster behind.
   Result<> restore() const {
     if (settings_.restore.empty()) return {};
     const Result<std::string> restored = restoreBackup(settings_.restore, settings_.member);
@@ -133,53 +136,54 @@ class RunningServer final : public Server, private runtime::Guest {
 
   void accept(runtime::Socket socket) {
     if (clients_.size() < settings_.maxClients) {
-      const std::uint64_t id = ++counts_.connections;
+      const std::uint64_t id = ++stats_.connections;
       clients_.try_emplace(id, shared_, id, std::move(socket));
       return;
     }
-    ++counts_.refusedConnections;
+    ++stats_.refusedConnections;
     std::error_code ignored;
     constexpr std::string_view refusal = "-ERR max number of clients reached\r\n";
     if (!tls_) socket.write_some(asio::buffer(refusal), ignored);
   }
 
-  void awaitTick() {
-    timer_->expires_after(std::chrono::milliseconds(1000 / ticksPerSecond));
+  void scheduleTick() {
+    timer_->expires_after(tickInterval);
     timer_->async_wait([this](std::error_code) {
-      awaitTick();
+      scheduleTick();
       expireKeys();
       if (monitor_) publishSample();
       if (++ticks_ % ticksPerSecond != 0) return;
-      for (auto& [id, client] : clients_) client.watch();
+      for (auto& [id, client] : clients_) client.checkForStall();
     });
   }
 
-  // Only entries let keys expire. So while no client writes, the leader does.
+  // Keys expire only when an entry is applied. So if no client writes, the leader proposes an empty
+  // request.
   void expireKeys() {
     const redis::Store* store = peekAtStore();
     if (isExpiring_ || store == nullptr) return;
     const redis::Keyspace& keys = store->data().keys;
-    if (keys.nextDeadline() >= std::max(clockNow(), keys.now())) return;
+    if (keys.nextDeadline() >= std::max(wallClockMillis(), keys.now())) return;
     if (shared_.member->status().role != RoleName::Leader) return;
     isExpiring_ = true;
     const auto done = [this](const Result<std::string>& answer) {
       isExpiring_ = false;
-      if (answer) expireKeys();  // an entry frees only so many
+      if (answer) expireKeys();  // one entry frees a limited number of keys
     };
     shared_.member->propose(redis::beginRequest({}), done, {});
   }
 
-  // While another thread has the store, its last figures stay.
+  // While another thread saves or loads the store, the sample keeps its last values.
   void publishSample() {
     if (const redis::Store* store = peekAtStore()) {
       sample_.keys = store->data().keys.size();
       sample_.dataBytes = store->data().bytes();
     }
-    sample_.mostDataBytes = settings_.limits.memoryBytes;
+    sample_.maxDataBytes = settings_.limits.memoryBytes;
     sample_.steps = meter_->counts();
     sample_.failed = shared_.failed;
     sample_.clients = clients_.size();
-    sample_.refusedClients = counts_.refusedConnections;
+    sample_.refusedClients = stats_.refusedConnections;
     sample_.commands = shared_.service.commandsProcessed;
     monitor_->publish(sample_);
   }
@@ -190,44 +194,46 @@ class RunningServer final : public Server, private runtime::Guest {
   }
 
   std::vector<redis::InfoSection> info() {
-    const auto running = std::chrono::steady_clock::now() - began_;
-    counts_.seconds = std::chrono::floor<std::chrono::seconds>(running).count();
-    return infoOf(settings_, shared_.service, counts_, shared_.member->status(), peekAtStore());
+    const auto running = std::chrono::steady_clock::now() - startedAt_;
+    stats_.uptimeSeconds = std::chrono::floor<std::chrono::seconds>(running).count();
+    return infoSections(settings_, shared_.service, stats_, shared_.member->status(),
+                        peekAtStore());
   }
 
   void report(const std::string& sentence) const {
     if (settings_.member.log) settings_.member.log(sentence);
   }
 
-  const Settings settings_;
+  const ServerSettings settings_;
   const Endpoints endpoints_;
   const std::unique_ptr<asio::ssl::context> tls_;
-  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
-  Client::Shared shared_ = {};
+  const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
+  ClientConnection::Shared shared_ = {};
   asio::io_context* loop_ = nullptr;
   Peek peek_ = {};
   std::unique_ptr<runtime::Listener> listener_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};
-  std::map<std::uint64_t, Client> clients_ = {};
-  Counts counts_ = {};
+  std::map<std::uint64_t, ClientConnection> clients_ = {};
+  ServerStats stats_ = {};
   std::uint64_t ticks_ = 0;
   bool isExpiring_ = false;
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.
-  Sample sample_ = {};
+  MetricsSample sample_ = {};
   std::shared_ptr<StepMeter> meter_ = {};
-  std::unique_ptr<Monitor> monitor_ = {};  // it ends before the member
+  std::unique_ptr<Monitor> monitor_ = {};  // destroyed before the member
 };
 
 }  // namespace
 
-Result<std::unique_ptr<Server>> Server::open(const Settings& settings) {
+Result<std::unique_ptr<StoreServer>> StoreServer::open(const ServerSettings& settings) {
   Result<Endpoints> endpoints = endpointsForClients(settings);
   if (!endpoints) return std::unexpected(endpoints.error());
   auto tls = tlsForClients(settings.tls);
   if (!tls) return std::unexpected(tls.error());
-  auto server = std::make_unique<RunningServer>(settings, std::move(*endpoints), std::move(*tls));
+  auto server =
+      std::make_unique<RunningStoreServer>(settings, std::move(*endpoints), std::move(*tls));
   if (Result<> started = server->start(); !started) return std::unexpected(started.error());
   return server;
 }

@@ -8,14 +8,14 @@
 
 namespace raft::serve {
 
-// It runs on threads of its own, which take no signals. Any thread may call it.
-class Server {
+// It runs on threads of its own, which block all signals. Any thread may call it.
+class StoreServer {
  public:
-  // Listens for clients and members, and loads the data. It does not wait for a leader. A refusal
-  // names the flag to change, and founds no cluster.
-  static Result<std::unique_ptr<Server>> open(const Settings& settings);
+  // Listens for clients and members, and loads the data. It does not wait for a leader. An error
+  // names the flag to change, and leaves no new cluster behind.
+  static Result<std::unique_ptr<StoreServer>> open(const ServerSettings& settings);
   // Hands the leadership over, answers the open requests, and closes all connections.
-  virtual ~Server() = default;
+  virtual ~StoreServer() = default;
 
   virtual Status status() const = 0;
 };

@@ -1,4 +1,4 @@
-// How a server is set up.
+// The settings of `raftlab-server serve`.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace raft::serve {
 
-struct Settings {
+struct ServerSettings {
   Options member = {};                    // `address` is the flag --peer
   std::string listen = "127.0.0.1:7001";  // for clients
   std::string password = {};              // empty: none
@@ -22,8 +22,5 @@ struct Settings {
   std::string http = {};     // for metrics, probes and the page; empty: none
   std::string restore = {};  // a backup, from which to found a cluster in an empty folder
 };
-
-// So that a request and its header fit into an entry.
-constexpr std::uint64_t mostRequestBytes = node::maxCommandBytes - (std::uint64_t{1} << 20);
 
 }  // namespace raft::serve

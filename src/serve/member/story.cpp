@@ -23,14 +23,14 @@ const trace::Names& memberNames() {
 }
 
 // For a fact of the core, or of trace/. The reason of BecameCandidate sums up the pre-votes.
-bool belongsToStory(const auto& fact) {
+bool isWorthLogging(const auto& fact) {
   return fact.template is<ElectionTimedOut, PreVoteRefused, BecameCandidate, VoteGranted,
                           VoteRefused, BecameLeader, LeaderHeard, BecameFollower, SteppedDown,
                           TransferBegun, TransferGivenUp, EntriesTruncated>();
 }
 
-// What an attempt shares with its repetitions.
-std::string gistOf(trace::Fact fact) {
+// A text that is equal for all repetitions of one attempt.
+std::string deduplicationKey(trace::Fact fact) {
   if (const auto* timedOut = fact.as<ElectionTimedOut>()) {
     return timedOut->preVoted ? "no majority" : "no leader";
   }
@@ -40,27 +40,28 @@ std::string gistOf(trace::Fact fact) {
 
 class StoryListener final : public StepListener {
  public:
-  explicit StoryListener(std::function<void(const trace::Fact&)> tell) : tell_(std::move(tell)) {}
+  explicit StoryListener(std::function<void(const trace::Fact&)> report)
+      : report_(std::move(report)) {}
 
   void started(Time now, const raft::Server& server) override {
     known_ = {.timerSet = now};
     known_.remember(server);
-    tell_({.time = now,
-           .server = server.id,
-           .term = server.currentTerm,
-           .what = trace::Started{.again = server.currentTerm != Term{0},
-                                  .votedFor = server.votedFor,
-                                  .lastIndex = server.log.lastIndex(),
-                                  .lastTerm = server.log.lastTerm()}});
+    report_({.time = now,
+             .server = server.id,
+             .term = server.currentTerm,
+             .what = trace::Started{.again = server.currentTerm != Term{0},
+                                    .votedFor = server.votedFor,
+                                    .lastIndex = server.log.lastIndex(),
+                                    .lastTerm = server.log.lastTerm()}});
   }
 
-  // Nearly all steps have nothing to tell, and cost only this look at their facts.
+  // Nearly all steps have nothing to report, and cost only this loop.
   void stepped(Time now, const Input& input, const Effects& effects,
                const raft::Server& after) override {
-    if (after.currentTerm != known_.term) told_.clear();
+    if (after.currentTerm != known_.term) reported_.clear();
     bool setsTimer = false;
     for (const Fact& fact : effects.facts) {
-      if (belongsToStory(fact)) return tellStep({now, input, effects, after});
+      if (isWorthLogging(fact)) return reportStep({now, input, effects, after});
       setsTimer = setsTimer || fact.is<ElectionTimerSet>();
     }
     if (setsTimer) known_.timerSet = now;
@@ -68,23 +69,23 @@ class StoryListener final : public StepListener {
   }
 
  private:
-  void tellStep(const trace::Step& step) {
+  void reportStep(const trace::Step& step) {
     for (const trace::Fact& fact : trace::factsOf(step, memberNames(), known_)) {
-      if (fact.is<LeaderHeard>()) told_.clear();
-      if (belongsToStory(fact) && told_.insert(gistOf(fact)).second) tell_(fact);
+      if (fact.is<LeaderHeard>()) reported_.clear();
+      if (isWorthLogging(fact) && reported_.insert(deduplicationKey(fact)).second) report_(fact);
     }
   }
 
-  const std::function<void(const trace::Fact&)> tell_;
+  const std::function<void(const trace::Fact&)> report_;
   trace::Remembered known_;
-  // Since the last new term or leader. Without a majority, pre-votes keep the term from rising.
-  std::set<std::string> told_;
+  // Keys reported since the last new term or leader. Without a majority, pre-votes keep the term from rising.
+  std::set<std::string> reported_;
 };
 
 }  // namespace
 
-std::shared_ptr<StepListener> listenForStory(std::function<void(const trace::Fact&)> tell) {
-  return std::make_shared<StoryListener>(std::move(tell));
+std::shared_ptr<StepListener> listenForStory(std::function<void(const trace::Fact&)> report) {
+  return std::make_shared<StoryListener>(std::move(report));
 }
 
 std::string storySentence(const trace::Fact& fact) {

@@ -10,9 +10,9 @@
 
 namespace raft::serve {
 
-// Calls `tell` with each fact that an operator wants to know, on the member's loop. Commands and
-// heartbeats have none. A member that finds no majority tells each kind of attempt only once.
-std::shared_ptr<StepListener> listenForStory(std::function<void(const trace::Fact&)> tell);
+// Calls `report` with each fact that an operator wants to know, on the member's loop. Commands and
+// heartbeats have none. A member that finds no majority reports each kind of attempt only once.
+std::shared_ptr<StepListener> listenForStory(std::function<void(const trace::Fact&)> report);
 
 // "Member 1 votes for member 2 in term 3: ... (§5.2)."
 std::string storySentence(const trace::Fact& fact);

@@ -9,13 +9,13 @@
  * @typedef {{status: Status, stuck: string, log: Line[]}} Data
  */
 
-const millisecondsBetweenLooks = 500;
-const millisecondsOfPatience = 3000;
-const mostLines = 30;
+const pollMilliseconds = 500;
+const timeoutMilliseconds = 3000;
+const maxLogLines = 30;
 const termColours = 8;
 
 /** @param {string} id */
-const part = (id) => /** @type {Element} */ (document.getElementById(id));
+const byId = (id) => /** @type {Element} */ (document.getElementById(id));
 
 /** @typedef {Record<string, string | number>} Attributes */
 /** @type {(node: Element, attributes: Attributes, children: (Node | string)[]) => Element} */
@@ -51,7 +51,7 @@ function update(parent, children) {
 }
 
 /** @type {(id: string, text: string) => void} */
-const say = (id, text) => update(part(id), [document.createTextNode(text)]);
+const setText = (id, text) => update(byId(id), [document.createTextNode(text)]);
 
 /** @param {number} bytes */
 function sizeOf(bytes) {
@@ -96,8 +96,8 @@ function showRing(members) {
   const reach = Math.max(radius, 96) + 64;
   const lowest = radius * (members.length % 2 === 0 ? 1 : Math.cos(Math.PI / members.length));
   const height = radius + lowest + 112;
-  part("ring").setAttribute("viewBox", `${-reach} ${-radius - 44} ${2 * reach} ${height}`);
-  update(part("ring"), [svg("circle", { class: "track", r: radius }), ...members.map((each, i) => {
+  byId("ring").setAttribute("viewBox", `${-reach} ${-radius - 44} ${2 * reach} ${height}`);
+  update(byId("ring"), [svg("circle", { class: "track", r: radius }), ...members.map((each, i) => {
     const angle = (2 * Math.PI * i) / members.length;
     return memberShape(each, radius * Math.sin(angle), -radius * Math.cos(angle));
   })]);
@@ -128,9 +128,9 @@ function logRow({ time, kind, message }) {
 
 /** @type {(headline: string, reason: string, state: "well" | "warning" | "alarm") => void} */
 function showSummary(headline, reason, state) {
-  say("headline", headline);
-  say("reason", reason);
-  part("summary").className = state;
+  setText("headline", headline);
+  setText("reason", reason);
+  byId("summary").className = state;
   document.title = `${headline} Raftlab`;
 }
 
@@ -152,28 +152,28 @@ function summarize({ leader, term, problem, members }) {
 /** @param {Data} data */
 function show({ status, stuck, log }) {
   const { id, members, problem } = status;
-  say("viewpoint", id ? `as member ${id} sees it` : "a member that is not added yet");
+  setText("viewpoint", id ? `as member ${id} sees it` : "a member that is not added yet");
   if (stuck) showSummary("This member is stuck.", stuck, "alarm");
   else summarize(status);
   document.body.classList.toggle("stale", stuck !== "");
   showRing(members);
-  update(part("members"), members.map(memberRow));
-  update(part("problems"), members.filter((each) => each.problem && each.problem !== problem)
+  update(byId("members"), members.map(memberRow));
+  update(byId("problems"), members.filter((each) => each.problem && each.problem !== problem)
     .map((each) => el("li", {}, `Member ${each.id} says: ${each.problem}`)));
-  update(part("log"), log.slice(-mostLines).reverse().map(logRow));
+  update(byId("log"), log.slice(-maxLogLines).reverse().map(logRow));
 }
 
 /** @param {?Date} lastAnswer */
-function showSilence(lastAnswer) {
+function showNoAnswer(lastAnswer) {
   const age = lastAnswer ? `The page shows what it said at ${timeOf(lastAnswer)}. ` : "";
   showSummary("This member does not answer.", `${age}Try the page of another member.`, "alarm");
   document.body.classList.add("stale");
 }
 
 /** @returns {Promise<?Data>} */
-async function ask() {
+async function fetchData() {
   try {
-    const signal = AbortSignal.timeout(millisecondsOfPatience);
+    const signal = AbortSignal.timeout(timeoutMilliseconds);
     const response = await fetch("page.json", { signal });
     return response.ok ? await response.json() : null;
   } catch {
@@ -182,11 +182,11 @@ async function ask() {
 }
 
 /** @param {?Date} lastAnswer */
-async function look(lastAnswer) {
-  const data = await ask();
-  setTimeout(look, millisecondsBetweenLooks, data ? new Date() : lastAnswer);
+async function poll(lastAnswer) {
+  const data = await fetchData();
+  setTimeout(poll, pollMilliseconds, data ? new Date() : lastAnswer);
   if (data) show(data);
-  else showSilence(lastAnswer);
+  else showNoAnswer(lastAnswer);
 }
 
 const dark = matchMedia("(prefers-color-scheme: dark)");
@@ -194,4 +194,4 @@ const followTheme = () =>
   document.documentElement.setAttribute("data-theme", dark.matches ? "dark" : "light");
 dark.addEventListener("change", followTheme);
 followTheme();
-void look(null);
+void poll(null);

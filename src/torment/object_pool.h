@@ -1,5 +1,5 @@
-// The objects that the clients use, with their histories. An object takes only so many operations,
-// so that its search ends. Then a client reads it once more, and it is judged, filed and shortened.
+// The objects that the clients use, with their histories. An object takes few operations, to keep
+// the linearizability search short. After a final read, its history is checked, saved and compacted.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "torment/history.h"
-#include "torment/trial.h"
+#include "torment/run_state.h"
 
 namespace raft::torment {
 
@@ -21,60 +21,60 @@ constexpr std::size_t workloadCount = 4;
 constexpr const char* expiringPrefix = "expiring:";
 
 // Any thread may call it.
-class Ledger {
+class ObjectPool {
  public:
   struct Object {
     const Workload workload;
     const std::vector<std::string> keys;
-    // The ledger's mutex guards the rest.
+    // The pool's mutex guards the rest.
     History history;
     Value lastSeen = {};  // of the first key
     std::uint32_t uses = 0;
     std::uint32_t users = 0;
     std::uint32_t unknownWrites = 0;
   };
-  // A client's turn at an object, until giveBack().
-  struct Turn {
+  // A client's use of an object, until release().
+  struct Lease {
     std::shared_ptr<Object> object = {};
     bool isFirst = false;
     bool isLast = false;  // the client must read all keys, and do nothing else
     Value lastSeen = {};
   };
 
-  Ledger(Trial& trial, std::filesystem::path folder) : trial_(trial), folder_(std::move(folder)) {}
+  ObjectPool(RunState& run, std::filesystem::path folder) : run_(run), folder_(std::move(folder)) {}
 
-  // At an object that waits for its last read, or else at the present one of this workload.
-  Turn take(Workload workload);
+  // Leases an object that awaits its final read, or else the current one of this workload.
+  Lease acquire(Workload workload);
   // Call the first before the request leaves, and the second after its reply or its timeout.
-  std::size_t call(const Turn& turn, Request request);
-  void respond(const Turn& turn, std::size_t operation, linear::Outcome outcome,
+  std::size_t call(const Lease& lease, Invocation request);
+  void respond(const Lease& lease, std::size_t operation, linear::Outcome outcome,
                const std::vector<Value>& read = {});
-  void giveBack(const Turn& turn, bool hasRead);
+  void release(const Lease& lease, bool hasRead);
 
-  // After all clients have ended: judges and files all objects. With `contents`, the values of all
+  // After all clients have ended: checks and saves all histories. With `contents`, the values of all
   // keys, each object gets a final read first.
   void finish(const std::map<std::string, std::string>* contents);
 
-  std::uint64_t objectsJudged() const;
+  std::uint64_t objectsChecked() const;
   // The command that checks the file with the first object that is not linearizable, if any.
   std::string commandToCheck() const;
 
  private:
   std::shared_ptr<Object> makeObject(Workload workload);
-  void judgeAndFile(const History& history);
+  void checkAndSave(const History& history);
 
-  Trial& trial_;
+  RunState& run_;
   const std::filesystem::path folder_;
   mutable std::mutex mutex_ = {};
-  std::uint64_t made_ = 0;
-  std::array<std::shared_ptr<Object>, workloadCount> present_ = {};
-  std::deque<std::shared_ptr<Object>> unread_ = {};
-  std::vector<std::shared_ptr<Object>> judged_ = {};
+  std::uint64_t objectCount_ = 0;
+  std::array<std::shared_ptr<Object>, workloadCount> current_ = {};
+  std::deque<std::shared_ptr<Object>> awaitingFinalRead_ = {};
+  std::vector<std::shared_ptr<Object>> checked_ = {};
   std::mutex filesMutex_ = {};
   std::string commandToCheck_ = {};
 };
 
 // The read of all keys of the object.
-Request readOf(const Ledger::Object& object, std::string client);
+Invocation readOf(const ObjectPool::Object& object, std::string client);
 
 }  // namespace raft::torment

@@ -1,4 +1,4 @@
-#include "torment/trial.h"
+#include "torment/run_state.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -19,18 +19,18 @@ void printLine(std::FILE* to, const std::string& line) {
   static_cast<void>(std::fflush(to));
 }
 
-Duration Trial::now() const {
-  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began_);
+Duration RunState::now() const {
+  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - startedAt_);
 }
 
-bool Trial::isCutShort() const { return hasVerdict_ || serve::isAskedToStop(); }
+bool RunState::isAborted() const { return hasVerdict_ || serve::isStopRequested(); }
 
-void Trial::say(const std::string& sentence) const {
+void RunState::log(const std::string& sentence) const {
   const double seconds = std::chrono::duration<double>(now()).count();
   printLine(story_, fmt::format("{:7.1f} s  {}", seconds, text::printable(sentence)));
 }
 
-bool Trial::sleep(Duration length) const {
+bool RunState::sleep(Duration length) const {
   const Duration end = now() + length;
   while (!isOver() && now() < end) {
     std::this_thread::sleep_for(std::min<Duration>(end - now(), 50ms));
@@ -38,41 +38,41 @@ bool Trial::sleep(Duration length) const {
   return !isOver();
 }
 
-bool Trial::await(const std::string& what, const std::function<bool()>& attempt) {
-  constexpr Duration patience = 2min;
-  constexpr Duration mostPerAttempt = 3s;  // more is a stall of this process or its machine
-  for (Duration waited = {}; !isCutShort();) {
+bool RunState::await(const std::string& what, const std::function<bool()>& attempt) {
+  constexpr Duration timeout = 2min;
+  constexpr Duration maxPerAttempt = 3s;  // more is a stall of this process or its machine
+  for (Duration waited = {}; !isAborted();) {
     const Duration before = now();
     if (attempt()) return true;
     std::this_thread::sleep_for(50ms);
-    if (isOver()) waited += std::min(now() - before, mostPerAttempt);
-    if (waited > patience) {
+    if (isOver()) waited += std::min(now() - before, maxPerAttempt);
+    if (waited > timeout) {
       fail("Without any fault, the run waited two minutes in vain until " + what + ".");
     }
   }
   return false;
 }
 
-void Trial::fail(const std::string& why) {
+void RunState::fail(const std::string& why) {
   const std::lock_guard lock(mutex_);
   if (!failure_) failure_ = why;
   hasVerdict_ = true;
 }
 
-void Trial::giveUp(const std::string& why) {
+void RunState::markInconclusive(const std::string& why) {
   const std::lock_guard lock(mutex_);
-  if (!doubt_) doubt_ = why;
+  if (!inconclusiveReason_) inconclusiveReason_ = why;
   hasVerdict_ = true;
 }
 
-std::optional<std::string> Trial::failure() const {
+std::optional<std::string> RunState::failure() const {
   const std::lock_guard lock(mutex_);
   return failure_;
 }
 
-std::optional<std::string> Trial::doubt() const {
+std::optional<std::string> RunState::inconclusiveReason() const {
   const std::lock_guard lock(mutex_);
-  return doubt_;
+  return inconclusiveReason_;
 }
 
 }  // namespace raft::torment

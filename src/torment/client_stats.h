@@ -1,4 +1,4 @@
-// How the clients fared: their operations by outcome, and the times without service.
+// The clients' statistics: operations by outcome, and outages.
 #pragma once
 #include <array>
 #include <condition_variable>
@@ -10,7 +10,7 @@
 
 #include "linear/objects.h"
 #include "torment/chart.h"
-#include "torment/trial.h"
+#include "torment/run_state.h"
 
 namespace raft::torment {
 
@@ -24,17 +24,17 @@ struct Outcomes {
 };
 
 // Any thread may call it.
-class Tally {
+class ClientStats {
  public:
-  // The service counts from now. Only a chart needs memory for each operation.
-  Tally(const Trial& trial, bool isForChart)
-      : trial_(trial), isForChart_(isForChart), servedAt_(trial.now()) {}
+  // Outages are measured from now on. Only a chart needs memory for each operation.
+  ClientStats(const RunState& run, bool isForChart)
+      : run_(run), isForChart_(isForChart), lastSuccessAt_(run.now()) {}
 
-  // An operation has ended now. `kind` is a plural: "reads".
-  void note(const std::string& kind, linear::Outcome outcome, Duration calledAt);
+  // Records an operation that has just ended. `kind` is a plural: "reads".
+  void record(const std::string& kind, linear::Outcome outcome, Duration calledAt);
   // Returns when the next operation of that kind is done, or after that time.
-  void awaitNext(const std::string& kind, Duration patience);
-  // The clients have stopped.
+  void awaitNext(const std::string& kind, Duration timeout);
+  // Call it when the clients stop.
   void close();
 
   std::uint64_t answered() const;
@@ -42,7 +42,7 @@ class Tally {
   std::vector<Outcomes> outcomes() const;
   // The longest time in which no client got a result, at any member.
   Chart::Outage longestOutage() const;
-  // Moves the operations and the outages there.
+  // Moves the operations and the outages into the chart.
   void moveTo(Chart& chart);
 
  private:
@@ -50,13 +50,13 @@ class Tally {
 
   void endOutage(Duration now);
 
-  const Trial& trial_;
+  const RunState& run_;
   const bool isForChart_;
   mutable std::mutex mutex_ = {};
-  std::condition_variable noted_ = {};
+  std::condition_variable recorded_ = {};
   std::map<std::string, Counts> counts_ = {};
   std::uint64_t answered_ = 0;
-  Duration servedAt_;
+  Duration lastSuccessAt_;
   Chart::Outage longest_ = {};
   std::vector<Chart::Outage> outages_ = {};
   std::vector<Chart::Operation> operations_ = {};

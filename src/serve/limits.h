@@ -1,0 +1,76 @@
+// The fixed limits of the server. Those that flags set are in redis/limits.h and raft::Options.
+#pragma once
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+#include "node/settings.h"
+#include "raft/server_set.h"
+
+namespace raft::serve {
+
+// Clients
+
+// The upper bound of --max-request. The rest of an entry is for the request's header.
+constexpr std::uint64_t maxRequestBytes = node::maxCommandBytes - (std::uint64_t{1} << 20);
+constexpr std::size_t clientReadBytes = std::size_t{16} << 10;
+// With more unprocessed input than this, the member stops reading from a busy client.
+constexpr std::size_t maxClientBacklogBytes = std::size_t{1} << 20;
+// Takes the place of --max-reply until a client has authenticated.
+constexpr std::uint64_t maxUnsentBytesBeforeAuth = std::uint64_t{64} << 10;
+// How long a client may refuse to read its replies, or to close a connection that has ended.
+constexpr int maxStalledSeconds = 5;
+// The file descriptors that clients cannot use: for the log, other members and HTTP.
+constexpr std::uint64_t reservedDescriptors = 256;
+// At each tick, the member expires keys and publishes its metrics.
+constexpr auto tickInterval = std::chrono::milliseconds(100);
+
+static_assert(maxRequestBytes < node::maxCommandBytes);
+static_assert(clientReadBytes <= maxClientBacklogBytes);
+static_assert(std::chrono::seconds(1) % tickInterval == std::chrono::seconds(0));
+
+// HTTP
+
+constexpr std::size_t maxHttpHeadBytes = std::size_t{8} << 10;
+constexpr std::size_t maxHttpConnections = 64;  // a further one replaces the oldest
+constexpr auto httpConnectionLifetime = std::chrono::seconds(10);
+// /livez fails after this long without a tick. It is well above the longest work of one entry.
+constexpr auto livenessTimeout = std::chrono::seconds(5);
+// /readyz fails if a read takes longer.
+constexpr auto readinessTimeout = std::chrono::seconds(1);
+
+static_assert(maxHttpConnections + ServerSet::maxServers < reservedDescriptors);
+static_assert(tickInterval < livenessTimeout);
+static_assert(readinessTimeout < httpConnectionLifetime);
+
+// The log
+
+// How long the member waits, once, for a reader of its log that has stalled.
+constexpr auto logWriteTimeout = std::chrono::milliseconds(100);
+// For the page. The limit is per kind, so that frequent snapshots do not push out an election.
+constexpr std::ptrdiff_t maxRecentLinesPerKind = 12;
+
+static_assert(logWriteTimeout < livenessTimeout);
+
+// Backups and `admin`
+
+constexpr std::uint64_t backupBlockBytes = std::uint64_t{1} << 20;
+// A backup keeps the old value of each key that changes, so their number and time are bounded.
+constexpr std::size_t maxBackups = 4;
+constexpr auto backupIdleTimeout = std::chrono::seconds(60);
+// It is longer than a member's default --timeout, so that the member's own error comes first.
+constexpr auto adminTimeout = std::chrono::seconds(30);
+// The largest reply that RespClient reads, and its deepest nesting.
+constexpr std::size_t maxRespReplyBytes = std::size_t{256} << 20;
+constexpr int maxRespReplyDepth = 8;
+
+static_assert(backupBlockBytes < maxRespReplyBytes);
+
+// Settings and `cluster`
+
+constexpr std::size_t maxSettingsFileBytes = std::size_t{64} << 10;
+constexpr std::uint64_t maxLocalMembers = 25;
+
+static_assert(maxLocalMembers <= ServerSet::maxServers);
+
+}  // namespace raft::serve
