@@ -72,6 +72,26 @@ class Admin(ServerTest):
         self.assertIn("Member 1 was removed from its cluster", first.run.log.read_text())
         self.assertEqual((new.call("GET", "a"), list(members(new))), ("1", [2]))
 
+    def test_add_waits_while_the_new_member_catches_up(self):
+        first = self.single("--timeout", "300ms", "--snapshot-after", "1KiB")
+        until(lambda: first.call("SET", "a", "x" * 4000) == "OK"
+              and first.info()["raft_snapshot_index"] != "0", "a snapshot")
+        new = self.member("--wait-for-add").start()
+        obstacles = [new.data / f"snapshot-{index:010}.fetched.tmp" for index in range(300)]
+        for each in obstacles:
+            each.mkdir()
+        # The `admin` of 0.5.0 keeps waiting only after these words.
+        until(lambda: str(first.call("RAFT", "ADD", new.peer))
+              .startswith("-UNKNOWN The change has begun"), "the change to begin")
+        with subprocess.Popen([PROGRAM, "admin", "--server", f"127.0.0.1:{first.port}", "add",
+                               new.peer], text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE) as adding:
+            said = adding.stderr.readline()
+            for each in obstacles:
+                each.rmdir()
+            self.assertIn("is member 2, and votes", adding.communicate(timeout=PATIENCE)[0])
+        self.assertIn("Still waiting", said)
+
     def test_mistakes_get_a_sentence(self):
         server = self.single()
         self.expect(admin(server), 2, "needs one of: status, add")

@@ -33,7 +33,9 @@ def told(member, kind):
 class Log(WatchedTest):
     def check_form(self, member, number):
         for line in lines(member):
-            self.assertEqual(list(line), ["time", "kind", "member", "message"])
+            self.assertEqual(list(line)[:5], ["time", "kind", "member", "message", "event"])
+            self.assertLessEqual(set(list(line)[5:]),
+                                 {"peer", "voters", "learners", "diskFull", "requested"})
             self.assertEqual(datetime.datetime.fromisoformat(line["time"]).tzname(), "UTC")
             self.assertIn(line["kind"], set(KINDS) - {"other"}, line)
             self.assertIn(line["member"], (None, number))
@@ -103,6 +105,11 @@ class Log(WatchedTest):
         first.stop()
         self.assertEqual(told(first, "membership"),
                          ["Voters: 1.", "Voters: 1; learners: 2.", "Voters: 1, 2.", "Voters: 1."])
+        self.assertEqual([(line["voters"], line["learners"]) for line in lines(first)
+                          if line["event"] == "configuration-committed"],
+                         [([1], []), ([1], [2]), ([1, 2], []), ([1], [])])
+        self.assertEqual([(lines(each)[-1]["event"], "requested" in lines(each)[-1])
+                          for each in (first, second)], [("stopped", True), ("stopped", False)])
         saved = told(first, "snapshot")
         self.assertTrue(saved and len(saved) == len(set(saved)), saved)
         self.assertEqual([each.split()[0] for each in told(second, "snapshot")],

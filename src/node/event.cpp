@@ -101,7 +101,8 @@ std::string say(const AcceptFailed& it) {
   return words("This member cannot accept connections: ", it.cause, ". It keeps trying.");
 }
 std::string say(const StateDiverged& it) {
-  return words(stateDiffers, it.member, " after entry ", it.index,
+  return words("The state of this member differs from that of member ", it.member, " after entry ",
+               it.index,
                ". The state machine must depend on its commands alone, and be the same on all "
                "members.");
 }

@@ -24,9 +24,6 @@ std::string words(const auto&... parts) {
   return out;
 }
 
-// Torment looks for these words in a log.
-constexpr std::string_view stateDiffers = "The state of this member differs from that of member ";
-
 // Why a call fails or a member is unwell. The code and the sentence become part of an Error.
 struct Reason {
   Error::Code code = Error::Code::Other;

@@ -39,7 +39,7 @@ constexpr auto livenessTimeout = std::chrono::seconds(5);
 // /readyz fails if a read takes longer.
 constexpr auto readinessTimeout = std::chrono::seconds(1);
 
-static_assert(maxHttpConnections + ServerSet::maxServers < reservedDescriptors);
+static_assert(maxHttpConnections < reservedDescriptors);
 static_assert(tickInterval < livenessTimeout);
 static_assert(readinessTimeout < httpConnectionLifetime);
 

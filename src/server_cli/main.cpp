@@ -107,6 +107,7 @@ int printOutput(const std::string& answer) {
 }
 
 int parseAndRun(CLI::App& program, const Subcommand& command, Words words) {
+  const std::string last = words.back();
   try {
     std::ranges::reverse(words);  // as the library wants them
     program.parse(words);
@@ -114,10 +115,10 @@ int parseAndRun(CLI::App& program, const Subcommand& command, Words words) {
     return printOutput(program.help());
   } catch (const CLI::CallForVersion&) {
     return printOutput(programVersion() + "\n");
+  } catch (const CLI::ArgumentMismatch&) {  // a flag takes any next word, so it is the last one
+    return reportBadInput(last.substr(0, last.find('=')) + " needs a value");
   } catch (const CLI::ParseError& error) {
-    const std::string what = error.what();
-    const bool lacksValue = what.ends_with("missing");
-    return reportBadInput(lacksValue ? what.substr(0, what.find(':')) + " needs a value" : what);
+    return reportBadInput(error.what());
   }
   const Result<> set = configure(command, *program.get_subcommand(command.name));
   return set ? command.run() : reportBadInput(set.error().message);
@@ -154,7 +155,8 @@ int runProgram(Words words) {
   return parseAndRun(program, *command, wantsHelp ? Words{words[0], "--help"} : words);
 }
 
-// Otherwise a socket or a data file could get the number of a closed stream, and receive its output.
+// Otherwise a socket or a data file could get the number of a closed stream, and receive its
+// output.
 void fillStandardStreams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(stream, F_GETFD) < 0) ::open("/dev/null", O_RDWR);

@@ -71,11 +71,8 @@ std::string verdictSection(const Chart& chart) {
   std::string notes;
   for (const std::string& note : chart.notes) notes += "<li>" + chartText(note) + "</li>\n";
   const ChartOutcome outcome = chartOutcomeOf(chart);
-  const std::string repeated = fmt::format("{}{}. ", outcome.sign, outcome.word);
-  const std::string verdict =
-      chart.verdict.substr(chart.verdict.starts_with(repeated) ? repeated.size() : 0);
   return fmt::format("<section class=\"{}\">\n<h2>{}{}</h2>\n<p>{}</p>\n{}</section>\n",
-                     outcome.style, outcome.sign, outcome.word, chartText(verdict),
+                     outcome.style, outcome.sign, outcome.word, chartText(chart.verdict),
                      notes.empty() ? "" : "<ul>\n" + notes + "</ul>\n");
 }
 

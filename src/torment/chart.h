@@ -27,7 +27,7 @@ struct Chart {
 
   std::string command = {};  // that repeats the run: "raftlab torment --time 5min --seed 7"
   bool hasPassed = false;
-  std::string verdict = {};             // a sentence or two; line breaks are kept
+  std::string verdict = {};             // the reason for the verdict; line breaks are kept
   std::vector<std::string> notes = {};  // sentences below it: the totals, what was left out
   Time length = {};
   std::vector<Operation> operations = {};  // in any order

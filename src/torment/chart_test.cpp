@@ -11,7 +11,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(TormentChart, DrawsRatesAndPercentilesWithAGapWhereNothingIsAnswered) {
-  Chart chart = {.hasPassed = true, .verdict = "✓ Passed. All is well.", .length = 1s};
+  Chart chart = {.hasPassed = true, .verdict = "All is well.", .length = 1s};
   for (int i = 1; i <= 100; ++i) {
     chart.operations.push_back({50ms, i == 100 ? 9000ms : i > 50 ? 100ms : 1ms});
   }

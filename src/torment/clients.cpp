@@ -255,8 +255,8 @@ class LoadClient {
       connection_.reset();
       return {reply.error().kind == Error::Kind::NotDone ? Outcome::NotDone : Outcome::Unknown};
     }
-    if (reply->isError() && reply->text.starts_with("CLUSTERDOWN")) return {Outcome::NotDone};
-    if (reply->isError() && reply->text.starts_with("UNKNOWN")) return {Outcome::Unknown};
+    if (reply->errorCode() == "CLUSTERDOWN") return {Outcome::NotDone};
+    if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
     env_.run.fail(fmt::format("Client {} got a reply to {} on {} that does not fit: {}", name_,
                               commands.back().front(), key(), text::quoted(reply->text)));

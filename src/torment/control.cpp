@@ -131,8 +131,8 @@ std::optional<MemberNumbers> awaitAgreedVoters(const Testbed& testbed, RunState&
   return numbers;
 }
 
-// A write that timed out may still take effect between two reads. A new write at each member flushes
-// those that it has accepted, and only a difference that persists is a failure.
+// A write that timed out may still take effect between two reads. A new write at each member
+// flushes those that it has accepted, and only a difference that persists is a failure.
 std::optional<StringMap> awaitEqualContents(const Testbed& testbed, RunState& run) {
   constexpr int maxAttempts = 3;
   for (int attempt = 1;; ++attempt) {

@@ -1,5 +1,5 @@
 // The objects that the clients use, with their histories. An object takes few operations, to keep
-// the linearizability search short. After a final read, its history is checked, saved and compacted.
+// the linearizability search short. After a final read, its history is checked and compacted.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -51,8 +51,8 @@ class ObjectPool {
                const std::vector<Value>& read = {});
   void release(const Lease& lease, bool hasRead);
 
-  // After all clients have ended: checks and saves all histories. With `contents`, the values of all
-  // keys, each object gets a final read first.
+  // After all clients have ended: checks and saves all histories. With `contents`, the values of
+  // all keys, each object gets a final read first.
   void finish(const std::map<std::string, std::string>* contents);
 
   std::uint64_t objectsChecked() const;

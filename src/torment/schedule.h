@@ -37,7 +37,7 @@ Result<FaultKinds> parseFaultKinds(const std::string& list);
 // member away for good is in one lane, so the cluster never lacks more than one.
 enum class FaultLane : std::uint8_t { Processes, Network, Membership, Machines };
 
-// Whom a fault hits; the nemesis picks the members when it begins. Several: at least one, and not all.
+// Whom a fault hits. The nemesis picks the members. Several: at least one, and not all.
 enum class Victims : std::uint8_t { Leader, One, Several, All };
 
 struct Fault {

@@ -18,7 +18,7 @@ FaultKinds kindsWithoutEffect(const Summary& summary) {
 }
 
 Conclusion inconclusive(const std::string& why) {
-  return {exitInconclusive, "? Inconclusive. " + why};
+  return {exitInconclusive, "? Inconclusive.", why};
 }
 
 Nemesis::Count countOf(FaultKind kind, const Summary& summary) {
@@ -48,7 +48,7 @@ const char* verdictOf(const Conclusion& conclusion) {
 }  // namespace
 
 Conclusion conclusionOf(const Summary& summary) {
-  if (summary.failure) return {serve::exitFailure, "✗ Failed. " + *summary.failure};
+  if (summary.failure) return {serve::exitFailure, "✗ Failed.", *summary.failure};
   if (summary.isInterrupted) return {serve::exitInterrupted, "Interrupted, without a verdict."};
   if (summary.inconclusiveReason) return inconclusive(*summary.inconclusiveReason);
   if (kindsWithoutEffect(summary) == summary.kinds) {
@@ -57,8 +57,8 @@ Conclusion conclusionOf(const Summary& summary) {
   if (!summary.hasEnoughOperations) {
     return inconclusive("Too few operations succeeded. Give a longer --time, or fewer --faults.");
   }
-  return {serve::exitSuccess,
-          fmt::format("✓ Passed. The histories of {} are linearizable. At the end, all {} members "
+  return {serve::exitSuccess, "✓ Passed.",
+          fmt::format("The histories of {} are linearizable. At the end, all {} members "
                       "are available, and have the same {}.",
                       text::counted(summary.objects, "object"), summary.members,
                       text::counted(summary.keys, "key"))};
@@ -108,7 +108,7 @@ serve::Json jsonOf(const Summary& summary) {
   const Conclusion conclusion = conclusionOf(summary);
   const auto [begin, end] = summary.longestOutage;
   return {{"verdict", verdictOf(conclusion)},
-          {"sentence", conclusion.text},
+          {"sentence", conclusion.text()},
           {"faults", faults},
           {"leftOut", summary.leftOut},
           {"operations", operations},

@@ -33,7 +33,10 @@ struct Summary {
 
 struct Conclusion {
   int exitCode = 0;
-  std::string text = {};
+  std::string headline = {};  // "✓ Passed."
+  std::string reason = {};
+
+  std::string text() const { return reason.empty() ? headline : headline + " " + reason; }
 };
 
 Conclusion conclusionOf(const Summary& summary);

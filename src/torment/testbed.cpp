@@ -15,7 +15,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/words.h"
 #include "posix/descriptor.h"
 #include "serve/cluster/member_process.h"
 #include "serve/cluster/ports.h"
@@ -85,7 +84,7 @@ struct Testbed::Slot {
   std::unique_ptr<serve::MemberProcess> process = {};
   bool isKilled = false;
   bool isListening = false;
-  std::string lastLine = {};
+  serve::LogEntry lastLine = {};
 };
 
 std::string letterOf(std::size_t server) { return {static_cast<char>('A' + server)}; }
@@ -172,7 +171,7 @@ void Testbed::start(Slot& slot) {
   if (!process) return run_.markInconclusive(process.error().message);
   slot.process = std::move(*process);
   slot.isKilled = false;
-  slot.lastLine.clear();
+  slot.lastLine = {};
   slot.log << secondsOf(run_.now()) << "  --- process " << slot.process->pid() << " starts\n";
   proxy_->setRunning(slot.server, true);
 }
@@ -180,13 +179,13 @@ void Testbed::start(Slot& slot) {
 // The lines get the time of the run, because the member's own clock may jump.
 void Testbed::readLog(Slot& slot) {
   for (const serve::LogLine& line : slot.process->update()) {
-    const std::string& sentence = slot.lastLine = line.sentence;
-    slot.log << secondsOf(run_.now()) << "  " << sentence << '\n';
-    slot.isListening |= sentence.starts_with(serve::listeningSentence);
-    slot.logCounts.writeFailures += sentence.contains("No space left") ? 1 : 0;
-    slot.logCounts.snapshots += sentence.starts_with("Saved a snapshot") ? 1 : 0;
-    if (sentence.contains(node::stateDiffers)) {
-      run_.fail(fmt::format("{} reports: {}", letterOf(slot.server), sentence));
+    slot.lastLine = line;
+    slot.log << secondsOf(run_.now()) << "  " << line.message << '\n';
+    slot.isListening |= line.event == serve::listeningEvent;
+    slot.logCounts.writeFailures += line.isDiskFull ? 1 : 0;
+    slot.logCounts.snapshots += line.is<node::event::SnapshotSaved>() ? 1 : 0;
+    if (line.is<node::event::StateDiverged>()) {
+      run_.fail(fmt::format("{} reports: {}", letterOf(slot.server), line.message));
     }
   }
   if (slot.process->state() == serve::MemberProcess::State::Ended) handleEnd(slot);
@@ -202,13 +201,13 @@ void Testbed::handleEnd(Slot& slot) {
   slot.isListening = false;
   proxy_->setRunning(slot.server, false);
   if (signal == SIGKILL && slot.isKilled) return;
-  slot.exit = slot.lastLine;
+  slot.exit = slot.lastLine.message;
   if (signal == 0 && slot.mayExit) return;
   const std::string what = fmt::format("{} ended unasked, {}. Its last line: {}",
-                                       letterOf(slot.server), how, slot.lastLine);
+                                       letterOf(slot.server), how, slot.lastLine.message);
   if (signal == SIGKILL) {
     run_.markInconclusive(what + " Another program killed it, or the machine is out of memory.");
-  } else if (!slot.disk && slot.lastLine.contains("No space left")) {
+  } else if (!slot.disk && slot.lastLine.isDiskFull) {
     run_.markInconclusive(what);
   } else {
     run_.fail(what);

@@ -139,7 +139,7 @@ bool drawRun(const TormentFlags& flags, RunRecord& record, const Conclusion& con
   chart.command = commandOf(flags);
   chart.hasPassed = conclusion.exitCode == serve::exitSuccess;
   chart.isConclusive = chart.hasPassed || conclusion.exitCode == serve::exitFailure;
-  chart.verdict = conclusion.text;
+  chart.verdict = chart.isConclusive ? conclusion.reason : conclusion.text();
   chart.notes = notesOf(record.summary);
   return writePage(flags.html, htmlOf(chart));
 }
@@ -149,7 +149,7 @@ void printResult(const RunRecord& record, const std::string& kept) {
   const auto log = [](const std::string& line) { printLine(stdout, line); };
   log("\n" + tablesOf(record.summary));
   for (const std::string& note : notesOf(record.summary)) log(note);
-  log("\n" + text::printable(conclusionOf(record.summary).text));
+  log("\n" + text::printable(conclusionOf(record.summary).text()));
   if (!kept.empty()) log("The histories, logs and folders stay in " + kept + ".");
   if (!record.commandToCheck.empty()) log("To see it again: " + record.commandToCheck);
 }

@@ -62,9 +62,10 @@ int statusVerb(const AdminContext& admin) {
 int addVerb(const AdminContext& admin) {
   const RespClient::Words command = {"RAFT", "ADD", admin.operands[0]};
   Result<RespReply> id = admin.call(command);
-  while (!id && id.error().message.starts_with("The change has begun") && !isStopRequested()) {
+  while (!id && id.error().code == Error::Code::ChangeInProgress && !isStopRequested()) {
     printError("The new member does not vote yet. Still waiting; Ctrl-C ends only the wait.");
     id = admin.call(command);
+    if (!id) id.error().kind = Error::Kind::Unknown;  // the first attempt may still complete
   }
   if (!id) return admin.fail(id.error());
   return admin.succeed(fmt::format("{} is member {}, and votes.", command[2], id->text),
@@ -131,14 +132,20 @@ Result<std::unique_ptr<RespClient>> connectAsAdmin(const RespClientOptions& targ
   const Result<RespReply> pong =
       client ? (*client)->call({"PING"}, adminTimeout) : std::unexpected(client.error());
   if (pong && !pong->isError()) return client;
-  if (pong && pong->text.starts_with("NOAUTH")) {
+  if (pong && pong->errorCode() == "NOAUTH") {
     return notDone(target.address + " needs a password. Give --password-file.");
   }
   if (pong) return notDone(target.address + " answers: " + pong->text);
-  if (!pong.error().message.starts_with("No reply")) return notDone(pong.error().message);
+  if (pong.error().code != Error::Code::Unreachable) return notDone(pong.error().message);
   return notDone(pong.error().message +
                  " --server must name the --listen of a running member; if that has TLS, give "
                  "--tls-ca.");
+}
+
+// Redis has one error code for an unknown command and for a refusal, but no section `raft` in INFO.
+bool lacksRaft(RespClient& server) {
+  const Result<RespReply> info = server.call({"INFO", "raft"}, adminTimeout);
+  return info && !info->isError() && info->text.empty();
 }
 
 int runAdmin(AdminFlags flags) {
@@ -163,8 +170,10 @@ Result<RespReply> AdminContext::call(const RespClient::Words& command) const {
   Result<RespReply> reply = server.call(command, adminTimeout);
   if (!reply || !reply->isError()) return reply;
   const std::string why = reply->text.substr(reply->text.find(' ') + 1);
-  if (why.starts_with("unknown command")) return notDone("This server has no command RAFT.");
-  return reply->text.starts_with("UNKNOWN") ? unknown(why) : notDone(why);
+  if (reply->errorCode() == "UNKNOWN") return unknown(Error::Code::ChangeInProgress, why);
+  if (reply->errorCode() == "ERR" && lacksRaft(server))
+    return notDone("This server has no command RAFT.");
+  return notDone(why);
 }
 
 int AdminContext::succeed(const std::string& sentence, const Json& object) const {

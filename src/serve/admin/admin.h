@@ -14,7 +14,8 @@ struct AdminContext {
   std::vector<std::string> operands;  // after the verb; their number is checked
   bool json;
 
-  // Sends the command, and returns the reply. An error reply becomes an Error.
+  // Sends the command, and returns the reply. An error reply becomes an Error, and UNKNOWN its code
+  // ChangeInProgress.
   Result<RespReply> call(const RespClient::Words& command) const;
   // These print the outcome, as JSON if that is wanted, and return the exit code.
   int succeed(const std::string& sentence, const nlohmann::ordered_json& object) const;

@@ -79,7 +79,8 @@ class AsioRespClient final : public RespClient {
       awaitBytes(deadline);
     }
     const std::string sentence = "No reply from " + address_ + ": " + failure_ + ".";
-    return connection_->hasOpened() ? unknown(sentence) : notDone(sentence);
+    return connection_->hasOpened() ? unknown(Error::Code::Unreachable, sentence)
+                                    : notDone(Error::Code::Unreachable, sentence);
   }
 
  private:
@@ -115,13 +116,13 @@ Result<std::unique_ptr<RespClient>> RespClient::open(const RespClientOptions& ta
       address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
   if (!ips) return notDone("Cannot reach " + target.address + ": " + ips.error().message + ".");
   Result<runtime::TlsContext> tls = runtime::TlsContext(nullptr, SSL_CTX_free);
-  if (target.tls) tls = runtime::loadTlsOfClient(*target.tls);
-  if (!tls) return notDone(withTlsFlagNames(tls.error().message));
+  if (target.tls) tls = runtime::loadTlsOfClient(*target.tls, "--tls-");
+  if (!tls) return std::unexpected(tls.error());
   auto client = std::make_unique<AsioRespClient>(target.address, std::move(*tls));
   client->connection().connect(*address, runtime::endpointsOf(*ips, address->port));
   if (target.password.empty()) return client;
   const Result<RespReply> reply = client->call({"AUTH", target.password}, timeout);
-  if (!reply) return notDone(reply.error().message);
+  if (!reply) return notDone(reply.error().code, reply.error().message);
   if (reply->isError()) return notDone(target.address + " refuses the password: " + reply->text);
   return client;
 }

@@ -18,6 +18,8 @@ struct RespReply {
   std::vector<RespReply> elements = {};
 
   bool isError() const { return kind == Kind::Error; }
+  // The first word of an error, such as "ERR" or "NOAUTH". Empty for any other reply.
+  std::string errorCode() const { return isError() ? text.substr(0, text.find(' ')) : ""; }
 };
 
 struct RespClientOptions {
@@ -40,8 +42,8 @@ class RespClient {
 
   // Queues a command, which the next receive() sends.
   virtual void send(const Words& command) = 0;
-  // The next reply, which may be an error of the server. An Error means that none came: NotDone if
-  // the connection never opened, else Unknown. It also gives up once isStopRequested().
+  // The next reply, which may be an error of the server. An Error has the code Unreachable: it is
+  // NotDone if the connection never opened, else Unknown. It also gives up once isStopRequested().
   virtual Result<RespReply> receive(Duration timeout) = 0;
 
   Result<RespReply> call(const Words& command, Duration timeout) {

@@ -138,7 +138,7 @@ class LocalCluster {
     const std::uint64_t before =
         std::exchange(member.httpPort, freeHttpPortFor(member.planned.port));
     std::vector<std::string> flags = member.planned.flags;
-    flags.insert(flags.end(), {"--http", loopbackAt(member.httpPort), "--log-format", "text"});
+    flags.insert(flags.end(), {"--http", loopbackAt(member.httpPort)});
     Result<std::unique_ptr<MemberProcess>> process = MemberProcess::start(flags);
     if (!process)
       return story_.add(fmt::format("Member {}: {}", member.number, process.error().message));
@@ -177,7 +177,7 @@ class LocalCluster {
     for (LocalMember& member : members_) {
       if (!member.isAlive()) continue;
       for (const LogLine& line : member.process->update()) {
-        member.hasListened = member.hasListened || line.sentence.starts_with(listeningSentence);
+        member.hasListened = member.hasListened || line.event == listeningEvent;
         story_.addLine(member.number, line);
         hasRead = true;
       }

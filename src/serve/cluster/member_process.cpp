@@ -17,7 +17,7 @@
 namespace raft::serve {
 namespace {
 
-// The real path, so that `ps` shows the name. If a build has replaced the file, the link still works.
+// The real path, so that `ps` shows the name. After a rebuild, only the link works.
 std::string executablePath() {
   const char* const link = "/proc/self/exe";
   std::error_code error;
@@ -71,6 +71,7 @@ Result<std::unique_ptr<MemberProcess>> MemberProcess::start(
   const std::string program = executablePath();
   std::vector<std::string> words = {invocation().program, "serve"};
   words.insert(words.end(), flags.begin(), flags.end());
+  words.insert(words.end(), {"--log-format", "json"});
   const std::vector<char*> arguments = pointersTo(words);
   std::vector<std::string> variables = mergedEnvironment(environment);
   const std::vector<char*> variablePointers = pointersTo(variables);

@@ -1,4 +1,4 @@
-// A member as a child process: `raftlab-server serve`, with its log in a pipe.
+// A member as a child process: `raftlab-server serve`, with its JSON log in a pipe.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -20,7 +20,8 @@ class MemberProcess {
  public:
   enum class State : std::uint8_t { Running, Paused, Ended };
 
-  // `flags` are those of `serve`. Each "NAME=value" of `environment` replaces the inherited one.
+  // `flags` are those of `serve`, except --log-format. Each "NAME=value" of `environment` replaces
+  // the inherited one.
   static Result<std::unique_ptr<MemberProcess>> start(
       const std::vector<std::string>& flags, const std::vector<std::string>& environment = {});
   MemberProcess(const MemberProcess&) = delete;

@@ -183,11 +183,13 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
   if (Result<> free = checkPortsAreFree(port, servers); !free) return std::unexpected(free.error());
   auto folder = runtime::PosixFolder::open(options.data);
   if (!folder && folder.error().code == Error::Code::FolderInUse) {
-    return notDone("'" + options.data + "' is in use by a cluster that runs. Stop that one, or name " +
+    return notDone("'" + options.data +
+                   "' is in use by a cluster that runs. Stop that one, or name " +
                    "another folder with --data.");
   }
   if (!folder) return std::unexpected(folder.error());
-  if (auto written = writePlan(**folder, servers, port); !written) return notDone(written.error().message);
+  if (auto written = writePlan(**folder, servers, port); !written)
+    return notDone(written.error().message);
   return ClusterPlan{planMembers(options.data, port, servers), last->servers.has_value(),
                      std::move(*folder)};
 }

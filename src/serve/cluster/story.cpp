@@ -1,7 +1,6 @@
 #include "serve/cluster/story.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "node/words.h"
@@ -10,62 +9,55 @@
 namespace raft::serve {
 namespace {
 
-constexpr std::string_view connectionSentence = "The connection to member ";
-
-bool isKnownToCluster(std::string_view sentence) {
-  constexpr auto beginnings =
-      std::to_array<std::string_view>({connectionSentence, "No member answers at ", memberSentence,
-                                       httpSentence, listeningSentence, stoppingSentence});
-  return sentence == "This member has stopped." ||
-         std::ranges::any_of(beginnings, [&](auto each) { return sentence.starts_with(each); });
-}
-
-// "Member 1 votes" and "Member 1's" begin with the name "Member 1", but "Member 10" does not.
-bool beginsWithName(std::string_view sentence, std::string_view name) {
-  return sentence.starts_with(name) && sentence.find_first_of(" ':", name.size()) == name.size();
+// `cluster` itself reports when a member starts or ends.
+bool isRedundant(const LogEntry& entry) {
+  using namespace node::event;
+  return entry.kind == "start" || entry.event == stoppingEvent ||
+         (entry.is<Stopped>() && entry.isRequested) || entry.is<ConnectionLost>() ||
+         entry.is<ConnectionRestored>() || entry.is<DialFailed>();
 }
 
 }  // namespace
 
 void ClusterStory::addLine(std::uint64_t member, const LogLine& line) {
-  const std::string name = node::words("Member ", member);
-  constexpr std::string_view self = "This member";
-  std::string sentence = line.sentence;
-  const bool needsNoName = isKnownToCluster(sentence) || sentence.starts_with("Voters: ") ||
-                           beginsWithName(sentence, name);
-  if (!needsNoName) {
-    sentence = name + (sentence.starts_with(self) ? sentence.substr(self.size()) : ": " + sentence);
-  }
-  lines_.push_back({line.time, std::move(sentence)});
+  lines_.push_back({member, line});
 }
 
 void ClusterStory::add(std::string sentence) {
-  lines_.push_back({std::chrono::system_clock::now(), std::move(sentence)});
+  lines_.push_back({0, {{.message = std::move(sentence)}}});
 }
 
 // On a busy machine, the others notice an end long before this process does.
 void ClusterStory::addEnd(std::uint64_t member, std::string sentence) {
-  const std::string lost = node::words(connectionSentence, member, " is lost");
-  const std::string name = node::words("Member ", member);
-  auto time = std::chrono::system_clock::now();
-  for (const LogLine& line : lines_) {
-    if (line.sentence.starts_with(lost)) time = std::min(time, line.time);
+  LogLine end = {{.message = std::move(sentence)}};
+  for (const auto& [author, line] : lines_) {
+    const bool noticesEnd = line.is<node::event::ConnectionLost>() && line.peer == member;
+    if (noticesEnd) end.time = std::min(end.time, line.time);
   }
-  for (const LogLine& line : lines_) {
-    if (beginsWithName(line.sentence, name)) time = std::max(time, line.time);  // its last words
+  for (const auto& [author, line] : lines_) {
+    if (author == member) end.time = std::max(end.time, line.time);  // its own lines come first
   }
-  lines_.push_back({time, std::move(sentence)});
+  lines_.push_back({0, std::move(end)});
 }
 
 std::string ClusterStory::take() {
-  std::ranges::stable_sort(lines_, {}, &LogLine::time);
+  std::ranges::stable_sort(lines_, {}, [](const Item& item) { return item.line.time; });
   std::string out;
-  for (const auto& [time, sentence] : std::exchange(lines_, {})) {
-    if (isKnownToCluster(sentence)) continue;
-    if (sentence.starts_with("Voters: ") && std::exchange(voters_, sentence) == sentence) continue;
-    out += timeOfDay(time) + "  " + text::printable(sentence) + "\n";
+  for (const auto& [author, line] : std::exchange(lines_, {})) {
+    const bool isConfiguration = line.is<node::event::ConfigurationCommitted>();
+    if (isRedundant(line) || (isConfiguration && !isNewConfiguration(line))) continue;
+    const bool namesItsAuthor = line.kind == "role" || line.kind == "election";
+    const bool needsName = author != 0 && !isConfiguration && !namesItsAuthor;
+    out += node::words(timeOfDay(line.time), "  ",
+                       needsName ? node::words("Member ", author, ": ") : "",
+                       text::printable(line.message), "\n");
   }
   return out;
+}
+
+bool ClusterStory::isNewConfiguration(const LogEntry& entry) {
+  const std::pair configuration(entry.voters, entry.learners);
+  return std::exchange(configuration_, configuration) != configuration;
 }
 
 }  // namespace raft::serve

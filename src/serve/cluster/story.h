@@ -2,29 +2,38 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "serve/member/log.h"
 
 namespace raft::serve {
 
-// Whoever runs the members says when one ends or returns. So this leaves out what each of the
-// others says about that, and other news that they all repeat.
+// The caller reports when a member ends or restarts. So the story leaves out what the members log
+// about that, and shows only once what they all log.
 class ClusterStory {
  public:
   // A line of that member's log.
   void addLine(std::uint64_t member, const LogLine& line);
-  // A sentence of the present moment.
+  // A sentence of the caller, at the present time.
   void add(std::string sentence);
-  // The same about the end of a member. It stands before all that the others did because of it.
+  // The same about the end of a member. It is placed before the others' reactions.
   void addEnd(std::uint64_t member, std::string sentence);
 
   // What was added since the last call, in the order of time: lines for a terminal.
   std::string take();
 
  private:
-  std::vector<LogLine> lines_;
-  std::string voters_;  // the last sentence about them
+  struct Item {
+    std::uint64_t author = 0;  // the member that logged it; 0: none did
+    LogLine line = {};
+  };
+
+  bool isNewConfiguration(const LogEntry& entry);
+
+  std::vector<Item> lines_;
+  // The voters and the learners that it has shown last.
+  std::pair<std::vector<std::uint64_t>, std::vector<std::uint64_t>> configuration_;
 };
 
 }  // namespace raft::serve

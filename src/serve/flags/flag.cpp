@@ -93,7 +93,7 @@ Flag addressFlag(std::string name, std::string& out, const std::string& help,
                  Result<runtime::Address> (*parse)(const std::string&)) {
   const auto set = [&out, parse](const std::string& given) -> Result<> {
     const Result<runtime::Address> address = parse(given);
-    if (!address) return notDone(withFlagNames(address.error().message));
+    if (!address) return std::unexpected(address.error());
     out = given;
     return {};
   };
@@ -144,8 +144,9 @@ Flag listenFlag(std::string name, std::string& out, const std::string& help) {
 }
 
 Flag memberFlag(std::string name, std::string& out, const std::string& help) {
-  return addressFlag(std::move(name), out, help,
-                     [](const std::string& text) { return runtime::parseMemberAddress(text); });
+  return addressFlag(std::move(name), out, help, [](const std::string& text) {
+    return runtime::parseMemberAddress(text, flagNames());
+  });
 }
 
 Flag membersFlag(std::string name, std::vector<std::string>& out, std::string help) {
@@ -153,8 +154,8 @@ Flag membersFlag(std::string name, std::vector<std::string>& out, std::string he
     std::ranges::replace(given, ',', ' ');
     std::istringstream list(given);
     for (std::string each; list >> each; out.push_back(each)) {
-      const Result<runtime::Address> address = runtime::parseMemberAddress(each);
-      if (!address) return notDone(withFlagNames(address.error().message));
+      const Result<runtime::Address> address = runtime::parseMemberAddress(each, flagNames());
+      if (!address) return std::unexpected(address.error());
     }
     if (out.empty()) return notDone("the list is empty: expected addresses such as db1:8001");
     return {};
@@ -162,33 +163,19 @@ Flag membersFlag(std::string name, std::vector<std::string>& out, std::string he
   return {std::move(name), "HOST:PORT,...", std::move(help), set};
 }
 
-std::string withTlsFlagNames(std::string sentence) {
-  constexpr std::string_view option = "' as tls.";
-  const std::size_t at = sentence.rfind(option);
-  return at == std::string::npos ? sentence : sentence.replace(at, option.size(), "' as --tls-");
-}
-
-std::string withFlagNames(std::string sentence) {
-  constexpr auto names = std::to_array<std::pair<std::string_view, std::string_view>>(
-      {{"the option `", "`"},
-       {"`address`", "--peer"},
-       {"`listen`", "--peer-listen"},
-       {"and without `cluster`", "and --wait-for-add"},
-       {"`cluster`", "--cluster"},
-       {"`join`", "--join"},
-       {"docs/runtime.md", "docs/operating.md"},
-       {"`insecure`", "--insecure"},
-       {"`tls`", "--peer-certificate, --peer-key and --peer-ca"},
-       {"' as tls.", "' as --peer-"},
-       {"The cluster does not name", "--cluster does not name"},
-       {"The cluster names", "--cluster names"},
-       {"this member's address, ", "this member's --peer, "}});
-  for (const auto& [option, flag] : names) {
-    for (std::size_t at = 0; (at = sentence.find(option, at)) != std::string::npos;) {
-      sentence.replace(at, option.size(), flag);
-    }
-  }
-  return sentence;
+node::OptionNames flagNames() {
+  return {.prefix = "",
+          .address = "--peer",
+          .listen = "--peer-listen",
+          .cluster = "--cluster",
+          .join = "--join",
+          .insecure = "--insecure",
+          .tls = "--peer-certificate, --peer-key and --peer-ca",
+          .tlsFilePrefix = "--peer-",
+          .founders = "--cluster",
+          .ownAddress = "--peer",
+          .waitForAdd = "--wait-for-add",
+          .manual = "docs/operating.md"};
 }
 
 }  // namespace raft::serve

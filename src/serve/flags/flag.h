@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/result.h"
+#include "node/settings.h"
 #include "raft/types.h"
 
 namespace raft::serve {
@@ -15,7 +16,7 @@ struct Flag {
   std::string name;
   std::string type;  // of its value in the help, such as "SIZE"; empty for a switch
   std::string help;
-  // Takes a value that is not empty. An error says what is wrong with it, but not where it came from.
+  // Takes a value that is not empty. An error says what is wrong, but not where it came from.
   std::function<Result<>(const std::string&)> set;
 };
 
@@ -42,9 +43,7 @@ Flag listenFlag(std::string name, std::string& out, const std::string& help);
 Flag memberFlag(std::string name, std::string& out, const std::string& help);
 Flag membersFlag(std::string name, std::vector<std::string>& out, std::string help);
 
-// Names flags where a sentence of the runtime names the members of raft::Options.
-std::string withFlagNames(std::string sentence);
-// The same for a file of TLS between a client and a member.
-std::string withTlsFlagNames(std::string sentence);
+// For the runtime's messages: the flags of `serve` that set raft::Options.
+node::OptionNames flagNames();
 
 }  // namespace raft::serve

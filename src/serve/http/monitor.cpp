@@ -74,9 +74,12 @@ void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
 
 HttpReply Monitor::pageData() const {
   const HttpReply live = liveness();
-  const Json data = {{"status", statusAsJson(member_->status())},
-                     {"stuck", live.status == HTTP_STATUS_OK ? "" : live.body},
-                     {"log", recentLogAsJson()}};
+  const Status status = member_->status();
+  const Json data = {
+      {"status", statusAsJson(status)},
+      {"stuck", live.status == HTTP_STATUS_OK ? "" : live.body},
+      {"log", recentLogAsJson()},
+      {"noQuorum", status.noQuorum ? Json(node::sentenceOf(*status.noQuorum)) : Json()}};
   return {HTTP_STATUS_OK, toUtf8Json(data) + "\n", "application/json"};
 }
 

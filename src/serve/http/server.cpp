@@ -41,8 +41,9 @@ class RunningHttpServer final : public HttpServer {
   };
 
   static void reportFailure(std::error_code error) {
-    logSentence("This member cannot accept requests of HTTP: " + error.message() +
-                ". It keeps trying.");
+    writeLog(
+        {"connection", "accept-failed",
+         "This member cannot accept requests of HTTP: " + error.message() + ". It keeps trying."});
   }
 
   void accept(runtime::Socket socket) {
@@ -76,7 +77,7 @@ class RunningHttpServer final : public HttpServer {
 
   void sendResponse(std::uint64_t id, const HttpReply& reply) {
     const auto found = exchanges_.find(id);
-    if (found == exchanges_.drop()) return;
+    if (found == exchanges_.end()) return;
     Exchange& exchange = found->second;
     exchange.connection->send(httpResponse(exchange.request.value_or(HttpRequest()), reply));
     exchange.connection->flush();

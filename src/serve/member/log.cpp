@@ -9,11 +9,9 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "node/words.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "serve/limits.h"
-#include "serve/member/log_kind.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -34,6 +32,49 @@ std::string formatTime(std::chrono::system_clock::time_point time, const char* f
   return std::string(out.data(), size) + std::to_string(1'000'000 + micros).substr(1);
 }
 
+std::optional<std::chrono::system_clock::time_point> parseTime(const std::string& text) {
+  std::tm parts = {};
+  const char* const afterSeconds = ::strptime(text.c_str(), logTimeFormat, &parts);
+  const std::string_view rest = afterSeconds != nullptr ? afterSeconds : "";
+  const std::optional<std::uint64_t> micros = text::parseCount(rest.substr(0, microsecondDigits));
+  if (!micros) return std::nullopt;
+  return std::chrono::system_clock::from_time_t(::timegm(&parts)) +
+         std::chrono::microseconds(*micros);
+}
+
+// Unlike text::printable(), it also escapes line breaks.
+std::string asOneLine(std::string_view text) {
+  std::string line;
+  while (!text.empty()) line += text::takePrintable(text);
+  return line;
+}
+
+std::vector<std::uint64_t> numbersOf(const ServerSet& servers) {
+  std::vector<std::uint64_t> numbers;
+  numbers.reserve(servers.size());
+  for (const ServerId id : servers) numbers.push_back(id.value);
+  return numbers;
+}
+
+LogEntry entryOf(const node::Event& event) {
+  using namespace node::event;
+  LogEntry entry = {std::string(node::kindOf(event)), std::string(node::nameOf(event)),
+                    node::sentenceOf(event)};
+  if (const auto* lost = std::get_if<ConnectionLost>(&event)) entry.peer = lost->member.value;
+  if (const auto* back = std::get_if<ConnectionRestored>(&event)) entry.peer = back->member.value;
+  if (const auto* other = std::get_if<StateDiverged>(&event)) entry.peer = other->member.value;
+  if (const auto* failed = std::get_if<DiskFailed>(&event)) entry.isDiskFull = failed->isDiskFull;
+  if (const auto* stopped = std::get_if<Stopped>(&event)) {
+    entry.isRequested = stopped->code == Error::Code::Stopped;
+    entry.isDiskFull = stopped->code == Error::Code::DiskFull;
+  }
+  if (const auto* configuration = std::get_if<ConfigurationCommitted>(&event)) {
+    entry.voters = numbersOf(configuration->voters);
+    entry.learners = numbersOf(configuration->learners);
+  }
+  return entry;
+}
+
 class ProcessLog {
  public:
   static ProcessLog& instance() {
@@ -46,23 +87,26 @@ class ProcessLog {
     isJson_ = true;
   }
 
-  void add(std::string_view kind, std::string_view sentence) {
+  void setMember(ServerId id) {
     const std::lock_guard lock(mutex_);
-    noteMember(sentence);
+    member_ = id.value;
+  }
+
+  void add(const LogEntry& entry) {
+    const std::lock_guard lock(mutex_);
     const std::string time =
         formatTime(std::chrono::system_clock::now(), logTimeFormat, ::gmtime_r) + "Z";
-    std::string printable;
-    while (!sentence.empty()) printable += text::takePrintable(sentence);
-    remember(asJson(time, kind, printable));
+    remember(time, entry);
     if (!isWritable()) {
       ++dropped_;
       return;
     }
     if (const std::uint64_t count = std::exchange(dropped_, 0); count != 0) {
-      write(time, "other",
-            "The log lacks " + text::counted(count, "line") + " here: its reader took none.");
+      write(time,
+            {"other", "lines-dropped",
+             "The log lacks " + text::counted(count, "line") + " here: its reader took none."});
     }
-    write(time, kind, printable);
+    write(time, entry);
   }
 
   Json recent() const {
@@ -71,26 +115,31 @@ class ProcessLog {
   }
 
  private:
-  // A member that joins learns its number late, and says so at once.
-  void noteMember(std::string_view sentence) {
-    if (!sentence.starts_with(memberSentence)) return;
-    sentence.remove_prefix(memberSentence.size());
-    member_ = text::parseCount(sentence.substr(0, sentence.find(' ')));
+  Json asJson(const std::string& time, const LogEntry& entry) const {
+    Json json = {{"time", time},
+                 {"kind", entry.kind},
+                 {"member", member_ ? Json(*member_) : Json()},
+                 {"message", asOneLine(entry.message)},
+                 {"event", entry.event}};
+    if (entry.peer) json["peer"] = *entry.peer;
+    if (entry.is<node::event::ConfigurationCommitted>()) {
+      json["voters"] = entry.voters;
+      json["learners"] = entry.learners;
+    }
+    if (entry.isDiskFull) json["diskFull"] = true;
+    if (entry.isRequested) json["requested"] = true;
+    return json;
   }
 
-  Json asJson(const std::string& time, std::string_view kind, const std::string& sentence) const {
-    return {{"time", time},
-            {"kind", kind},
-            {"member", member_ ? Json(*member_) : Json()},
-            {"message", sentence}};
-  }
-
-  void remember(Json line) {
-    const auto hasSameKind = [&](const Json& other) { return other["kind"] == line["kind"]; };
+  void remember(const std::string& time, const LogEntry& entry) {
+    const auto hasSameKind = [&](const Json& other) { return other["kind"] == entry.kind; };
     if (std::ranges::count_if(recent_, hasSameKind) == maxRecentLinesPerKind) {
       recent_.erase(std::ranges::find_if(recent_, hasSameKind));
     }
-    recent_.push_back(std::move(line));
+    Json& json = recent_.emplace_back(asJson(time, entry));
+    if (entry.reason.empty()) return;
+    json["headline"] = asOneLine(entry.headline);
+    json["reason"] = asOneLine(entry.reason);
   }
 
   // The member's loop writes each line itself, so that the line precedes its effects and survives a
@@ -100,8 +149,9 @@ class ProcessLog {
     return ::poll(&output, 1, dropped_ == 0 ? static_cast<int>(logWriteTimeout.count()) : 0) > 0;
   }
 
-  void write(const std::string& time, std::string_view kind, const std::string& sentence) const {
-    writeError((isJson_ ? toUtf8Json(asJson(time, kind, sentence)) : time + " " + sentence) + "\n");
+  void write(const std::string& time, const LogEntry& entry) const {
+    writeError((isJson_ ? toUtf8Json(asJson(time, entry)) : time + " " + asOneLine(entry.message)) +
+               "\n");
   }
 
   mutable std::mutex mutex_;
@@ -115,25 +165,33 @@ class ProcessLog {
 
 void logAsJson() { ProcessLog::instance().useJson(); }
 
-void logEvent(std::string_view kind, std::string_view sentence) {
-  ProcessLog::instance().add(kind, sentence);
-}
+void writeLog(const LogEntry& entry) { ProcessLog::instance().add(entry); }
 
-void logSentence(std::string_view sentence) { logEvent(kindOfSentence(sentence), sentence); }
+void logNodeEvent(const node::Event& event) {
+  if (const auto* started = std::get_if<node::event::Started>(&event)) {
+    ProcessLog::instance().setMember(started->id);
+  }
+  writeLog(entryOf(event));
+}
 
 Json recentLogAsJson() { return ProcessLog::instance().recent(); }
 
 LogLine parseLogLine(const std::string& line) {
-  std::tm parts = {};
-  const char* const afterSeconds = ::strptime(line.c_str(), logTimeFormat, &parts);
-  const std::string_view rest = afterSeconds != nullptr ? afterSeconds : "";
-  const std::optional<std::uint64_t> micros = text::parseCount(rest.substr(0, microsecondDigits));
-  if (!micros || rest.find("Z ") != microsecondDigits) {
-    return {std::chrono::system_clock::now(), line};
+  try {
+    const Json json = Json::parse(line);
+    LogLine parsed = {{.kind = json.at("kind"),
+                       .event = json.value("event", ""),
+                       .message = json.at("message"),
+                       .voters = json.value("voters", std::vector<std::uint64_t>()),
+                       .learners = json.value("learners", std::vector<std::uint64_t>()),
+                       .isDiskFull = json.value("diskFull", false),
+                       .isRequested = json.value("requested", false)}};
+    if (json.contains("peer")) parsed.peer = json["peer"].get<std::uint64_t>();
+    parsed.time = parseTime(json.at("time")).value_or(parsed.time);
+    return parsed;
+  } catch (const Json::exception&) {
+    return {{.message = line}};
   }
-  return {
-      std::chrono::system_clock::from_time_t(::timegm(&parts)) + std::chrono::microseconds(*micros),
-      std::string(rest.substr(microsecondDigits + 2))};
 }
 
 std::string timeOfDay(std::chrono::system_clock::time_point time) {

@@ -1,38 +1,62 @@
 // A member's log on standard error: "2030-01-31T23:59:59.123456Z A sentence.", or the same as JSON.
+// docs/monitoring.md lists the kinds and the fields.
 #pragma once
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "node/event.h"
+
 namespace raft::serve {
 
-struct LogLine {
-  std::chrono::system_clock::time_point time;
-  std::string sentence;
+// Programs decide by the kind, the event and its fields. Only people read the message.
+struct LogEntry {
+  std::string kind = {};
+  std::string event = {};  // a node::nameOf(), a trace::kindName(), or one of the server's own
+  std::string message = {};
+
+  std::optional<std::uint64_t> peer = {};  // the other member, if the event is about one
+  std::vector<std::uint64_t> voters = {};  // of a committed configuration
+  std::vector<std::uint64_t> learners = {};
+  bool isDiskFull = false;   // of a failure
+  bool isRequested = false;  // of a stop
+
+  // For the page alone: the message in two parts, if it has a reason.
+  std::string headline = {};
+  std::string reason = {};
+
+  // Whether it tells of an event of this type of node::event.
+  template <class Event>
+  bool is() const {
+    return event == node::nameOf(Event());
+  }
 };
 
-// The runtime logs this, with the number and the address, as soon as a member has a number.
-constexpr std::string_view memberSentence = "This is member ";
-constexpr std::string_view httpSentence = "Listening for HTTP at ";
-// A member logs the first, with its address, when it takes clients, and the second at a signal.
-constexpr std::string_view listeningSentence = "Listening for clients at ";
-constexpr std::string_view stoppingSentence =
-    "This member stops after a signal. A second one ends it at once.";
+// Events of the server that `cluster` and `torment` look for.
+constexpr const char* listeningEvent = "listening";  // the member accepts clients
+constexpr const char* stoppingEvent = "stopping";    // after a signal
 
-// From now on, each line is an object with `time`, `kind`, `member` and `message`.
+// From now on, each line is an object of JSON.
 void logAsJson();
 // Writes one whole line, with control characters and invalid bytes as \xNN. Any thread may call it.
 // While the log's reader takes nothing, lines are dropped, and a later line says how many.
-void logEvent(std::string_view kind, std::string_view sentence);
-// The same, with its kindOfSentence().
-void logSentence(std::string_view sentence);
+void writeLog(const LogEntry& entry);
+// The same for an event of the runtime.
+void logNodeEvent(const node::Event& event);
 // The latest lines as a JSON array, whatever the log's format is. The oldest comes first.
 nlohmann::ordered_json recentLogAsJson();
 
-// Reads a line that is a sentence. One without a time, such as a refusal to start, gets the
-// present time.
+// A line of a child's log.
+struct LogLine : LogEntry {
+  std::chrono::system_clock::time_point time = std::chrono::system_clock::now();
+};
+// Reads a line of a JSON log. Any other line, such as an error about a flag, becomes the message of
+// an entry without a kind, at the present time.
 LogLine parseLogLine(const std::string& line);
 // "23:59:59.123", in the local time zone.
 std::string timeOfDay(std::chrono::system_clock::time_point time);

@@ -2,7 +2,6 @@
 
 #include "redis/protocol/words.h"
 #include "serve/admin/status_text.h"
-#include "serve/flags/flag.h"
 #include "serve/json.h"
 #include "serve/member/backup_streams.h"
 
@@ -60,7 +59,7 @@ void AdminOperation::fail(const Error& error) const {
   const char* code = error.kind == Error::Kind::Unknown ? "UNKNOWN "
                      : answeringLeader(member.status()) ? "ERR "
                                                         : "CLUSTERDOWN ";
-  replyWithError(*this, code + withFlagNames(error.message));
+  replyWithError(*this, code + error.message);
 }
 
 void execute(const AdminOperation& operation) {

@@ -11,9 +11,9 @@
 #include "serve/flags/settings_file.h"
 #include "serve/flags/subcommand.h"
 #include "serve/limits.h"
+#include "serve/member/election_logger.h"
 #include "serve/member/log.h"
 #include "serve/member/server.h"
-#include "serve/member/story.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -155,22 +155,26 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
   const std::uint64_t fit =
       files.rlim_cur - std::min<rlim_t>(reservedDescriptors, files.rlim_cur / 2);
   if (fit >= wanted) return wanted;
-  logSentence(node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open ",
-                          "only ", files.rlim_cur, " files. Raise that limit (ulimit -n)."));
+  writeLog({"other", "max-clients-lowered",
+            node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open only ",
+                        files.rlim_cur, " files. Raise that limit (ulimit -n).")});
   return fit;
 }
 
-std::string whyNotServing(const std::string& why, const Options& member) {
-  const bool hasOwnListen = !member.listen.empty();
-  const std::string& address = hasOwnListen ? member.listen : member.address;
-  const bool isPeerPort = why.starts_with("Cannot listen at " + address + ":");
-  const char* const flag = hasOwnListen ? "--peer-listen: " : "--peer: ";
-  return (isPeerPort ? flag : "") + withFlagNames(why);
+// Adds the flag to an error about the port for members.
+Error withPeerFlag(Error error, const Options& member) {
+  if (error.code == Error::Code::CannotListen) {
+    error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
+  }
+  return error;
 }
 
-int refuseToServe(const std::string& why, bool logsJson) {
-  if (!logsJson) return reportBadInput(why);
-  logEvent("stop", why);
+int refuseToServe(const Error& error, bool logsJson) {
+  if (!logsJson) return reportBadInput(error.message);
+  writeLog({.kind = "stop",
+            .event = "start-refused",
+            .message = error.message,
+            .isDiskFull = error.code == Error::Code::DiskFull});
   return exitBadInput;
 }
 
@@ -185,20 +189,24 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   catchStopSignals();
   settings.maxClients = raiseFileLimit(settings.maxClients);
   Options& member = settings.member;
-  member.log = [](const std::string& sentence) { logSentence(withFlagNames(sentence)); };
-  member.listener =
-      listenForStory([](const auto& fact) { logEvent(storyKind(fact), storySentence(fact)); });
+  member.names = flagNames();
+  member.onEvent = logNodeEvent;
+  member.listener = makeElectionLogger();
   const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
-  if (!server) return refuseToServe(whyNotServing(server.error().message, member), logsJson);
-  if (!settings.http.empty()) logSentence(node::words(httpSentence, settings.http, "."));
-  logSentence(
-      node::words(listeningSentence, settings.listen, ". The data is in ", member.data, "."));
+  if (!server) return refuseToServe(withPeerFlag(server.error(), member), logsJson);
+  if (!settings.http.empty()) {
+    writeLog({"start", "listening-http", "Listening for HTTP at " + settings.http + "."});
+  }
+  writeLog({"start", listeningEvent,
+            node::words("Listening for clients at ", settings.listen, ". The data is in ",
+                        member.data, ".")});
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {
     if (const Status status = (*server)->status(); status.isStopped) return exitCodeOf(status);
     ::poll(nullptr, 0, pollMilliseconds);
   }
-  logSentence(stoppingSentence);
+  writeLog(
+      {"stop", stoppingEvent, "This member stops after a signal. A second one ends it at once."});
   return exitSuccess;
 }
 
@@ -209,7 +217,7 @@ Subcommand serveSubcommand() {
   const auto run = [flags] {
     const Result<ServerSettings> settings = resolveSettings(*flags);
     if (flags->logsJson) logAsJson();
-    if (!settings) return refuseToServe(settings.error().message, flags->logsJson);
+    if (!settings) return refuseToServe(settings.error(), flags->logsJson);
     return serveUntilStopped(*settings, flags->logsJson);
   };
   return {.name = "serve",

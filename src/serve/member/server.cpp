@@ -7,12 +7,12 @@
 #include "runtime/guest.h"
 #include "runtime/listener.h"
 #include "serve/admin/backup_on_disk.h"
-#include "serve/flags/flag.h"
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
 #include "serve/member/client.h"
 #include "serve/member/info.h"
+#include "serve/member/log.h"
 
 namespace raft::serve {
 
@@ -43,9 +43,9 @@ Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
 // Null without TLS.
 Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
   if (files.certificate.empty()) return nullptr;
-  Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files);
+  Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files, "--tls-");
   if (loaded) return std::make_unique<asio::ssl::context>(loaded->release());
-  return notDone(withTlsFlagNames(loaded.error().message));
+  return std::unexpected(loaded.error());
 }
 
 // All but the constructor, the destructor and status() runs on the member's loop.
@@ -96,8 +96,9 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
     loop_ = &loop;
     shared_.member = &member;
     peek_ = std::move(peek);
-    const auto onFailure = [this](std::error_code error) {
-      report("This member cannot accept clients: " + error.message() + ". It keeps trying.");
+    const auto onFailure = [](std::error_code error) {
+      writeLog({"connection", "accept-failed",
+                "This member cannot accept clients: " + error.message() + ". It keeps trying."});
     };
     listener_ = std::make_unique<runtime::Listener>(
         loop,
@@ -122,7 +123,7 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
     if (settings_.restore.empty()) return {};
     const Result<std::string> restored = restoreBackup(settings_.restore, settings_.member);
     if (!restored) return std::unexpected(restored.error());
-    report(*restored);
+    writeLog({"other", "backup-restored", *restored});
     return {};
   }
 
@@ -198,10 +199,6 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
     stats_.uptimeSeconds = std::chrono::floor<std::chrono::seconds>(running).count();
     return infoSections(settings_, shared_.service, stats_, shared_.member->status(),
                         peekAtStore());
-  }
-
-  void report(const std::string& sentence) const {
-    if (settings_.member.log) settings_.member.log(sentence);
   }
 
   const ServerSettings settings_;

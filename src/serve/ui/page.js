@@ -5,8 +5,9 @@
  *   term: ?number, lag: ?number, diskBytes: ?number, freeBytes: ?number, problem: ?string}} Member
  * @typedef {{id: number, term: number, leader: ?number, problem: ?string,
  *   members: Member[]}} Status As `raftlab admin --json status` prints it.
- * @typedef {{time: string, kind: string, message: string}} Line
- * @typedef {{status: Status, stuck: string, log: Line[]}} Data
+ * @typedef {{time: string, kind: string, message: string, headline?: string,
+ *   reason?: string}} Line
+ * @typedef {{status: Status, stuck: string, log: Line[], noQuorum: ?string}} Data
  */
 
 const pollMilliseconds = 500;
@@ -117,13 +118,14 @@ function memberRow(member) {
       below(freeBytes !== null && `${sizeOf(freeBytes)} free`)));
 }
 
-/** The reason follows the first colon, as in the lab. @param {Line} line */
-function logRow({ time, kind, message }) {
-  const end = message.includes(": ") ? message.indexOf(": ") + 1 : message.length;
+/** @param {Line} line */
+function logRow({ time, kind, message, headline, reason }) {
+  const isTrouble = kind === "disk" || kind === "state";
   return el("li", {},
     el("time", { class: "small mono", datetime: time }, timeOf(new Date(time))),
-    el("p", {}, el("strong", kind === "disk" ? { class: "trouble" } : {}, message.slice(0, end)),
-      el("span", {}, message.slice(end))));
+    el("p", {}, el("strong", isTrouble ? { class: "trouble" } : {},
+      reason ? `${headline}:` : message),
+    el("span", {}, reason ? ` ${reason}.` : "")));
 }
 
 /** @type {(headline: string, reason: string, state: "well" | "warning" | "alarm") => void} */
@@ -134,13 +136,12 @@ function showSummary(headline, reason, state) {
   document.title = `${headline} Raftlab`;
 }
 
-/** @param {Status} status */
-function summarize({ leader, term, problem, members }) {
+/** @type {(status: Status, noQuorum: ?string) => void} */
+function summarize({ leader, term, problem, members }, noQuorum) {
   const silent = members.filter((each) => !each.answers).map((each) => each.id);
   if (leader === null) {
-    const [, rest] = /^There is no leader: (.*)/s.exec(problem ?? "") ?? [];
-    return showSummary(rest ? "There is no leader:" : "There is no leader.",
-      rest ?? problem ?? "", "alarm");
+    return showSummary(noQuorum ? "There is no leader:" : "There is no leader.",
+      noQuorum ?? problem ?? "", "alarm");
   }
   const list = new Intl.ListFormat("en").format(silent.map(String));
   const answering = silent.length === 0 ? "All members answer."
@@ -150,11 +151,11 @@ function summarize({ leader, term, problem, members }) {
 }
 
 /** @param {Data} data */
-function show({ status, stuck, log }) {
+function show({ status, stuck, log, noQuorum }) {
   const { id, members, problem } = status;
   setText("viewpoint", id ? `as member ${id} sees it` : "a member that is not added yet");
   if (stuck) showSummary("This member is stuck.", stuck, "alarm");
-  else summarize(status);
+  else summarize(status, noQuorum);
   document.body.classList.toggle("stale", stuck !== "");
   showRing(members);
   update(byId("members"), members.map(memberRow));
