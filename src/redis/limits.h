@@ -1,10 +1,20 @@
-// The limits of a request.
+// All limits of redis/, and the relations between them.
+//
+// The log holds commands, not their effects. So a limit that Store::apply() uses is stored data:
+// with another value, a member would replay the same log to other replies or another state. The
+// same holds for the prices of work, which stand beside the commands and in lua/.
 #pragma once
+#include <cstddef>
 #include <cstdint>
+#include <limits>
+
+#include "raft/wire.h"
 
 namespace raft::redis {
 
-// They stand in each entry, so members with other settings still decide alike.
+// 1. Limits that an operator sets. Each request carries them, so members with different settings
+// still apply it alike. The fields are stored data, and their defaults are not.
+
 struct Limits {
   std::uint64_t requestBytes = std::uint64_t{8} << 20;  // of a command, a transaction, a value
   std::uint64_t replyBytes = std::uint64_t{64} << 20;   // of a reply, and of a client's unread ones
@@ -12,5 +22,126 @@ struct Limits {
   std::uint64_t scriptInstructions = 2'000'000;         // of one script or transaction
   std::uint64_t scriptBytes = std::uint64_t{32} << 20;  // that one script may allocate
 };
+
+// 2. Limits of the store. All of these are stored data, and must never change.
+
+// Work is counted in steps: copying a byte is one. Commands charge the work that is out of
+// proportion to the size of their request and reply.
+//
+// A pipeline is cut after the command that uses up one of its budgets, so that it holds up neither
+// other clients nor heartbeats. The session sends the rest again.
+constexpr std::uint64_t workBudget = 10'000'000;
+constexpr std::size_t answerBudgetBytes = std::size_t{256} << 10;
+constexpr std::uint64_t answerBudgetDivisor = 8;  // the budget is at most replyBytes / this
+// An entry may hold the requests of hundreds of clients. Those beyond its budget do not run.
+constexpr std::uint64_t entryWorkBudget = 4 * workBudget;
+// A transaction or a script cannot be cut. After maxWork, only its cheap commands still run.
+constexpr std::uint64_t maxWork = 1'000'000'000;
+constexpr std::uint64_t maxCheapWork = 4096;
+constexpr std::uint64_t workPerInstruction = 40;  // of Lua
+
+// The steps for the pattern of one KEYS or SCAN, beyond the free ones for each byte of a key.
+constexpr std::uint64_t globStepBudget = 30'000'000;
+constexpr std::uint64_t freeGlobStepsPerByte = 8;
+
+// The memory overhead of one key and of one cached script, as Limits::memoryBytes counts it.
+constexpr std::uint64_t keyOverheadBytes = 96;
+constexpr std::uint64_t scriptOverheadBytes = 256;
+// A transaction, or a script that has written, may exceed memoryBytes by this times requestBytes.
+// That covers all values in its request, but not an unbounded number of copies.
+constexpr std::uint64_t memoryOverdraftFactor = 4;
+
+// The size of a key, and of a value.
+constexpr std::uint64_t maxItemBytes = std::numeric_limits<std::uint32_t>::max();
+// The size of a number for INCRBYFLOAT, as in Redis.
+constexpr std::size_t maxFloatBytes = 5119;
+// How much of a client's words an error quotes.
+constexpr std::size_t maxQuotedBytes = 128;
+
+// The expired keys that one request frees. The requests of an entry share its time, so the first
+// frees many, and the others few.
+constexpr std::uint64_t maxKeysFreedAtNewTime = 1024;
+constexpr std::uint64_t maxKeysFreedAtSameTime = 16;
+
+// The keys that one connection watches.
+constexpr std::size_t maxWatches = 4096;
+// The size of the table in which WATCH finds deleted keys.
+constexpr std::uint64_t tombstoneBuckets = 4096;
+// FLUSHALL leaves a tombstone for each key only up to this number of keys.
+constexpr std::uint64_t maxTombstonesPerClear = 1024;
+
+namespace lua {
+
+// The caps on Limits::scriptInstructions and Limits::scriptBytes.
+constexpr std::uint64_t maxInstructions = std::uint64_t{1} << 40;
+constexpr std::uint64_t maxHeapBytes = std::uint64_t{1} << 30;
+// The heap's size and alignment. Lua hashes the low 32 bits of an address (lua/heap.h).
+constexpr std::uint64_t heapAddressBytes = std::uint64_t{1} << 32;
+// The space for the libraries. A script's objects begin after it, so their addresses stay the same
+// when a release adds a library function.
+constexpr std::uint64_t maxImageBytes = std::uint64_t{256} << 10;
+
+constexpr std::uint64_t maxMetatableChain = 100;  // as Lua follows for one key
+constexpr int maxReplyDepth = 500;                // of nested tables in a script's result
+constexpr int maxPatternDepth = 200;              // of the pattern matcher's recursion
+constexpr int maxJsonDepth = 1000;                // of nested tables in cjson.encode()
+constexpr std::size_t maxShebangBytes = 1024;
+constexpr std::size_t maxCompileErrorBytes = 1024;
+
+}  // namespace lua
+
+// 3. Limits of one connection. They are not stored data, so a release may change them.
+
+// The parser's limits, as in Redis. A line is an inline command or the header of an array or
+// string.
+constexpr std::size_t maxLineBytes = std::size_t{64} << 10;
+constexpr std::int64_t maxUnauthenticatedWords = 10;
+constexpr std::int64_t maxUnauthenticatedWordBytes = 16384;
+
+// One call of RespSession::processInput() stops when its request or its replies reach these sizes.
+constexpr std::size_t batchBudgetBytes = std::size_t{128} << 10;
+constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
+
+// A connection frees larger buffers after use.
+constexpr std::size_t maxIdleInputBytes = std::size_t{64} << 10;
+constexpr std::size_t maxIdleWords = 1024;
+
+// The memory overhead of one command in MULTI, as Limits::requestBytes counts it.
+constexpr std::uint64_t queuedCommandOverheadBytes = 64;
+// The total size of the keys that one connection watches.
+constexpr std::size_t maxWatchedBytes = std::size_t{512} << 10;
+// An entry must have this much space beyond Limits::requestBytes.
+constexpr std::uint64_t maxRequestHeaderBytes = std::uint64_t{1} << 20;
+
+constexpr std::size_t maxClientNameBytes = 1024;
+constexpr std::size_t maxCommandNameBytes = 32;          // in the table, such as `client|no-evict`
+constexpr std::size_t maxDescribedCommands = 1000;       // in one COMMAND INFO or COMMAND DOCS
+constexpr std::uint64_t nameGlobStepBudget = 1'000'000;  // for CONFIG GET and COMMAND LIST
+
+// 4. Their relations.
+
+static_assert(maxCheapWork < workBudget && workBudget <= entryWorkBudget);
+static_assert(workBudget < maxWork, "A pipeline is cut before it reaches maxWork.");
+static_assert(lua::maxInstructions <=
+                  std::numeric_limits<std::uint64_t>::max() / workPerInstruction,
+              "A script's work does not overflow.");
+static_assert(maxKeysFreedAtSameTime <= maxKeysFreedAtNewTime);
+static_assert(maxTombstonesPerClear <= tombstoneBuckets);
+static_assert(maxFloatBytes >= std::numeric_limits<long double>::max_exponent10 + 20,
+              "The largest number fits, with its sign, its point and 17 decimals.");
+static_assert(lua::maxImageBytes + 2 * lua::maxHeapBytes <= lua::heapAddressBytes,
+              "The heap has spare space for a function that the meter cannot stop at once.");
+
+static_assert(maxWatches <= wire::mostElements, "A request can encode all watches.");
+static_assert(maxWatchedBytes + 32 * (maxWatches + 4) <= maxRequestHeaderBytes,
+              "The header fits: a watch needs under 32 bytes besides its key, the rest under 128.");
+static_assert(maxWork == 1'000'000'000 && maxWatches == 4096 && maxWatchedBytes >> 10 == 512,
+              "The texts of errors name these values.");
+
+// The defaults.
+static_assert(Limits{}.requestBytes <= maxItemBytes, "Every value of a request fits into an item.");
+static_assert(Limits{}.requestBytes < Limits{}.replyBytes, "A client can read every value back.");
+static_assert(Limits{}.scriptBytes <= lua::maxHeapBytes);
+static_assert(Limits{}.scriptInstructions < lua::maxInstructions);
 
 }  // namespace raft::redis

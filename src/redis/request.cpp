@@ -1,4 +1,4 @@
-// A request, in the forms of raft/wire.h:
+// A request, in the encodings of raft/wire.h:
 //
 //   number   the version, 1
 //   number   the protocol: 2 or 3
@@ -17,16 +17,16 @@ namespace raft::redis {
 namespace {
 
 constexpr std::uint64_t requestVersion = 1;
-using ReplyLength = std::uint64_t;  // an answer never leaves its process
+using ReplyLength = std::uint64_t;  // in native byte order: an answer never leaves its process
 
-void eachLimit(auto& limits, const auto& visit) {
+void forEachLimit(auto& limits, const auto& visit) {
   for (auto* limit : {&limits.requestBytes, &limits.replyBytes, &limits.memoryBytes,
                       &limits.scriptInstructions, &limits.scriptBytes}) {
     visit(*limit);
   }
 }
 
-void takeCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
+void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
   words.clear();
   const std::uint64_t count = reader.number(reader.rest.size());
   if (count == 0) reader.refuse("A command has no name.");
@@ -40,7 +40,7 @@ std::string beginRequest(const RequestHeader& header) {
   wire::Writer writer{request, UINT8_MAX};
   writer.put(requestVersion);
   writer.put(std::uint64_t{header.protocol == Protocol::Resp3 ? 3U : 2U});
-  eachLimit(header.limits, [&](std::uint64_t limit) { writer.put(limit); });
+  forEachLimit(header.limits, [&](std::uint64_t limit) { writer.put(limit); });
   writer.put(header.isTransaction);
   writer.put(header.watches);
   return request;
@@ -59,12 +59,12 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
   if (reader.number() != requestVersion) return std::nullopt;
   const std::uint64_t protocol = reader.number(3);
   header.protocol = protocol == 3 ? Protocol::Resp3 : Protocol::Resp2;
-  eachLimit(header.limits, [&](std::uint64_t& limit) { limit = reader.number(INT64_MAX); });
+  forEachLimit(header.limits, [&](std::uint64_t& limit) { limit = reader.number(INT64_MAX); });
   reader.take(header.isTransaction);
   reader.take(header.watches);
   opened.commands_ = opened.rest_ = reader.rest;
   opened.words_.reserve(8);
-  while (!reader.rest.empty() && reader.problem == nullptr) takeCommand(reader, opened.words_);
+  while (!reader.rest.empty() && reader.problem == nullptr) readCommand(reader, opened.words_);
   if (protocol < 2 || reader.problem != nullptr) return std::nullopt;
   return opened;
 }
@@ -72,7 +72,7 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
 Args RequestReader::next() {
   if (rest_.empty()) return {};
   wire::Reader reader{.rest = rest_};
-  takeCommand(reader, words_);
+  readCommand(reader, words_);
   rest_ = reader.rest;
   return words_;
 }
@@ -82,9 +82,9 @@ std::size_t beginReply(std::string& answer) {
   return answer.size();
 }
 
-void endReply(std::string& answer, std::size_t place) {
-  const ReplyLength length = answer.size() - place;
-  std::memcpy(&answer[place - sizeof length], &length, sizeof length);
+void endReply(std::string& answer, std::size_t offset) {
+  const ReplyLength length = answer.size() - offset;
+  std::memcpy(&answer[offset - sizeof length], &length, sizeof length);
 }
 
 std::string_view takeReply(std::string_view& answer) {

@@ -1,4 +1,4 @@
-// What a member asks of the store for one client, and what the store answers.
+// The encoding of a request, which is a batch of one client's commands, and of the store's answer.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -12,15 +12,15 @@
 
 namespace raft::redis {
 
-// A key that must be as WATCH saw it.
+// A watched key: the keyspace's revision at the time of WATCH, and whether the key existed then.
 struct Watch {
   std::string key = {};
   std::uint64_t revision = 0;
   bool existed = false;
 };
 
-// A request is a stored format, for it is the command of an entry. It has a version, this header,
-// and any number of commands. One without commands only advances the time.
+// A request is stored data, since it is the payload of a log entry. It has a version, this header,
+// and any number of commands. A request without commands only advances the time.
 struct RequestHeader {
   Protocol protocol = Protocol::Resp2;
   Limits limits = {};
@@ -29,17 +29,17 @@ struct RequestHeader {
 };
 
 std::string beginRequest(const RequestHeader& header);
-// `args` is not empty.
+// Requires that `args` is not empty.
 void appendCommand(std::string& request, Args args);
 
-// Reads a request, which must outlive it.
+// Decodes a request. The bytes must outlive the reader.
 class RequestReader {
  public:
-  // Nothing unless all of the bytes are a request.
+  // Returns nothing unless the bytes are exactly one valid request.
   static std::optional<RequestReader> open(std::string_view request);
 
   const RequestHeader& header() const { return header_; }
-  // The next command, or no words at the end. Valid until the next call.
+  // Returns the next command, or no words at the end. They are valid until the next call.
   Args next();
   void rewind() { rest_ = commands_; }
 
@@ -51,15 +51,16 @@ class RequestReader {
 };
 
 // The store's answer is a list of replies, each of which begins with its length.
+// - A pipeline gets one reply for each command that ran. The store stops at its budget (limits.h),
+//   and the session sends the remaining commands again.
+// - A transaction that ran gets +OK, and then one reply for each command. One that was aborted gets
+//   only the reply to EXEC.
+// - An empty answer means that the entry had used its budget. The session sends the request again.
 //
-// Plain commands: one for each of the first commands. The store stops when they get long; the
-// others have not run. A transaction: +OK and one for each command, or else the one reply of an
-// EXEC that has run none. No reply: the entry had done enough, and the request must be sent again.
-//
-// beginReply() returns the place that endReply() takes when the reply is appended.
+// To add a reply: call beginReply(), append the reply, and pass the returned offset to endReply().
 std::size_t beginReply(std::string& answer);
-void endReply(std::string& answer, std::size_t place);
-// Takes the first reply off the answer. Empty if there is none.
+void endReply(std::string& answer, std::size_t offset);
+// Removes the first reply from the answer and returns it. It is empty if there is none.
 std::string_view takeReply(std::string_view& answer);
 
 }  // namespace raft::redis

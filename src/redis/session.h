@@ -1,4 +1,5 @@
-// One client's connection, without its socket: bytes come in, and replies and requests go out.
+// The protocol state of one client's connection. It takes the client's bytes, and produces replies
+// for the client and requests for the store. The caller owns the socket.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -11,52 +12,51 @@
 
 #include "redis/commands/command.h"
 #include "redis/protocol/parser.h"
+#include "redis/protocol/version.h"
 #include "redis/request.h"
 
 namespace raft::redis {
 
-// The version of Redis whose protocol this is.
-constexpr std::string_view redisVersion = "7.2.6";
-
+// Names and values, as INFO and CONFIG GET list them.
 using Fields = std::vector<std::pair<std::string, std::string>>;
 struct InfoSection {
   std::string name = {};
   Fields fields = {};
 };
 
-// What the sessions of one member share. Its server sets all but the last two.
+// What the sessions of one member share. The server sets all fields but the last two.
 struct ServerContext {
   std::string password = {};  // empty: none
-  bool scripts = true;
+  bool scripts = true;        // whether EVAL and SCRIPT are allowed
   Limits limits = {};
   Fields configuration = {};  // for CONFIG GET
   std::function<std::vector<InfoSection>()> info = {};
-  std::function<std::uint64_t()> majority = {};  // of the voters
-  // A command has closed another session than its own. It must not destroy that within the call.
+  std::function<std::uint64_t()> majority = {};  // the size of a quorum
+  // CLIENT KILL calls this for each other session that it closes. It must not destroy the session.
   std::function<void(std::uint64_t id)> closed = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
 };
 
-// Between MULTI and EXEC.
+// The commands that a client has queued between MULTI and EXEC.
 struct Transaction {
-  std::string commands = {};  // for the store
-  // For each command: its words if the session serves it, else none.
+  std::string commands = {};  // those that the store runs, encoded by appendCommand()
+  // One element for each command: its words if the session runs it, and empty if the store does.
   std::vector<std::vector<std::string>> queued = {};
-  std::uint64_t bytes = 0;
-  bool hasFailed = false;
+  std::uint64_t bytes = 0;  // counted against Limits::requestBytes
+  bool hasFailed = false;   // a command was rejected, so EXEC aborts
 };
 
 // What a session asks its server to carry out.
 struct PendingRequest {
-  std::string bytes = {};
+  std::string bytes = {};   // a request for the store (request.h)
   bool isReadOnly = false;  // Store::read() may answer it
-  // In place of bytes: a command for the server itself. Its answer has one reply.
+  // Instead of `bytes`: the words of a command such as RAFT ADD. Its answer has one reply.
   std::vector<std::string> adminCommand = {};
 };
 
-// Of the client, for the commands about connections.
+// What HELLO, AUTH and CLIENT set and report.
 struct ClientInfo {
   std::uint64_t id = 0;
   std::string address = {};
@@ -67,66 +67,67 @@ struct ClientInfo {
   bool isAuthenticated = false;
 };
 
-// It has at most one request open, so its commands take effect in order. All commands that have
-// arrived by then share that request. Each function with `out` appends replies to it.
+// A session has at most one request pending, so its commands take effect in order. Pipelined
+// commands are batched into that request. Each function with `out` appends replies to it.
 class RespSession {
  public:
-  // The service must outlive it.
-  RespSession(ServerContext& service, std::uint64_t id, std::string address);
+  // `server` must outlive the session.
+  RespSession(ServerContext& server, std::uint64_t id, std::string address);
   RespSession(const RespSession&) = delete;
-  ~RespSession() { service_.sessions.erase(client.id); }
+  ~RespSession() { server_.sessions.erase(client.id); }
 
   void receive(std::string_view bytes);
-  // Answers the commands that need no store, until it meets those that do. These are the request,
-  // which complete() or fail() must end.
+  // Answers commands until it reaches some that need the store or the server, and returns those as
+  // a request. The caller must then call complete() or fail().
   std::optional<PendingRequest> processInput(std::string& out);
   void complete(std::string_view answer, std::string& out);
-  // `mayHappen`: the request may be applied after all. `why` is a sentence.
-  void fail(bool mayHappen, std::string_view why, std::string& out);
+  // Answers each pending command with an error that ends in the sentence `reason`. `mayHappen` says
+  // that the outcome is unknown: the request may still be applied.
+  void fail(bool mayHappen, std::string_view reason, std::string& out);
 
-  // Whether processInput() has anything to do. It does a bounded amount at a time.
+  // Whether processInput() has anything to do. One call does a bounded amount of work.
   bool canProcessInput() const { return !isClosed_ && !isWaiting() && !needsInput_; }
-  bool isWaiting() const { return !open_.empty(); }
-  // Bytes that it has received and not answered.
+  bool isWaiting() const { return !pending_.empty(); }
+  // The size of the received commands that have no reply yet.
   std::size_t unansweredBytes() const { return input_.size() - answered_; }
-  // It takes no more commands. The connection closes when it no longer waits.
+  // A closed session takes no more commands. Its connection ends when no request is pending.
   bool isClosed() const { return isClosed_; }
   void close() { isClosed_ = true; }
 
-  // For the handlers of commands.
-  ServerContext& service() { return service_; }
+  // The state that command handlers use.
+  ServerContext& server() { return server_; }
   ClientInfo client;
   std::optional<Transaction> transaction = {};
   std::vector<Watch> watches = {};
-  bool hasLostWatch = false;  // a WATCH has failed, so the next EXEC must not run
+  bool hasFailedWatch = false;  // a WATCH has failed, so the next EXEC must not run
 
  private:
-  // A command of the open request.
-  struct Open {
-    const Command* command;
-    std::uint64_t end;  // in the input
+  // A command of the pending request.
+  struct PendingCommand {
+    const CommandSpec* command;
+    std::uint64_t end;  // the offset in `input_` after the command
   };
 
-  bool gather(const Command& command, PendingRequest& request);
-  void answer(const std::expected<const Command*, std::string>& command, std::string& out);
-  std::string refusalOf(const Command& command) const;
-  void queue(const Command& command, Transaction& open, Reply& reply) const;
-  std::optional<PendingRequest> beginAlone(const Command& command);
+  bool addToBatch(const CommandSpec& command, PendingRequest& request);
+  void answerLocally(const ResolvedCommand& command, std::string& out);
+  std::optional<Rejection> checkAllowed(const CommandSpec& command) const;
+  void queue(const CommandSpec& command, Transaction& multi, Reply& reply) const;
+  std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
   void completeExec(std::string_view answer, std::string& out);
-  void noteAnswered(std::size_t end);
+  void markAnswered(std::size_t end);
 
-  ServerContext& service_;
+  ServerContext& server_;
   Parser parser_ = {};
   std::string input_ = {};
-  std::uint64_t answered_ = 0;  // bytes of the input
-  std::vector<Open> open_ = {};
+  std::uint64_t answered_ = 0;  // the offset in `input_` of the first unanswered command
+  std::vector<PendingCommand> pending_ = {};
   bool needsInput_ = true;
   bool isClosed_ = false;
 };
 
-// Takes the store's reply to WATCH, and writes the client's.
-void noteWatched(RespSession& session, std::string_view stored, Reply& reply);
-// Forgets the transaction and the watches.
+// Adds the watches from the store's reply to WATCH, and writes the reply for the client.
+void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
+// Discards the transaction and the watches.
 void endTransaction(RespSession& session);
 
 }  // namespace raft::redis

@@ -28,7 +28,7 @@ class Sessions : public testing::Test {
     return out;
   }
 
-  DirectMember member;
+  InProcessServer member;
   RespSession session{member.service, 1, "127.0.0.1:1"};
 };
 
@@ -184,6 +184,31 @@ TEST_F(Sessions, RefuseScriptsIfTheyAreOff) {
     EXPECT_THAT(talk(line), HasSubstr("(--no-scripts)"));
   }
   EXPECT_EQ(member.entries, 0U);
+}
+
+TEST_F(Sessions, NameTheReasonOfARejectedExecWithoutTheGenericPrefix) {
+  const std::string aborted = "-EXECABORT Transaction discarded because of: ";
+  EXPECT_EQ(talk("exec now\r\n"), aborted + "wrong number of arguments for 'exec' command\r\n");
+  member.service.password = "secret";
+  EXPECT_EQ(alone("exec\r\n"), aborted + "NOAUTH Authentication required.\r\n");
+}
+
+TEST_F(Sessions, WordAnUnknownSubcommandAndAWrongArityForClientsAndForScripts) {
+  EXPECT_EQ(talk("CONFIG help me\r\n"),
+            "-ERR wrong number of arguments for 'config|help' command\r\n");
+  EXPECT_EQ(talk("eval \"return redis.pcall('config', 'nope')\" 0\r\n"),
+            "-ERR Unknown Redis command called from script\r\n");
+  EXPECT_EQ(talk("eval \"return redis.pcall('config', 'help', 'me')\" 0\r\n"),
+            "-ERR Wrong number of args calling Redis command from script\r\n");
+}
+
+TEST_F(Sessions, LetAScriptOverdrawTheMemoryOnlyAfterAWriteThatWasNotRejected) {
+  member.service.limits.memoryBytes = 10;
+  talk("set a 1\r\n");
+  const std::string rejected = "redis.pcall('set', 'b', 1) ";
+  const std::string last = "return redis.pcall('set', 'c', 1)";
+  EXPECT_THAT(talk(inResp({"eval", rejected + last, "0"})), StartsWith("-OOM "));
+  EXPECT_EQ(talk(inResp({"eval", rejected + "redis.call('del', 'b') " + last, "0"})), "+OK\r\n");
 }
 
 TEST_F(Sessions, KeepTextOutOfTheProtocol) {

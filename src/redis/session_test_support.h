@@ -18,7 +18,7 @@ inline std::string inResp(std::initializer_list<std::string_view> words) {
   return bytes;
 }
 
-struct DirectMember {
+struct InProcessServer {
   ServerContext service = {.configuration = {{"save", ""}, {"appendonly", "yes"}},
                            .info =
                                [] {

@@ -10,117 +10,116 @@ namespace raft::redis {
 namespace {
 
 constexpr std::string_view snapshotMagic = "RLSTORE1";  // the digit is the format's version
-// Plain commands stop here, so that one client's pipeline holds up neither others nor heartbeats.
-constexpr std::size_t enoughAnswerBytes = std::size_t{256} << 10;
-constexpr std::uint64_t enoughWork = 10'000'000;
-// An entry may have the requests of hundreds of clients, and nothing else happens while it runs.
-constexpr std::uint64_t enoughWorkOfAnEntry = 4 * enoughWork;
-constexpr std::uint64_t workOfAnInstruction = 40;
 
 // Builds the answer to one request.
-class Answer {
+class AnswerBuilder {
  public:
-  explicit Answer(const RequestHeader& header)
+  explicit AnswerBuilder(const RequestHeader& header)
       : protocol_(header.protocol), limit_(header.limits.replyBytes) {}
 
-  // `write` gets a Reply, and writes one.
+  // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
   void add(const auto& write) {
-    const std::size_t place = beginReply(bytes_);
-    Reply reply(bytes_, protocol_, limit_ - std::min<std::uint64_t>(limit_, place + dropped_));
+    const std::size_t offset = beginReply(bytes_);
+    Reply reply(bytes_, protocol_, limit_ - std::min<std::uint64_t>(limit_, offset + dropped_));
     write(reply);
-    if (reply.isCut()) {
-      dropped_ += bytes_.size() - place;
-      bytes_.resize(place);
+    if (reply.isTruncated()) {
+      dropped_ += bytes_.size() - offset;
+      bytes_.resize(offset);
       Reply(bytes_, protocol_)
           .error("ERR the command has run, but its reply passes the limit of " +
                  std::to_string(limit_) + " bytes (--max-reply)");
     }
-    endReply(bytes_, place);
+    endReply(bytes_, offset);
   }
 
-  // `run` gets the command's row and a Reply.
-  void add(Args args, const auto& run) {
+  // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
+  void add(Args args, const auto& handle) {
     const auto command = resolve(args);
-    add([&](Reply& reply) { command ? run(**command, reply) : reply.error(command.error()); });
+    add([&](Reply& reply) {
+      command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
+    });
   }
 
   std::uint64_t written() const { return bytes_.size() + dropped_; }
-  bool isLongEnough() const { return written() >= std::min(enoughAnswerBytes, limit_ / 8); }
+  bool isOverBudget() const {
+    return written() >= std::min(answerBudgetBytes, limit_ / answerBudgetDivisor);
+  }
   std::string take() { return std::move(bytes_); }
 
  private:
   Protocol protocol_;
   std::uint64_t limit_;
   std::string bytes_ = {};
-  std::uint64_t dropped_ = 0;  // of replies that were cut; writing them was work, too
+  std::uint64_t dropped_ = 0;  // bytes of truncated replies, which still count as work
 };
 
-std::string answerToNoRequest() {
-  Answer answer(RequestHeader{});
+std::string answerToInvalidRequest() {
+  AnswerBuilder answer(RequestHeader{});
   answer.add([](Reply& reply) { reply.error("ERR this member cannot read the request"); });
   return answer.take();
 }
 
-bool mayNeedMemory(RequestReader& request) {
-  bool may = false;
-  for (Args args = request.next(); !args.empty() && !may; args = request.next()) {
+bool mayNeedMemory(RequestReader& reader) {
+  bool needsMemory = false;
+  for (Args args = reader.next(); !args.empty() && !needsMemory; args = reader.next()) {
     const auto command = resolve(args);
-    may = command && (*command)->has(Command::DenyOom);
+    needsMemory = command && (*command)->has(CommandSpec::DenyOom);
   }
-  request.rewind();
-  return may;
+  reader.rewind();
+  return needsMemory;
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(RequestReader& request, const Database& data, Answer& answer) {
-  const bool isRefused = isFull(data, request.header().limits) && mayNeedMemory(request);
-  const bool hasChanged = std::ranges::any_of(request.header().watches, [&](const Watch& watch) {
+bool beginTransaction(RequestReader& reader, const Database& data, AnswerBuilder& answer) {
+  const bool isOutOfMemory =
+      isOverMemoryLimit(data, reader.header().limits) && mayNeedMemory(reader);
+  const bool hasChanged = std::ranges::any_of(reader.header().watches, [&](const Watch& watch) {
     return data.keys.hasChanged(watch.key, watch.revision, watch.existed);
   });
   answer.add([&](Reply& reply) {
-    if (!isRefused) return hasChanged ? reply.nullArray() : reply.ok();
-    reply.error("EXECABORT Transaction discarded because of: " + std::string(outOfMemory));
+    if (!isOutOfMemory) return hasChanged ? reply.nullArray() : reply.ok();
+    reply.error(execAbortText({RejectionCode::OutOfMemory}));
   });
-  return !isRefused && !hasChanged;
+  return !isOutOfMemory && !hasChanged;
 }
 
 }  // namespace
 
 std::string Store::apply(const Context& context, std::string_view bytes) {
-  if (std::exchange(entry_, context.index) != context.index) workOfEntry_ = 0;
-  if (workOfEntry_ >= enoughWorkOfAnEntry) return {};
-  std::optional<RequestReader> request = RequestReader::open(bytes);
-  if (!request) return answerToNoRequest();
-  const RequestHeader& header = request->header();
-  Run run = {.limits = header.limits, .random = {.seed = context.seed}};
+  if (std::exchange(currentEntry_, context.index) != context.index) entryWork_ = 0;
+  if (entryWork_ >= entryWorkBudget) return {};
+  std::optional<RequestReader> reader = RequestReader::open(bytes);
+  if (!reader) return answerToInvalidRequest();
+  const RequestHeader& header = reader->header();
+  RequestState request = {.limits = header.limits, .random = {.seed = context.seed}};
   data_.keys.advance(std::chrono::floor<std::chrono::milliseconds>(context.time).count(),
-                     run.random.next());
-  Answer answer(header);
-  if (header.isTransaction && !beginTransaction(*request, data_, answer)) return answer.take();
-  for (Args args = request->next(); !args.empty(); args = request->next()) {
-    answer.add(args, [&](const Command& command, Reply& reply) {
-      execute(command, Call{args, reply, data_, run}, header.isTransaction);
+                     request.random.next());
+  AnswerBuilder answer(header);
+  if (header.isTransaction && !beginTransaction(*reader, data_, answer)) return answer.take();
+  for (Args args = reader->next(); !args.empty(); args = reader->next()) {
+    answer.add(args, [&](const CommandSpec& command, Reply& reply) {
+      execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
     });
     if (header.isTransaction) continue;
-    run.work += workOfAnInstruction * std::exchange(run.scriptInstructions, 0);
-    if (answer.isLongEnough() || run.work >= enoughWork) break;
+    request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
+    if (answer.isOverBudget() || request.work >= workBudget) break;
   }
-  workOfEntry_ += run.work + (workOfAnInstruction * run.scriptInstructions) + answer.written();
+  entryWork_ += request.work + (workPerInstruction * request.scriptInstructions) + answer.written();
   return answer.take();
 }
 
 std::optional<std::string> Store::read(std::string_view bytes, Millis clock,
                                        std::uint64_t seed) const {
-  std::optional<RequestReader> request = RequestReader::open(bytes);
-  if (!request) return answerToNoRequest();
-  Run run = {.limits = request->header().limits, .random = {.seed = seed}};
-  Answer answer(request->header());
-  for (Args args = request->next(); !args.empty(); args = request->next()) {
-    answer.add(args, [&](const Command& command, Reply& reply) {
-      execute(command, Query{args, reply, data_, run});
+  std::optional<RequestReader> reader = RequestReader::open(bytes);
+  if (!reader) return answerToInvalidRequest();
+  RequestState request = {.limits = reader->header().limits, .random = {.seed = seed}};
+  AnswerBuilder answer(reader->header());
+  for (Args args = reader->next(); !args.empty(); args = reader->next()) {
+    answer.add(args, [&](const CommandSpec& command, Reply& reply) {
+      execute(command, ReadCall{args, reply, data_, request});
     });
-    if (std::max<Millis>(clock, 0) >= run.holdsUntil) return std::nullopt;
-    if (answer.isLongEnough() || run.work >= enoughWork) break;
+    if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
+    if (answer.isOverBudget() || request.work >= workBudget) break;
   }
   return answer.take();
 }

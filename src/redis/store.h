@@ -7,22 +7,25 @@
 
 #include "machine/state_machine.h"
 #include "redis/commands/command.h"
+#include "redis/keyspace/database.h"
 
 namespace raft::redis {
 
-// A raft::StateMachine. It is copyable.
+// Implements raft::StateMachine. It is copyable.
 class Store {
  public:
-  // Returns the answer. Bytes that are no request change nothing, and get one error.
+  // Runs a request and returns its answer. An invalid request changes nothing, and gets one error.
   std::string apply(const Context& context, std::string_view request);
 
-  // The answer to plain commands that only read, without an entry. Nothing if they need one: they
-  // tell the time, or by this member's `clock` they have met a key that has expired. Only an entry
-  // lets a key expire, so none returns, whatever the clocks do.
+  // Answers a read-only pipeline without a log entry. Returns nothing if the request must go
+  // through the log after all: a reply depends on the time, or on a key that has expired by this
+  // member's `clock`. Only entries expire keys, so an expired key never reappears, whatever the
+  // clocks do.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed) const;
 
   const Database& data() const { return data_; }
 
+  // A point-in-time copy for a snapshot, which another thread may save.
   struct Frozen {
     Keyspace::Frozen keys;
     ScriptCache scripts;
@@ -35,9 +38,9 @@ class Store {
 
  private:
   Database data_ = {};
-  // No snapshot needs these, since each comes after a whole entry.
-  Index entry_ = 0;
-  std::uint64_t workOfEntry_ = 0;
+  // For entryWorkBudget. Snapshots leave these out, since they are taken between entries.
+  Index currentEntry_ = 0;
+  std::uint64_t entryWork_ = 0;
 };
 
 }  // namespace raft::redis

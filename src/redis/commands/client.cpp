@@ -1,8 +1,7 @@
 // CLIENT: the connections of this member.
-#include "redis/commands/client.h"
-
 #include <array>
 
+#include "redis/commands/client_name.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -18,24 +17,26 @@ void getName(RespSession& session, Args, Reply& reply) {
 }
 
 void setName(RespSession& session, Args args, Reply& reply) {
-  if (!isPlainName(args[2])) return reply.error(badClientName);
+  if (!isValidClientName(args[2])) return reply.error(badClientName);
   session.client.name = args[2];
   reply.ok();
 }
 
 void setInfo(RespSession& session, Args args, Reply& reply) {
-  const std::string what(args[2].substr(0, 128));
-  const bool isName = equalsIgnoreCase(what, "lib-name");
-  if (!isName && !equalsIgnoreCase(what, "lib-ver"))
-    return reply.error("ERR Unrecognized option '" + what + "'");
-  if (!isPlainName(args[3])) {
-    return reply.error("ERR " + what + " cannot contain spaces, newlines or special characters.");
+  const std::string attribute(args[2].substr(0, maxQuotedBytes));
+  const bool isName = equalsIgnoreCase(attribute, "lib-name");
+  if (!isName && !equalsIgnoreCase(attribute, "lib-ver")) {
+    return reply.error("ERR Unrecognized option '" + attribute + "'");
+  }
+  if (!isValidClientName(args[3])) {
+    return reply.error("ERR " + attribute +
+                       " cannot contain spaces, newlines or special characters.");
   }
   (isName ? session.client.library : session.client.libraryVersion) = args[3];
   reply.ok();
 }
 
-std::string lineOf(const RespSession& session) {
+std::string clientListLine(const RespSession& session) {
   const ClientInfo& client = session.client;
   const std::int64_t queued = session.transaction ? std::ssize(session.transaction->queued) : -1;
   return "id=" + std::to_string(client.id) + " addr=" + client.address + " name=" + client.name +
@@ -47,11 +48,11 @@ std::string lineOf(const RespSession& session) {
 }
 
 void clientInfo(RespSession& session, Args, Reply& reply) {
-  reply.verbatim("txt", lineOf(session));
+  reply.verbatim("txt", clientListLine(session));
 }
 
 // All clients have the type `normal`.
-bool fitsFilter(const RespSession& session, std::string_view filter, std::string_view value) {
+bool matchesFilter(const RespSession& session, std::string_view filter, std::string_view value) {
   if (equalsIgnoreCase(filter, "id")) return value == std::to_string(session.client.id);
   return equalsIgnoreCase(filter, "addr") ? value == session.client.address
                                           : equalsIgnoreCase(value, "normal");
@@ -64,17 +65,21 @@ void clientList(RespSession& session, Args args, Reply& reply) {
     return reply.error(syntaxError);
   }
   std::string lines;
-  for (const auto& entry : session.service().sessions) {
+  for (const auto& entry : session.server().sessions) {
     const RespSession& other = *entry.second;
-    const auto fits = [&](std::string_view value) { return fitsFilter(other, args[2], value); };
-    if (other.isClosed() || (isFiltered && !std::ranges::any_of(args.subspan(3), fits))) continue;
-    lines += lineOf(other);
+    const auto isMatch = [&](std::string_view value) {
+      return matchesFilter(other, args[2], value);
+    };
+    if (other.isClosed() || (isFiltered && !std::ranges::any_of(args.subspan(3), isMatch))) {
+      continue;
+    }
+    lines += clientListLine(other);
   }
   reply.verbatim("txt", lines);
 }
 
-// Closes the sessions that fit all filters, and counts them. Nothing if a filter is unknown.
-std::optional<std::int64_t> closeSessions(RespSession& own, Args filters) {
+// Closes the sessions that match all filters, and counts them. Returns nothing for a syntax error.
+std::optional<std::int64_t> closeSessions(RespSession& caller, Args filters) {
   std::map<std::string, std::string_view> wanted = {{"skipme", "yes"}};
   for (; filters.size() >= 2; filters = filters.subspan(2)) {
     const std::string filter = lowerCase(filters[0]);
@@ -82,16 +87,20 @@ std::optional<std::int64_t> closeSessions(RespSession& own, Args filters) {
     wanted[filter] = filters[1];
   }
   const std::string_view skipMe = wanted.extract("skipme").mapped();
-  if (!filters.empty() || !(equalsIgnoreCase(skipMe, "yes") || equalsIgnoreCase(skipMe, "no")))
+  if (!filters.empty() || !(equalsIgnoreCase(skipMe, "yes") || equalsIgnoreCase(skipMe, "no"))) {
     return std::nullopt;
+  }
   std::int64_t closed = 0;
-  for (const auto& entry : own.service().sessions) {
+  for (const auto& entry : caller.server().sessions) {
     RespSession& other = *entry.second;
-    const auto fits = [&](const auto& one) { return fitsFilter(other, one.first, one.second); };
-    const bool isSkipped = other.isClosed() || (&other == &own && equalsIgnoreCase(skipMe, "yes"));
-    if (isSkipped || !std::ranges::all_of(wanted, fits)) continue;
+    const auto isMatch = [&](const auto& one) {
+      return matchesFilter(other, one.first, one.second);
+    };
+    const bool isSkipped =
+        other.isClosed() || (&other == &caller && equalsIgnoreCase(skipMe, "yes"));
+    if (isSkipped || !std::ranges::all_of(wanted, isMatch)) continue;
     other.close();
-    if (&other != &own) own.service().closed(entry.first);
+    if (&other != &caller) caller.server().closed(entry.first);
     ++closed;
   }
   return closed;
@@ -111,23 +120,57 @@ void acceptOnOrOff(RespSession&, Args args, Reply& reply) {
                                                                       : reply.error(syntaxError);
 }
 
+constexpr auto clientRows = std::to_array<CommandSpec>({
+    {.name = "client", .arity = -2, .summary = "Tells of this member's connections."},
+    {.name = "client|id",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = clientId,
+     .summary = "Tells this connection's number."},
+    {.name = "client|getname",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = getName,
+     .summary = "Tells this connection's name."},
+    {.name = "client|setname",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = setName,
+     .summary = "Names this connection."},
+    {.name = "client|setinfo",
+     .arity = 4,
+     .flags = CommandSpec::NoScript,
+     .handler = setInfo,
+     .summary = "Notes the client's LIB-NAME or LIB-VER."},
+    {.name = "client|info",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = clientInfo,
+     .summary = "Describes this connection."},
+    {.name = "client|list",
+     .arity = -2,
+     .flags = CommandSpec::NoScript,
+     .handler = clientList,
+     .summary = "Describes this member's connections."},
+    {.name = "client|kill",
+     .arity = -3,
+     .flags = CommandSpec::NoScript,
+     .handler = clientKill,
+     .summary = "Closes connections by ID, ADDR or TYPE."},
+    {.name = "client|no-evict",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = acceptOnOrOff,
+     .summary = "Has no effect: nothing is evicted."},
+    {.name = "client|no-touch",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = acceptOnOrOff,
+     .summary = "Has no effect: no use is recorded."},
+});
+
 }  // namespace
 
-std::span<const Command> clientCommands() {
-  constexpr int own = Command::NoScript;
-  static constexpr std::array<Command, 10> rows = {{
-      {"client", -2, 0, 0, 0, 0, {}, "Tells of this member's connections."},
-      {"client|id", 2, own, 0, 0, 0, clientId, "Tells this connection's number."},
-      {"client|getname", 2, own, 0, 0, 0, getName, "Tells this connection's name."},
-      {"client|setname", 3, own, 0, 0, 0, setName, "Names this connection."},
-      {"client|setinfo", 4, own, 0, 0, 0, setInfo, "Notes the client's LIB-NAME or LIB-VER."},
-      {"client|info", 2, own, 0, 0, 0, clientInfo, "Describes this connection."},
-      {"client|list", -2, own, 0, 0, 0, clientList, "Describes this member's connections."},
-      {"client|kill", -3, own, 0, 0, 0, clientKill, "Closes connections by ID, ADDR or TYPE."},
-      {"client|no-evict", 3, own, 0, 0, 0, acceptOnOrOff, "Has no effect: nothing is evicted."},
-      {"client|no-touch", 3, own, 0, 0, 0, acceptOnOrOff, "Has no effect: no use is recorded."},
-  }};
-  return rows;
-}
+std::span<const CommandSpec> clientCommands() { return clientRows; }
 
 }  // namespace raft::redis

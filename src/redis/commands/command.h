@@ -1,4 +1,5 @@
-// The table of commands. COMMAND, MULTI and scripts all read it.
+// The command table, and what a command's handler gets. Sessions, the store, scripts and COMMAND
+// all use the table.
 #pragma once
 #include <cstdint>
 #include <expected>
@@ -9,44 +10,32 @@
 #include <vector>
 
 #include "raft/random.h"
-#include "redis/keyspace/keyspace.h"
+#include "redis/commands/rejection.h"
+#include "redis/keyspace/database.h"
 #include "redis/limits.h"
-#include "redis/lua/script_cache.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
 
-// The replicated state.
-struct Database {
-  Keyspace keys = {};
-  ScriptCache scripts = {};
-
-  // As Limits::memoryBytes counts it.
-  std::uint64_t bytes() const { return keys.bytes() + scripts.bytes(); }
-};
-
-// What the commands of one request share.
-struct Run {
+// The state that the commands of one request share while the store runs it.
+struct RequestState {
   Limits limits = {};
   Random random = {};
-  // The time of the keys stands still between entries. From this moment on, the replies so far
-  // would be different, so a read whose clock has reached it goes through the log.
-  Millis holdsUntil = never;
-  // What counts against Limits::scriptInstructions so far. A transaction's scripts share it.
+  // The keyspace's time advances only with log entries. This is the time from which the replies so
+  // far may be stale. A read whose member's clock has reached it must go through the log.
+  Millis validUntil = never;
+  // Counted against Limits::scriptInstructions. The scripts of a transaction share that limit.
   std::uint64_t scriptInstructions = 0;
-  // The work so far that is out of proportion to the request and its replies, in steps. Copying a
-  // byte is one step. Plain commands stop long before mostWork; the others must not hold up every
-  // member for long either.
+  // The work so far, in steps (limits.h).
   std::uint64_t work = 0;
+  // Set by replyOutOfMemory(). A script clears it before each command that it calls.
+  bool wasOutOfMemory = false;
 
-  static constexpr std::uint64_t mostWork = 1'000'000'000;
-  static constexpr std::uint64_t littleWork = 4096;  // which is never refused
-
-  // Counts the steps that a command is about to take. If it returns false, it has written the
-  // command's reply, and the command must do nothing.
+  // Charges the steps that a command is about to take. If it returns false, it has replied with an
+  // error, and the command must do nothing.
   bool spend(std::uint64_t steps, Reply& reply) {
-    if (steps > littleWork && work >= mostWork) {
+    if (steps > maxCheapWork && work >= maxWork) {
       reply.error(
           "ERR this transaction or script has passed its limit of 1000000000 steps for copying "
           "values and searching keys: split it");
@@ -57,49 +46,60 @@ struct Run {
   }
 };
 
-// A command that reads. Its arity is checked.
-struct Query {
+// One call of a command that only reads. Its arity is already checked.
+struct ReadCall {
   Args args;
   Reply& reply;
   const Database& data;
-  Run& run;
+  RequestState& request;
 
-  // The key's item, or null. It notes when that expires.
+  // Returns the key's item, or null. The reply is valid only until the item expires.
   const Item* find(std::string_view key) const {
     const Item* item = data.keys.find(key);
-    if (item != nullptr) run.holdsUntil = std::min(run.holdsUntil, item->deadline());
+    if (item != nullptr) request.validUntil = std::min(request.validUntil, item->deadline());
     return item;
   }
-  // For a reply that tells the time.
+  // Returns the time, for a reply that depends on it. The request then has to go through the log.
   Millis now() const {
-    run.holdsUntil = 0;
+    request.validUntil = 0;
     return data.keys.now();
   }
 };
 
-// A command that may write. Its handler checks all arguments before it changes anything.
-struct Call {
+// One call of a command that may write. The handler checks all arguments before it changes
+// anything.
+struct WriteCall {
   Args args;
   Reply& reply;
   Database& data;
-  Run& run;
+  RequestState& request;
 };
+
+// The positions of a command's keys among its words, as COMMAND INFO reports them.
+struct KeyRange {
+  int first = 0;  // 0: there are no keys
+  int last = 0;   // -1: the last word
+  int step = 0;
+};
+constexpr KeyRange oneKey = {.first = 1, .last = 1, .step = 1};
+constexpr KeyRange twoKeys = {.first = 1, .last = 2, .step = 1};
+constexpr KeyRange allKeys = {.first = 1, .last = -1, .step = 1};
+constexpr KeyRange keyValuePairs = {.first = 1, .last = -1, .step = 2};
 
 class RespSession;
 
-struct Command {
-  // Each handler writes exactly one reply.
-  using Answer = void (*)(Args, Reply&);  // needs no state
-  using Read = void (*)(const Query&);    // needs a read index
-  using Write = void (*)(const Call&);    // needs an entry
-  using Serve = void (*)(RespSession&, Args,
-                         Reply&);  // needs the connection; no script may call it
+// A row of the command table.
+struct CommandSpec {
+  // The handler's type says where the command runs. Each handler writes exactly one reply.
+  using StatelessHandler = void (*)(Args, Reply&);              // anywhere
+  using ReadHandler = void (*)(const ReadCall&);                // in the store, after a read index
+  using WriteHandler = void (*)(const WriteCall&);              // in the store, from a log entry
+  using SessionHandler = void (*)(RespSession&, Args, Reply&);  // in the session, never in a script
+  struct AdminHandler {};  // in the server, which answers later
 
-  struct Operate {};  // the server carries it out, and answers later
-
-  // The names of these flags are Redis's.
+  // These are Redis's command flags.
   enum Flag : std::uint8_t {
-    Writes = 1,
+    Write = 1,
     ReadOnly = 2,
     DenyOom = 4,  // it may need more memory
     Fast = 8,
@@ -111,54 +111,55 @@ struct Command {
   std::string_view name = {};  // in lower case; a subcommand is `script|load`
   int arity = 0;               // the number of words; -N: N or more
   int flags = 0;
-  int firstKey = 0;  // 0: it has none
-  int lastKey = 0;   // -1: the last word
-  int keyStep = 0;
-  // A command with subcommands may have none.
-  std::variant<std::monostate, Answer, Read, Write, Serve, Operate> handler = {};
+  KeyRange keys = {};
+  // A container of subcommands, such as SCRIPT, may have no handler.
+  std::variant<std::monostate, StatelessHandler, ReadHandler, WriteHandler, SessionHandler,
+               AdminHandler>
+      handler = {};
   std::string_view summary = {};  // one sentence, for COMMAND DOCS and the HELP subcommands
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
 };
 
-// The rows of the table. A new data type is a new file with such a function.
-std::span<const Command> stringCommands();
-std::span<const Command> keyCommands();
-std::span<const Command> expiryCommands();
-std::span<const Command> scriptCommands();
-std::span<const Command> transactionCommands();
-std::span<const Command> connectionCommands();
-std::span<const Command> clientCommands();
-std::span<const Command> serverCommands();
-std::span<const Command> introspectionCommands();
+// The parts of the table. A new data type is a new file with such a function. Each stands beside
+// its handlers: scriptCommands() in lua/eval.cpp, and the others in this folder.
+std::span<const CommandSpec> stringCommands();
+std::span<const CommandSpec> keyCommands();
+std::span<const CommandSpec> expiryCommands();
+std::span<const CommandSpec> scriptCommands();
+std::span<const CommandSpec> transactionCommands();
+std::span<const CommandSpec> connectionCommands();
+std::span<const CommandSpec> clientCommands();
+std::span<const CommandSpec> serverCommands();
+std::span<const CommandSpec> introspectionCommands();
 
-struct Group {
+struct CommandGroup {
   std::string_view name;  // Redis's, such as "string"
-  std::span<const Command> commands;
+  std::span<const CommandSpec> commands;
 };
-std::span<const Group> commandGroups();
+std::span<const CommandGroup> commandGroups();
 
-// The row of this name in any case, or null.
-const Command* findCommand(std::string_view name);
-std::vector<const Command*> subcommandsOf(const Command& container);
+// Looks up a name, ignoring case. Returns null if it is unknown.
+const CommandSpec* findCommand(std::string_view name);
+std::vector<const CommandSpec*> subcommandsOf(const CommandSpec& container);
 
-// The row, with a handler, that takes these words. Else Redis's error for an unknown command or
-// subcommand, or for a wrong number of arguments. `args` is not empty.
-std::expected<const Command*, std::string> resolve(Args args);
+using ResolvedCommand = std::expected<const CommandSpec*, Rejection>;
 
-// Redis's error for a wrong number of arguments.
-std::string wrongArity(std::string_view name);
+// Finds the command or subcommand that these words call, and checks its arity. The result has a
+// handler. Requires that `args` is not empty.
+ResolvedCommand resolve(Args args);
 
-// Runs a resolved command whose handler is no Serve. While the data is beyond its limit, one that
-// is DenyOom gets outOfMemory, unless `mayGrow`: a transaction or a script that has begun to write
-// goes on.
-void execute(const Command& command, const Call& call, bool mayGrow = false);
-// The same for a handler that is no Write either.
-void execute(const Command& command, const Query& query);
+// Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
+// while isOverMemoryLimit().
+void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw = false);
+// Runs a resolved command that has a stateless or read handler.
+void execute(const CommandSpec& command, const ReadCall& call);
 
-// Whether the data is beyond its limit. With `mayGrow`, whether it is far beyond.
-bool isFull(const Database& data, const Limits& limits, bool mayGrow = false);
+// Whether the data exceeds Limits::memoryBytes. `mayOverdraw` raises that limit by
+// memoryOverdraftFactor, so that a transaction or a script does not fail halfway.
+bool isOverMemoryLimit(const Database& data, const Limits& limits, bool mayOverdraw = false);
 
-constexpr std::string_view outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
+// Replies with the OOM error, and sets RequestState::wasOutOfMemory.
+void replyOutOfMemory(const WriteCall& call);
 
 }  // namespace raft::redis

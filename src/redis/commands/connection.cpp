@@ -1,7 +1,7 @@
-// The commands with which a client begins and ends.
+// The commands that set up, test and end a connection, such as HELLO, AUTH, PING and QUIT.
 #include <array>
 
-#include "redis/commands/client.h"
+#include "redis/commands/client_name.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -12,7 +12,7 @@ constexpr std::string_view wrongPassword =
     "WRONGPASS invalid username-password pair or user is disabled.";
 
 void ping(Args args, Reply& reply) {
-  if (args.size() > 2) return reply.error(wrongArity("ping"));
+  if (args.size() > 2) return reply.error(wrongArityText("ping"));
   args.size() == 2 ? reply.bulk(args[1]) : reply.status("PONG");
 }
 
@@ -33,12 +33,12 @@ void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
   session.client.name.clear();
   session.client.protocol = Protocol::Resp2;
-  session.client.isAuthenticated = session.service().password.empty();
+  session.client.isAuthenticated = session.server().password.empty();
   reply.status("RESET");
 }
 
-// Its time depends on the length of the guess alone.
-bool isPassword(std::string_view guess, std::string_view password) {
+// A constant-time comparison: its duration depends only on the length of the guess.
+bool passwordMatches(std::string_view guess, std::string_view password) {
   std::size_t difference = guess.size() ^ password.size();
   for (std::size_t i = 0; i < guess.size(); ++i) {
     difference |= static_cast<unsigned char>(guess[i] ^ password[i % password.size()]);
@@ -47,26 +47,26 @@ bool isPassword(std::string_view guess, std::string_view password) {
 }
 
 // There is one user, `default`.
-bool logIn(RespSession& session, std::string_view user, std::string_view guess) {
-  const std::string& password = session.service().password;
-  if (user != "default" || !(password.empty() || isPassword(guess, password))) return false;
+bool authenticate(RespSession& session, std::string_view user, std::string_view guess) {
+  const std::string& password = session.server().password;
+  if (user != "default" || !(password.empty() || passwordMatches(guess, password))) return false;
   session.client.isAuthenticated = true;
   return true;
 }
 
 void auth(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) return reply.error(syntaxError);
-  if (args.size() == 2 && session.service().password.empty()) {
+  if (args.size() == 2 && session.server().password.empty()) {
     return reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
   }
   const std::string_view user = args.size() == 3 ? args[1] : "default";
-  logIn(session, user, args.back()) ? reply.ok() : reply.error(wrongPassword);
+  authenticate(session, user, args.back()) ? reply.ok() : reply.error(wrongPassword);
 }
 
-// Carries out what follows the version in HELLO. Returns an error, or nothing.
-std::string takeHelloOptions(RespSession& session, Args options) {
+// Applies the options after HELLO's version. Returns the error reply, or an empty string.
+std::string applyHelloOptions(RespSession& session, Args options) {
   Args login;
   std::optional<std::string_view> name;
   while (!options.empty()) {
@@ -75,13 +75,16 @@ std::string takeHelloOptions(RespSession& session, Args options) {
       options = options.subspan(3);
     } else if (equalsIgnoreCase(options[0], "setname") && options.size() >= 2) {
       name = options[1];
-      if (!isPlainName(*name)) return std::string(badClientName);
+      if (!isValidClientName(*name)) return std::string(badClientName);
       options = options.subspan(2);
     } else {
-      return "ERR Syntax error in HELLO option '" + std::string(options[0].substr(0, 128)) + "'";
+      return "ERR Syntax error in HELLO option '" +
+             std::string(options[0].substr(0, maxQuotedBytes)) + "'";
     }
   }
-  if (!login.empty() && !logIn(session, login[0], login[1])) return std::string(wrongPassword);
+  if (!login.empty() && !authenticate(session, login[0], login[1])) {
+    return std::string(wrongPassword);
+  }
   if (!session.client.isAuthenticated) {
     return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
            "<proto> AUTH <user> <pass> option can be used to authenticate the client and select "
@@ -92,11 +95,11 @@ std::string takeHelloOptions(RespSession& session, Args options) {
 }
 
 void hello(RespSession& session, Args args, Reply& reply) {
-  const std::int64_t present = session.client.protocol == Protocol::Resp3 ? 3 : 2;
-  const std::optional<std::int64_t> version = args.size() > 1 ? parseInteger(args[1]) : present;
+  const std::int64_t current = session.client.protocol == Protocol::Resp3 ? 3 : 2;
+  const std::optional<std::int64_t> version = args.size() > 1 ? parseInteger(args[1]) : current;
   if (!version) return reply.error("ERR Protocol version is not an integer or out of range");
   if (*version != 2 && *version != 3) return reply.error("NOPROTO unsupported protocol version");
-  const std::string error = takeHelloOptions(session, args.size() > 2 ? args.subspan(2) : Args());
+  const std::string error = applyHelloOptions(session, args.size() > 2 ? args.subspan(2) : Args());
   if (!error.empty()) return reply.error(error);
   session.client.protocol = *version == 3 ? Protocol::Resp3 : Protocol::Resp2;
 
@@ -115,20 +118,46 @@ void hello(RespSession& session, Args args, Reply& reply) {
   reply.raw(greeting);
 }
 
+constexpr auto connectionRows = std::to_array<CommandSpec>({
+    {.name = "ping",
+     .arity = -1,
+     .flags = CommandSpec::Fast,
+     .handler = ping,
+     .summary = "Answers, with or without a leader."},
+    {.name = "echo",
+     .arity = 2,
+     .flags = CommandSpec::Fast,
+     .handler = echo,
+     .summary = "Answers with its argument."},
+    {.name = "select",
+     .arity = 2,
+     .flags = CommandSpec::Fast,
+     .handler = selectDatabase,
+     .summary = "Accepts database 0, the only one."},
+    {.name = "quit",
+     .arity = -1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .handler = quit,
+     .summary = "Closes this connection."},
+    {.name = "reset",
+     .arity = 1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .handler = reset,
+     .summary = "Makes this connection as new."},
+    {.name = "auth",
+     .arity = -2,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .handler = auth,
+     .summary = "Gives the password."},
+    {.name = "hello",
+     .arity = -1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .handler = hello,
+     .summary = "Chooses RESP2 or RESP3, and may give the password."},
+});
+
 }  // namespace
 
-std::span<const Command> connectionCommands() {
-  constexpr int first = Command::NoScript | Command::Fast | Command::NoAuth;
-  static constexpr std::array<Command, 7> rows = {{
-      {"ping", -1, Command::Fast, 0, 0, 0, ping, "Answers, with or without a leader."},
-      {"echo", 2, Command::Fast, 0, 0, 0, echo, "Answers with its argument."},
-      {"select", 2, Command::Fast, 0, 0, 0, selectDatabase, "Accepts database 0, the only one."},
-      {"quit", -1, first, 0, 0, 0, quit, "Closes this connection."},
-      {"reset", 1, first, 0, 0, 0, reset, "Makes this connection as new."},
-      {"auth", -2, first, 0, 0, 0, auth, "Gives the password."},
-      {"hello", -1, first, 0, 0, 0, hello, "Chooses RESP2 or RESP3, and may give the password."},
-  }};
-  return rows;
-}
+std::span<const CommandSpec> connectionCommands() { return connectionRows; }
 
 }  // namespace raft::redis

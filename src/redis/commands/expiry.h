@@ -1,4 +1,4 @@
-// The four ways in which a command writes a deadline.
+// Expiry times as commands give them: in seconds or milliseconds, relative or absolute.
 #pragma once
 #include <cstdint>
 #include <expected>
@@ -9,23 +9,23 @@
 
 namespace raft::redis {
 
-struct TimeForm {
+struct TimeFormat {
   Millis unit = 1;
   bool isAbsolute = false;  // since 1970, and not from now
 
-  bool operator==(const TimeForm&) const = default;
+  bool operator==(const TimeFormat&) const = default;
 };
-constexpr TimeForm inSeconds = {1000, false};
-constexpr TimeForm inMillis = {1, false};
-constexpr TimeForm atSeconds = {1000, true};
-constexpr TimeForm atMillis = {1, true};
+constexpr TimeFormat inSeconds = {1000, false};
+constexpr TimeFormat inMillis = {1, false};
+constexpr TimeFormat atSeconds = {1000, true};
+constexpr TimeFormat atMillis = {1, true};
 
-// The deadline that the word names, which is before `never`. Else the command's error: the word is
-// no number, is below `least`, or is out of range.
-std::expected<Millis, std::string> deadlineOf(const Call& call, std::string_view word,
-                                              TimeForm form, std::int64_t least);
+// Returns the deadline, which is before `never`. Returns the error reply instead if the word is not
+// an integer, is below `minimum`, or overflows.
+std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::string_view word,
+                                                 TimeFormat format, std::int64_t minimum);
 
-// Gives a key that is there its deadline, or deletes it if that is not in the future.
+// Sets the deadline of an existing key. Deletes the key if the deadline is not in the future.
 void expireKey(Keyspace& keys, std::string_view key, Millis deadline);
 
 }  // namespace raft::redis

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "redis/limits.h"
+
 namespace raft::redis {
 namespace {
 
-// Removes the rest of a set such as [a-c] from the pattern. Its end closes an open set.
+// Consumes a set such as [a-c] after its bracket, and returns whether the byte matches. The end of
+// the pattern closes an unterminated set.
 bool takeGlobSet(std::string_view& pattern, unsigned char byte) {
   const bool isNegated = pattern.starts_with('^');
   if (isNegated) pattern.remove_prefix(1);
@@ -23,7 +26,7 @@ bool takeGlobSet(std::string_view& pattern, unsigned char byte) {
   return found != isNegated;
 }
 
-// Removes the part of the pattern that stands for one byte. Returns whether that is this byte.
+// Consumes the part of the pattern that matches one byte, and returns whether this byte matches.
 bool takeGlobPart(std::string_view& pattern, char byte) {
   char first = pattern[0];
   pattern.remove_prefix(1);
@@ -36,15 +39,15 @@ bool takeGlobPart(std::string_view& pattern, char byte) {
   return first == byte;
 }
 
-// After a mismatch, only the last star takes one more byte: what an earlier one could take, the
-// last one can take as well. So the steps are at most the product of the two sizes.
+// A mismatch backtracks only to the last star, which can match whatever an earlier star could. So
+// the steps are at most the product of the two sizes.
 std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
                               std::uint64_t& steps) {
   std::string_view afterStar;  // empty before the first star
   std::string_view textAtStar;
   while (!pattern.empty() || !text.empty()) {
     const std::size_t before = pattern.size();
-    bool fits = true;
+    bool isMatch = true;
     if (pattern.starts_with('*')) {
       pattern.remove_prefix(1);
       if (pattern.empty()) return true;
@@ -53,13 +56,13 @@ std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
     } else if (text.empty()) {
       return false;
     } else {
-      fits = !pattern.empty() && takeGlobPart(pattern, text[0]);
+      isMatch = !pattern.empty() && takeGlobPart(pattern, text[0]);
       text.remove_prefix(1);
     }
     const std::uint64_t taken = before - pattern.size();
     if (taken > steps) return std::nullopt;
     steps -= taken;
-    if (fits) continue;
+    if (isMatch) continue;
     if (afterStar.empty()) return false;
     textAtStar.remove_prefix(1);
     pattern = afterStar;
@@ -70,18 +73,18 @@ std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
 
 }  // namespace
 
-std::optional<bool> matchWithin(std::string_view pattern, std::string_view text,
-                                std::uint64_t& spareSteps) {
+std::optional<bool> globMatchesWithin(std::string_view pattern, std::string_view text,
+                                      std::uint64_t& stepBudget) {
   if (text.empty()) return pattern.empty() || pattern == "*";  // as in Redis
-  std::uint64_t steps = spareSteps + freeStepsPerByte * text.size();
+  std::uint64_t steps = stepBudget + freeGlobStepsPerByte * text.size();
   const std::optional<bool> result = matchGlob(pattern, text, steps);
-  spareSteps = result ? std::min(spareSteps, steps) : 0;
+  stepBudget = result ? std::min(stepBudget, steps) : 0;
   return result;
 }
 
-bool matches(std::string_view pattern, std::string_view text) {
-  std::uint64_t spareSteps = 1'000'000;
-  return matchWithin(pattern, text, spareSteps).value_or(false);
+bool globMatches(std::string_view pattern, std::string_view text) {
+  std::uint64_t stepBudget = nameGlobStepBudget;
+  return globMatchesWithin(pattern, text, stepBudget).value_or(false);
 }
 
 }  // namespace raft::redis

@@ -10,14 +10,12 @@
 
 namespace raft::redis {
 
-constexpr std::uint64_t freeStepsPerByte = 8;
+// Returns whether the text matches, or nothing if the budget runs out. A step reads one byte of the
+// pattern. Steps beyond freeGlobStepsPerByte for each byte of the text are taken from `stepBudget`.
+std::optional<bool> globMatchesWithin(std::string_view pattern, std::string_view text,
+                                      std::uint64_t& stepBudget);
 
-// A step looks at one byte of the pattern. A few steps for each byte of the text are free, and it
-// takes the others from `spareSteps`. Nothing if these run out.
-std::optional<bool> matchWithin(std::string_view pattern, std::string_view text,
-                                std::uint64_t& spareSteps);
-
-// For short texts. A pattern that needs more than a million steps does not match.
-bool matches(std::string_view pattern, std::string_view text);
+// For the names of commands and settings. A pattern that exceeds nameGlobStepBudget does not match.
+bool globMatches(std::string_view pattern, std::string_view text);
 
 }  // namespace raft::redis

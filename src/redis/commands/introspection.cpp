@@ -1,19 +1,19 @@
 // COMMAND: the table of commands, as clients read it.
 #include <array>
 
+#include "redis/commands/command.h"
 #include "redis/commands/glob.h"
-#include "redis/session.h"
 
 namespace raft::redis {
 
 namespace {
 
-using Rows = std::vector<const Command*>;
+using Rows = std::vector<const CommandSpec*>;
 
 Rows allRows(bool withSubcommands) {
   Rows rows;
-  for (const Group& group : commandGroups()) {
-    for (const Command& row : group.commands) {
+  for (const CommandGroup& group : commandGroups()) {
+    for (const CommandSpec& row : group.commands) {
       if (withSubcommands || !row.name.contains('|')) rows.push_back(&row);
     }
   }
@@ -28,16 +28,16 @@ Rows rowsNamed(Args names) {
   return rows;
 }
 
-std::string_view groupOf(const Command& row) {
-  for (const Group& group : commandGroups()) {
-    if (std::ranges::count(group.commands, row.name, &Command::name) != 0) return group.name;
+std::string_view groupOf(const CommandSpec& row) {
+  for (const CommandGroup& group : commandGroups()) {
+    if (std::ranges::count(group.commands, row.name, &CommandSpec::name) != 0) return group.name;
   }
   return {};
 }
 
-void describeFlags(const Command& row, Reply& reply) {
+void writeFlags(const CommandSpec& row, Reply& reply) {
   constexpr std::array names = {"write",    "readonly", "denyoom",    "fast",
-                                "noscript", "no_auth",  "movablekeys"};  // as Command::Flag
+                                "noscript", "no_auth",  "movablekeys"};  // as CommandSpec::Flag
   std::vector<std::string_view> present;
   for (std::size_t bit = 0; bit < names.size(); ++bit) {
     if ((row.flags & (1 << bit)) != 0) present.emplace_back(names.at(bit));
@@ -46,21 +46,21 @@ void describeFlags(const Command& row, Reply& reply) {
   for (const std::string_view name : present) reply.status(name);
 }
 
-void describe(const Command& row, Reply& reply) {
+void writeInfo(const CommandSpec& row, Reply& reply) {
   reply.array(10);
   reply.bulk(row.name);
   reply.integer(row.arity);
-  describeFlags(row, reply);
-  for (const int place : {row.firstKey, row.lastKey, row.keyStep}) reply.integer(place);
+  writeFlags(row, reply);
+  for (const int index : {row.keys.first, row.keys.last, row.keys.step}) reply.integer(index);
   for (int i = 0; i < 3; ++i) reply.set(0);  // no ACL categories, tips or key specifications
   const Rows subcommands = subcommandsOf(row);
   reply.array(subcommands.size());
-  for (const Command* subcommand : subcommands) describe(*subcommand, reply);
+  for (const CommandSpec* subcommand : subcommands) writeInfo(*subcommand, reply);
 }
 
-void document(const Rows& rows, Reply& reply) {
+void writeDocs(const Rows& rows, Reply& reply) {
   reply.map(rows.size());
-  for (const Command* row : rows) {
+  for (const CommandSpec* row : rows) {
     const Rows subcommands = subcommandsOf(*row);
     reply.bulk(row->name);
     reply.map(subcommands.empty() ? 2 : 3);
@@ -69,28 +69,30 @@ void document(const Rows& rows, Reply& reply) {
     }
     if (subcommands.empty()) continue;
     reply.bulk("subcommands");
-    document(subcommands, reply);
+    writeDocs(subcommands, reply);
   }
 }
 
-// Each name makes a long reply.
-bool refusesNames(Args args, Reply& reply) {
-  if (args.size() > 1002) reply.error("ERR at most 1000 commands can be described at once");
-  return args.size() > 1002;
+// If it returns true, it has replied with an error.
+bool rejectTooManyNames(Args args, Reply& reply) {
+  if (args.size() <= 2 + maxDescribedCommands) return false;
+  reply.error("ERR at most " + std::to_string(maxDescribedCommands) +
+              " commands can be described at once");
+  return true;
 }
 
 void commandInfo(RespSession&, Args args, Reply& reply) {
-  if (refusesNames(args, reply)) return;
+  if (rejectTooManyNames(args, reply)) return;
   const Rows rows = rowsNamed(args.size() > 2 ? args.subspan(2) : Args());
   reply.array(rows.size());
-  for (const Command* row : rows) row != nullptr ? describe(*row, reply) : reply.null();
+  for (const CommandSpec* row : rows) row != nullptr ? writeInfo(*row, reply) : reply.null();
 }
 
 void commandDocs(RespSession&, Args args, Reply& reply) {
-  if (refusesNames(args, reply)) return;
+  if (rejectTooManyNames(args, reply)) return;
   Rows rows = rowsNamed(args.subspan(2));
   std::erase(rows, nullptr);
-  document(rows, reply);
+  writeDocs(rows, reply);
 }
 
 void commandCount(RespSession&, Args, Reply& reply) { reply.integer(std::ssize(allRows(false))); }
@@ -100,12 +102,12 @@ void commandList(RespSession&, Args args, Reply& reply) {
   if (args.size() == 5 && equalsIgnoreCase(args[2], "filterby") &&
       equalsIgnoreCase(args[3], "pattern")) {
     const std::string pattern = lowerCase(args[4]);
-    std::erase_if(rows, [&](const Command* row) { return !matches(pattern, row->name); });
+    std::erase_if(rows, [&](const CommandSpec* row) { return !globMatches(pattern, row->name); });
   } else if (args.size() != 2) {
     return reply.error(syntaxError);
   }
   reply.array(rows.size());
-  for (const Command* row : rows) reply.bulk(row->name);
+  for (const CommandSpec* row : rows) reply.bulk(row->name);
 }
 
 void commandGetKeys(RespSession&, Args args, Reply& reply) {
@@ -113,9 +115,10 @@ void commandGetKeys(RespSession&, Args args, Reply& reply) {
   if (findCommand(words[0]) == nullptr) return reply.error("ERR Invalid command specified");
   const auto row = resolve(words);
   if (!row) return reply.error("ERR Invalid number of arguments specified for command");
-  std::int64_t first = (*row)->firstKey;
-  std::int64_t last = (*row)->lastKey < 0 ? std::ssize(words) + (*row)->lastKey : (*row)->lastKey;
-  if ((*row)->has(Command::MovableKeys)) {
+  std::int64_t first = (*row)->keys.first;
+  std::int64_t last =
+      (*row)->keys.last < 0 ? std::ssize(words) + (*row)->keys.last : (*row)->keys.last;
+  if ((*row)->has(CommandSpec::MovableKeys)) {
     const std::int64_t count = parseInteger(words[2]).value_or(-1);
     if (count < 0 || count > std::ssize(words) - 3) {
       return reply.error("ERR Invalid arguments specified for command");
@@ -124,23 +127,34 @@ void commandGetKeys(RespSession&, Args args, Reply& reply) {
     last = 2 + count;
   }
   if (first == 0) return reply.error("ERR The command has no key arguments");
-  const std::int64_t step = std::max((*row)->keyStep, 1);
+  const std::int64_t step = std::max((*row)->keys.step, 1);
   reply.array((last - first + step) / step);
-  for (std::int64_t place = first; place <= last; place += step) reply.bulk(words[place]);
+  for (std::int64_t index = first; index <= last; index += step) reply.bulk(words[index]);
 }
+
+constexpr auto introspectionRows = std::to_array<CommandSpec>({
+    {.name = "command", .arity = -1, .handler = commandInfo, .summary = "Describes all commands."},
+    {.name = "command|info",
+     .arity = -2,
+     .handler = commandInfo,
+     .summary = "Tells commands' arity, flags and keys."},
+    {.name = "command|docs",
+     .arity = -2,
+     .handler = commandDocs,
+     .summary = "Tells what commands do."},
+    {.name = "command|count",
+     .arity = 2,
+     .handler = commandCount,
+     .summary = "Counts the commands."},
+    {.name = "command|list", .arity = -2, .handler = commandList, .summary = "Names the commands."},
+    {.name = "command|getkeys",
+     .arity = -3,
+     .handler = commandGetKeys,
+     .summary = "Picks the keys out of a command."},
+});
 
 }  // namespace
 
-std::span<const Command> introspectionCommands() {
-  static constexpr std::array<Command, 6> rows = {{
-      {"command", -1, 0, 0, 0, 0, commandInfo, "Describes all commands."},
-      {"command|info", -2, 0, 0, 0, 0, commandInfo, "Tells commands' arity, flags and keys."},
-      {"command|docs", -2, 0, 0, 0, 0, commandDocs, "Tells what commands do."},
-      {"command|count", 2, 0, 0, 0, 0, commandCount, "Counts the commands."},
-      {"command|list", -2, 0, 0, 0, 0, commandList, "Names the commands."},
-      {"command|getkeys", -3, 0, 0, 0, 0, commandGetKeys, "Picks the keys out of a command."},
-  }};
-  return rows;
-}
+std::span<const CommandSpec> introspectionCommands() { return introspectionRows; }
 
 }  // namespace raft::redis

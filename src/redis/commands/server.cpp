@@ -8,23 +8,23 @@ namespace raft::redis {
 
 namespace {
 
-// The time of the log, so it is the same at all members and never falls.
-void tellTime(const Query& query) {
-  const Millis now = query.now();
-  query.reply.array(2);
-  query.reply.bulk(std::to_string(now / 1000));
-  query.reply.bulk(std::to_string(now % 1000 * 1000));
+// Replies with the log's time, which is the same at all members and never goes back.
+void timeCommand(const ReadCall& call) {
+  const Millis now = call.now();
+  call.reply.array(2);
+  call.reply.bulk(std::to_string(now / 1000));
+  call.reply.bulk(std::to_string(now % 1000 * 1000));
 }
 
 void info(RespSession& session, Args args, Reply& reply) {
   std::string text;
-  for (const InfoSection& section : session.service().info()) {
+  for (const InfoSection& section : session.server().info()) {
     const std::string name = lowerCase(section.name);
-    const auto chooses = [&](std::string_view word) {
+    const auto selectsSection = [&](std::string_view word) {
       return equalsIgnoreCase(word, name) || equalsIgnoreCase(word, "all") ||
              equalsIgnoreCase(word, "default") || equalsIgnoreCase(word, "everything");
     };
-    if (args.size() > 1 && !std::ranges::any_of(args.subspan(1), chooses)) continue;
+    if (args.size() > 1 && !std::ranges::any_of(args.subspan(1), selectsSection)) continue;
     text += (text.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
     for (auto [field, value] : section.fields) {
       std::ranges::replace_if(
@@ -38,10 +38,10 @@ void info(RespSession& session, Args args, Reply& reply) {
 void configGet(RespSession& session, Args args, Reply& reply) {
   std::vector<std::string> patterns;
   for (const std::string_view word : args.subspan(2)) patterns.push_back(lowerCase(word));
-  Fields found = session.service().configuration;
+  Fields found = session.server().configuration;
   std::erase_if(found, [&](const auto& setting) {
     return std::ranges::none_of(
-        patterns, [&](const std::string& pattern) { return matches(pattern, setting.first); });
+        patterns, [&](const std::string& pattern) { return globMatches(pattern, setting.first); });
   });
   reply.map(found.size());
   for (const auto& [name, value] : found) {
@@ -58,8 +58,8 @@ void role(RespSession&, Args, Reply& reply) {
   reply.array(0);
 }
 
-// Checks the last two arguments of WAIT and WAITAOF, or writes an error.
-bool takesReplicasAndTimeout(Args args, Reply& reply) {
+// Checks the last two arguments of WAIT and WAITAOF. If it returns false, it has written an error.
+bool checkWaitArguments(Args args, Reply& reply) {
   const std::optional<std::int64_t> timeout = parseInteger(args.back());
   const std::string_view error = !parseInteger(args[args.size() - 2]) ? notAnInteger
                                  : !timeout     ? "ERR timeout is not an integer or out of range"
@@ -69,48 +69,87 @@ bool takesReplicasAndTimeout(Args args, Reply& reply) {
   return error.empty();
 }
 
-// A majority has synced each write before its reply. One of them counts as the master.
-std::int64_t replicasWithEachWrite(RespSession& session) {
-  return static_cast<std::int64_t>(session.service().majority()) - 1;
+// A majority has synced each write before its reply. One member of it counts as the master.
+std::int64_t acknowledgedReplicas(RespSession& session) {
+  return static_cast<std::int64_t>(session.server().majority()) - 1;
 }
 
-void waitForReplicas(RespSession& session, Args args, Reply& reply) {
-  if (takesReplicasAndTimeout(args, reply)) reply.integer(replicasWithEachWrite(session));
+void waitCommand(RespSession& session, Args args, Reply& reply) {
+  if (checkWaitArguments(args, reply)) reply.integer(acknowledgedReplicas(session));
 }
 
-void waitForSyncs(RespSession& session, Args args, Reply& reply) {
+void waitaofCommand(RespSession& session, Args args, Reply& reply) {
   const std::optional<std::int64_t> local = parseInteger(args[1]);
   if (!local) return reply.error(notAnInteger);
   if (*local != 0 && *local != 1) {
     return reply.error("ERR value is out of range, value must between 0 and 1");
   }
-  if (!takesReplicasAndTimeout(args, reply)) return;
+  if (!checkWaitArguments(args, reply)) return;
   reply.array(2);
   reply.integer(1);
-  reply.integer(replicasWithEachWrite(session));
+  reply.integer(acknowledgedReplicas(session));
 }
+
+constexpr auto serverRows = std::to_array<CommandSpec>({
+    {.name = "time",
+     .arity = 1,
+     .flags = CommandSpec::Fast,
+     .handler = timeCommand,
+     .summary = "Tells the cluster's time."},
+    {.name = "info",
+     .arity = -1,
+     .handler = info,
+     .summary = "Tells what this member knows. It may be stale."},
+    {.name = "config", .arity = -2, .summary = "Tells of this member's settings."},
+    {.name = "config|get",
+     .arity = -3,
+     .flags = CommandSpec::NoScript,
+     .handler = configGet,
+     .summary = "Tells the settings that fit patterns."},
+    {.name = "role",
+     .arity = 1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast,
+     .handler = role,
+     .summary = "Says master, since each takes writes."},
+    {.name = "wait",
+     .arity = 3,
+     .handler = waitCommand,
+     .summary = "Counts the replicas that each write has."},
+    {.name = "waitaof",
+     .arity = 4,
+     .flags = CommandSpec::NoScript,
+     .handler = waitaofCommand,
+     .summary = "Counts the disks that each write is on."},
+    {.name = "raft", .arity = -2, .summary = "Shows and changes the members of the cluster."},
+    {.name = "raft|status",
+     .arity = -2,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Tells of each member; with JSON, as that."},
+    {.name = "raft|add",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Admits the new member at HOST:PORT."},
+    {.name = "raft|remove",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Takes the member with that number out."},
+    {.name = "raft|transfer",
+     .arity = -2,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Lets that member lead, or any other."},
+    {.name = "raft|backup",
+     .arity = -2,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Begins a backup; NEXT gives its next piece."},
+});
 
 }  // namespace
 
-std::span<const Command> serverCommands() {
-  constexpr int own = Command::NoScript;
-  constexpr Command::Operate operate;
-  static constexpr auto rows = std::to_array<Command>({
-      {"time", 1, Command::Fast, 0, 0, 0, tellTime, "Tells the cluster's time."},
-      {"info", -1, 0, 0, 0, 0, info, "Tells what this member knows. It may be stale."},
-      {"config", -2, 0, 0, 0, 0, {}, "Tells of this member's settings."},
-      {"config|get", -3, own, 0, 0, 0, configGet, "Tells the settings that fit patterns."},
-      {"role", 1, own | Command::Fast, 0, 0, 0, role, "Says master, since each takes writes."},
-      {"wait", 3, 0, 0, 0, 0, waitForReplicas, "Counts the replicas that each write has."},
-      {"waitaof", 4, own, 0, 0, 0, waitForSyncs, "Counts the disks that each write is on."},
-      {"raft", -2, 0, 0, 0, 0, {}, "Shows and changes the members of the cluster."},
-      {"raft|status", -2, own, 0, 0, 0, operate, "Tells of each member; with JSON, as that."},
-      {"raft|add", 3, own, 0, 0, 0, operate, "Admits the new member at HOST:PORT."},
-      {"raft|remove", 3, own, 0, 0, 0, operate, "Takes the member with that number out."},
-      {"raft|transfer", -2, own, 0, 0, 0, operate, "Lets that member lead, or any other."},
-      {"raft|backup", -2, own, 0, 0, 0, operate, "Begins a backup; NEXT gives its next piece."},
-  });
-  return rows;
-}
+std::span<const CommandSpec> serverCommands() { return serverRows; }
 
 }  // namespace raft::redis

@@ -15,84 +15,86 @@ namespace {
 
 std::int64_t lengthOf(const Item* item) { return item != nullptr ? std::ssize(item->value()) : 0; }
 
-void get(const Query& query) { replyWithValue(query.reply, query.find(query.args[1])); }
+void get(const ReadCall& call) { replyWithValue(call.reply, call.find(call.args[1])); }
 
-void mget(const Query& query) {
-  query.reply.array(query.args.size() - 1);
-  for (const std::string_view key : query.args.subspan(1)) {
-    replyWithValue(query.reply, query.find(key));
+void mget(const ReadCall& call) {
+  call.reply.array(call.args.size() - 1);
+  for (const std::string_view key : call.args.subspan(1)) {
+    replyWithValue(call.reply, call.find(key));
   }
 }
 
-void length(const Query& query) { query.reply.integer(lengthOf(query.find(query.args[1]))); }
+void length(const ReadCall& call) { call.reply.integer(lengthOf(call.find(call.args[1]))); }
 
-// Both ends are included. A negative place counts from the end.
+// Both ends are inclusive. A negative index counts from the end.
 std::string_view rangeOf(std::string_view value, std::int64_t first, std::int64_t last) {
   if (last < 0 && first < 0 && first > last) return {};
-  const auto placeOf = [&](std::int64_t place) {
-    if (place < 0) place = std::max<std::int64_t>(place + std::ssize(value), 0);
-    return static_cast<std::uint64_t>(place);
+  const auto offsetOf = [&](std::int64_t index) {
+    if (index < 0) index = std::max<std::int64_t>(index + std::ssize(value), 0);
+    return static_cast<std::uint64_t>(index);
   };
-  const std::uint64_t begin = placeOf(first);
-  const std::uint64_t end = std::min<std::uint64_t>(placeOf(last) + 1, value.size());
+  const std::uint64_t begin = offsetOf(first);
+  const std::uint64_t end = std::min<std::uint64_t>(offsetOf(last) + 1, value.size());
   return begin < end ? value.substr(begin, end - begin) : std::string_view();
 }
 
-void getrange(const Query& query) {
-  const std::optional<std::int64_t> first = parseInteger(query.args[2]);
-  const std::optional<std::int64_t> last = parseInteger(query.args[3]);
-  if (!first || !last) return query.reply.error(notAnInteger);
-  const Item* item = query.find(query.args[1]);
-  query.reply.bulk(item != nullptr ? rangeOf(item->value(), *first, *last) : "");
+void getrange(const ReadCall& call) {
+  const std::optional<std::int64_t> first = parseInteger(call.args[2]);
+  const std::optional<std::int64_t> last = parseInteger(call.args[3]);
+  if (!first || !last) return call.reply.error(notAnInteger);
+  const Item* item = call.find(call.args[1]);
+  call.reply.bulk(item != nullptr ? rangeOf(item->value(), *first, *last) : "");
 }
 
-void setnx(const Call& call) {
+void setnx(const WriteCall& call) {
   if (call.data.keys.find(call.args[1]) != nullptr) return call.reply.integer(0);
   call.data.keys.set(call.args[1], call.args[2]);
   call.reply.integer(1);
 }
 
-void getset(const Call& call) {
+void getset(const WriteCall& call) {
   replyWithValue(call.reply, call.data.keys.find(call.args[1]));
   call.data.keys.set(call.args[1], call.args[2]);
 }
 
-void getdel(const Call& call) {
+void getdel(const WriteCall& call) {
   replyWithValue(call.reply, call.data.keys.find(call.args[1]));
   call.data.keys.erase(call.args[1]);
 }
 
-// Many small keys need far more memory than their request has bytes. They may pass the limit by no
-// more than one value could.
-bool pairsFit(const Call& call) {
-  const Limits& limits = call.run.limits;
-  std::uint64_t needed = call.args.size() / 2 * Keyspace::bytesPerKey;
+// Many small keys need far more memory than their request has bytes. So MSET checks in advance that
+// it exceeds the memory limit by no more than a single large value could.
+bool pairsFit(const WriteCall& call) {
+  const Limits& limits = call.request.limits;
+  std::uint64_t needed = call.args.size() / 2 * keyOverheadBytes;
   for (const std::string_view word : call.args.subspan(1)) needed += word.size();
-  const std::uint64_t room = limits.memoryBytes - std::min(limits.memoryBytes, call.data.bytes());
-  return limits.memoryBytes == 0 || needed <= room || needed - room <= limits.requestBytes;
+  const std::uint64_t available =
+      limits.memoryBytes - std::min(limits.memoryBytes, call.data.bytes());
+  return limits.memoryBytes == 0 || needed <= available ||
+         needed - available <= limits.requestBytes;
 }
 
-// Replies with the error if it returns false.
-bool checkPairs(const Call& call) {
+// Checks the arguments of MSET and MSETNX. If it returns false, it has replied with an error.
+bool checkPairs(const WriteCall& call) {
   const bool arePairs = call.args.size() % 2 == 1;
   if (arePairs && pairsFit(call)) return true;
-  call.reply.error(arePairs ? std::string(outOfMemory) : wrongArity(lowerCase(call.args[0])));
+  arePairs ? replyOutOfMemory(call) : call.reply.error(wrongArityText(lowerCase(call.args[0])));
   return false;
 }
 
-void setPairs(const Call& call) {
+void setPairs(const WriteCall& call) {
   for (std::size_t i = 1; i < call.args.size(); i += 2) {
     call.data.keys.set(call.args[i], call.args[i + 1]);
   }
 }
 
-void mset(const Call& call) {
+void mset(const WriteCall& call) {
   if (!checkPairs(call)) return;
   setPairs(call);
   call.reply.ok();
 }
 
-void msetnx(const Call& call) {
+void msetnx(const WriteCall& call) {
   if (!checkPairs(call)) return;
   for (std::size_t i = 1; i < call.args.size(); i += 2) {
     if (call.data.keys.find(call.args[i]) != nullptr) return call.reply.integer(0);
@@ -101,25 +103,25 @@ void msetnx(const Call& call) {
   call.reply.integer(1);
 }
 
-// `item` is that of the command's key. It replies with the new length.
-void writeAt(const Call& call, const Item* item, std::int64_t offset, std::string_view bytes) {
+// Writes into the value and replies with its new length. `item` is null if the key is missing.
+void writeAt(const WriteCall& call, const Item* item, std::int64_t offset, std::string_view bytes) {
   const std::uint64_t end = static_cast<std::uint64_t>(offset) + bytes.size();
-  if (end > std::min(call.run.limits.requestBytes, Item::mostBytes)) {
+  if (end > std::min(call.request.limits.requestBytes, maxItemBytes)) {
     return call.reply.error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
   }
   const std::int64_t gap = std::max<std::int64_t>(offset - lengthOf(item), 0);
-  if (!call.run.spend(static_cast<std::uint64_t>(gap), call.reply)) return;
+  if (!call.request.spend(static_cast<std::uint64_t>(gap), call.reply)) return;
   call.reply.integer(std::max(lengthOf(item), static_cast<std::int64_t>(end)));
   if (item == nullptr) call.data.keys.set(call.args[1], "");
   call.data.keys.write(call.args[1], static_cast<std::uint64_t>(offset), bytes);
 }
 
-void append(const Call& call) {
+void append(const WriteCall& call) {
   const Item* item = call.data.keys.find(call.args[1]);
   writeAt(call, item, lengthOf(item), call.args[2]);
 }
 
-void setrange(const Call& call) {
+void setrange(const WriteCall& call) {
   const std::optional<std::int64_t> offset = parseInteger(call.args[2]);
   if (!offset) return call.reply.error(notAnInteger);
   if (*offset < 0) return call.reply.error("ERR offset is out of range");
@@ -128,38 +130,150 @@ void setrange(const Call& call) {
   writeAt(call, item, *offset, call.args[3]);
 }
 
-using enum Command::Flag;
-constexpr int grows = Writes | DenyOom;
-
-constexpr auto rows = std::to_array<Command>({
-    {"get", 2, ReadOnly | Fast, 1, 1, 1, get, "Reads a value."},
-    {"mget", -2, ReadOnly | Fast, 1, -1, 1, mget, "Reads several values at one moment."},
-    {"strlen", 2, ReadOnly | Fast, 1, 1, 1, length, "Counts the bytes of a value."},
-    {"getrange", 4, ReadOnly, 1, 1, 1, getrange, "Reads a part of a value."},
-    {"substr", 4, ReadOnly, 1, 1, 1, getrange, "Does what GETRANGE does."},
-    {"set", -3, grows, 1, 1, 1, set, "Writes a value; options add a condition or a deadline."},
-    {"setnx", 3, grows | Fast, 1, 1, 1, setnx, "Writes a value if the key is missing."},
-    {"setex", 4, grows, 1, 1, 1, setex, "Writes a value that lasts so many seconds."},
-    {"psetex", 4, grows, 1, 1, 1, psetex, "Writes a value that lasts so many milliseconds."},
-    {"getset", 3, grows | Fast, 1, 1, 1, getset, "Writes a value, and replies with the old one."},
-    {"getdel", 2, Writes | Fast, 1, 1, 1, getdel, "Reads a value, and deletes its key."},
-    {"getex", -2, Writes | Fast, 1, 1, 1, getex, "Reads a value, and may change its deadline."},
-    {"mset", -3, grows, 1, -1, 2, mset, "Writes several values at one moment."},
-    {"msetnx", -3, grows, 1, -1, 2, msetnx, "Writes several values if all their keys are missing."},
-    {"append", 3, grows | Fast, 1, 1, 1, append, "Adds bytes to the end of a value."},
-    {"setrange", 4, grows, 1, 1, 1, setrange, "Writes bytes into a value at an offset."},
-    {"delex", -2, Writes | Fast, 1, 1, 1, delex, "Deletes a key if its value meets a condition."},
-    {"delifeq", 3, Writes | Fast, 1, 1, 1, delifeq, "Deletes a key if it has this value."},
-    {"incr", 2, grows | Fast, 1, 1, 1, incr, "Adds 1 to a counter."},
-    {"decr", 2, grows | Fast, 1, 1, 1, decr, "Takes 1 from a counter."},
-    {"incrby", 3, grows | Fast, 1, 1, 1, incrby, "Adds a whole number to a counter."},
-    {"decrby", 3, grows | Fast, 1, 1, 1, decrby, "Takes a whole number from a counter."},
-    {"incrbyfloat", 3, grows | Fast, 1, 1, 1, incrbyfloat, "Adds a decimal number to a counter."},
+constexpr auto rows = std::to_array<CommandSpec>({
+    {.name = "get",
+     .arity = 2,
+     .flags = CommandSpec::ReadOnly | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = get,
+     .summary = "Reads a value."},
+    {.name = "mget",
+     .arity = -2,
+     .flags = CommandSpec::ReadOnly | CommandSpec::Fast,
+     .keys = allKeys,
+     .handler = mget,
+     .summary = "Reads several values at one moment."},
+    {.name = "strlen",
+     .arity = 2,
+     .flags = CommandSpec::ReadOnly | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = length,
+     .summary = "Counts the bytes of a value."},
+    {.name = "getrange",
+     .arity = 4,
+     .flags = CommandSpec::ReadOnly,
+     .keys = oneKey,
+     .handler = getrange,
+     .summary = "Reads a part of a value."},
+    {.name = "substr",
+     .arity = 4,
+     .flags = CommandSpec::ReadOnly,
+     .keys = oneKey,
+     .handler = getrange,
+     .summary = "Does what GETRANGE does."},
+    {.name = "set",
+     .arity = -3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = oneKey,
+     .handler = set,
+     .summary = "Writes a value; options add a condition or a deadline."},
+    {.name = "setnx",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = setnx,
+     .summary = "Writes a value if the key is missing."},
+    {.name = "setex",
+     .arity = 4,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = oneKey,
+     .handler = setex,
+     .summary = "Writes a value that lasts so many seconds."},
+    {.name = "psetex",
+     .arity = 4,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = oneKey,
+     .handler = psetex,
+     .summary = "Writes a value that lasts so many milliseconds."},
+    {.name = "getset",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = getset,
+     .summary = "Writes a value, and replies with the old one."},
+    {.name = "getdel",
+     .arity = 2,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = getdel,
+     .summary = "Reads a value, and deletes its key."},
+    {.name = "getex",
+     .arity = -2,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = getex,
+     .summary = "Reads a value, and may change its deadline."},
+    {.name = "mset",
+     .arity = -3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = keyValuePairs,
+     .handler = mset,
+     .summary = "Writes several values at one moment."},
+    {.name = "msetnx",
+     .arity = -3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = keyValuePairs,
+     .handler = msetnx,
+     .summary = "Writes several values if all their keys are missing."},
+    {.name = "append",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = append,
+     .summary = "Adds bytes to the end of a value."},
+    {.name = "setrange",
+     .arity = 4,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = oneKey,
+     .handler = setrange,
+     .summary = "Writes bytes into a value at an offset."},
+    {.name = "delex",
+     .arity = -2,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = delex,
+     .summary = "Deletes a key if its value meets a condition."},
+    {.name = "delifeq",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = delifeq,
+     .summary = "Deletes a key if it has this value."},
+    {.name = "incr",
+     .arity = 2,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = incr,
+     .summary = "Adds 1 to a counter."},
+    {.name = "decr",
+     .arity = 2,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = decr,
+     .summary = "Takes 1 from a counter."},
+    {.name = "incrby",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = incrby,
+     .summary = "Adds a whole number to a counter."},
+    {.name = "decrby",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = decrby,
+     .summary = "Takes a whole number from a counter."},
+    {.name = "incrbyfloat",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = incrbyfloat,
+     .summary = "Adds a decimal number to a counter."},
 });
 
 }  // namespace
 }  // namespace strings
 
-std::span<const Command> stringCommands() { return strings::rows; }
+std::span<const CommandSpec> stringCommands() { return strings::rows; }
 
 }  // namespace raft::redis

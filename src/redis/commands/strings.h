@@ -4,22 +4,22 @@
 
 namespace raft::redis::strings {
 
-// The item's value, or null.
+// Replies with the item's value, or with null if there is no item.
 void replyWithValue(Reply& reply, const Item* item);
 
 // strings_options.cpp: commands with a condition or a deadline.
-void set(const Call& call);
-void setex(const Call& call);
-void psetex(const Call& call);
-void getex(const Call& call);
-void delex(const Call& call);
-void delifeq(const Call& call);
+void set(const WriteCall& call);
+void setex(const WriteCall& call);
+void psetex(const WriteCall& call);
+void getex(const WriteCall& call);
+void delex(const WriteCall& call);
+void delifeq(const WriteCall& call);
 
 // strings_counters.cpp
-void incr(const Call& call);
-void decr(const Call& call);
-void incrby(const Call& call);
-void decrby(const Call& call);
-void incrbyfloat(const Call& call);
+void incr(const WriteCall& call);
+void decr(const WriteCall& call);
+void incrby(const WriteCall& call);
+void decrby(const WriteCall& call);
+void incrbyfloat(const WriteCall& call);
 
 }  // namespace raft::redis::strings

@@ -8,7 +8,7 @@
 namespace raft::redis::strings {
 namespace {
 
-// The conditions from IfEqual on are followed by a word.
+// IfEqual and the conditions after it take an argument.
 enum class Condition : std::uint8_t {
   None,
   IfMissing,
@@ -19,7 +19,7 @@ enum class Condition : std::uint8_t {
   IfDigestNotEqual,
 };
 
-Condition conditionOf(std::string_view word) {
+Condition parseCondition(std::string_view word) {
   constexpr auto names =
       std::to_array<std::string_view>({"nx", "xx", "ifeq", "ifne", "ifdeq", "ifdne"});
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -30,20 +30,21 @@ Condition conditionOf(std::string_view word) {
 
 // A digest is the value's XXH3, in 16 hexadecimal digits.
 // If it returns nothing, it has replied with an error.
-std::optional<bool> hasDigest(const Call& call, const Item& item, std::string_view word) {
+std::optional<bool> hasDigest(const WriteCall& call, const Item& item, std::string_view word) {
   if (word.size() != 16) {
     call.reply.error("ERR must be exactly 16 hexadecimal characters");
     return std::nullopt;
   }
-  if (!call.run.spend(item.value().size(), call.reply)) return std::nullopt;
+  if (!call.request.spend(item.value().size(), call.reply)) return std::nullopt;
   std::uint64_t digest = 0;
   const char* end = std::from_chars(word.begin(), word.end(), digest, 16).ptr;
   return end == word.end() && digest == xxh3(item.value(), 0);
 }
 
-// `item` is null for a missing key, which equals nothing. It fails as hasDigest() does.
-std::optional<bool> meets(const Call& call, const Item* item, Condition condition,
-                          std::string_view word) {
+// `item` is null for a missing key, which is unequal to every value. If it returns nothing, it has
+// replied with an error.
+std::optional<bool> meetsCondition(const WriteCall& call, const Item* item, Condition condition,
+                                   std::string_view word) {
   using enum Condition;
   if (condition == None) return true;
   const bool isNegated =
@@ -56,7 +57,7 @@ std::optional<bool> meets(const Call& call, const Item* item, Condition conditio
   return *isEqual != isNegated;
 }
 
-std::optional<TimeForm> timeFormOf(std::string_view word) {
+std::optional<TimeFormat> parseTimeFormat(std::string_view word) {
   if (equalsIgnoreCase(word, "ex")) return inSeconds;
   if (equalsIgnoreCase(word, "px")) return inMillis;
   if (equalsIgnoreCase(word, "exat")) return atSeconds;
@@ -66,113 +67,114 @@ std::optional<TimeForm> timeFormOf(std::string_view word) {
 
 struct Options {
   Condition condition = Condition::None;
-  std::string_view compared = {};
-  std::optional<TimeForm> form = {};
+  std::string_view operand = {};
+  std::optional<TimeFormat> format = {};
   std::string_view time = {};
-  bool hasNoTime = false;  // KEEPTTL of SET, PERSIST of GETEX
-  bool repliesWithOld = false;
+  bool hasTtlKeyword = false;  // KEEPTTL of SET, PERSIST of GETEX
+  bool returnsOldValue = false;
 };
 
-// Nothing for a syntax error. An option may be repeated, and then its last word counts.
-std::optional<Options> optionsOf(Args words, std::string_view noTime) {
+// Returns nothing for a syntax error. If an option is repeated, its last argument counts.
+// `ttlKeyword` is "keepttl" or "persist".
+std::optional<Options> parseOptions(Args words, std::string_view ttlKeyword) {
   Options options;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const bool isLast = i + 1 == words.size();
-    if (const std::optional<TimeForm> form = timeFormOf(words[i])) {
-      if (isLast || options.form.value_or(*form) != *form) return std::nullopt;
-      options.form = form;
+    if (const std::optional<TimeFormat> format = parseTimeFormat(words[i])) {
+      if (isLast || options.format.value_or(*format) != *format) return std::nullopt;
+      options.format = format;
       options.time = words[++i];
-    } else if (const Condition condition = conditionOf(words[i]); condition != Condition::None) {
+    } else if (const Condition condition = parseCondition(words[i]); condition != Condition::None) {
       if (options.condition != Condition::None && options.condition != condition) return {};
       options.condition = condition;
       if (condition < Condition::IfEqual) continue;
       if (isLast) return std::nullopt;
-      options.compared = words[++i];
-    } else if (equalsIgnoreCase(words[i], noTime)) {
-      options.hasNoTime = true;
+      options.operand = words[++i];
+    } else if (equalsIgnoreCase(words[i], ttlKeyword)) {
+      options.hasTtlKeyword = true;
     } else if (equalsIgnoreCase(words[i], "get")) {
-      options.repliesWithOld = true;
+      options.returnsOldValue = true;
     } else {
       return std::nullopt;
     }
   }
-  if (options.form && options.hasNoTime) return std::nullopt;
+  if (options.format && options.hasTtlKeyword) return std::nullopt;
   return options;
 }
 
-void setWith(const Call& call, std::string_view value, const Options& options) {
+void setWithOptions(const WriteCall& call, std::string_view value, const Options& options) {
   Millis deadline = never;
-  if (options.form) {
-    const auto given = deadlineOf(call, options.time, *options.form, 1);
+  if (options.format) {
+    const auto given = parseDeadline(call, options.time, *options.format, 1);
     if (!given) return call.reply.error(given.error());
     deadline = *given;
   }
   const Item* old = call.data.keys.find(call.args[1]);
-  const auto isMet = meets(call, old, options.condition, options.compared);
+  const auto isMet = meetsCondition(call, old, options.condition, options.operand);
   if (!isMet) return;
-  if (options.repliesWithOld) {
+  if (options.returnsOldValue) {
     replyWithValue(call.reply, old);
   } else {
     *isMet ? call.reply.ok() : call.reply.null();
   }
-  if (options.hasNoTime && old != nullptr) deadline = old->deadline();
+  if (options.hasTtlKeyword && old != nullptr) deadline = old->deadline();
   if (*isMet) call.data.keys.set(call.args[1], value, deadline);
 }
 
-void deleteIf(const Call& call, Condition condition, std::string_view word) {
-  const auto isMet = meets(call, call.data.keys.find(call.args[1]), condition, word);
+void deleteIf(const WriteCall& call, Condition condition, std::string_view word) {
+  const auto isMet = meetsCondition(call, call.data.keys.find(call.args[1]), condition, word);
   if (!isMet) return;
   call.reply.integer(*isMet && call.data.keys.erase(call.args[1]) ? 1 : 0);
 }
 
 }  // namespace
 
-void set(const Call& call) {
+void set(const WriteCall& call) {
   if (call.args.size() == 3) {  // the usual case need not look at the old value
     call.data.keys.set(call.args[1], call.args[2]);
     return call.reply.ok();
   }
-  const std::optional<Options> options = optionsOf(call.args.subspan(3), "keepttl");
+  const std::optional<Options> options = parseOptions(call.args.subspan(3), "keepttl");
   if (!options) return call.reply.error(syntaxError);
-  setWith(call, call.args[2], *options);
+  setWithOptions(call, call.args[2], *options);
 }
 
-void setex(const Call& call) {
-  setWith(call, call.args[3], {.form = inSeconds, .time = call.args[2]});
+void setex(const WriteCall& call) {
+  setWithOptions(call, call.args[3], {.format = inSeconds, .time = call.args[2]});
 }
 
-void psetex(const Call& call) {
-  setWith(call, call.args[3], {.form = inMillis, .time = call.args[2]});
+void psetex(const WriteCall& call) {
+  setWithOptions(call, call.args[3], {.format = inMillis, .time = call.args[2]});
 }
 
-void getex(const Call& call) {
-  const std::optional<Options> options = optionsOf(call.args.subspan(2), "persist");
-  if (!options || options->condition != Condition::None || options->repliesWithOld) {
+void getex(const WriteCall& call) {
+  const std::optional<Options> options = parseOptions(call.args.subspan(2), "persist");
+  if (!options || options->condition != Condition::None || options->returnsOldValue) {
     return call.reply.error(syntaxError);
   }
   Keyspace& keys = call.data.keys;
   const Item* item = keys.find(call.args[1]);
   if (item == nullptr) return call.reply.null();
-  if (const std::optional<TimeForm> form = options->form) {
-    const auto deadline = deadlineOf(call, options->time, *form, 1);
+  if (const std::optional<TimeFormat> format = options->format) {
+    const auto deadline = parseDeadline(call, options->time, *format, 1);
     if (!deadline) return call.reply.error(deadline.error());
     call.reply.bulk(item->value());
     return expireKey(keys, call.args[1], *deadline);
   }
   call.reply.bulk(item->value());
-  if (options->hasNoTime && item->deadline() != never) keys.setDeadline(call.args[1], never);
+  if (options->hasTtlKeyword && item->deadline() != never) keys.setDeadline(call.args[1], never);
 }
 
-void delex(const Call& call) {
+void delex(const WriteCall& call) {
   if (call.args.size() == 2) return deleteIf(call, Condition::None, "");
-  if (call.args.size() != 4) return call.reply.error(wrongArity("delex"));
-  const Condition condition = conditionOf(call.args[2]);
+  if (call.args.size() != 4) return call.reply.error(wrongArityText("delex"));
+  const Condition condition = parseCondition(call.args[2]);
   if (condition < Condition::IfEqual && call.data.keys.find(call.args[1]) != nullptr) {
     return call.reply.error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
   }
   deleteIf(call, condition, call.args[3]);
 }
 
-void delifeq(const Call& call) { deleteIf(call, Condition::IfEqual, call.args[2]); }
+void delifeq(const WriteCall& call) { deleteIf(call, Condition::IfEqual, call.args[2]); }
 
 }  // namespace raft::redis::strings

@@ -24,22 +24,22 @@ class DataCommands : public testing::Test {
     run = {.limits = limits, .work = workSoFar};
     for (const std::string_view command : keyspace_support::partsOf(commands, ';')) {
       const std::vector<std::string_view> args = keyspace_support::partsOf(command);
-      execute(*resolve(args).value(), Call{args, reply, data, run});
+      execute(*resolve(args).value(), WriteCall{args, reply, data, run});
     }
     std::erase(out, '\r');
     std::ranges::replace(out, '\n', ' ');
     return out.substr(0, out.size() - 1);
   }
-  Millis holdsUntil(std::string_view command) {
+  Millis validUntil(std::string_view command) {
     say(command);
-    return run.holdsUntil;
+    return run.validUntil;
   }
   void wait(Millis time) { data.keys.advance(data.keys.now() + time, 1); }
 
   Database data;
   Limits limits;
   std::uint64_t workSoFar = 0;
-  redis::Run run;
+  redis::RequestState run;
 };
 
 TEST_F(DataCommands, AKeyLastsThroughItsDeadline) {
@@ -85,14 +85,14 @@ TEST_F(DataCommands, TimesAtTheEndOfTheRangeDoNotOverflow) {
 TEST_F(DataCommands, AReadHoldsUntilItsFirstKeyExpires) {
   say("SET a 1;SET b 1 PXAT 1000020;SET c 1 PXAT 1000030;SET gone 1 PXAT 5");
   for (const char* read : {"GET a", "TTL a", "PTTL gone", "KEYS a", "SCAN 0 MATCH a"}) {
-    EXPECT_EQ(holdsUntil(read), never) << read;
+    EXPECT_EQ(validUntil(read), never) << read;
   }
   for (const char* read : {"GET b", "MGET c b", "EXISTS b", "TOUCH b", "TYPE b", "STRLEN b",
                            "DBSIZE", "GETRANGE b 0 0", "EXPIRETIME b", "KEYS *", "SCAN 0"}) {
-    EXPECT_EQ(holdsUntil(read), 1'000'020) << read;
+    EXPECT_EQ(validUntil(read), 1'000'020) << read;
   }
-  EXPECT_EQ(holdsUntil("TTL b"), 0);
-  EXPECT_EQ(holdsUntil("DEL a b;RANDOMKEY"), 1'000'030);
+  EXPECT_EQ(validUntil("TTL b"), 0);
+  EXPECT_EQ(validUntil("DEL a b;RANDOMKEY"), 1'000'030);
 }
 
 TEST_F(DataCommands, SetComparesTheValue) {
@@ -139,7 +139,7 @@ TEST_F(DataCommands, AValueHasTheLimitOfARequest) {
 
 TEST_F(DataCommands, ManySmallKeysCannotPassTheMemoryLimitByMuch) {
   limits = {.requestBytes = 200, .memoryBytes = 100};
-  const std::string full = "-" + std::string(outOfMemory);
+  const std::string full = "-" + errorText({RejectionCode::OutOfMemory});
   EXPECT_EQ(say("MSET a 1 b 1 c 1 d 1;DBSIZE"), full + " :0");
   EXPECT_EQ(say("MSET a 1 b 1 c 1;COPY a d"), "+OK " + full);
   EXPECT_EQ(say("EXPIRE a 5;GETDEL b;DEL c;COPY a d"), ":1 $1 1 :1 :1");
@@ -155,7 +155,7 @@ TEST_F(DataCommands, ACostlyPatternGetsAnError) {
 TEST_F(DataCommands, BeyondTheLimitOfWorkOnlyCostlyCommandsAreRefused) {
   say("SETRANGE big 5000 x;INCRBYFLOAT long 1e100;SET small 1;SET gone 1 PXAT 5");
   const std::uint64_t revision = data.keys.revision();
-  workSoFar = redis::Run::mostWork;
+  workSoFar = redis::maxWork;
   for (const char* costly : {"COPY big b", "RENAME big b", "RENAMENX big b", "SETRANGE b 5000 x",
                              "DELEX big IFDNE 0123456789abcdef", "INCRBYFLOAT long -1e100",
                              "INCRBYFLOAT b 1e4000", "KEYS b", "SCAN 0", "RANDOMKEY"}) {
@@ -193,19 +193,19 @@ TEST(Work, AReplyThatIsDroppedCountsAsWritten) {
 TEST(Glob, KnowsStarsSetsAndEscapes) {
   for (const char* pattern : {"h*", "*l?o", "h**l*o*", "[g-i]ello", "[i-g]*", "[^a-g]*", "\\hello",
                               "hell[\\o]", "hell[no"}) {
-    EXPECT_TRUE(matches(pattern, "hello")) << pattern;
+    EXPECT_TRUE(globMatches(pattern, "hello")) << pattern;
   }
   for (const char* pattern : {"", "hell", "hello?", "*l", "[^h]*", "[]ello", "h\\*", "hello\\"}) {
-    EXPECT_FALSE(matches(pattern, "hello")) << pattern;
+    EXPECT_FALSE(globMatches(pattern, "hello")) << pattern;
   }
 }
 
 TEST(Glob, ManyStarsNeedFewSteps) {
   std::string pattern;
   for (int i = 0; i < 10'000; ++i) pattern += "a*";
-  std::uint64_t spareSteps = 0;
-  EXPECT_EQ(matchWithin(pattern + "b", std::string(20'000, 'a'), spareSteps), false);
-  EXPECT_EQ(matchWithin(pattern, std::string(20'000, 'a'), spareSteps), true);
+  std::uint64_t stepBudget = 0;
+  EXPECT_EQ(globMatchesWithin(pattern + "b", std::string(20'000, 'a'), stepBudget), false);
+  EXPECT_EQ(globMatchesWithin(pattern, std::string(20'000, 'a'), stepBudget), true);
 }
 
 }  // namespace

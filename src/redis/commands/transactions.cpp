@@ -8,9 +8,6 @@ namespace raft::redis {
 
 namespace {
 
-// With these, a transaction and its watches fit into an entry.
-constexpr std::size_t mostWatches = wire::mostElements;
-constexpr std::size_t mostWatchedBytes = std::size_t{512} << 10;
 constexpr std::string_view tooManyWatches =
     "ERR a connection watches at most 4096 keys, of 512 KiB together";
 
@@ -20,8 +17,8 @@ void multi(RespSession& session, Args, Reply& reply) {
   reply.ok();
 }
 
-// The session sends a transaction that can run to the store, and calls this for the others.
-void refuseExec(RespSession& session, Args, Reply& reply) {
+// Handles only an EXEC that fails. The session sends a valid transaction to the store instead.
+void rejectExec(RespSession& session, Args, Reply& reply) {
   if (!session.transaction) return reply.error("ERR EXEC without MULTI");
   endTransaction(session);
   reply.error("EXECABORT Transaction discarded because of previous errors.");
@@ -33,19 +30,20 @@ void discard(RespSession& session, Args, Reply& reply) {
   reply.ok();
 }
 
-// The reply is for noteWatched(): a plus, and the watches.
-void watch(const Query& query) {
-  if (query.args.size() > mostWatches + 1) return query.reply.error(tooManyWatches);
+// The reply is internal: a plus and the encoded watches. completeWatch() makes the client's from
+// it.
+void watch(const ReadCall& call) {
+  if (call.args.size() > maxWatches + 1) return call.reply.error(tooManyWatches);
   std::vector<Watch> watches;
-  for (const std::string_view key : query.args.subspan(1)) {
-    watches.push_back({std::string(key), query.data.keys.revision(), query.find(key) != nullptr});
+  for (const std::string_view key : call.args.subspan(1)) {
+    watches.push_back({std::string(key), call.data.keys.revision(), call.find(key) != nullptr});
   }
-  query.reply.raw('+' + wire::bytesOf(watches));
+  call.reply.raw('+' + wire::bytesOf(watches));
 }
 
 void unwatch(RespSession& session, Args, Reply& reply) {
   session.watches.clear();
-  session.hasLostWatch = false;
+  session.hasFailedWatch = false;
   reply.ok();
 }
 
@@ -55,38 +53,57 @@ bool addWatches(std::vector<Watch>& watches, std::vector<Watch> added) {
   for (Watch& one : added) {
     if (std::ranges::find(watches, one.key, &Watch::key) != watches.end()) continue;
     bytes += one.key.size();
-    if (watches.size() == mostWatches || bytes > mostWatchedBytes) return false;
+    if (watches.size() == maxWatches || bytes > maxWatchedBytes) return false;
     watches.push_back(std::move(one));
   }
   return true;
 }
 
+constexpr auto transactionRows = std::to_array<CommandSpec>({
+    {.name = "multi",
+     .arity = 1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast,
+     .handler = multi,
+     .summary = "Begins to queue commands for a transaction."},
+    {.name = "exec",
+     .arity = 1,
+     .flags = CommandSpec::NoScript,
+     .handler = rejectExec,
+     .summary = "Runs the queued commands as one."},
+    {.name = "discard",
+     .arity = 1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast,
+     .handler = discard,
+     .summary = "Drops the queued commands and the watches."},
+    {.name = "watch",
+     .arity = -2,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast,
+     .keys = allKeys,
+     .handler = watch,
+     .summary = "Lets the next EXEC run only if keys stay unchanged."},
+    {.name = "unwatch",
+     .arity = 1,
+     .flags = CommandSpec::NoScript | CommandSpec::Fast,
+     .handler = unwatch,
+     .summary = "Drops the watches."},
+});
+
 }  // namespace
 
-void noteWatched(RespSession& session, std::string_view stored, Reply& reply) {
+void completeWatch(RespSession& session, std::string_view stored, Reply& reply) {
   auto added =
-      stored.starts_with('+') ? wire::valueOf<std::vector<Watch>>(stored.substr(1)) : std::nullopt;
+      isStatusReply(stored) ? wire::valueOf<std::vector<Watch>>(stored.substr(1)) : std::nullopt;
   if (added && addWatches(session.watches, std::move(*added))) return reply.ok();
-  session.hasLostWatch = true;
+  session.hasFailedWatch = true;
   added ? reply.error(tooManyWatches) : reply.raw(stored);
 }
 
 void endTransaction(RespSession& session) {
   session.transaction.reset();
   session.watches.clear();
-  session.hasLostWatch = false;
+  session.hasFailedWatch = false;
 }
 
-std::span<const Command> transactionCommands() {
-  constexpr int quick = Command::NoScript | Command::Fast;
-  static constexpr std::array<Command, 5> rows = {{
-      {"multi", 1, quick, 0, 0, 0, multi, "Begins to queue commands for a transaction."},
-      {"exec", 1, Command::NoScript, 0, 0, 0, refuseExec, "Runs the queued commands as one."},
-      {"discard", 1, quick, 0, 0, 0, discard, "Drops the queued commands and the watches."},
-      {"watch", -2, quick, 1, -1, 1, watch, "Lets the next EXEC run only if keys stay unchanged."},
-      {"unwatch", 1, quick, 0, 0, 0, unwatch, "Drops the watches."},
-  }};
-  return rows;
-}
+std::span<const CommandSpec> transactionCommands() { return transactionRows; }
 
 }  // namespace raft::redis

@@ -7,6 +7,7 @@
 
 #include "raft/assert.h"
 #include "raft/random.h"
+#include "redis/limits.h"
 
 namespace raft::redis {
 
@@ -20,8 +21,8 @@ ItemPointer Item::make(std::string_view key, std::string_view value) {
   return item;
 }
 
-void Item::stamp(ItemPointer& item, Millis deadline, std::uint64_t revision) {
-  own(item, item->valueSize_);
+void Item::setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision) {
+  makeUnique(item, item->valueSize_);
   item->deadline_ = deadline;
   item->revision_ = revision;
 }
@@ -31,7 +32,7 @@ void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes
   const std::uint64_t begin = std::min(offset, oldSize);
   const std::uint64_t end = offset + bytes.size();
   const std::uint64_t newSize = std::max(oldSize, end);
-  own(item, newSize);
+  makeUnique(item, newSize);
   item->valueHash_ -= item->hashOfBlocks(begin, end);
   char* value = item->text() + item->keySize_;
   std::fill(value + begin, value + offset, '\0');
@@ -45,7 +46,8 @@ std::uint64_t Item::digest() const {
 }
 
 ItemPointer Item::allocate(std::string_view key, std::string_view value, std::uint64_t capacity) {
-  RAFT_ASSERT(key.size() <= mostBytes && capacity <= mostBytes, "An item's sizes have 32 bits.");
+  RAFT_ASSERT(key.size() <= maxItemBytes && capacity <= maxItemBytes,
+              "An item's sizes have 32 bits.");
   ItemPointer item(new (::operator new(sizeof(Item) + key.size() + capacity)) Item);
   item->keySize_ = static_cast<std::uint32_t>(key.size());
   item->valueSize_ = static_cast<std::uint32_t>(value.size());
@@ -57,13 +59,13 @@ ItemPointer Item::allocate(std::string_view key, std::string_view value, std::ui
 
 void Item::destroy(Item* item) { ::operator delete(item); }
 
-// Afterwards nobody else holds the item, and it has room for a value of this size.
-void Item::own(ItemPointer& item, std::uint64_t valueSize) {
+// Makes the item unshared, with capacity for a value of this size.
+void Item::makeUnique(ItemPointer& item, std::uint64_t valueSize) {
   if (valueSize <= item->capacity_ && !item.isShared()) return;
   // A value that grows gets a quarter more, so that many appends take linear time.
-  const std::uint64_t roomy = std::min(mostBytes, std::uint64_t{item->valueSize_} * 5 / 4);
+  const std::uint64_t grown = std::min(maxItemBytes, std::uint64_t{item->valueSize_} * 5 / 4);
   const std::uint64_t capacity =
-      valueSize > item->valueSize_ ? std::max(valueSize, roomy) : valueSize;
+      valueSize > item->valueSize_ ? std::max(valueSize, grown) : valueSize;
   ItemPointer copy = allocate(item->key(), item->value(), capacity);
   copy->deadline_ = item->deadline_;
   copy->revision_ = item->revision_;

@@ -16,22 +16,23 @@ constexpr Millis never = std::numeric_limits<Millis>::max();
 // XXH3, 64 bits.
 std::uint64_t xxh3(std::string_view bytes, std::uint64_t seed);
 
-// Holds a T that counts its holders. Different threads may hold the same T.
+// A pointer to a T that has its own reference count. Different threads may point to the same T.
 template <class T>
-class SharedPointer {
+class IntrusivePointer {
  public:
-  SharedPointer() = default;
+  IntrusivePointer() = default;
   // Takes over the first reference.
-  explicit SharedPointer(T* object) : object_(object) {}
-  SharedPointer(const SharedPointer& other) : object_(other.object_) {
+  explicit IntrusivePointer(T* object) : object_(object) {}
+  IntrusivePointer(const IntrusivePointer& other) : object_(other.object_) {
     if (object_ != nullptr) object_->references.acquire();
   }
-  SharedPointer(SharedPointer&& other) noexcept : object_(std::exchange(other.object_, nullptr)) {}
-  SharedPointer& operator=(SharedPointer other) noexcept {
+  IntrusivePointer(IntrusivePointer&& other) noexcept
+      : object_(std::exchange(other.object_, nullptr)) {}
+  IntrusivePointer& operator=(IntrusivePointer other) noexcept {
     std::swap(object_, other.object_);
     return *this;
   }
-  ~SharedPointer() {
+  ~IntrusivePointer() {
     if (object_ != nullptr) object_->references.release([this] { T::destroy(object_); });
   }
 
@@ -39,7 +40,7 @@ class SharedPointer {
   T* get() const { return object_; }
   T* operator->() const { return object_; }
   T& operator*() const { return *object_; }
-  // Only the last holder may change the object.
+  // A shared object must be copied before it is changed.
   bool isShared() const { return object_->references.shared(); }
 
  private:
@@ -47,16 +48,14 @@ class SharedPointer {
 };
 
 class Item;
-using ItemPointer = SharedPointer<Item>;
+using ItemPointer = IntrusivePointer<Item>;
 
 class Item {
  public:
-  // Of a key, and of a value.
-  static constexpr std::uint64_t mostBytes = std::numeric_limits<std::uint32_t>::max();
-
+  // The key and the value each have at most maxItemBytes.
   static ItemPointer make(std::string_view key, std::string_view value);
-  // These two change the item in place if they can, and else replace it with a copy.
-  static void stamp(ItemPointer& item, Millis deadline, std::uint64_t revision);
+  // These two copy on write: they replace the item with a copy if it is shared or too small.
+  static void setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision);
   // Zeros fill a gap between the value and `offset`.
   static void write(ItemPointer& item, std::uint64_t offset, std::string_view bytes);
 
@@ -65,11 +64,11 @@ class Item {
 
   std::string_view key() const { return {text(), keySize_}; }
   std::string_view value() const { return {text() + keySize_, valueSize_}; }
-  // It is there up to this time, inclusive.
+  // The expiry time, or `never`. The key exists up to this time, inclusive.
   Millis deadline() const { return deadline_; }
-  // Of its last write.
+  // The keyspace's revision at the item's last write.
   std::uint64_t revision() const { return revision_; }
-  // Of all but the key.
+  // A hash of the value, the deadline and the revision.
   std::uint64_t digest() const;
 
  private:
@@ -78,7 +77,7 @@ class Item {
   Item() = default;
   static ItemPointer allocate(std::string_view key, std::string_view value, std::uint64_t capacity);
   static void destroy(Item* item);
-  static void own(ItemPointer& item, std::uint64_t valueSize);
+  static void makeUnique(ItemPointer& item, std::uint64_t valueSize);
   std::uint64_t hashOfBlocks(std::uint64_t begin, std::uint64_t end) const;
 
   // The key and the value follow the object.

@@ -211,7 +211,7 @@ class Model {
     if (map_.empty()) return;
     Random same = random_;
     std::uint64_t passed = 0;
-    ASSERT_EQ(twin_.draw(same, passed)->key(), keys_.draw(random_, passed)->key());
+    ASSERT_EQ(twin_.randomItem(same, passed)->key(), keys_.randomItem(random_, passed)->key());
   }
 
   Random random_;
@@ -246,13 +246,13 @@ TEST(Keyspace, HidesExpiredKeysAtOnceAndFreesThemInSteps) {
   EXPECT_EQ(scanned(keys, 10), std::vector<std::string>{"late"});
   Random random;
   std::uint64_t passed = 0;
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(keys.draw(random, passed)->key(), "late");
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(keys.randomItem(random, passed)->key(), "late");
   EXPECT_GT(passed, 0U);
   EXPECT_EQ(reloaded(keys).bytes(), keys.bytes());
   for (int i = 0; i < 200; ++i) keys.advance(1, 0);
   EXPECT_EQ(keys.now(), 2001);
   EXPECT_EQ(keys.nextDeadline(), 5000);
-  EXPECT_EQ(keys.bytes(), Keyspace::bytesPerKey + 4);
+  EXPECT_EQ(keys.bytes(), keyOverheadBytes + 4);
 }
 
 TEST(Keyspace, AScanFindsTheKeysThatStayWhileOthersComeAndGo) {

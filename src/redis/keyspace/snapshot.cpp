@@ -1,4 +1,4 @@
-// The keyspace in a snapshot. This is a stored format. Numbers have their lowest byte first.
+// The keyspace in a snapshot. This is a stored format. Numbers are little-endian.
 //
 // | bytes | contents                                                            |
 // |-------|---------------------------------------------------------------------|
@@ -6,8 +6,8 @@
 // | 8     | the salt                                                            |
 // | 8     | the time                                                            |
 // | 8     | the revision                                                        |
-// | 8     | the horizon of all deletions                                        |
-// | 8     | the number of buckets of deletions that are not empty               |
+// | 8     | the horizon of the tombstones                                       |
+// | 8     | the number of buckets of tombstones that are not empty              |
 // | 24    | for each, in their order: its hash, its revision, its horizon       |
 // | 8     | the number of items, with those that have expired and are not freed |
 //
@@ -23,6 +23,7 @@
 #include <string>
 #include <tuple>
 
+#include "raft/little_endian.h"
 #include "redis/keyspace/keyspace.h"
 
 namespace raft::redis {
@@ -31,13 +32,14 @@ namespace {
 constexpr std::uint64_t keyspaceVersion = 1;
 constexpr std::uint64_t stringItemType = 0;
 
-// Gathers small parts, since each call of the sink has a cost.
+// Buffers small writes, since each call of the sink has a cost.
 class KeyspaceWriter {
  public:
   explicit KeyspaceWriter(SnapshotSink& sink) : sink_(sink) {}
 
-  void number(std::uint64_t value, int bytes = 8) {
-    for (int i = 0; i < bytes; ++i) buffer_ += static_cast<char>(value >> (8 * i));
+  template <std::size_t width = 8>
+  void number(std::uint64_t value) {
+    appendLittleEndian<width>(buffer_, value);
   }
   void text(std::string_view bytes) {
     if (buffer_.size() + bytes.size() > bufferBytes) flush();
@@ -56,33 +58,31 @@ class KeyspaceWriter {
   std::string buffer_ = {};
 };
 
-// The next bytes of a snapshot, as numbers.
-class FixedFields {
+// Reads a record of fixed size from a snapshot, and decodes its numbers in order.
+class RecordReader {
  public:
-  FixedFields(SnapshotSource& source, std::uint64_t size)
-      : rest_(source.read(size)), isWhole_(rest_.size() == size) {}
+  RecordReader(SnapshotSource& source, std::uint64_t size)
+      : rest_(source.read(size)), isComplete_(rest_.size() == size) {}
 
-  bool isWhole() const { return isWhole_; }
-  // Requires isWhole().
-  std::uint64_t number(std::size_t bytes = 8) {
-    std::uint64_t value = 0;
-    for (std::size_t i = 0; i < bytes; ++i) {
-      value |= std::uint64_t{static_cast<unsigned char>(rest_[i])} << (8 * i);
-    }
-    rest_.remove_prefix(bytes);
+  bool isComplete() const { return isComplete_; }
+  // Requires isComplete().
+  template <std::size_t width = 8>
+  std::uint64_t number() {
+    const std::uint64_t value = loadLittleEndian<width>(rest_);
+    rest_.remove_prefix(width);
     return value;
   }
 
  private:
   std::string_view rest_;
-  bool isWhole_;
+  bool isComplete_;
 };
 
-void saveDeletions(KeyspaceWriter& out, const Deletions& deletions) {
-  const auto isUsed = [](const Deletions::Bucket& bucket) { return bucket.revision != 0; };
-  out.number(deletions.horizon);
-  out.number(static_cast<std::uint64_t>(std::ranges::count_if(deletions.buckets, isUsed)));
-  for (const Deletions::Bucket& bucket : deletions.buckets) {
+void saveTombstones(KeyspaceWriter& out, const Tombstones& tombstones) {
+  const auto isUsed = [](const Tombstones::Bucket& bucket) { return bucket.revision != 0; };
+  out.number(tombstones.horizon);
+  out.number(static_cast<std::uint64_t>(std::ranges::count_if(tombstones.buckets, isUsed)));
+  for (const Tombstones::Bucket& bucket : tombstones.buckets) {
     if (!isUsed(bucket)) continue;
     for (const std::uint64_t field : {bucket.hash, bucket.revision, bucket.horizon}) {
       out.number(field);
@@ -90,37 +90,37 @@ void saveDeletions(KeyspaceWriter& out, const Deletions& deletions) {
   }
 }
 
-bool loadDeletions(SnapshotSource& source, std::uint64_t revision, Deletions& deletions) {
-  FixedFields head(source, 8 + 8);
-  if (!head.isWhole()) return false;
-  deletions.horizon = head.number();
+bool loadTombstones(SnapshotSource& source, std::uint64_t revision, Tombstones& tombstones) {
+  RecordReader head(source, 8 + 8);
+  if (!head.isComplete()) return false;
+  tombstones.horizon = head.number();
   std::uint64_t nextBucket = 0;
   for (std::uint64_t left = head.number(); left > 0; --left) {
-    FixedFields fields(source, 8 + 8 + 8);
-    if (!fields.isWhole()) return false;
-    const Deletions::Bucket bucket = {fields.number(), fields.number(), fields.number()};
-    const std::uint64_t index = bucket.hash % Deletions::bucketCount;
+    RecordReader fields(source, 8 + 8 + 8);
+    if (!fields.isComplete()) return false;
+    const Tombstones::Bucket bucket = {fields.number(), fields.number(), fields.number()};
+    const std::uint64_t index = bucket.hash % tombstoneBuckets;
     if (index < nextBucket || bucket.revision == 0) return false;
     if (std::max(bucket.revision, bucket.horizon) > revision) return false;
-    deletions.put(bucket);
+    tombstones.put(bucket);
     nextBucket = index + 1;
   }
-  return deletions.horizon <= revision;
+  return tombstones.horizon <= revision;
 }
 
-// Null for other bytes.
+// Returns null if the bytes are invalid.
 ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
-  FixedFields head(source, 1 + 8 + 8 + 4 + 4);
-  if (!head.isWhole() || head.number(1) != stringItemType) return {};
+  RecordReader head(source, 1 + 8 + 8 + 4 + 4);
+  if (!head.isComplete() || head.number<1>() != stringItemType) return {};
   const auto deadline = static_cast<Millis>(head.number());
   const std::uint64_t revision = head.number();
-  const std::uint64_t keySize = head.number(4);
-  const std::uint64_t size = keySize + head.number(4);
+  const std::uint64_t keySize = head.number<4>();
+  const std::uint64_t size = keySize + head.number<4>();
   if (deadline < 0 || revision == 0 || revision > lastRevision || size > source.left()) return {};
   const std::string_view text = source.read(size);
   if (text.size() != size) return {};
   ItemPointer item = Item::make(text.substr(0, keySize), text.substr(keySize));
-  Item::stamp(item, deadline, revision);
+  Item::setMetadata(item, deadline, revision);
   return item;
 }
 
@@ -128,18 +128,18 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
 
 void Keyspace::Frozen::save(SnapshotSink& sink) const {
   KeyspaceWriter out(sink);
-  out.number(keyspaceVersion, 1);
+  out.number<1>(keyspaceVersion);
   out.number(salt);
   out.number(static_cast<std::uint64_t>(now));
   out.number(revision);
-  saveDeletions(out, deletions);
+  saveTombstones(out, tombstones);
   out.number(items.size());
   items.visitFrom(0, [&](std::uint64_t, const Item& item) {
-    out.number(stringItemType, 1);
+    out.number<1>(stringItemType);
     out.number(static_cast<std::uint64_t>(item.deadline()));
     out.number(item.revision());
-    out.number(item.key().size(), 4);
-    out.number(item.value().size(), 4);
+    out.number<4>(item.key().size());
+    out.number<4>(item.value().size());
     out.text(item.key());
     out.text(item.value());
     return true;
@@ -148,26 +148,26 @@ void Keyspace::Frozen::save(SnapshotSink& sink) const {
 }
 
 bool Keyspace::load(SnapshotSource& source) {
-  FixedFields head(source, 1 + 8 + 8 + 8);
-  if (!head.isWhole() || head.number(1) != keyspaceVersion) return false;
-  stored_.salt = head.number();
-  stored_.now = static_cast<Millis>(head.number());
-  stored_.revision = head.number();
-  return now() >= 0 && loadDeletions(source, revision(), stored_.deletions) && loadItems(source);
+  RecordReader head(source, 1 + 8 + 8 + 8);
+  if (!head.isComplete() || head.number<1>() != keyspaceVersion) return false;
+  state_.salt = head.number();
+  state_.now = static_cast<Millis>(head.number());
+  state_.revision = head.number();
+  return now() >= 0 && loadTombstones(source, revision(), state_.tombstones) && loadItems(source);
 }
 
 bool Keyspace::loadItems(SnapshotSource& source) {
-  FixedFields head(source, 8);
-  if (!head.isWhole()) return false;
+  RecordReader head(source, 8);
+  if (!head.isComplete()) return false;
   const std::uint64_t count = head.number();
-  ItemTree::Place last;
+  ItemTree::SortKey last;
   for (std::uint64_t i = 0; i < count; ++i) {
     const ItemPointer item = loadItem(source, revision());
     if (!item) return false;
-    const ItemTree::Place place = placeOf(item->key());
-    if (i > 0 && std::tie(place.rank, place.key) <= std::tie(last.rank, last.key)) return false;
-    exchange(place, item);
-    last = place;
+    const ItemTree::SortKey sortKey = sortKeyOf(item->key());
+    if (i > 0 && std::tie(sortKey.rank, sortKey.key) <= std::tie(last.rank, last.key)) return false;
+    exchange(sortKey, item);
+    last = sortKey;
   }
   return true;
 }

@@ -7,7 +7,7 @@
 namespace raft::redis {
 
 // A node has from 1 to width - 1 slots between changes.
-struct ItemTree::Node : Counted {
+struct ItemTree::Node : NodeBase {
   static constexpr std::uint32_t width = 32;
 
   template <class Pointer>
@@ -16,17 +16,17 @@ struct ItemTree::Node : Counted {
     Pointer pointer = {};
   };
   template <class Pointer>
-  struct With;
-  using Leaf = With<ItemPointer>;
-  using Branch = With<NodePointer>;
+  struct Typed;
+  using Leaf = Typed<ItemPointer>;
+  using Branch = Typed<NodePointer>;
 
   static Node& of(const NodePointer& pointer) { return static_cast<Node&>(*pointer); }
   // Replaces a shared node with a copy, which may be changed.
-  static Node& own(NodePointer& pointer);
+  static Node& makeUnique(NodePointer& pointer);
 
   // Calls the function with this node as a Leaf or as a Branch.
   template <class Function>
-  decltype(auto) as(Function function);
+  decltype(auto) dispatch(Function function);
   Leaf& leaf();
   Branch& branch();
 
@@ -37,39 +37,39 @@ struct ItemTree::Node : Counted {
   static std::uint64_t countOf(const NodePointer& pointer) { return of(pointer).count; }
 
   bool visitFrom(std::uint64_t rank, const Visitor& visitor);
-  ItemPointer exchange(Place place, ItemPointer item);
-  ItemPointer exchangeInLeaf(Place place, ItemPointer item);
+  ItemPointer exchange(SortKey sortKey, ItemPointer item);
+  ItemPointer exchangeInLeaf(SortKey sortKey, ItemPointer item);
   void rebalance(std::uint32_t child);
   void mergeWithNext(std::uint32_t child);
 
-  std::uint16_t size = 0;  // of its slots
+  std::uint16_t size = 0;  // the number of slots in use
   bool isLeaf = false;
-  std::uint64_t count = 0;  // of the items below it
+  std::uint64_t count = 0;  // the number of items in its subtree
 };
 
 template <class Pointer>
-struct ItemTree::Node::With : Node {
-  With() { isLeaf = std::is_same_v<Pointer, ItemPointer>; }
+struct ItemTree::Node::Typed : Node {
+  Typed() { isLeaf = std::is_same_v<Pointer, ItemPointer>; }
 
-  // It reads all slots, for then the processor fetches them together.
+  // A linear scan without an early exit lets the processor fetch all slots in parallel.
   std::uint32_t slotsBelow(std::uint64_t rank) const {
     std::uint32_t below = 0;
     for (std::uint32_t i = 0; i < size; ++i) below += slots[i].rank < rank ? 1U : 0U;
     return below;
   }
-  // How many slots begin at this place or before it.
-  std::uint32_t slotsUpTo(Place place) const {
-    const std::uint32_t below = slotsBelow(place.rank);
-    if (below == size || slots[below].rank != place.rank) return below;
+  // How many slots begin at or before this sort key.
+  std::uint32_t slotsUpTo(SortKey sortKey) const {
+    const std::uint32_t below = slotsBelow(sortKey.rank);
+    if (below == size || slots[below].rank != sortKey.rank) return below;
     const auto end =
         std::partition_point(slots.begin() + below, slots.begin() + size, [&](const auto& slot) {
-          return slot.rank == place.rank && firstKey(slot.pointer) <= place.key;
+          return slot.rank == sortKey.rank && firstKey(slot.pointer) <= sortKey.key;
         });
     return static_cast<std::uint32_t>(end - slots.begin());
   }
-  std::uint32_t childFor(Place place) const { return std::max(slotsUpTo(place), 1U) - 1; }
-  bool holds(std::uint32_t slot, Place place) const {
-    return slots[slot].rank == place.rank && firstKey(slots[slot].pointer) == place.key;
+  std::uint32_t childFor(SortKey sortKey) const { return std::max(slotsUpTo(sortKey), 1U) - 1; }
+  bool holds(std::uint32_t slot, SortKey sortKey) const {
+    return slots[slot].rank == sortKey.rank && firstKey(slots[slot].pointer) == sortKey.key;
   }
 
   // These two leave `count` to the caller.
@@ -91,18 +91,18 @@ struct ItemTree::Node::With : Node {
       const std::uint64_t moved = countOf(slots[i].pointer);
       count -= moved;
       target.count += moved;
-      static_cast<With&>(target).slots[target.size++] = std::move(slots[i]);
+      static_cast<Typed&>(target).slots[target.size++] = std::move(slots[i]);
     }
     size = static_cast<std::uint16_t>(first);
   }
-  NodePointer splitOff() {
-    NodePointer upper(new With);
+  NodePointer splitUpperHalf() {
+    NodePointer upper(new Typed);
     moveTail(width / 2, of(upper));
     return upper;
   }
   // It must not read `references`, which another thread may change.
   NodePointer copy() const {
-    auto* twin = new With;
+    auto* twin = new Typed;
     twin->size = size;
     twin->count = count;
     twin->slots = slots;
@@ -116,26 +116,26 @@ ItemTree::Node::Leaf& ItemTree::Node::leaf() { return static_cast<Leaf&>(*this);
 ItemTree::Node::Branch& ItemTree::Node::branch() { return static_cast<Branch&>(*this); }
 
 template <class Function>
-decltype(auto) ItemTree::Node::as(Function function) {
+decltype(auto) ItemTree::Node::dispatch(Function function) {
   if (isLeaf) return function(leaf());
   return function(branch());
 }
 
-void ItemTree::Counted::destroy(Counted* node) {
-  static_cast<Node*>(node)->as([](auto& self) { delete &self; });
+void ItemTree::NodeBase::destroy(NodeBase* node) {
+  static_cast<Node*>(node)->dispatch([](auto& self) { delete &self; });
 }
 
-ItemTree::Node& ItemTree::Node::own(NodePointer& pointer) {
-  if (pointer.isShared()) pointer = of(pointer).as([](auto& self) { return self.copy(); });
+ItemTree::Node& ItemTree::Node::makeUnique(NodePointer& pointer) {
+  if (pointer.isShared()) pointer = of(pointer).dispatch([](auto& self) { return self.copy(); });
   return of(pointer);
 }
 
 std::uint64_t ItemTree::Node::firstRank() {
-  return as([](auto& self) { return self.slots[0].rank; });
+  return dispatch([](auto& self) { return self.slots[0].rank; });
 }
 
 std::string_view ItemTree::Node::firstKey(const NodePointer& pointer) {
-  return of(pointer).as([](auto& self) { return firstKey(self.slots[0].pointer); });
+  return of(pointer).dispatch([](auto& self) { return firstKey(self.slots[0].pointer); });
 }
 
 bool ItemTree::Node::visitFrom(std::uint64_t rank, const Visitor& visitor) {
@@ -151,25 +151,25 @@ bool ItemTree::Node::visitFrom(std::uint64_t rank, const Visitor& visitor) {
   return true;
 }
 
-// It may leave this node empty or full, which its parent mends.
-ItemPointer ItemTree::Node::exchange(Place place, ItemPointer item) {
-  if (isLeaf) return exchangeInLeaf(place, std::move(item));
-  const std::uint32_t child = branch().childFor(place);
+// It may leave this node empty or full. The parent then rebalances it.
+ItemPointer ItemTree::Node::exchange(SortKey sortKey, ItemPointer item) {
+  if (isLeaf) return exchangeInLeaf(sortKey, std::move(item));
+  const std::uint32_t child = branch().childFor(sortKey);
   if (item) ++count;
-  ItemPointer old = own(branch().slots[child].pointer).exchange(place, std::move(item));
+  ItemPointer old = makeUnique(branch().slots[child].pointer).exchange(sortKey, std::move(item));
   if (old) --count;
   rebalance(child);
   return old;
 }
 
-ItemPointer ItemTree::Node::exchangeInLeaf(Place place, ItemPointer item) {
-  const std::uint32_t after = leaf().slotsUpTo(place);
+ItemPointer ItemTree::Node::exchangeInLeaf(SortKey sortKey, ItemPointer item) {
+  const std::uint32_t after = leaf().slotsUpTo(sortKey);
   ItemPointer old;
-  if (after > 0 && leaf().holds(after - 1, place)) {
+  if (after > 0 && leaf().holds(after - 1, sortKey)) {
     old = item ? std::exchange(leaf().slots[after - 1].pointer, std::move(item))
                : leaf().remove(after - 1);
   } else if (item) {
-    leaf().insert(after, {place.rank, std::move(item)});
+    leaf().insert(after, {sortKey.rank, std::move(item)});
   }
   count = size;
   return old;
@@ -183,7 +183,7 @@ void ItemTree::Node::rebalance(std::uint32_t child) {
   }
   branch().slots[child].rank = changed.firstRank();
   if (changed.size == width) {
-    NodePointer upper = changed.as([](auto& self) { return self.splitOff(); });
+    NodePointer upper = changed.dispatch([](auto& self) { return self.splitUpperHalf(); });
     const std::uint64_t rank = of(upper).firstRank();
     branch().insert(child + 1, {rank, std::move(upper)});
   } else if (changed.size < width / 4 && size > 1) {
@@ -196,21 +196,21 @@ void ItemTree::Node::mergeWithNext(std::uint32_t child) {
   NodePointer& lower = branch().slots[child].pointer;
   NodePointer& upper = branch().slots[child + 1].pointer;
   if (std::uint32_t{of(lower).size} + of(upper).size >= width) return;
-  own(upper).as([&](auto& self) { self.moveTail(0, own(lower)); });
+  makeUnique(upper).dispatch([&](auto& self) { self.moveTail(0, makeUnique(lower)); });
   branch().remove(child + 1);
 }
 
 std::uint64_t ItemTree::size() const { return root_ ? Node::of(root_).count : 0; }
 
-const Item* ItemTree::find(Place place) const {
+const Item* ItemTree::find(SortKey sortKey) const {
   if (!root_) return nullptr;
   Node* node = &Node::of(root_);
   while (!node->isLeaf) {
-    node = &Node::of(node->branch().slots[node->branch().childFor(place)].pointer);
+    node = &Node::of(node->branch().slots[node->branch().childFor(sortKey)].pointer);
   }
   const Node::Leaf& leaf = node->leaf();
-  const std::uint32_t slot = leaf.childFor(place);
-  return leaf.holds(slot, place) ? leaf.slots[slot].pointer.get() : nullptr;
+  const std::uint32_t slot = leaf.childFor(sortKey);
+  return leaf.holds(slot, sortKey) ? leaf.slots[slot].pointer.get() : nullptr;
 }
 
 const Item& ItemTree::at(std::uint64_t index) const {
@@ -240,10 +240,10 @@ void ItemTree::visitFrom(std::uint64_t rank, const Visitor& visitor) const {
   if (root_) Node::of(root_).visitFrom(rank, visitor);
 }
 
-ItemPointer ItemTree::exchange(Place place, ItemPointer item) {
+ItemPointer ItemTree::exchange(SortKey sortKey, ItemPointer item) {
   if (!root_) root_ = NodePointer(new Node::Leaf);
-  Node& root = Node::own(root_);
-  ItemPointer old = root.exchange(place, std::move(item));
+  Node& root = Node::makeUnique(root_);
+  ItemPointer old = root.exchange(sortKey, std::move(item));
   if (root.size == 0) {
     root_ = {};
   } else if (root.size == 1 && !root.isLeaf) {

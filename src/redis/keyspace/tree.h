@@ -1,4 +1,4 @@
-// Items in order: a B+ tree whose copies share their nodes until one of them changes.
+// An ordered set of items: a copy-on-write B+ tree whose nodes count the items below them.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -9,20 +9,21 @@
 
 namespace raft::redis {
 
-// The caller gives each item a rank. The order is by rank, and then by key. No answer depends on
-// the shape of the tree. A copy takes constant time, and another thread may read and destroy it.
+// The caller gives each item a rank, such as a hash. Items are ordered by rank, and then by key. No
+// result depends on the shape of the tree. A copy takes constant time, and another thread may read
+// and destroy it.
 class ItemTree {
  public:
-  struct Place {
+  struct SortKey {
     std::uint64_t rank = 0;
     std::string_view key = {};
   };
-  // Returns whether it wants the next item.
+  // Returns false to stop the iteration.
   using Visitor = std::function<bool(std::uint64_t rank, const Item&)>;
 
   std::uint64_t size() const;
-  // Null if no item is there.
-  const Item* find(Place place) const;
+  // Returns null if there is no such item.
+  const Item* find(SortKey sortKey) const;
   // The item that has `index` items before it. Requires index < size().
   const Item& at(std::uint64_t index) const;
   // How many items have a lower rank.
@@ -30,21 +31,22 @@ class ItemTree {
   // Visits the items of this rank and above, in order.
   void visitFrom(std::uint64_t rank, const Visitor& visitor) const;
 
-  // Puts an item, or none, at its place. Returns the one that was there.
-  ItemPointer exchange(Place place, ItemPointer item);
+  // Inserts or replaces an item, or removes it if `item` is null. Returns the previous one, or
+  // null.
+  ItemPointer exchange(SortKey sortKey, ItemPointer item);
 
-  // Frees the last few items of the last tree, so that freeing a large one need not be one long
-  // step. Afterwards the trees are good for nothing else.
+  // Frees one leaf of the last tree, so that a large tree can be freed incrementally. It takes the
+  // trees apart, so they must not be used for anything else.
   static void freeSome(std::vector<ItemTree>& trees);
 
  private:
   struct Node;
-  // The part of a node that its holders need.
-  struct Counted {
+  // The part of a node that IntrusivePointer needs.
+  struct NodeBase {
     ReferenceCount references = {};
-    static void destroy(Counted* node);
+    static void destroy(NodeBase* node);
   };
-  using NodePointer = SharedPointer<Counted>;
+  using NodePointer = IntrusivePointer<NodeBase>;
 
   NodePointer root_ = {};  // null if there is no item
 };

@@ -12,8 +12,7 @@ namespace {
 
 static_assert(sizeof(void*) == 8, "the counts of a script's memory need the same width everywhere");
 
-constexpr std::uint64_t heapBytes = std::uint64_t{1} << 32;
-// The heap asks the system for so much at a time, and keeps so much between scripts.
+// The heap commits memory in steps of this size, and keeps one step between scripts.
 constexpr std::uint64_t heapStep = std::uint64_t{2} << 20;
 
 constexpr std::uint64_t roundUp(std::uint64_t number, std::uint64_t step) {
@@ -22,21 +21,21 @@ constexpr std::uint64_t roundUp(std::uint64_t number, std::uint64_t step) {
 
 }  // namespace
 
-// It reserves addresses alone, which cost no memory.
+// Reserves address space only. Twice the size leaves room to align the heap.
 Heap::Heap()
-    : mapping_(mmap(nullptr, 2 * heapBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) {
+    : mapping_(mmap(nullptr, 2 * heapAddressBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) {
   if (mapping_ == MAP_FAILED) throw std::bad_alloc();
   const auto address = reinterpret_cast<std::uintptr_t>(mapping_);
-  base_ = static_cast<char*>(mapping_) + (roundUp(address, heapBytes) - address);
+  base_ = static_cast<char*>(mapping_) + (roundUp(address, heapAddressBytes) - address);
 }
 
-Heap::~Heap() { munmap(mapping_, 2 * heapBytes); }
+Heap::~Heap() { munmap(mapping_, 2 * heapAddressBytes); }
 
 void* Heap::resize(void* block, std::uint64_t oldSize, std::uint64_t newSize) {
   if (newSize <= oldSize) return block;
   const bool isLast = block != nullptr && offsetOf(block) + roundUp(oldSize, 8) == end_;
   const std::uint64_t begin = isLast ? offsetOf(block) : end_;
-  if (newSize > heapBytes - begin) throw std::bad_alloc();
+  if (newSize > heapAddressBytes - begin) throw std::bad_alloc();
   end_ = begin + roundUp(newSize, 8);
   if (end_ > writable_) {
     const std::uint64_t more = roundUp(end_, heapStep) - writable_;
@@ -48,15 +47,15 @@ void* Heap::resize(void* block, std::uint64_t oldSize, std::uint64_t newSize) {
 }
 
 void Heap::saveImage() {
-  RAFT_ASSERT(end_ < imageRoom, "Lua's libraries fit into their room");
+  RAFT_ASSERT(end_ < maxImageBytes, "Lua's libraries fit into their room");
   image_.assign(base_, end_);
-  end_ = imageRoom;
+  end_ = maxImageBytes;
 }
 
 void Heap::restoreImage() {
   if (end_ > heapStep) madvise(base_ + heapStep, writable_ - heapStep, MADV_DONTNEED);
   image_.copy(base_, image_.size());
-  end_ = imageRoom;
+  end_ = maxImageBytes;
 }
 
 }  // namespace raft::redis::lua

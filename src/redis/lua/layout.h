@@ -1,5 +1,6 @@
-// What the meter needs to know of Lua 5.1's insides: the next instruction, its operands, and the
-// sizes of tables. Lua's API tells none of these, yet one instruction can take milliseconds.
+// Mirrors of Lua 5.1's internal structs, for the meter. It needs the next instruction, its
+// operands, and the sizes of tables. Lua's API exposes none of these, yet one instruction can take
+// milliseconds.
 //
 // Lua 5.1 gets no more releases, so these layouts are fixed. checkLayout() compares them with the
 // library. They are only read, and each struct ends at the last field that is needed.
@@ -13,8 +14,9 @@ static_assert(LUA_VERSION_NUM == 501);
 
 namespace raft::redis::lua::layout {
 
+// Lua's TString.
 struct String {
-  const String* next;  // in its bucket of all strings
+  const String* next;  // in its bucket of the string table
   std::uint8_t type, color, keyword;
   std::uint32_t hash;
   std::uint64_t size;
@@ -22,6 +24,7 @@ struct String {
 
 struct Table;
 
+// Lua's TValue.
 struct Value {
   const void* bits;
   int type;
@@ -59,12 +62,14 @@ struct Table {
   std::uint64_t slots() const { return static_cast<std::uint64_t>(arraySize) + nodeCount(); }
 };
 
+// Lua's Proto.
 struct Prototype {
   const void* nextObject;
   std::uint8_t type, color;
   const Value* constants;
 };
 
+// Lua's LClosure.
 struct Function {
   const void* nextObject;
   std::uint8_t type, color, isC, upvalues;
@@ -72,16 +77,16 @@ struct Function {
   const Prototype* prototype;
 };
 
-struct Frame {
+struct CallInfo {
   const Value *registers, *function;
 };
 
-struct Strings {
+struct StringTable {
   const String* const* buckets;
   std::uint32_t count, size;
 };
 
-enum class Operation : std::uint8_t {
+enum class OpCode : std::uint8_t {
   Move = 0,
   LoadNil = 3,
   GetUpvalue = 4,
@@ -112,19 +117,20 @@ enum class Operation : std::uint8_t {
 struct Instruction {
   std::uint32_t bits;
 
-  Operation operation() const { return static_cast<Operation>(bits % 64); }
+  OpCode opcode() const { return static_cast<OpCode>(bits % 64); }
   std::uint32_t a() const { return (bits >> 6) % 256; }
   std::uint32_t c() const { return (bits >> 14) % 512; }
   std::uint32_t b() const { return bits >> 23; }
 };
 
+// Lua's lua_State.
 struct Thread {
   const void* nextObject;
   std::uint8_t type, color, status;
   const Value *top, *registers;
-  const Strings* strings;
-  const Frame* frame;
-  const Instruction* next;  // in a hook: the one after that which is about to run
+  const StringTable* strings;
+  const CallInfo* frame;
+  const Instruction* next;  // savedpc: in a hook, next[-1] is about to run
 
   // A register or a constant.
   const Value& operand(std::uint32_t number) const {

@@ -6,33 +6,35 @@
 namespace raft::redis::lua {
 namespace {
 
-// Its upvalues: that of the library's function, the Entry, and the library's function.
-int callEntry(lua_State* state) {
-  const auto& entry = *static_cast<const Entry*>(lua_touserdata(state, lua_upvalueindex(2)));
+// The metering wrapper. Its upvalues are the original function's upvalue, the LibraryFunction, and
+// the original function.
+int callMetered(lua_State* state) {
+  const auto& spec =
+      *static_cast<const LibraryFunction*>(lua_touserdata(state, lua_upvalueindex(2)));
   const int count = lua_gettop(state);
   std::uint64_t cost = price::libraryCall + atLeastZero(count) / 2;
-  for (int i = entry.firstRead; i <= std::min(entry.lastRead, count); ++i) {
+  for (int i = spec.firstScanned; i <= std::min(spec.lastScanned, count); ++i) {
     const layout::Value value = layout::valueAt(state, i);
     if (value.type == LUA_TSTRING) cost += 4 + price::scan(value.string().size);
   }
   charge(state, cost);
-  const int results = entry.function != nullptr ? entry.function(state) : original(state);
+  const int results = spec.function != nullptr ? spec.function(state) : callOriginal(state);
   charge(state, 1 + atLeastZero(results) / 2);
   return results;
 }
 
-// Replaces the library's function, or nil, on top of the stack.
-void meterFunction(lua_State* state, const Entry& entry) {
+// Replaces the original function, or nil, on top of the stack with its metering wrapper.
+void meterFunction(lua_State* state, const LibraryFunction& spec) {
   if (lua_getupvalue(state, -1, 1) == nullptr) lua_pushnil(state);
-  lua_pushlightuserdata(state, const_cast<Entry*>(&entry));
+  lua_pushlightuserdata(state, const_cast<LibraryFunction*>(&spec));
   lua_pushvalue(state, -3);
-  lua_pushcclosure(state, callEntry, 3);
+  lua_pushcclosure(state, callMetered, 3);
   lua_replace(state, -2);
 }
 
 // The basic functions.
 
-// To name a variable in its message, Lua has read the failed function from its start.
+// An error is expensive: to name a variable in the message, Lua scans the whole failed function.
 void chargeCaughtError(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
   sandbox.charge(32 + price::scan(4 * sandbox.script.source.size()) +
@@ -54,8 +56,8 @@ int protectedCall(lua_State* state) {
   return lua_gettop(state);
 }
 
-// The handler runs after the stack is unwound. Lua's own would run it where the error is raised,
-// and within the meter's hook no instruction is counted.
+// The handler runs after the stack is unwound. Lua's xpcall() would run it where the error is
+// raised, and within the meter's hook no instruction is counted.
 int protectedCallWithHandler(lua_State* state) {
   luaL_checkany(state, 2);
   lua_settop(state, 2);
@@ -74,7 +76,7 @@ int protectedCallWithHandler(lua_State* state) {
 }
 
 int resumeCoroutine(lua_State* state) {
-  const int results = original(state);
+  const int results = callOriginal(state);
   if (lua_toboolean(state, -results) == 0) chargeCaughtError(state);
   return results;
 }
@@ -82,22 +84,22 @@ int resumeCoroutine(lua_State* state) {
 int raiseError(lua_State* state) {
   const std::uint64_t level = atLeastZero(luaL_optint(state, 2, 1));
   charge(state, price::slots(std::min<std::uint64_t>(level, LUAI_MAXCALLS)));
-  return original(state);
+  return callOriginal(state);
 }
 
 int toString(lua_State* state) {
   luaL_checkany(state, 1);
-  if (luaL_callmeta(state, 1, "__tostring") == 0) pushDescription(state, 1);
+  if (luaL_callmeta(state, 1, "__tostring") == 0) pushAsString(state, 1);
   return 1;
 }
 
-// It passes the empty slots between two keys.
+// next() also pays for the empty slots that it skips between two keys.
 int nextPair(lua_State* state) {
   const layout::Table& table = checkTable(state, 1);
   Meter& meter = Meter::of(state);
   lua_settop(state, 2);
   const auto from = lua_isnil(state, 2) ? 0 : meter.chargeLookup(table, layout::valueAt(state, 2));
-  const int results = original(state);
+  const int results = callOriginal(state);
   const std::uint64_t to = meter.chargeLookup(table, layout::valueAt(state, -results));
   meter.charge(price::slots(to - std::min(from, to)));
   return results;
@@ -106,56 +108,56 @@ int nextPair(lua_State* state) {
 int rawGet(lua_State* state) {
   luaL_checkany(state, 2);
   Meter::of(state).chargeLookup(checkTable(state, 1), layout::valueAt(state, 2));
-  return original(state);
+  return callOriginal(state);
 }
 
-int changeTable(lua_State* state) {
+int checkWritableAndCall(lua_State* state) {
   const layout::Table& table = checkTable(state, 1);
-  refuseIfReadOnly(state, &table, 1);
+  raiseIfReadOnly(state, &table, 1);
   Meter::of(state).expectGrowth(table);
-  return original(state);
+  return callOriginal(state);
 }
 
 int rawSet(lua_State* state) {
   luaL_checkany(state, 2);
   Meter::of(state).chargeLookup(checkTable(state, 1), layout::valueAt(state, 2));
-  return changeTable(state);
+  return checkWritableAndCall(state);
 }
 
-// Of the first argument. It pays for Lua's search as well.
+// Returns the length of the table in the first argument, and charges for finding it.
 int lengthOfTable(lua_State* state) {
   Meter::of(state).chargeLength(checkTable(state, 1));
   return static_cast<int>(lua_objlen(state, 1));
 }
 
-// Lua's own overflows an int when it counts the results.
+// Lua's unpack() overflows an int when it counts the results.
 int unpackTable(lua_State* state) {
   const std::int64_t last = luaL_optint(state, 3, lengthOfTable(state));
   if (last - luaL_optint(state, 2, 1) >= LUAI_MAXCSTACK) {
     return luaL_error(state, "too many results to unpack");
   }
-  return original(state);
+  return callOriginal(state);
 }
 
-int refuseMissingGlobal(lua_State* state) {
+int raiseMissingGlobal(lua_State* state) {
   return luaL_error(state, "Script attempted to access nonexistent global variable '%s'",
                     luaL_checkstring(state, 2));
 }
 
-constexpr Entry nextEntry = {"next", nextPair, 1, 0};
-constexpr auto basicEntries = std::to_array<Entry>({
+constexpr LibraryFunction nextFunction = {"next", nextPair, 1, 0};
+constexpr auto basicFunctions = std::to_array<LibraryFunction>({
     {"assert", nullptr, 1, 0},
     {"error", raiseError},
     {"getmetatable", nullptr, 1, 0},
     {"ipairs"},
-    nextEntry,
+    nextFunction,
     {"pairs"},
     {"pcall", protectedCall, 1, 0},
     {"rawequal", nullptr, 1, 0},
     {"rawget", rawGet, 1, 0},
     {"rawset", rawSet, 1, 0},
     {"select", nullptr, 1, 1},
-    {"setmetatable", changeTable},
+    {"setmetatable", checkWritableAndCall},
     {"tonumber"},
     {"tostring", toString, 1, 0},
     {"type", nullptr, 1, 0},
@@ -163,7 +165,7 @@ constexpr auto basicEntries = std::to_array<Entry>({
     {"xpcall", protectedCallWithHandler, 1, 0},
 });
 
-constexpr auto coroutineEntries = std::to_array<Entry>({
+constexpr auto coroutineFunctions = std::to_array<LibraryFunction>({
     {"create"},
     {"resume", resumeCoroutine, 1, 0},
     {"running"},
@@ -176,33 +178,33 @@ constexpr auto coroutineEntries = std::to_array<Entry>({
 
 int joinTable(lua_State* state) {
   const std::int64_t last = luaL_optint(state, 4, lengthOfTable(state));
-  const std::uint64_t separator = textAt(state, 2).size();
+  const std::uint64_t separator = stringAt(state, 2).size();
   for (std::int64_t i = luaL_optint(state, 3, 1); i <= last; ++i) {
     lua_rawgeti(state, 1, static_cast<int>(i));
     const layout::Value value = layout::valueAt(state, -1);
     lua_pop(state, 1);
     if (value.type != LUA_TSTRING && value.type != LUA_TNUMBER) break;
-    charge(state, (value.type == LUA_TNUMBER ? price::numberAsText : 2) +
+    charge(state, (value.type == LUA_TNUMBER ? price::formatNumber : 2) +
                       price::scan(value.stringSize() + separator));
   }
-  return original(state);
+  return callOriginal(state);
 }
 
 int insertIntoTable(lua_State* state) {
   const std::int64_t length = lengthOfTable(state);
   if (lua_gettop(state) == 3) {
-    const std::int64_t place = luaL_checkint(state, 2);
-    // Below 1, each move is a new key.
-    charge(state, atLeastZero(length - place) + 8 * atLeastZero(-place));
+    const std::int64_t position = luaL_checkint(state, 2);
+    // At a position below 1, each moved element creates a new key.
+    charge(state, atLeastZero(length - position) + 8 * atLeastZero(-position));
   }
-  return changeTable(state);
+  return checkWritableAndCall(state);
 }
 
 int removeFromTable(lua_State* state) {
   const int length = lengthOfTable(state);
-  const int place = luaL_optint(state, 2, length);
-  if (place >= 1) charge(state, atLeastZero(std::int64_t{length} - place));
-  return changeTable(state);
+  const int position = luaL_optint(state, 2, length);
+  if (position >= 1) charge(state, atLeastZero(std::int64_t{length} - position));
+  return checkWritableAndCall(state);
 }
 
 int isLess(lua_State* state) {
@@ -213,69 +215,69 @@ int isLess(lua_State* state) {
   return 1;
 }
 
-// With a function to compare, each comparison is metered.
+// Always sorts with a comparison function, so that each comparison is metered.
 int sortTable(lua_State* state) {
   lengthOfTable(state);
   if (lua_isnoneornil(state, 2)) {
     lua_settop(state, 1);
     lua_pushcfunction(state, isLess);
   }
-  return changeTable(state);
+  return checkWritableAndCall(state);
 }
 
-int visitAllSlots(lua_State* state) {
+int chargeSlotsAndCall(lua_State* state) {
   charge(state, checkTable(state, 1).slots());
-  return original(state);
+  return callOriginal(state);
 }
 
-int useLength(lua_State* state) {
+int chargeLengthAndCall(lua_State* state) {
   lengthOfTable(state);
-  return original(state);
+  return callOriginal(state);
 }
 
-constexpr auto tableEntries = std::to_array<Entry>({
+constexpr auto tableFunctions = std::to_array<LibraryFunction>({
     {"concat", joinTable},
-    {"foreach", visitAllSlots},
-    {"foreachi", useLength},
-    {"getn", useLength},
+    {"foreach", chargeSlotsAndCall},
+    {"foreachi", chargeLengthAndCall},
+    {"getn", chargeLengthAndCall},
     {"insert", insertIntoTable},
-    {"maxn", visitAllSlots},
+    {"maxn", chargeSlotsAndCall},
     {"remove", removeFromTable},
     {"sort", sortTable},
 });
 
 // pairs() and ipairs() return their upvalue. The globals are on top of the stack.
-void meterIterator(lua_State* state, const char* name, const Entry& entry) {
+void meterIterator(lua_State* state, const char* name, const LibraryFunction& spec) {
   lua_getfield(state, -1, name);
   lua_getupvalue(state, -1, 1);
-  meterFunction(state, entry);
+  meterFunction(state, spec);
   lua_setupvalue(state, -2, 1);
   lua_pop(state, 1);
 }
 
 }  // namespace
 
-void keepOnly(lua_State* state, std::span<const Entry> entries) {
-  lua_createtable(state, 0, static_cast<int>(entries.size()));
-  for (const Entry& entry : entries) {
-    lua_getfield(state, -2, entry.name);
-    meterFunction(state, entry);
-    lua_setfield(state, -2, entry.name);
+void keepMeteredFunctions(lua_State* state, std::span<const LibraryFunction> specs) {
+  lua_createtable(state, 0, static_cast<int>(specs.size()));
+  for (const LibraryFunction& spec : specs) {
+    lua_getfield(state, -2, spec.name);
+    meterFunction(state, spec);
+    lua_setfield(state, -2, spec.name);
   }
   lua_replace(state, -2);
 }
 
-void pushLibrary(lua_State* state, lua_CFunction open, std::span<const Entry> entries) {
+void pushLibrary(lua_State* state, lua_CFunction open, std::span<const LibraryFunction> specs) {
   lua_pushcfunction(state, open);
   lua_call(state, 0, 1);
-  keepOnly(state, entries);
+  keepMeteredFunctions(state, specs);
 }
 
-void pushDescription(lua_State* state, int index) {
+void pushAsString(lua_State* state, int index) {
   const int type = lua_type(state, index);
   if (type == LUA_TSTRING || type == LUA_TNUMBER) {
     lua_pushvalue(state, index);
-    textAt(state, -1);
+    stringAt(state, -1);
   } else if (type == LUA_TNIL) {
     lua_pushstring(state, "nil");
   } else if (type == LUA_TBOOLEAN) {
@@ -283,7 +285,7 @@ void pushDescription(lua_State* state, int index) {
   } else if (type == LUA_TLIGHTUSERDATA) {
     lua_pushstring(state, "userdata: (nil)");  // cjson.null is the only one
   } else {
-    charge(state, price::numberAsText);
+    charge(state, price::formatNumber);
     std::array<char, 20> digits = {};
     const std::uint64_t offset = Meter::of(state).heap().offsetOf(lua_topointer(state, index));
     std::to_chars(digits.data(), &digits.back(), offset, 16);
@@ -292,14 +294,14 @@ void pushDescription(lua_State* state, int index) {
 }
 
 void openLibraries(lua_State* state) {
-  static constexpr Entry nextIndexEntry = {"ipairs"};
-  pushLibrary(state, luaopen_base, basicEntries);
-  meterIterator(state, "pairs", nextEntry);
-  meterIterator(state, "ipairs", nextIndexEntry);
+  static constexpr LibraryFunction nextIndexFunction = {"ipairs"};
+  pushLibrary(state, luaopen_base, basicFunctions);
+  meterIterator(state, "pairs", nextFunction);
+  meterIterator(state, "ipairs", nextIndexFunction);
   lua_getglobal(state, "coroutine");
-  keepOnly(state, coroutineEntries);
+  keepMeteredFunctions(state, coroutineFunctions);
   lua_setfield(state, -2, "coroutine");
-  pushLibrary(state, luaopen_table, tableEntries);
+  pushLibrary(state, luaopen_table, tableFunctions);
   lua_setfield(state, -2, "table");
   pushBitLibrary(state);
   lua_setfield(state, -2, "bit");
@@ -316,9 +318,10 @@ void openLibraries(lua_State* state) {
   lua_pushvalue(state, -1);
   lua_setfield(state, -2, "_G");
 
-  static constexpr auto metaEntries = std::to_array<Entry>({{"__index", refuseMissingGlobal}});
+  static constexpr auto metaFunctions =
+      std::to_array<LibraryFunction>({{"__index", raiseMissingGlobal}});
   lua_newtable(state);
-  keepOnly(state, metaEntries);
+  keepMeteredFunctions(state, metaFunctions);
   lua_setmetatable(state, -2);
   lua_replace(state, LUA_GLOBALSINDEX);
 }

@@ -1,4 +1,4 @@
-// What a script can call. Each function is metered, and none tells what differs between members.
+// The libraries that scripts can call. Every function is metered and deterministic.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -15,18 +15,19 @@
 
 namespace raft::redis::lua {
 
-// One run of a script. It owns all that has a destructor, since a jump would skip that.
+// The state of one run of a script. It owns every object that has a destructor, since Lua's errors
+// and the meter use longjmp, which would skip the destructors of local variables.
 struct Sandbox : Meter {
   Sandbox(lua_State* state, Heap& memory, std::uint64_t instructions, const Script& toRun,
-          const Call& from)
-      : Meter(state, memory, instructions, from.run.limits.scriptBytes),
+          const WriteCall& from)
+      : Meter(state, memory, instructions, from.request.limits.scriptBytes),
         script(toRun),
         call(from) {}
 
   static Sandbox& of(lua_State* state) { return static_cast<Sandbox&>(Meter::of(state)); }
 
   Script script;
-  const Call& call;
+  const WriteCall& call;
   Random random = {};
   Protocol protocol = Protocol::Resp2;  // of redis.call()
   bool hasCompiled = false;
@@ -35,25 +36,28 @@ struct Sandbox : Meter {
   std::string text = {};                     // its reply, and in the end the script's
 };
 
-// A function that scripts get, and how it is metered.
-struct Entry {
+// A function that scripts may call, and how it is metered.
+struct LibraryFunction {
   static constexpr int all = std::numeric_limits<int>::max();
 
   const char* name = nullptr;
-  lua_CFunction function = nullptr;  // null: the library's own. Else this may call original().
-  // It may read all bytes of the strings among these arguments. It only passes the others on.
-  int firstRead = 1;
-  int lastRead = all;
+  // A replacement or a wrapper, which may use callOriginal(). Null keeps the library's function.
+  lua_CFunction function = nullptr;
+  // The range of arguments whose strings the function may scan. They are charged by their length.
+  int firstScanned = 1;
+  int lastScanned = all;
 };
 
 // Replaces the table on top of the stack with one that has just these functions. The entries must
 // outlive the state.
-void keepOnly(lua_State* state, std::span<const Entry> entries);
-// Opens a library, and pushes what keepOnly() leaves of it.
-void pushLibrary(lua_State* state, lua_CFunction open, std::span<const Entry> entries);
+void keepMeteredFunctions(lua_State* state, std::span<const LibraryFunction> specs);
+// Opens a library, and pushes what keepMeteredFunctions() leaves of it.
+void pushLibrary(lua_State* state, lua_CFunction open, std::span<const LibraryFunction> specs);
 
-// Within an Entry's function: runs the library's own on the present stack.
-inline int original(lua_State* state) { return lua_tocfunction(state, lua_upvalueindex(3))(state); }
+// For use in a wrapper: runs the library's original function on the current stack.
+inline int callOriginal(lua_State* state) {
+  return lua_tocfunction(state, lua_upvalueindex(3))(state);
+}
 
 // Sets the globals of a new state.
 void openLibraries(lua_State* state);
@@ -64,13 +68,13 @@ void pushStringLibrary(lua_State* state);
 void pushJsonLibrary(lua_State* state);
 void pushRedisLibrary(lua_State* state);
 
-// string.find, match, gmatch and gsub. Lua's own cannot be stopped, and overflow the stack.
+// string.find, match, gmatch and gsub. Lua's versions cannot be stopped, and overflow the stack.
 int findPattern(lua_State* state);
 int matchPattern(lua_State* state);
 int matchPatternRepeatedly(lua_State* state);
 int replacePattern(lua_State* state);
 
-// Takes one whole reply off `bytes`, and pushes it as Redis converts it.
+// Consumes one whole reply from `bytes`, and pushes it as Redis converts it.
 void pushReply(lua_State* state, std::string_view& bytes);
 // Writes the value on top of the stack as Redis converts it, and pops it.
 void popAsReply(lua_State* state, Reply& reply);
@@ -79,29 +83,30 @@ void pushTagged(lua_State* state, const char* name, std::string_view text);
 // Pushes table[name] without metamethods, and returns its type. `table` is a negative index.
 int pushField(lua_State* state, int table, const char* name);
 
-// A number as Redis writes it: in full if it is whole, else with the fewest digits that give it.
-std::string_view numberText(double number, std::array<char, 40>& buffer);
+// Formats a number as Redis does: an integer in full, others with the fewest digits that
+// round-trip.
+std::string_view formatNumber(double number, std::array<char, 40>& buffer);
 
-// As tostring(), without __tostring and with no address of this process.
-void pushDescription(lua_State* state, int index);
+// Pushes what tostring() would, but ignores __tostring, and prints heap offsets for addresses.
+void pushAsString(lua_State* state, int index);
 
 constexpr std::uint64_t atLeastZero(std::int64_t number) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(number, 0));
 }
 
-inline void pushText(lua_State* state, std::string_view text) {
+inline void pushString(lua_State* state, std::string_view text) {
   charge(state, 1 + price::copy(text.size()));
   lua_pushlstring(state, text.empty() ? "" : text.data(), text.size());
 }
-// The string or number there; else empty.
-inline std::string_view textAt(lua_State* state, int index) {
-  if (lua_type(state, index) == LUA_TNUMBER) charge(state, price::numberAsText);
+// Returns the string or number at this index as a string. It is empty for other types.
+inline std::string_view stringAt(lua_State* state, int index) {
+  if (lua_type(state, index) == LUA_TNUMBER) charge(state, price::formatNumber);
   std::size_t size = 0;
   const char* text = lua_tolstring(state, index, &size);
   return {text, size};
 }
-inline std::string_view checkText(lua_State* state, int index) {
-  if (lua_type(state, index) == LUA_TNUMBER) charge(state, price::numberAsText);
+inline std::string_view checkString(lua_State* state, int index) {
+  if (lua_type(state, index) == LUA_TNUMBER) charge(state, price::formatNumber);
   std::size_t size = 0;
   const char* text = luaL_checklstring(state, index, &size);
   return {text, size};

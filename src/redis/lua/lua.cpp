@@ -30,24 +30,24 @@ class Interpreter {
   lua_State* state_;
 };
 
-// One use of the interpreter, which leaves it as new. Meanwhile the thread has the locale C, since
-// Lua compares strings, classifies bytes and writes numbers by the locale.
-class Use {
+// Resets the interpreter when the scope ends. Within it, the thread has the C locale, since Lua
+// compares strings, classifies bytes and formats numbers by the locale.
+class InterpreterScope {
  public:
-  explicit Use(Interpreter& interpreter) : interpreter_(interpreter) {
-    static const locale_t plain = newlocale(LC_ALL_MASK, "C", nullptr);
-    locale_ = uselocale(plain);
+  explicit InterpreterScope(Interpreter& interpreter) : interpreter_(interpreter) {
+    static const locale_t cLocale = newlocale(LC_ALL_MASK, "C", nullptr);
+    previousLocale_ = uselocale(cLocale);
   }
-  ~Use() {
-    uselocale(locale_);
+  ~InterpreterScope() {
+    uselocale(previousLocale_);
     interpreter_.heap().restoreImage();
   }
-  Use(const Use&) = delete;
-  Use& operator=(const Use&) = delete;
+  InterpreterScope(const InterpreterScope&) = delete;
+  InterpreterScope& operator=(const InterpreterScope&) = delete;
 
  private:
   Interpreter& interpreter_;
-  locale_t locale_;
+  locale_t previousLocale_;
 };
 
 // The compiler walks a list of jumps for each jump that it adds to it.
@@ -71,12 +71,12 @@ struct SourceReader {
 
   static const char* read(lua_State* state, void* reader, std::size_t* size) {
     SourceReader& self = *static_cast<SourceReader*>(reader);
-    // Lua takes a chunk for bytecode by its first byte.
+    // Lua recognizes bytecode by its first byte, so a leading space rules that out.
     const std::string_view piece = self.pieces > 0 ? self.rest.substr(0, 64) : " ";
     if (self.pieces > 0) self.rest.remove_prefix(piece.size());
-    // A name is searched in each unfinished function, and each has two slots of the stack.
+    // The compiler looks up a name in each enclosing function, and each has two slots on the stack.
     charge(state, piece.size() * static_cast<std::uint64_t>(1 + lua_gettop(state) - self.top));
-    // One of them is the table of its constants, in which each is searched.
+    // One of those slots is the function's table of constants, in which keys may collide.
     if (++self.pieces % 64 == 0) {
       for (int i = self.top + 1; i <= lua_gettop(state); ++i) {
         if (lua_istable(state, i)) Meter::of(state).chargeCollisions(checkTable(state, i));
@@ -99,18 +99,18 @@ int compile(lua_State* state) {
   return 0;
 }
 
-void setWords(lua_State* state, const char* name, Args words) {
+void setGlobalArray(lua_State* state, const char* name, Args words) {
   lua_createtable(state, static_cast<int>(words.size()), 0);
   int index = 0;
   for (const std::string_view word : words) {
-    pushText(state, word);
+    pushString(state, word);
     lua_rawseti(state, -2, ++index);
   }
   lua_setglobal(state, name);
 }
 
-// Lua calls it where an error is raised that no pcall awaits.
-int noteErrorLine(lua_State* state) {
+// The message handler of the script: it records the line of an uncaught error.
+int recordErrorLine(lua_State* state) {
   lua_Debug frame = {};
   for (int level = 1; level <= 4 && lua_getstack(state, level, &frame) != 0; ++level) {
     lua_getinfo(state, "l", &frame);
@@ -126,11 +126,11 @@ void writeError(lua_State* state, Reply& reply) {
   const Sandbox& sandbox = Sandbox::of(state);
   const bool isReply = lua_istable(state, -1);
   if (!isReply) {
-    pushDescription(state, -1);
+    pushAsString(state, -1);
   } else if (pushField(state, -1, "err") != LUA_TSTRING) {
     lua_pushstring(state, "ERR unknown error");
   }
-  const std::string_view text = textAt(state, -1);
+  const std::string_view text = stringAt(state, -1);
   charge(state, price::scan(2 * text.size()));
   std::string error = (isReply ? "" : "ERR ") + std::string(text);
   if (sandbox.errorLine > 0) {
@@ -143,30 +143,31 @@ void writeError(lua_State* state, Reply& reply) {
 // Leaves the reply in Sandbox::text.
 int compileAndRun(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
-  sandbox.random = {.seed = sandbox.call.run.random.next()};
-  lua_pushcfunction(state, noteErrorLine);
+  sandbox.random = {.seed = sandbox.call.request.random.next()};
+  lua_pushcfunction(state, recordErrorLine);
   compile(state);
-  setWords(state, "KEYS", sandbox.script.keys);
-  setWords(state, "ARGV", sandbox.script.arguments);
+  setGlobalArray(state, "KEYS", sandbox.script.keys);
+  setGlobalArray(state, "ARGV", sandbox.script.arguments);
   const bool hasFailed = lua_pcall(state, 0, 1, -2) != 0;
   sandbox.charge(1);
   sandbox.text.clear();
-  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.run.limits.replyBytes);
+  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.request.limits.replyBytes);
   hasFailed ? writeError(state, reply) : popAsReply(state, reply);
-  if (reply.isCut())
+  if (reply.isTruncated()) {
     sandbox.text = "-ERR the script's reply is larger than --max-reply: return less\r\n";
+  }
   return 0;
 }
 
-std::string limitError(Limit passed, const Run& run) {
-  const Limits& limits = run.limits;
+std::string limitError(Limit exceeded, const RequestState& request) {
+  const Limits& limits = request.limits;
   std::string error = "ERR the script ";
-  if (passed == Limit::Memory) {
-    error += "allocates more than " +
-             std::to_string(std::min(limits.scriptBytes, Heap::mostBytes)) +
+  if (exceeded == Limit::Memory) {
+    error += "allocates more than " + std::to_string(std::min(limits.scriptBytes, maxHeapBytes)) +
              " bytes: make it smaller, or raise --script-memory.";
   } else {
-    error += run.scriptInstructions > 0 ? "and those before it in the transaction take" : "takes";
+    error +=
+        request.scriptInstructions > 0 ? "and those before it in the transaction take" : "takes";
     error += " more than " + std::to_string(limits.scriptInstructions) +
              " instructions: make it shorter, or raise --script-instructions.";
   }
@@ -179,35 +180,35 @@ struct Outcome {
   std::string reply = {};
 };
 
-Outcome inNewState(lua_CFunction job, const Script& script, const Call& call) {
-  const std::uint64_t limit = call.run.limits.scriptInstructions;
-  const std::uint64_t before = call.run.scriptInstructions;
-  if (before >= limit) return {.error = limitError(Limit::Instructions, call.run)};
-  // It holds nothing between scripts, so the stores of a thread can share it.
+Outcome runInFreshState(lua_CFunction function, const Script& script, const WriteCall& call) {
+  const std::uint64_t limit = call.request.limits.scriptInstructions;
+  const std::uint64_t before = call.request.scriptInstructions;
+  if (before >= limit) return {.error = limitError(Limit::Instructions, call.request)};
+  // The interpreter keeps no state between scripts, so all stores of a thread can share it.
   thread_local Interpreter interpreter;
-  const Use use(interpreter);
+  const InterpreterScope scope(interpreter);
   Sandbox sandbox(interpreter.state(), interpreter.heap(), limit - before, script, call);
-  const int status = sandbox.protect(job, nullptr);
+  const int status = sandbox.protect(function, nullptr);
   Outcome outcome = {.hasCompiled = sandbox.hasCompiled, .reply = std::move(sandbox.text)};
-  if (sandbox.passed() != Limit::None) {
-    outcome.error = limitError(sandbox.passed(), call.run);
+  if (sandbox.exceededLimit() != Limit::None) {
+    outcome.error = limitError(sandbox.exceededLimit(), call.request);
     if (sandbox.hasCompiled) outcome.error->append(" Its writes so far remain.");
   } else if (status != 0) {
     outcome.error = "ERR Error compiling script (new function): ";
-    outcome.error->append(textAt(interpreter.state(), -1).substr(0, 1024));
+    outcome.error->append(stringAt(interpreter.state(), -1).substr(0, maxCompileErrorBytes));
   }
-  call.run.scriptInstructions += sandbox.spent();
+  call.request.scriptInstructions += sandbox.spent();
   return outcome;
 }
 
 }  // namespace
 
-std::optional<std::string> check(std::string_view source, const Call& call) {
-  return inNewState(compile, {.source = source}, call).error;
+std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call) {
+  return runInFreshState(compile, {.source = source}, call).error;
 }
 
-bool run(const Script& script, const Call& call) {
-  const Outcome outcome = inNewState(compileAndRun, script, call);
+bool run(const Script& script, const WriteCall& call) {
+  const Outcome outcome = runInFreshState(compileAndRun, script, call);
   outcome.error ? call.reply.error(*outcome.error) : call.reply.raw(outcome.reply);
   return outcome.hasCompiled;
 }

@@ -1,4 +1,4 @@
-// Runs Lua. What a script does follows from its text and its Call alone (docs/server.md).
+// Runs Lua deterministically: a script's effect depends only on its Script and its WriteCall.
 #pragma once
 #include <cstddef>
 #include <optional>
@@ -15,15 +15,15 @@ struct Script {
   Args keys = {};
   Args arguments = {};
   bool isReadOnly = false;
-  bool mayGrow = false;  // as for execute()
+  bool mayOverdraw = false;  // as for execute()
 };
 
-// Both count their work in Run::scriptInstructions.
+// Both functions add their work to RequestState::scriptInstructions.
 
-// The error reply if the source does not compile within the limits.
-std::optional<std::string> check(std::string_view source, const Call& call);
+// Returns the error reply if the source does not compile within the limits.
+std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call);
 
 // Writes one reply. Returns whether the source has compiled.
-bool run(const Script& script, const Call& call);
+bool run(const Script& script, const WriteCall& call);
 
 }  // namespace raft::redis::lua

@@ -4,13 +4,13 @@
 
 #include <lua.hpp>
 
-#include "redis/commands/scripts_test_support.h"
+#include "redis/lua/eval_test_support.h"
 
 namespace raft::redis::lua_test {
 namespace {
 
-using Lua = scripts_support::ScriptTest;
-using scripts_support::Words;
+using Lua = eval_support::ScriptTest;
+using eval_support::Words;
 
 constexpr std::string_view tooMuchWork = "raise --script-instructions";
 constexpr std::string_view tooMuchMemory = "raise --script-memory";

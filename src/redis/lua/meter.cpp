@@ -10,11 +10,11 @@ namespace raft::redis::lua {
 namespace {
 
 using layout::Instruction;
-using layout::Operation;
+using layout::OpCode;
 using layout::Value;
 
-// Where the chain for the key begins among so many nodes.
-std::uint64_t chainOf(Value key, std::uint64_t nodes) {
+// The node at which the key's collision chain begins, in a hash part of so many nodes.
+std::uint64_t mainPosition(Value key, std::uint64_t nodes) {
   if (key.type == LUA_TSTRING) return key.string().hash & (nodes - 1);
   if (key.type == LUA_TBOOLEAN) return key.lowBits() & (nodes - 1);
   std::uint32_t hash = key.lowBits();
@@ -25,13 +25,13 @@ std::uint64_t chainOf(Value key, std::uint64_t nodes) {
   return hash % static_cast<std::uint32_t>((nodes - 1) | 1);
 }
 
-// How many keys Lua passes in all while it moves those of the table to so many nodes.
-std::uint64_t collisionsAmong(const layout::Table& table, std::uint64_t nodes) {
+// The number of collisions when Lua rehashes the table into so many nodes.
+std::uint64_t rehashCollisions(const layout::Table& table, std::uint64_t nodes) {
   if (nodes <= 16) return 0;
   std::vector<std::uint32_t> lengths(nodes);
   std::uint64_t collisions = 0;
   for (const layout::Node& node : std::span(table.nodes, table.nodeCount())) {
-    if (node.value.type != LUA_TNIL) collisions += lengths[chainOf(node.key(), nodes)]++;
+    if (node.value.type != LUA_TNIL) collisions += lengths[mainPosition(node.key(), nodes)]++;
   }
   return collisions;
 }
@@ -42,11 +42,11 @@ bool isSameKey(Value a, Value b) {
   return a.type == LUA_TBOOLEAN ? a.lowBits() == b.lowBits() : a.bits == b.bits;
 }
 
-// `place` is one that chargeLookup() has returned.
-bool holdsValueAt(const layout::Table& table, std::uint64_t place) {
+// `slot` is one that chargeLookup() has returned.
+bool holdsValueAt(const layout::Table& table, std::uint64_t slot) {
   const auto arraySize = static_cast<std::uint64_t>(table.arraySize);
-  if (place < arraySize) return table.array[place].type != LUA_TNIL;
-  return place < table.slots() && table.nodes[place - arraySize].value.type != LUA_TNIL;
+  if (slot < arraySize) return table.array[slot].type != LUA_TNIL;
+  return slot < table.slots() && table.nodes[slot - arraySize].value.type != LUA_TNIL;
 }
 
 // A string in arithmetic is parsed first.
@@ -54,10 +54,10 @@ std::uint64_t priceAsNumber(Value value) {
   return value.type == LUA_TSTRING ? 12 + price::scan(2 * value.string().size) : 0;
 }
 
-std::uint64_t priceOfJoining(std::span<const Value> values) {
+std::uint64_t priceOfConcat(std::span<const Value> values) {
   std::uint64_t sum = 0;
   for (const Value value : values) {
-    sum += value.type == LUA_TNUMBER ? price::numberAsText : 2 + price::copy(value.stringSize());
+    sum += value.type == LUA_TNUMBER ? price::formatNumber : 2 + price::copy(value.stringSize());
   }
   return sum;
 }
@@ -65,9 +65,8 @@ std::uint64_t priceOfJoining(std::span<const Value> values) {
 // An instruction follows for each upvalue, which is searched among those of the registers.
 std::uint64_t priceOfClosure(const layout::Thread& thread) {
   std::uint64_t upvalues = 0;
-  while (upvalues < LUAI_MAXUPVALUES &&
-         (thread.next[upvalues].operation() == Operation::Move ||
-          thread.next[upvalues].operation() == Operation::GetUpvalue)) {
+  while (upvalues < LUAI_MAXUPVALUES && (thread.next[upvalues].opcode() == OpCode::Move ||
+                                         thread.next[upvalues].opcode() == OpCode::GetUpvalue)) {
     ++upvalues;
   }
   return upvalues * (1 + static_cast<std::uint64_t>(thread.top - thread.registers) / 16);
@@ -81,32 +80,30 @@ std::uint64_t extraPrice(const layout::Thread& thread, Instruction instruction) 
   const auto slots = [](std::int64_t count) {
     return price::slots(static_cast<std::uint64_t>(count));
   };
-  switch (instruction.operation()) {
-    case Operation::Power:
+  switch (instruction.opcode()) {
+    case OpCode::Power:
       return 3 + priceAsNumber(thread.operand(b)) + priceAsNumber(thread.operand(c));
-    case Operation::Add:
-    case Operation::Subtract:
-    case Operation::Multiply:
-    case Operation::Divide:
-    case Operation::Modulo:
-      return priceAsNumber(thread.operand(b)) + priceAsNumber(thread.operand(c));
-    case Operation::Negate: return priceAsNumber(thread.registers[b]);
-    case Operation::BeginFor:
-      return priceAsNumber(a[0]) + priceAsNumber(a[1]) + priceAsNumber(a[2]);
-    case Operation::Concatenate: return priceOfJoining({&thread.registers[b], c - b + 1});
-    case Operation::Less:
-    case Operation::LessOrEqual:
+    case OpCode::Add:
+    case OpCode::Subtract:
+    case OpCode::Multiply:
+    case OpCode::Divide:
+    case OpCode::Modulo: return priceAsNumber(thread.operand(b)) + priceAsNumber(thread.operand(c));
+    case OpCode::Negate: return priceAsNumber(thread.registers[b]);
+    case OpCode::BeginFor: return priceAsNumber(a[0]) + priceAsNumber(a[1]) + priceAsNumber(a[2]);
+    case OpCode::Concatenate: return priceOfConcat({&thread.registers[b], c - b + 1});
+    case OpCode::Less:
+    case OpCode::LessOrEqual:
       return price::compare(
           std::min(thread.operand(b).stringSize(), thread.operand(c).stringSize()));
-    case Operation::LoadNil: return slots(b - instruction.a());
-    case Operation::Call:
-    case Operation::TailCall:
-    case Operation::SetList: return 1 + slots(b == 0 ? thread.top - a : b + c);
-    case Operation::Return:  // the call has cleared all registers
+    case OpCode::LoadNil: return slots(b - instruction.a());
+    case OpCode::Call:
+    case OpCode::TailCall:
+    case OpCode::SetList: return 1 + slots(b == 0 ? thread.top - a : b + c);
+    case OpCode::Return:  // the call has cleared all registers
       return slots(thread.top - thread.registers);
-    case Operation::Varargs:
+    case OpCode::Varargs:
       return slots(b == 0 ? thread.frame->registers - thread.frame->function : b);
-    case Operation::Closure: return priceOfClosure(thread);
+    case OpCode::Closure: return priceOfClosure(thread);
     default: return 0;
   }
 }
@@ -114,10 +111,10 @@ std::uint64_t extraPrice(const layout::Thread& thread, Instruction instruction) 
 // The field __index or __newindex of a metatable.
 Value metafieldOf(lua_State* state, Meter& meter, const layout::Table& metatable, bool isWrite) {
   lua_pushstring(state, isWrite ? "__newindex" : "__index");
-  const std::uint64_t place = meter.chargeLookup(metatable, layout::valueAt(state, -1));
+  const std::uint64_t slot = meter.chargeLookup(metatable, layout::valueAt(state, -1));
   lua_pop(state, 1);
-  if (place == metatable.slots()) return {nullptr, LUA_TNIL};
-  return metatable.nodes[place - static_cast<std::uint64_t>(metatable.arraySize)].value;
+  if (slot == metatable.slots()) return {nullptr, LUA_TNIL};
+  return metatable.nodes[slot - static_cast<std::uint64_t>(metatable.arraySize)].value;
 }
 
 }  // namespace
@@ -125,9 +122,9 @@ Value metafieldOf(lua_State* state, Meter& meter, const layout::Table& metatable
 Meter::Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes)
     : state_(state),
       heap_(heap),
-      instructions_(std::min(instructions, mostInstructions - 1)),
-      left_(instructions_),
-      bytes_(std::min(bytes, Heap::mostBytes)) {
+      instructionLimit_(std::min(instructions, maxInstructions - 1)),
+      remaining_(instructionLimit_),
+      memoryLimit_(std::min(bytes, maxHeapBytes)) {
   lua_setallocf(state, allocate, this);
   lua_sethook(state, beforeInstruction, LUA_MASKCOUNT, 1);
 }
@@ -138,52 +135,53 @@ int Meter::protect(lua_CFunction function, void* argument) {
 }
 
 void Meter::stop(Limit limit) {
-  if (passed_ == Limit::None) {
-    passed_ = limit;
+  if (exceeded_ == Limit::None) {
+    exceeded_ = limit;
     if (!mayJump_) std::ranges::fill(input_, '\0');
   }
-  left_ = 0;  // so the next charge jumps, if this one may not
+  remaining_ = 0;  // so the next charge jumps, if this one may not
   if (mayJump_) std::longjmp(exit_, 1);
 }
 
 void* Meter::allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize) {
   if (newSize <= oldSize) return newSize == 0 ? nullptr : block;
   Meter& self = *static_cast<Meter*>(meter);
-  self.noteNewString();
-  self.needRoom(newSize);
+  self.chargeNewString();
+  self.requireMemory(newSize);
   // Memory that is touched for the first time is slow.
   self.spend(1 + 2 * price::copy(newSize));
-  if (block == nullptr && self.growingCount_ > 0) self.chargeGrowth(newSize);
+  if (block == nullptr && self.growingCount_ > 0) self.chargeRehash(newSize);
   void* resized = self.heap_.resize(block, oldSize, newSize);
-  self.newest_ = newSize > sizeof(layout::String) ? resized : nullptr;
+  self.lastBlock_ = newSize > sizeof(layout::String) ? resized : nullptr;
   return resized;
 }
 
-// If the new block holds nodes, Lua has counted all slots of a table, and now moves each key.
-void Meter::chargeGrowth(std::uint64_t bytes) {
+// If the new block has the size of a hash part, Lua is rehashing: it counts all slots of a table,
+// and moves each key.
+void Meter::chargeRehash(std::uint64_t bytes) {
   const std::uint64_t nodes = bytes / sizeof(layout::Node);
   if (bytes % sizeof(layout::Node) != 0 || !std::has_single_bit(nodes)) return;
   for (const layout::Table* table : std::span(growing_).first(growingCount_)) {
     spend(price::slots(table->slots() + nodes) + table->nodeCount());
-    spend(collisionsAmong(*table, nodes));
+    spend(rehashCollisions(*table, nodes));
   }
 }
 
 void Meter::chargeCollisions(const layout::Table& table) {
   const std::uint64_t nodes = table.nodeCount();
-  charge(nodes / 2 + collisionsAmong(table, nodes) + collisionsAmong(table, 2 * nodes));
+  charge(nodes / 2 + rehashCollisions(table, nodes) + rehashCollisions(table, 2 * nodes));
 }
 
 // Lua hashes at most 32 bytes of a string, so similar ones can fill one bucket. The last block is a
-// string exactly if it is the first of the bucket that it names.
-void Meter::noteNewString() {
-  if (newest_ == nullptr) return;
-  const auto* string = static_cast<const layout::String*>(newest_);
-  const layout::Strings& strings = *layout::threadOf(state_).strings;
+// new string exactly if it heads the bucket that its hash field selects.
+void Meter::chargeNewString() {
+  if (lastBlock_ == nullptr) return;
+  const auto* string = static_cast<const layout::String*>(lastBlock_);
+  const layout::StringTable& strings = *layout::threadOf(state_).strings;
   if (strings.buckets[string->hash & (strings.size - 1)] != string) return;
   std::uint64_t length = 0;
   for (; string != nullptr; string = string->next) ++length;
-  noteChain(length);
+  recordChainLength(length);
   spend(length);
 }
 
@@ -194,16 +192,16 @@ std::uint64_t Meter::chargeLookup(const layout::Table& table, Value key) {
     if (static_cast<double>(index) == key.number()) return index - 1;
   }
   std::uint64_t length = 0;
-  const layout::Node* node = &table.nodes[chainOf(key, table.nodeCount())];
+  const layout::Node* node = &table.nodes[mainPosition(key, table.nodeCount())];
   for (; node != nullptr && !isSameKey(node->key(), key); node = node->next) ++length;
-  noteChain(length);
+  recordChainLength(length);
   charge((table.logOfNodes < 14 ? 1 : 4) * (1 + length));  // large tables miss the caches
   if (node == nullptr) return table.slots();
   return static_cast<std::uint64_t>(table.arraySize + (node - table.nodes));
 }
 
-// Lua searches by halves. Beyond a full array it first doubles an index until that has no value;
-// and if the index overflows, it counts from 1.
+// Lua uses a binary search. Beyond a full array part it first doubles an index until that has no
+// value. If the index overflows, it falls back to a linear search.
 void Meter::chargeLength(const layout::Table& table) {
   charge(1);
   if (table.arraySize > 0 && table.array[table.arraySize - 1].type == LUA_TNIL) return;
@@ -216,15 +214,15 @@ void Meter::chargeLength(const layout::Table& table) {
 
 // Follows __index or __newindex from table to table, as Lua is about to.
 void Meter::chargeIndexing(lua_State* state, Value object, Value key, bool isWrite) {
-  for (std::uint64_t i = 0; i < mostMetatables && object.type == LUA_TTABLE; ++i) {
+  for (std::uint64_t i = 0; i < maxMetatableChain && object.type == LUA_TTABLE; ++i) {
     const layout::Table& table = object.table();
-    const std::uint64_t place = chargeLookup(table, key);
+    const std::uint64_t slot = chargeLookup(table, key);
     if (isWrite) {
-      refuseIfReadOnly(state, &table, 0);
+      raiseIfReadOnly(state, &table, 0);
       growing_[i] = &table;
       growingCount_ = i + 1;
     }
-    if (table.metatable == nullptr || holdsValueAt(table, place)) return;
+    if (table.metatable == nullptr || holdsValueAt(table, slot)) return;
     charge(2);
     object = metafieldOf(state, *this, *table.metatable, isWrite);
   }
@@ -236,17 +234,17 @@ void Meter::beforeInstruction(lua_State* state, lua_Debug*) {
   const Instruction instruction = thread.next[-1];
   meter.growingCount_ = 0;
   meter.charge(1 + extraPrice(thread, instruction));
-  switch (instruction.operation()) {
-    case Operation::GetTable:
-    case Operation::Self:
+  switch (instruction.opcode()) {
+    case OpCode::GetTable:
+    case OpCode::Self:
       return meter.chargeIndexing(state, thread.registers[instruction.b()],
                                   thread.operand(instruction.c()), false);
-    case Operation::SetTable:
+    case OpCode::SetTable:
       return meter.chargeIndexing(state, thread.registers[instruction.a()],
                                   thread.operand(instruction.b()), true);
-    case Operation::SetGlobal:
-      return refuseIfReadOnly(state, lua_topointer(state, LUA_GLOBALSINDEX), 0);
-    case Operation::Length:
+    case OpCode::SetGlobal:
+      return raiseIfReadOnly(state, lua_topointer(state, LUA_GLOBALSINDEX), 0);
+    case OpCode::Length:
       if (const Value value = thread.registers[instruction.b()]; value.type == LUA_TTABLE) {
         meter.chargeLength(value.table());
       }
@@ -255,7 +253,7 @@ void Meter::beforeInstruction(lua_State* state, lua_Debug*) {
   }
 }
 
-void refuseIfReadOnly(lua_State* state, const void* table, int level) {
+void raiseIfReadOnly(lua_State* state, const void* table, int level) {
   if (!Meter::of(state).heap().isInImage(table)) return;
   luaL_where(state, level);
   lua_pushstring(state, "Attempt to modify a readonly table");
@@ -271,15 +269,15 @@ void checkLayout(lua_State* state) {
   lua_pushnumber(state, 7);
   lua_setfield(state, -2, "five!");
   const layout::Thread& thread = layout::threadOf(state);
-  static constexpr const char* promise = "the Lua library is a plain Lua 5.1";
-  RAFT_ASSERT(thread.top - thread.registers == top + 2, promise);
-  RAFT_ASSERT(thread.frame->registers == thread.registers, promise);
-  RAFT_ASSERT(std::has_single_bit(thread.strings->size), promise);
+  static constexpr const char* expectation = "the Lua library is a plain Lua 5.1";
+  RAFT_ASSERT(thread.top - thread.registers == top + 2, expectation);
+  RAFT_ASSERT(thread.frame->registers == thread.registers, expectation);
+  RAFT_ASSERT(std::has_single_bit(thread.strings->size), expectation);
   const auto* function = static_cast<const layout::Function*>(lua_topointer(state, -2));
   const Value key = function->prototype->constants[0];
   const layout::Table& table = layout::valueAt(state, -1).table();
-  RAFT_ASSERT(key.stringSize() == 5 && table.slots() == 7, promise);
-  RAFT_ASSERT(table.nodes[chainOf(key, 4)].value.number() == 7, promise);
+  RAFT_ASSERT(key.stringSize() == 5 && table.slots() == 7, expectation);
+  RAFT_ASSERT(table.nodes[mainPosition(key, 4)].value.number() == 7, expectation);
   lua_settop(state, top);
 }
 

@@ -11,6 +11,7 @@
 
 #include <lua.hpp>
 
+#include "redis/limits.h"
 #include "redis/lua/heap.h"
 #include "redis/lua/layout.h"
 
@@ -18,13 +19,13 @@ namespace raft::redis::lua {
 
 namespace price {
 constexpr std::uint64_t copy(std::uint64_t bytes) { return bytes / 64; }
-// To look at each byte.
+// Reading each byte.
 constexpr std::uint64_t scan(std::uint64_t bytes) { return bytes / 8; }
-// To move or pass values on the stack or in a table.
+// Moving or skipping values on the stack or in a table.
 constexpr std::uint64_t slots(std::uint64_t count) { return count / 4; }
 // Lua compares the parts between zero bytes one by one.
 constexpr std::uint64_t compare(std::uint64_t bytes) { return bytes / 2; }
-constexpr std::uint64_t numberAsText = 32;
+constexpr std::uint64_t formatNumber = 32;
 constexpr std::uint64_t libraryCall = 3;
 }  // namespace price
 
@@ -32,7 +33,7 @@ enum class Limit : std::uint8_t { None, Instructions, Memory };
 
 class Meter {
  public:
-  // It becomes the allocator of `state`, which lies in `heap`, and watches its instructions.
+  // Installs itself as the allocator and the instruction hook of `state`, which lives in `heap`.
   Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes);
   Meter(const Meter&) = delete;
   Meter& operator=(const Meter&) = delete;
@@ -53,66 +54,68 @@ class Meter {
     mayJump_ = true;
     spend(instructions);
   }
-  // Stops unless so many more bytes would fit.
-  void needRoom(std::uint64_t bytes) {
-    if (bytes > room()) stop(Limit::Memory);
+  // Stops the script unless so many more bytes fit into its memory limit.
+  void requireMemory(std::uint64_t bytes) {
+    if (bytes > memoryLeft()) stop(Limit::Memory);
   }
-  // For a function that holds memory of its own: until the next charge(), a limit does not jump.
-  // It fills `input` with zeros, which ends a parser.
-  void holdJumps(std::span<char> input) {
+  // For a C function that allocates outside the heap, and would leak on a jump. Until the next
+  // charge(), an exceeded limit does not jump. It zeroes `input` instead, which makes a parser
+  // stop.
+  void deferStop(std::span<char> input) {
     mayJump_ = false;
     input_ = input;
   }
 
   // Charges for `#table`.
   void chargeLength(const layout::Table& table);
-  // Charges for finding the key. Returns its place in the order of next(), or table.slots().
+  // Charges for finding the key. Returns its slot in the order of next(), or table.slots() if it is
+  // missing.
   std::uint64_t chargeLookup(const layout::Table& table, layout::Value key);
   // Charges for object[key], with its metatables. A write to a read-only table is an error.
   void chargeIndexing(lua_State* state, layout::Value object, layout::Value key, bool isWrite);
   // Charges for the collisions among the table's keys, now and when it has grown.
   void chargeCollisions(const layout::Table& table);
-  // The table may get a key before the next instruction. If it then grows, that is charged.
+  // Announces that the table may get a key before the next instruction, so that a rehash is
+  // charged.
   void expectGrowth(const layout::Table& table) {
     growing_[0] = &table;
     growingCount_ = 1;
   }
 
-  Limit passed() const { return passed_; }
-  std::uint64_t spent() const { return instructions_ - left_; }
-  std::uint64_t room() const { return bytes_ - std::min(bytes_, heap_.used()); }
+  Limit exceededLimit() const { return exceeded_; }
+  std::uint64_t spent() const { return instructionLimit_ - remaining_; }
+  std::uint64_t memoryLeft() const { return memoryLimit_ - std::min(memoryLimit_, heap_.used()); }
   const Heap& heap() const { return heap_; }
 
  private:
-  static constexpr std::uint64_t mostInstructions = std::uint64_t{1} << 40;
-  static constexpr std::uint64_t mostMetatables = 100;  // that Lua follows for one key
-
   static void* allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize);
   static void beforeInstruction(lua_State* state, lua_Debug*);
 
   void spend(std::uint64_t instructions) {
-    const std::uint64_t cost = std::min(instructions, mostInstructions) * factor_;
-    if (cost > left_) return stop(Limit::Instructions);
-    left_ -= cost;
+    const std::uint64_t cost = std::min(instructions, maxInstructions) * priceMultiplier_;
+    if (cost > remaining_) return stop(Limit::Instructions);
+    remaining_ -= cost;
   }
   void stop(Limit limit);
-  void noteChain(std::uint64_t length) { factor_ = std::max(factor_, 1 + length / 16); }
-  void noteNewString();
-  void chargeGrowth(std::uint64_t bytes);
+  void recordChainLength(std::uint64_t length) {
+    priceMultiplier_ = std::max(priceMultiplier_, 1 + length / 16);
+  }
+  void chargeNewString();
+  void chargeRehash(std::uint64_t bytes);
 
   lua_State* state_;
   Heap& heap_;
-  std::uint64_t instructions_;
-  std::uint64_t left_;
-  std::uint64_t bytes_;
+  std::uint64_t instructionLimit_;
+  std::uint64_t remaining_;
+  std::uint64_t memoryLimit_;
   // Keys with equal hashes slow down every search. The longest chain so far raises all prices.
-  std::uint64_t factor_ = 1;
-  std::array<const layout::Table*, mostMetatables> growing_ = {};
+  std::uint64_t priceMultiplier_ = 1;
+  std::array<const layout::Table*, maxMetatableChain> growing_ = {};
   std::uint64_t growingCount_ = 0;
-  const void* newest_ = nullptr;  // the last block, if it can be a string
+  const void* lastBlock_ = nullptr;  // the last allocated block, if it can be a string
   bool mayJump_ = true;
   std::span<char> input_ = {};
-  Limit passed_ = Limit::None;
+  Limit exceeded_ = Limit::None;
   std::jmp_buf exit_ = {};
 };
 
@@ -121,9 +124,9 @@ inline void charge(lua_State* state, std::uint64_t instructions) {
 }
 
 // The libraries and the globals are read-only. `level` is that of luaL_where().
-void refuseIfReadOnly(lua_State* state, const void* table, int level);
+void raiseIfReadOnly(lua_State* state, const void* table, int level);
 
-// Ends the process if the library does not fit lua_layout.h.
+// Ends the process if the library does not match layout.h.
 void checkLayout(lua_State* state);
 
 }  // namespace raft::redis::lua

@@ -11,7 +11,7 @@ extern "C" {
 namespace raft::redis::lua {
 namespace {
 
-int drawRandom(lua_State* state) {
+int randomNumber(lua_State* state) {
   Random& random = Sandbox::of(state).random;
   const int count = lua_gettop(state);
   if (count > 2) return luaL_error(state, "wrong number of arguments");
@@ -19,11 +19,11 @@ int drawRandom(lua_State* state) {
     lua_pushnumber(state, std::ldexp(static_cast<double>(random.next() >> 11), -53));
     return 1;
   }
-  const std::int64_t least = count == 2 ? luaL_checkint(state, 1) : 1;
-  const std::int64_t most = luaL_checkint(state, count);
-  luaL_argcheck(state, least <= most, count, "interval is empty");
-  const auto drawn = static_cast<std::int64_t>(random.below(atLeastZero(most - least) + 1));
-  lua_pushinteger(state, least + drawn);
+  const std::int64_t low = count == 2 ? luaL_checkint(state, 1) : 1;
+  const std::int64_t high = luaL_checkint(state, count);
+  luaL_argcheck(state, low <= high, count, "interval is empty");
+  const auto drawn = static_cast<std::int64_t>(random.below(atLeastZero(high - low) + 1));
+  lua_pushinteger(state, low + drawn);
   return 1;
 }
 
@@ -33,16 +33,16 @@ int seedRandom(lua_State* state) {
 }
 
 // fmod() takes a step for each bit of the quotient.
-int takeRemainder(lua_State* state) {
+int floatRemainder(lua_State* state) {
   int dividend = 0;
   int divisor = 0;
   std::frexp(luaL_checknumber(state, 1), &dividend);
   std::frexp(luaL_checknumber(state, 2), &divisor);
   charge(state, atLeastZero(dividend - divisor) / 2);
-  return original(state);
+  return callOriginal(state);
 }
 
-constexpr auto mathEntries = std::to_array<Entry>({
+constexpr auto mathFunctions = std::to_array<LibraryFunction>({
     {"abs"},
     {"acos"},
     {"asin"},
@@ -54,18 +54,18 @@ constexpr auto mathEntries = std::to_array<Entry>({
     {"deg"},
     {"exp"},
     {"floor"},
-    {"fmod", takeRemainder},
+    {"fmod", floatRemainder},
     {"frexp"},
     {"ldexp"},
     {"log"},
     {"log10"},
     {"max"},
     {"min"},
-    {"mod", takeRemainder},
+    {"mod", floatRemainder},
     {"modf"},
     {"pow"},
     {"rad"},
-    {"random", drawRandom},
+    {"random", randomNumber},
     {"randomseed", seedRandom},
     {"sin"},
     {"sinh"},
@@ -74,7 +74,7 @@ constexpr auto mathEntries = std::to_array<Entry>({
     {"tanh"},
 });
 
-// The library's own writes outside its buffer if the number of digits is -2^31.
+// The original function writes outside its buffer if the number of digits is -2^31.
 int toHex(lua_State* state) {
   if (lua_gettop(state) >= 2) {
     lua_getglobal(state, "bit");
@@ -84,10 +84,10 @@ int toHex(lua_State* state) {
     lua_pushnumber(state, std::max<double>(lua_tonumber(state, -1), -8));
     lua_replace(state, 2);
   }
-  return original(state);
+  return callOriginal(state);
 }
 
-constexpr auto bitEntries = std::to_array<Entry>({
+constexpr auto bitFunctions = std::to_array<LibraryFunction>({
     {"arshift"},
     {"band"},
     {"bnot"},
@@ -105,13 +105,13 @@ constexpr auto bitEntries = std::to_array<Entry>({
 }  // namespace
 
 void pushMathLibrary(lua_State* state) {
-  pushLibrary(state, luaopen_math, mathEntries);
+  pushLibrary(state, luaopen_math, mathFunctions);
   lua_pushnumber(state, std::numbers::pi);
   lua_setfield(state, -2, "pi");
   lua_pushnumber(state, HUGE_VAL);
   lua_setfield(state, -2, "huge");
 }
 
-void pushBitLibrary(lua_State* state) { pushLibrary(state, luaopen_bit, bitEntries); }
+void pushBitLibrary(lua_State* state) { pushLibrary(state, luaopen_bit, bitFunctions); }
 
 }  // namespace raft::redis::lua

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "redis/lua/library.h"
-#include "redis/session.h"
+#include "redis/protocol/version.h"
 
 namespace raft::redis::lua {
 namespace {
@@ -12,8 +12,8 @@ int raiseReply(lua_State* state, std::string_view error) {
   return lua_error(state);
 }
 
-// Fills Sandbox::words with the arguments. Returns an error, or nothing.
-std::string_view readWords(lua_State* state) {
+// Fills Sandbox::words with the arguments. Returns the error reply, or an empty string.
+std::string_view collectArguments(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
   sandbox.words.clear();
   const int count = lua_gettop(state);
@@ -23,61 +23,66 @@ std::string_view readWords(lua_State* state) {
     if (lua_type(state, i) == LUA_TNUMBER) {
       std::array<char, 40> buffer = {};
       sandbox.charge(4);
-      pushText(state, numberText(lua_tonumber(state, i), buffer));
+      pushString(state, formatNumber(lua_tonumber(state, i), buffer));
       lua_replace(state, i);
     } else if (lua_type(state, i) != LUA_TSTRING) {
       return "ERR Lua redis lib command arguments must be strings or integers";
     }
-    bytes += sandbox.words.emplace_back(textAt(state, i)).size();
+    bytes += sandbox.words.emplace_back(stringAt(state, i)).size();
   }
   sandbox.charge(8 + 8 * sandbox.words.size() + 4 * price::copy(bytes));
-  if (bytes <= sandbox.call.run.limits.requestBytes) return {};
+  if (bytes <= sandbox.call.request.limits.requestBytes) return {};
   return "ERR the script's command is larger than --max-request: use smaller values";
 }
 
-// The row for Sandbox::words, or why the script may not call it.
-std::expected<const Command*, std::string_view> allowedCommand(const Sandbox& sandbox) {
+// Returns the command that Sandbox::words names, or the error reply if a script may not call it.
+std::expected<const CommandSpec*, std::string_view> allowedCommand(const Sandbox& sandbox) {
   const auto command = resolve(sandbox.words);
   if (!command) {
-    return std::unexpected(command.error().starts_with("ERR unknown")
+    const RejectionCode code = command.error().code;
+    const bool isUnknown =
+        code == RejectionCode::UnknownCommand || code == RejectionCode::UnknownSubcommand;
+    return std::unexpected(isUnknown
                                ? "ERR Unknown Redis command called from script"
                                : "ERR Wrong number of args calling Redis command from script");
   }
-  const Command& row = **command;
-  if (row.has(Command::NoScript) || std::holds_alternative<Command::Serve>(row.handler)) {
+  const CommandSpec& spec = **command;
+  if (spec.has(CommandSpec::NoScript) ||
+      std::holds_alternative<CommandSpec::SessionHandler>(spec.handler)) {
     return std::unexpected("ERR This Redis command is not allowed from script");
   }
-  if (row.has(Command::Writes) && sandbox.script.isReadOnly) {
+  if (spec.has(CommandSpec::Write) && sandbox.script.isReadOnly) {
     return std::unexpected("ERR Write commands are not allowed from read-only scripts.");
   }
-  return &row;
+  return &spec;
 }
 
-// Leaves its reply in Sandbox::text.
-void runCommand(Sandbox& sandbox, const Command& command) {
-  const Call& call = sandbox.call;
+// Runs the command, and leaves its reply in Sandbox::text.
+void runCommand(Sandbox& sandbox, const CommandSpec& command) {
+  const WriteCall& call = sandbox.call;
   sandbox.text.clear();
-  Reply reply(sandbox.text, sandbox.protocol, sandbox.room());
-  const std::uint64_t workBefore = call.run.work;
-  execute(command, {sandbox.words, reply, call.data, call.run}, sandbox.script.mayGrow);
-  if (reply.isCut()) sandbox.needRoom(sandbox.room() + 1);
-  sandbox.charge(1 + price::copy(call.run.work - workBefore + 2 * sandbox.text.size()));
+  Reply reply(sandbox.text, sandbox.protocol, sandbox.memoryLeft());
+  const std::uint64_t workBefore = call.request.work;
+  call.request.wasOutOfMemory = false;
+  execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
+  if (reply.isTruncated()) sandbox.requireMemory(sandbox.memoryLeft() + 1);
+  sandbox.charge(1 + price::copy(call.request.work - workBefore + 2 * sandbox.text.size()));
   // A script that has begun to write must not fail halfway for the memory limit.
-  if (command.has(Command::Writes) && !sandbox.text.starts_with("-OOM")) {
-    sandbox.script.mayGrow = true;
+  if (command.has(CommandSpec::Write) && !call.request.wasOutOfMemory) {
+    sandbox.script.mayOverdraw = true;
   }
 }
 
 template <bool raises>
 int callCommand(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
-  const std::string_view error = readWords(state);
+  const std::string_view error = collectArguments(state);
   const auto command = error.empty() ? allowedCommand(sandbox) : std::unexpected(error);
   bool hasFailed = true;
   if (command) {
     runCommand(sandbox, **command);
     std::string_view reply = sandbox.text;
-    hasFailed = reply.starts_with('-');
+    hasFailed = isErrorReply(reply);
     lua_settop(state, 0);
     pushReply(state, reply);
   } else {
@@ -87,13 +92,13 @@ int callCommand(lua_State* state) {
   return raises && hasFailed ? lua_error(state) : 1;
 }
 
-int hashText(lua_State* state) {
+int sha1HexFunction(lua_State* state) {
   if (lua_gettop(state) != 1) return raiseReply(state, "ERR wrong number of arguments");
   charge(state, 64);
-  const std::string_view text = textAt(state, 1);
+  const std::string_view text = stringAt(state, 1);
   std::string& hash = Sandbox::of(state).text;
   hash = sha1Hex(text);
-  pushText(state, hash);
+  pushString(state, hash);
   return 1;
 }
 
@@ -104,11 +109,11 @@ bool pushErrorUnlessOneString(lua_State* state) {
 }
 
 int makeStatusReply(lua_State* state) {
-  if (!pushErrorUnlessOneString(state)) pushTagged(state, "ok", textAt(state, 1));
+  if (!pushErrorUnlessOneString(state)) pushTagged(state, "ok", stringAt(state, 1));
   return 1;
 }
 
-// The first of several words is the error's code. A single word gets the code ERR.
+// redis.error_reply(). As in Redis, a text of a single word gets the prefix ERR.
 int makeErrorReply(lua_State* state) {
   if (pushErrorUnlessOneString(state)) return 1;
   std::string_view text = lua_tostring(state, 1);
@@ -121,16 +126,17 @@ int makeErrorReply(lua_State* state) {
 }
 
 int setProtocol(lua_State* state) {
-  if (lua_gettop(state) != 1)
+  if (lua_gettop(state) != 1) {
     return raiseReply(state, "ERR redis.setresp() requires one argument.");
+  }
   const lua_Integer version = lua_tointeger(state, 1);
   if (version != 2 && version != 3) return raiseReply(state, "ERR RESP version must be 2 or 3.");
   Sandbox::of(state).protocol = version == 2 ? Protocol::Resp2 : Protocol::Resp3;
   return 0;
 }
 
-// The text is dropped: each member would log it, and again at each restart.
-int checkLog(lua_State* state) {
+// redis.log() only checks its arguments. Every member would log the text, and again on each replay.
+int logFunction(lua_State* state) {
   if (lua_gettop(state) < 2) {
     return raiseReply(state, "ERR redis.log() requires two arguments or more.");
   }
@@ -141,13 +147,14 @@ int checkLog(lua_State* state) {
   return level < 0 || level > 3 ? raiseReply(state, "ERR Invalid debug level.") : 0;
 }
 
-// Every member runs the script, so each write is replicated, whatever these two are told.
+// redis.replicate_commands() and redis.set_repl() have no effect, since every member runs the
+// script.
 int replicateCommands(lua_State* state) {
   lua_pushboolean(state, 1);
   return 1;
 }
 
-int checkReplication(lua_State* state) {
+int setReplication(lua_State* state) {
   if (lua_gettop(state) != 1) {
     return raiseReply(state, "ERR redis.set_repl() requires one argument.");
   }
@@ -157,15 +164,15 @@ int checkReplication(lua_State* state) {
       state, "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
 }
 
-constexpr auto redisEntries = std::to_array<Entry>({
+constexpr auto redisFunctions = std::to_array<LibraryFunction>({
     {"call", callCommand<true>, 1, 0},
     {"error_reply", makeErrorReply},
-    {"log", checkLog, 1, 1},
+    {"log", logFunction, 1, 1},
     {"pcall", callCommand<false>, 1, 0},
     {"replicate_commands", replicateCommands},
-    {"set_repl", checkReplication},
+    {"set_repl", setReplication},
     {"setresp", setProtocol},
-    {"sha1hex", hashText},
+    {"sha1hex", sha1HexFunction},
     {"status_reply", makeStatusReply},
 });
 
@@ -186,7 +193,7 @@ constexpr auto redisConstants = std::to_array<std::pair<const char*, int>>({
 
 void pushRedisLibrary(lua_State* state) {
   lua_newtable(state);
-  keepOnly(state, redisEntries);
+  keepMeteredFunctions(state, redisFunctions);
   for (const auto& [name, value] : redisConstants) {
     lua_pushinteger(state, value);
     lua_setfield(state, -2, name);

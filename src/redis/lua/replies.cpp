@@ -27,7 +27,7 @@ void pushAggregate(lua_State* state, char type, std::int64_t size, std::string_v
   if (type != '*') tagTop(state, type == '%' ? "map" : "set");
 }
 
-// The fraction is dropped. What is out of range becomes the lowest integer, as in Redis on x86.
+// Drops the fraction. A number out of range becomes the lowest integer, as in Redis on x86.
 std::int64_t truncated(double number) {
   return std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number)
                                    : std::numeric_limits<std::int64_t>::min();
@@ -43,10 +43,10 @@ class ReplyWriter {
     const int below = lua_gettop(state_) - 1;
     const layout::Value value = layout::valueAt(state_, -1);
     sandbox_.charge(3 + 4 * price::copy(value.stringSize()));
-    if (depth > mostDepth || lua_checkstack(state_, 8) == 0) {
+    if (depth > maxReplyDepth || lua_checkstack(state_, 8) == 0) {
       reply_.error("ERR reached lua stack limit");
     } else if (value.type == LUA_TSTRING) {
-      reply_.bulk(textAt(state_, -1));
+      reply_.bulk(stringAt(state_, -1));
     } else if (value.type == LUA_TNUMBER) {
       reply_.integer(truncated(value.number()));
     } else if (value.type == LUA_TBOOLEAN && sandbox_.protocol == Protocol::Resp3) {
@@ -62,30 +62,28 @@ class ReplyWriter {
   }
 
  private:
-  static constexpr int mostDepth = 500;
-
   // Pushes the field of the table on top, if it has this type.
-  bool has(const char* name, int type) {
+  bool pushFieldOfType(const char* name, int type) {
     if (pushField(state_, -1, name) == type) return true;
     lua_pop(state_, 1);
     return false;
   }
 
   std::string_view line() {
-    sandbox_.charge(price::scan(2 * textAt(state_, -1).size()));
-    return textAt(state_, -1);
+    sandbox_.charge(price::scan(2 * stringAt(state_, -1).size()));
+    return stringAt(state_, -1);
   }
 
   bool writeTagged() {
-    if (has("err", LUA_TSTRING)) {
+    if (pushFieldOfType("err", LUA_TSTRING)) {
       reply_.error(line());
-    } else if (has("ok", LUA_TSTRING)) {
+    } else if (pushFieldOfType("ok", LUA_TSTRING)) {
       reply_.status(line());
-    } else if (has("double", LUA_TNUMBER)) {
+    } else if (pushFieldOfType("double", LUA_TNUMBER)) {
       std::array<char, 40> buffer = {};
       const double number = lua_tonumber(state_, -1);
-      reply_.real(number == 0 && std::signbit(number) ? "-0" : numberText(number, buffer));
-    } else if (has("big_number", LUA_TSTRING)) {
+      reply_.doubleValue(number == 0 && std::signbit(number) ? "-0" : formatNumber(number, buffer));
+    } else if (pushFieldOfType("big_number", LUA_TSTRING)) {
       const std::string_view text = line();
       std::string digits(text);
       std::ranges::replace(digits, '\r', ' ');
@@ -99,10 +97,11 @@ class ReplyWriter {
 
   bool writeVerbatim() {
     const int table = lua_gettop(state_);
-    if (has("verbatim_string", LUA_TTABLE) && pushField(state_, -1, "format") == LUA_TSTRING &&
+    if (pushFieldOfType("verbatim_string", LUA_TTABLE) &&
+        pushField(state_, -1, "format") == LUA_TSTRING &&
         pushField(state_, -2, "string") == LUA_TSTRING) {
       std::array<char, 3> format = {' ', ' ', ' '};
-      textAt(state_, -2).copy(format.data(), format.size());
+      stringAt(state_, -2).copy(format.data(), format.size());
       reply_.verbatim({format.data(), format.size()}, line());
       return true;
     }
@@ -111,8 +110,8 @@ class ReplyWriter {
   }
 
   bool writeCollection(int depth) {
-    const bool isMap = has("map", LUA_TTABLE);
-    if (!isMap && !has("set", LUA_TTABLE)) return false;
+    const bool isMap = pushFieldOfType("map", LUA_TTABLE);
+    if (!isMap && !pushFieldOfType("set", LUA_TTABLE)) return false;
     sandbox_.charge(2 * layout::valueAt(state_, -1).table().slots());
     std::uint64_t size = 0;
     for (lua_pushnil(state_); lua_next(state_, -2) != 0; lua_pop(state_, 1)) ++size;
@@ -125,7 +124,7 @@ class ReplyWriter {
     return true;
   }
 
-  // It ends before the first nil.
+  // The array ends before the first nil.
   void writeArray(int depth) {
     int size = 0;
     for (lua_rawgeti(state_, -1, 1); !lua_isnil(state_, -1); lua_rawgeti(state_, -1, ++size + 1)) {
@@ -148,7 +147,7 @@ class ReplyWriter {
 }  // namespace
 
 void pushTagged(lua_State* state, const char* name, std::string_view text) {
-  pushText(state, text);
+  pushString(state, text);
   tagTop(state, name);
 }
 
@@ -181,9 +180,9 @@ void pushReply(lua_State* state, std::string_view& bytes) {
   } else if (type == '$' || type == '=') {
     const std::string_view text = bytes.substr(0, static_cast<std::size_t>(number));
     bytes.remove_prefix(text.size() + 2);
-    if (type == '$') return pushText(state, text);
+    if (type == '$') return pushString(state, text);
     pushTagged(state, "string", text.substr(4));
-    pushText(state, text.substr(0, 3));
+    pushString(state, text.substr(0, 3));
     lua_setfield(state, -2, "format");
     tagTop(state, "verbatim_string");
   } else {
@@ -193,7 +192,7 @@ void pushReply(lua_State* state, std::string_view& bytes) {
 
 void popAsReply(lua_State* state, Reply& reply) { ReplyWriter(state, reply).pop(0); }
 
-std::string_view numberText(double number, std::array<char, 40>& buffer) {
+std::string_view formatNumber(double number, std::array<char, 40>& buffer) {
   char* const begin = buffer.data();
   const auto write = [&](auto... what) {
     return std::string_view(begin, std::to_chars(begin, &buffer.back(), what...).ptr);

@@ -11,58 +11,58 @@ extern "C" {
 namespace raft::redis::lua {
 namespace {
 
-// The first argument may be a number.
-int useText(lua_State* state) {
-  checkText(state, 1);
-  return original(state);
+// Charges for converting the first argument, which may be a number.
+int checkStringAndCall(lua_State* state) {
+  checkString(state, 1);
+  return callOriginal(state);
 }
 
-int takeSubstring(lua_State* state) {
-  useText(state);
-  charge(state, price::copy(textAt(state, -1).size()));
+int substring(lua_State* state) {
+  checkStringAndCall(state);
+  charge(state, price::copy(stringAt(state, -1).size()));
   return 1;
 }
 
 // A number such as 1e308 takes microseconds with %f.
-int formatText(lua_State* state) {
-  charge(state, price::numberAsText * static_cast<std::uint64_t>(lua_gettop(state) + 1));
+int formatString(lua_State* state) {
+  charge(state, price::formatNumber * static_cast<std::uint64_t>(lua_gettop(state) + 1));
   for (int i = 2; i <= lua_gettop(state); ++i) {
-    if (!(std::abs(lua_tonumber(state, i)) < 0x1p64)) charge(state, 16 * price::numberAsText);
+    if (!(std::abs(lua_tonumber(state, i)) < 0x1p64)) charge(state, 16 * price::formatNumber);
   }
-  original(state);
-  charge(state, price::compare(textAt(state, -1).size()));
+  callOriginal(state);
+  charge(state, price::compare(stringAt(state, -1).size()));
   return 1;
 }
 
-// Lua's own loops even for an empty string, and leaves many times its result as garbage.
-int repeatText(lua_State* state) {
-  const std::string_view text = checkText(state, 1);
-  const auto times = std::clamp<lua_Integer>(luaL_checkinteger(state, 2), 0, Heap::mostBytes + 1);
+// Lua's string.rep() loops even for an empty string, and leaves many times its result as garbage.
+int repeatString(lua_State* state) {
+  const std::string_view text = checkString(state, 1);
+  const auto times = std::clamp<lua_Integer>(luaL_checkinteger(state, 2), 0, maxHeapBytes + 1);
   const std::uint64_t size = text.size() * static_cast<std::uint64_t>(times);
-  Meter::of(state).needRoom(size);
+  Meter::of(state).requireMemory(size);
   char* bytes = static_cast<char*>(lua_newuserdata(state, size));
   for (std::uint64_t done = text.copy(bytes, size); done < size; done *= 2) {
     std::memcpy(bytes + done, bytes, std::min(done, size - done));
   }
-  pushText(state, {bytes, size});
+  pushString(state, {bytes, size});
   return 1;
 }
 
-constexpr auto stringEntries = std::to_array<Entry>({
-    {"byte", useText, 2},
+constexpr auto stringFunctions = std::to_array<LibraryFunction>({
+    {"byte", checkStringAndCall, 2},
     {"char"},
     {"find", findPattern, 2},
-    {"format", formatText},
+    {"format", formatString},
     {"gfind", matchPatternRepeatedly, 2},
     {"gmatch", matchPatternRepeatedly, 2},
     {"gsub", replacePattern, 2},
-    {"len", useText, 2},
-    {"lower", useText},
+    {"len", checkStringAndCall, 2},
+    {"lower", checkStringAndCall},
     {"match", matchPattern, 2},
-    {"rep", repeatText},
-    {"reverse", useText},
-    {"sub", takeSubstring, 2},
-    {"upper", useText},
+    {"rep", repeatString},
+    {"reverse", checkStringAndCall},
+    {"sub", substring, 2},
+    {"upper", checkStringAndCall},
 });
 
 // CJSON writes into memory of its own, and ends the process if that runs out. Tables that share
@@ -78,15 +78,14 @@ class JsonSize {
     lua_pop(state, 4);
   }
 
-  // Of the value at this negative index.
+  // Adds the size of the value at this negative index.
   void add(int index, int depth) {
     const layout::Value value = layout::valueAt(state_, index);
-    meter_.charge(value.type == LUA_TNUMBER ? price::numberAsText
+    meter_.charge(value.type == LUA_TNUMBER ? price::formatNumber
                                             : 3 + price::compare(value.stringSize()));
     addBytes(value.stringSize() + (value.type == LUA_TNUMBER ? 24 : 6));
     if (value.type != LUA_TTABLE) return;
-    constexpr int mostDepth = 1000;
-    if (depth > mostDepth) luaL_error(state_, "Cannot serialise, excessive nesting (%d)", depth);
+    if (depth > maxJsonDepth) luaL_error(state_, "Cannot serialise, excessive nesting (%d)", depth);
     luaL_checkstack(state_, 4, "JSON");
     meter_.charge(3 * price::slots(value.table().slots()));
     double count = 0;
@@ -105,10 +104,10 @@ class JsonSize {
   }
 
  private:
-  // A byte may take six, and CJSON counts them in an int.
+  // An escaped byte takes up to six, and CJSON keeps the total in an int.
   void addBytes(std::uint64_t bytes) {
     bytes_ += bytes;
-    meter_.needRoom(bytes_ > Heap::mostBytes / 8 ? Heap::mostBytes + 1 : bytes_);
+    meter_.requireMemory(bytes_ > maxHeapBytes / 8 ? maxHeapBytes + 1 : bytes_);
   }
 
   lua_State* state_;
@@ -120,31 +119,31 @@ class JsonSize {
 
 int encodeJson(lua_State* state) {
   if (lua_gettop(state) == 1) JsonSize(state).add(-1, 1);
-  Meter::of(state).holdJumps({});
-  return original(state);
+  Meter::of(state).deferStop({});
+  return callOriginal(state);
 }
 
 int decodeJson(lua_State* state) {
-  const std::string_view text = textAt(state, 1);
+  const std::string_view text = stringAt(state, 1);
   Meter& meter = Meter::of(state);
   meter.charge(8 + text.size());
-  meter.holdJumps({const_cast<char*>(text.data()), text.size()});
-  return original(state);
+  meter.deferStop({const_cast<char*>(text.data()), text.size()});
+  return callOriginal(state);
 }
 
 // A buffer that CJSON kept would lie outside the heap, and outlive the script.
 int keepNoJsonBuffer(lua_State* state) {
   lua_settop(state, 0);
-  return original(state);
+  return callOriginal(state);
 }
 
 // CJSON prepares a message for each number that is set.
 int setJsonOption(lua_State* state) {
-  charge(state, price::numberAsText * static_cast<std::uint64_t>(lua_gettop(state)));
-  return original(state);
+  charge(state, price::formatNumber * static_cast<std::uint64_t>(lua_gettop(state)));
+  return callOriginal(state);
 }
 
-constexpr auto jsonEntries = std::to_array<Entry>({
+constexpr auto jsonFunctions = std::to_array<LibraryFunction>({
     {"decode", decodeJson, 1, 0},
     {"decode_invalid_numbers"},
     {"decode_max_depth", setJsonOption},
@@ -159,7 +158,7 @@ constexpr auto jsonEntries = std::to_array<Entry>({
 }  // namespace
 
 void pushStringLibrary(lua_State* state) {
-  pushLibrary(state, luaopen_string, stringEntries);
+  pushLibrary(state, luaopen_string, stringFunctions);
   lua_pushstring(state, "");
   lua_getmetatable(state, -1);
   lua_pushvalue(state, -3);
@@ -173,7 +172,7 @@ void pushJsonLibrary(lua_State* state) {
   lua_getfield(state, -1, "encode_keep_buffer");
   lua_pushboolean(state, 0);
   lua_call(state, 1, 0);
-  keepOnly(state, jsonEntries);
+  keepMeteredFunctions(state, jsonFunctions);
   lua_pushlightuserdata(state, nullptr);
   lua_setfield(state, -2, "null");
 }

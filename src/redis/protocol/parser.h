@@ -1,4 +1,4 @@
-// Reads a client's commands: arrays of bulk strings, or inline commands as a person types them.
+// Parses a client's commands in RESP: arrays of bulk strings, or inline commands.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -10,7 +10,8 @@
 
 namespace raft::redis {
 
-// Reads one command at a time. It looks at each byte once, however the bytes are split.
+// An incremental parser for one command at a time. It scans each byte once, however the input is
+// split.
 class Parser {
  public:
   enum class Outcome : std::uint8_t { Incomplete, Complete, Failed };
@@ -20,36 +21,36 @@ class Parser {
   // bytes, and far fewer before its client is authenticated.
   Outcome parse(std::string_view input, std::uint64_t limit, bool isAuthenticated);
 
-  // After Complete. The words refer to the input or the parser. An empty command has none.
+  // Valid after Complete. The words point into the input or the parser. An empty command has none.
   Args words() const { return words_; }
-  std::size_t length() const { return at_; }
-  // After Failed: the error for the client. No later byte has a meaning.
+  std::size_t length() const { return offset_; }
+  // Valid after Failed: the error for the client. The rest of the input cannot be parsed.
   const std::string& error() const { return error_; }
 
  private:
-  struct Place {
+  struct Slice {
     std::uint64_t begin;
     std::uint64_t size;
   };
 
-  void begin();
+  void reset();
   Outcome parseInline(std::string_view input);
   Outcome parseCount(std::string_view input);
   Outcome parseWord(std::string_view input);
   std::optional<std::string_view> takeLine(std::string_view input);
   Outcome awaitLine(std::string_view input, std::string_view tooLong);
   Outcome complete(std::string_view bytes);
-  Outcome fail(std::string_view why);
-  std::string limitInWords() const;
+  Outcome fail(std::string_view reason);
+  std::string limitHint() const;
 
   std::uint64_t limit_ = 0;
   bool isAuthenticated_ = false;
-  bool hasEnded_ = true;
-  std::uint64_t at_ = 0;        // what is read
-  std::uint64_t searched_ = 0;  // for the end of a line
-  std::optional<std::uint64_t> count_ = {};
+  bool needsReset_ = true;
+  std::uint64_t offset_ = 0;    // the bytes of this command that are consumed
+  std::uint64_t searched_ = 0;  // where the search for a line's end resumes
+  std::optional<std::uint64_t> wordCount_ = {};
   std::optional<std::uint64_t> wordSize_ = {};
-  std::vector<Place> places_ = {};
+  std::vector<Slice> slices_ = {};
   std::vector<std::string_view> words_ = {};
   std::string unquoted_ = {};  // the words of an inline command
   std::string error_ = {};

@@ -13,7 +13,7 @@ struct Outcome {
 };
 
 Outcome play(std::string_view bytes, std::size_t piece, bool hasPassword) {
-  raft::redis::DirectMember member;
+  raft::redis::InProcessServer member;
   member.service.limits = {.requestBytes = 2048, .scriptInstructions = 20'000};
   if (hasPassword) member.service.password = "p";
   raft::redis::RespSession session(member.service, 1, "127.0.0.1:1");

@@ -1,4 +1,4 @@
-// The words of a command, read as Redis reads them.
+// The words of a command, and helpers that parse them as Redis does.
 #pragma once
 #include <algorithm>
 #include <charconv>
@@ -29,14 +29,14 @@ inline std::string upperCase(std::string_view text) {
   return upper;
 }
 
-// Whether `word` is `lower` in any case.
+// Requires that `lower` is in lower case.
 inline bool equalsIgnoreCase(std::string_view word, std::string_view lower) {
   return std::ranges::equal(word, lower, [](char a, char b) { return lowerCase(a) == b; });
 }
 
-// Takes only the shortest way to write a number: no plus, no space, no leading zero.
+// Accepts only the canonical form of a number: no plus, no space, no leading zero.
 inline std::optional<std::int64_t> parseInteger(std::string_view text) {
-  if (text.size() > 20) return std::nullopt;  // without reading a long value
+  if (text.size() > 20) return std::nullopt;  // too long for 64 bits
   if (text.starts_with("-0") || (text.starts_with('0') && text.size() > 1)) return std::nullopt;
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.begin(), text.end(), value);

@@ -1,11 +1,11 @@
 // EVAL and SCRIPT as clients see them.
-#include "redis/commands/scripts_test_support.h"
 #include "redis/keyspace/keyspace_test_support.h"
+#include "redis/lua/eval_test_support.h"
 
-namespace raft::redis::scripts_test {
+namespace raft::redis::eval_test {
 namespace {
 
-using Scripts = scripts_support::ScriptTest;
+using Scripts = eval_support::ScriptTest;
 
 constexpr std::string_view shaOfReturnOne = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 
@@ -218,4 +218,4 @@ TEST_F(Scripts, TheLockOfRedlock) {
 }
 
 }  // namespace
-}  // namespace raft::redis::scripts_test
+}  // namespace raft::redis::eval_test

@@ -9,10 +9,10 @@
 
 namespace raft::redis {
 
-// Forty hexadecimal digits in lower case.
+// Returns forty hexadecimal digits in lower case.
 std::string sha1Hex(std::string_view bytes);
 
-// A copy is quick, and another thread may save and destroy it.
+// A copy is cheap, and another thread may save and destroy it.
 class ScriptCache {
  public:
   // The text of the script with this sha1Hex(), or null. Valid until the cache is replaced.
@@ -21,14 +21,14 @@ class ScriptCache {
   void add(std::string_view text);
 
   std::uint64_t size() const { return size_; }
-  // The memory that it needs, by a formula of its contents.
+  // The memory usage, by a formula that is the same on all members.
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t digest() const { return digest_; }
 
   // A stored format: the number of scripts, then the length and the text of each, in the order of
-  // their SHA-1. A number has eight bytes, the lowest first.
+  // their SHA-1. Numbers have eight bytes, and are little-endian.
   void save(SnapshotSink& sink) const;
-  // Reads exactly what save() wrote, into a new object. Returns false for other bytes.
+  // Reads what save() wrote. Requires an empty cache. Returns false if the bytes are invalid.
   bool load(SnapshotSource& source);
 
  private:

@@ -1,4 +1,4 @@
-#include "redis/lua/script_cache.h"
+#include "redis/keyspace/script_cache.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,9 @@
 
 #include <openssl/sha.h>
 
+#include "raft/little_endian.h"
 #include "raft/random.h"
+#include "redis/limits.h"
 
 namespace raft::redis {
 
@@ -30,22 +32,16 @@ struct ScriptCache::Node {
 
 namespace {
 
-constexpr std::uint64_t bytesBesideAScript = 256;
-
 void saveScriptNumber(SnapshotSink& sink, std::uint64_t number) {
   std::array<char, 8> bytes = {};
-  for (std::size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<char>(number >> (8 * i));
+  storeLittleEndian(bytes.data(), number);
   sink.write({bytes.data(), bytes.size()});
 }
 
 std::optional<std::uint64_t> loadScriptNumber(SnapshotSource& source) {
   const std::string_view bytes = source.read(8);
   if (bytes.size() != 8) return std::nullopt;
-  std::uint64_t number = 0;
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    number |= std::uint64_t{static_cast<unsigned char>(bytes[i])} << (8 * i);
-  }
-  return number;
+  return loadLittleEndian(bytes);
 }
 
 }  // namespace
@@ -76,15 +72,15 @@ const std::string* ScriptCache::find(std::string_view sha) const {
 void ScriptCache::add(std::string_view text) {
   const std::string sha = sha1Hex(text);
   if (find(sha) != nullptr) return;
-  std::shared_ptr<const Node>* place = &root_;
-  for (std::size_t depth = 0; *place != nullptr; ++depth) {
-    const auto copy = std::make_shared<Node>(**place);
-    *place = copy;
-    place = &copy->children[Node::branch(sha, depth)];
+  std::shared_ptr<const Node>* sortKey = &root_;
+  for (std::size_t depth = 0; *sortKey != nullptr; ++depth) {
+    const auto copy = std::make_shared<Node>(**sortKey);
+    *sortKey = copy;
+    sortKey = &copy->children[Node::branch(sha, depth)];
   }
-  *place = std::make_shared<Node>(Node{std::make_shared<Script>(Script{sha, std::string(text)})});
+  *sortKey = std::make_shared<Node>(Node{std::make_shared<Script>(Script{sha, std::string(text)})});
   ++size_;
-  bytes_ += text.size() + bytesBesideAScript;
+  bytes_ += text.size() + scriptOverheadBytes;
   digest_ += hashOf(sha);
 }
 

@@ -9,7 +9,7 @@
 #include "redis/request.h"
 #include "redis/store.h"
 
-namespace raft::redis::scripts_support {
+namespace raft::redis::eval_support {
 
 using Words = std::vector<std::string_view>;
 
@@ -45,4 +45,4 @@ class ScriptTest : public testing::Test {
   Context context = {.time = std::chrono::seconds(1000), .seed = 7};
 };
 
-}  // namespace raft::redis::scripts_support
+}  // namespace raft::redis::eval_support

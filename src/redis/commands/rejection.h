@@ -1,0 +1,34 @@
+// Why a command may not run. Code decides by the RejectionCode, and makes the text last.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "redis/protocol/words.h"
+
+namespace raft::redis {
+
+enum class RejectionCode : std::uint8_t {
+  UnknownCommand,
+  UnknownSubcommand,
+  WrongArity,
+  WrongHelpArity,  // a HELP subcommand has arguments
+  NotAuthenticated,
+  NotAllowedInTransaction,
+  ScriptsDisabled,
+  OutOfMemory,
+};
+
+struct Rejection {
+  RejectionCode code;
+  std::string_view command = {};  // for the two codes about arity: the name in the command table
+};
+
+// Returns the error reply. The two Unknown codes require the command's `args`, which they quote.
+std::string errorText(const Rejection& rejection, Args args = {});
+// Returns the error reply of an EXEC that is rejected for this reason.
+std::string execAbortText(const Rejection& rejection, Args args = {});
+// Returns the error reply for WrongArity.
+std::string wrongArityText(std::string_view command);
+
+}  // namespace raft::redis

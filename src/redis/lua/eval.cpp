@@ -1,0 +1,189 @@
+// EVAL and SCRIPT.
+#include <algorithm>
+#include <array>
+#include <expected>
+
+#include "redis/commands/command.h"
+#include "redis/lua/lua.h"
+
+namespace raft::redis {
+namespace {
+
+// A script's source and the flags of its shebang, such as `#!lua flags=no-writes,allow-oom`.
+struct ParsedScript {
+  std::string_view source = {};  // it keeps the shebang's line break, so lines keep their numbers
+  bool hasShebang = false;
+  bool noWrites = false;
+  bool allowsOom = false;
+};
+
+// Consumes and returns the text before the first separator. It consumes the separator too.
+std::string_view takeUntil(std::string_view& rest, std::string_view separators) {
+  const std::string_view part = rest.substr(0, rest.find_first_of(separators));
+  rest.remove_prefix(std::min(rest.size(), part.size() + 1));
+  return part;
+}
+
+std::expected<ParsedScript, std::string> parseShebang(std::string_view text) {
+  if (!text.starts_with("#!")) return ParsedScript{.source = text};
+  const auto refuse = [](const char* message, std::string_view word) {
+    return std::unexpected(message + std::string(word.substr(0, maxQuotedBytes)));
+  };
+  const std::size_t end = text.find('\n');
+  if (end == std::string_view::npos) return refuse("ERR Invalid script shebang", "");
+  ParsedScript script = {.source = text.substr(end), .hasShebang = true};
+  constexpr std::string_view spaces = " \t\r";
+  std::string_view line = text.substr(0, end);
+  if (line.size() > lua::maxShebangBytes) return refuse("ERR Invalid script shebang", "");
+  const std::string_view engine = takeUntil(line, spaces);
+  if (engine != "#!lua") return refuse("ERR Unexpected engine in script shebang: ", engine);
+  while (!line.empty()) {
+    std::string_view option = takeUntil(line, spaces);
+    if (option.empty()) continue;
+    if (!option.starts_with("flags=")) return refuse("ERR Unknown lua shebang option: ", option);
+    for (takeUntil(option, "="); !option.empty();) {
+      const std::string_view flag = takeUntil(option, ",");
+      if (flag == "no-writes") {
+        script.noWrites = true;
+      } else if (flag == "allow-oom") {
+        script.allowsOom = true;
+      } else if (flag != "allow-stale" && flag != "no-cluster" && flag != "allow-cross-slot-keys") {
+        return refuse("ERR Unexpected flag in script shebang: ", flag);
+      }
+    }
+  }
+  return script;
+}
+
+// Returns whether the script has compiled.
+bool runScript(const WriteCall& call, std::string_view text, lua::Script script) {
+  const auto refuse = [&](std::string_view error) {
+    call.reply.error(error);
+    return false;
+  };
+  const auto parsed = parseShebang(text);
+  if (!parsed) return refuse(parsed.error());
+  if (parsed->hasShebang && !parsed->noWrites) {
+    if (script.isReadOnly) {
+      return refuse("ERR Can not execute a script with write flag using *_ro command.");
+    }
+    if (!parsed->allowsOom && isOverMemoryLimit(call.data, call.request.limits)) {
+      replyOutOfMemory(call);
+      return false;
+    }
+  }
+  script.source = parsed->source;
+  script.isReadOnly = script.isReadOnly || parsed->noWrites;
+  script.mayOverdraw = parsed->allowsOom;
+  return lua::run(script, call);
+}
+
+enum class ScriptBy : std::uint8_t { Text, Sha };
+
+template <ScriptBy by, bool isReadOnly>
+void evalScript(const WriteCall& call) {
+  constexpr std::string_view noScript = "NOSCRIPT No matching script. Please use EVAL.";
+  if (by == ScriptBy::Sha && call.args[1].size() != 40) return call.reply.error(noScript);
+  const std::optional<std::int64_t> count = parseInteger(call.args[2]);
+  const Args words = call.args.subspan(3);
+  if (!count) return call.reply.error(notAnInteger);
+  if (*count < 0) return call.reply.error("ERR Number of keys can't be negative");
+  if (*count > std::ssize(words)) {
+    return call.reply.error("ERR Number of keys can't be greater than number of args");
+  }
+  const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
+  const std::string* cached = call.data.scripts.find(sha);
+  if (by == ScriptBy::Sha && cached == nullptr) return call.reply.error(noScript);
+  // Over the memory limit a script still runs, since it may delete keys. But it is not cached.
+  const bool shouldCache = cached == nullptr && !isOverMemoryLimit(call.data, call.request.limits);
+  const auto keys = static_cast<std::size_t>(*count);
+  const lua::Script script = {.sha = sha,
+                              .keys = words.first(keys),
+                              .arguments = words.subspan(keys),
+                              .isReadOnly = isReadOnly};
+  const std::string_view text = cached != nullptr ? *cached : call.args[1];
+  if (runScript(call, text, script) && shouldCache) call.data.scripts.add(text);
+}
+
+void scriptLoad(const WriteCall& call) {
+  const std::string_view text = call.args[2];
+  const std::string sha = sha1Hex(text);
+  if (call.data.scripts.find(sha) == nullptr) {
+    if (isOverMemoryLimit(call.data, call.request.limits)) return replyOutOfMemory(call);
+    const auto parsed = parseShebang(text);
+    if (!parsed) return call.reply.error(parsed.error());
+    if (const auto error = lua::checkSyntax(parsed->source, call)) return call.reply.error(*error);
+    call.data.scripts.add(text);
+  }
+  call.reply.bulk(sha);
+}
+
+void scriptExists(const ReadCall& call) {
+  call.reply.array(call.args.size() - 2);
+  for (const std::string_view sha : call.args.subspan(2)) {
+    call.reply.integer(call.data.scripts.find(lowerCase(sha)) != nullptr ? 1 : 0);
+  }
+}
+
+void scriptFlush(const WriteCall& call) {
+  const Args mode = call.args.subspan(2);
+  if (mode.size() > 1 || (mode.size() == 1 && !equalsIgnoreCase(mode[0], "sync") &&
+                          !equalsIgnoreCase(mode[0], "async"))) {
+    return call.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+  }
+  call.data.scripts = {};
+  call.reply.ok();
+}
+
+// A member handles commands only between scripts, so there is never one to kill.
+void scriptKill(Args, Reply& reply) { reply.error("NOTBUSY No scripts in execution right now."); }
+
+constexpr auto scriptRows = std::to_array<CommandSpec>({
+    {.name = "eval",
+     .arity = -3,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .handler = evalScript<ScriptBy::Text, false>,
+     .summary = "Runs a Lua script as one step."},
+    {.name = "evalsha",
+     .arity = -3,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .handler = evalScript<ScriptBy::Sha, false>,
+     .summary = "Runs the loaded script that has this SHA-1."},
+    {.name = "eval_ro",
+     .arity = -3,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .handler = evalScript<ScriptBy::Text, true>,
+     .summary = "Runs a Lua script, and refuses its writes."},
+    {.name = "evalsha_ro",
+     .arity = -3,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .handler = evalScript<ScriptBy::Sha, true>,
+     .summary = "Runs the loaded script that has this SHA-1, and refuses its writes."},
+    {.name = "script", .arity = -2, .summary = "Manages the loaded scripts."},
+    {.name = "script|load",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = scriptLoad,
+     .summary = "Keeps a script on all members, and returns its SHA-1."},
+    {.name = "script|exists",
+     .arity = -3,
+     .flags = CommandSpec::NoScript,
+     .handler = scriptExists,
+     .summary = "Tells for each SHA-1 whether its script is loaded."},
+    {.name = "script|flush",
+     .arity = -2,
+     .flags = CommandSpec::NoScript,
+     .handler = scriptFlush,
+     .summary = "Forgets all loaded scripts."},
+    {.name = "script|kill",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = scriptKill,
+     .summary = "Answers NOTBUSY, since a script ends at its limits by itself."},
+});
+
+}  // namespace
+
+std::span<const CommandSpec> scriptCommands() { return scriptRows; }
+
+}  // namespace raft::redis

@@ -1,0 +1,10 @@
+// The version of Redis whose protocol and commands the server follows.
+#pragma once
+#include <string_view>
+
+namespace raft::redis {
+
+// Scripts can read it, so it is stored data.
+constexpr std::string_view redisVersion = "7.2.6";
+
+}  // namespace raft::redis
