@@ -14,54 +14,55 @@ namespace raft::machine {
 
 using raft::operator==;  // structs are equal if all their fields are
 
-struct Member {
+struct MemberRecord {
   enum class State : std::uint8_t {
     Present,
     Leaving,  // the leader takes it out of the configuration
-    Removed,  // it is remembered, so that it can be told if it returns
+    Removed,  // kept in the table, so that it learns of its removal if it returns
   };
   ServerId id = 0;
-  std::uint64_t identity = 0;  // drawn for its data folder; 0: not known yet
+  std::uint64_t identity = 0;  // a random id of its data folder; 0: not known yet
   std::string address = {};
   State state = State::Present;
 };
 
-// Commands from one member. It repeats a batch until it sees it applied (thesis §6.3).
-struct Batch {
+// Commands from one member. The member resends a batch until it has applied it (thesis §6.3).
+struct CommandBatch {
   ServerId origin = 0;
-  std::uint64_t start = 0;     // how often that member has started: each start is a session
-  std::uint64_t sequence = 0;  // from 1 in each session
-  std::uint64_t after = 0;     // the batch that must be applied first; 0: none
+  std::uint64_t incarnation = 0;  // how often that member has started; each is a session
+  std::uint64_t sequence = 0;     // from 1 in each session
+  std::uint64_t after = 0;        // the batch that must be applied first; 0: none
   std::vector<std::string_view> commands = {};
 };
 
-// The next kinds may be repeated without harm.
+// The following payloads are idempotent.
 
-struct Found {  // counts only as the first entry about members
-  std::vector<Member> founders = {};
+struct Bootstrap {  // fills the member table, if that is empty
+  std::vector<MemberRecord> founders = {};
 };
-struct Register {  // a member names its identity, which never changes, and its address
-  Member member = {};
+struct UpdateMember {  // a member records its identity, which never changes, and its address
+  MemberRecord member = {};
 };
-struct Admit {  // a new member gets a number
+struct AddMember {  // gives a new member an id
   std::uint64_t identity = 0;
   std::string address = {};
 };
-struct Dismiss {  // a member is to leave
+struct BeginRemoval {  // marks a member as Leaving
   ServerId id = 0;
 };
-struct Forget {  // it has left the configuration
+struct FinishRemoval {  // marks it as Removed, once it has left the configuration
   ServerId id = 0;
 };
-struct Compare {};  // the members compare their digests
+struct CompareDigests {};  // the members compare their digests
 
-using Request = std::variant<Batch, Found, Register, Admit, Dismiss, Forget, Compare>;
+using Payload = std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval,
+                             FinishRemoval, CompareDigests>;
 
-// The command of an entry: a request, and what the leader adds to it.
-struct Stamped {
+// The command of a log entry: an encoded Payload, with the leader's time and random seed.
+struct StampedPayload {
   std::uint64_t time = 0;  // in microseconds since 1970
   std::uint64_t seed = 0;
-  std::string_view request = {};
+  std::string_view payload = {};
 };
 
 }  // namespace raft::machine

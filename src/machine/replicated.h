@@ -10,56 +10,56 @@
 
 namespace raft::machine {
 
-// The member with that number, or null.
-const Member* find(const std::vector<Member>& members, ServerId id);
-Member* find(std::vector<Member>& members, ServerId id);
+// Returns the member with that id, or null.
+const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id);
+MemberRecord* find(std::vector<MemberRecord>& members, ServerId id);
 
-// It follows from the entries alone, whatever their bytes.
-class Replicated {
+// The state depends on the entries alone, and any bytes are a safe entry.
+class ReplicatedState {
  public:
-  // The last batch of a member that was applied.
-  struct Session {
+  // Identifies a CommandBatch. A member's session is the id of its last applied batch.
+  struct BatchId {
     ServerId origin = 0;
-    std::uint64_t start = 0;
+    std::uint64_t incarnation = 0;
     std::uint64_t sequence = 0;
   };
   enum class Effect : std::uint8_t { None, Unreadable, Commands, Members, Compare };
   struct Applied {
     Effect effect = Effect::None;
-    Session batch = {};  // with Commands
+    BatchId batch = {};  // with Commands
   };
 
-  explicit Replicated(Machine& machine) : machine_(&machine) {}
+  explicit ReplicatedState(Machine& machine) : machine_(&machine) {}
 
   // Applies the command of an entry. With Effect::Commands, `replies` has one for each.
   Applied apply(Index index, std::string_view stamped, std::vector<std::string>& replies);
 
-  // Makes this the only member, for a new cluster. No entry does that: only a snapshot carries it.
-  void keepOnly(const Member& member);
+  // Makes this the only member, for a recovered cluster. Only a snapshot carries this change.
+  void keepOnly(const MemberRecord& member);
 
   void save(SnapshotSink& sink) const;
-  // As those of Machine.
+  // These have the contracts of Machine::freeze() and Machine::load().
   Machine::Frozen freeze();
   bool load(SnapshotSource& source);
 
   const Machine& machine() const { return *machine_; }
-  const std::vector<Member>& members() const { return state_.members; }
-  Session sessionOf(ServerId origin) const;
+  const std::vector<MemberRecord>& members() const { return state_.members; }
+  BatchId lastBatchOf(ServerId origin) const;
 
  private:
   struct State {  // a stored format
     std::uint64_t time = 0;
-    ServerId lastId = 0;  // that was handed out
-    std::vector<Member> members = {};
-    std::vector<Session> sessions = {};
+    ServerId lastId = 0;  // the id that was assigned last
+    std::vector<MemberRecord> members = {};
+    std::vector<BatchId> sessions = {};
   };
 
-  bool isNext(const Batch& batch);
-  void change(const Found&);
-  void change(const Register&);
-  void change(const Admit&);
-  void change(const Dismiss&);
-  void change(const Forget&);
+  bool acceptIfNext(const CommandBatch& batch);
+  void change(const Bootstrap&);
+  void change(const UpdateMember&);
+  void change(const AddMember&);
+  void change(const BeginRemoval&);
+  void change(const FinishRemoval&);
   std::string header() const;
 
   Machine* machine_;

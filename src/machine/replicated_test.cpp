@@ -32,53 +32,53 @@ struct Stream final : SnapshotSink, SnapshotSource {
 
 struct Cluster {
   MachineOf<Diary> diary;
-  Replicated state{diary};
+  ReplicatedState state{diary};
 
-  Replicated::Effect apply(const Request& request, std::uint64_t time = 0) {
+  ReplicatedState::Effect apply(const Payload& payload, std::uint64_t time = 0) {
     std::vector<std::string> replies;
-    const std::string bytes = wire::bytesOf(request);
-    return state.apply(1, wire::bytesOf(Stamped{time, 0, bytes}), replies).effect;
+    const std::string bytes = wire::bytesOf(payload);
+    return state.apply(1, wire::bytesOf(StampedPayload{time, 0, bytes}), replies).effect;
   }
 };
 
-TEST(Replicated, ABatchCountsOnceInItsTurnAndTimeNeverFalls) {
+TEST(ReplicatedState, ABatchCountsOnceInItsTurnAndTimeNeverFalls) {
   Cluster cluster;
-  cluster.apply(Batch{1, 1, 2, 1, {"early"}});
-  cluster.apply(Batch{1, 1, 1, 0, {"a", "b"}}, 7);
-  cluster.apply(Batch{1, 1, 1, 0, {"again"}});
-  cluster.apply(Batch{1, 1, 3, 1, {"c"}}, 5);  // the second was given up
-  cluster.apply(Batch{1, 1, 2, 1, {"late"}});
-  cluster.apply(Batch{1, 2, 1, 0, {"d"}}, 9);
-  cluster.apply(Batch{1, 1, 4, 3, {"of the last start"}});
+  cluster.apply(CommandBatch{1, 1, 2, 1, {"early"}});
+  cluster.apply(CommandBatch{1, 1, 1, 0, {"a", "b"}}, 7);
+  cluster.apply(CommandBatch{1, 1, 1, 0, {"again"}});
+  cluster.apply(CommandBatch{1, 1, 3, 1, {"c"}}, 5);  // the second was given up
+  cluster.apply(CommandBatch{1, 1, 2, 1, {"late"}});
+  cluster.apply(CommandBatch{1, 2, 1, 0, {"d"}}, 9);
+  cluster.apply(CommandBatch{1, 1, 4, 3, {"of the last start"}});
   EXPECT_EQ(cluster.diary.state().text, "a7b7c7d9");
 }
 
-TEST(Replicated, ASnapshotHasTheSessions) {
+TEST(ReplicatedState, ASnapshotHasTheSessions) {
   Cluster one;
-  one.apply(Batch{1, 1, 1, 0, {"a"}}, 7);
+  one.apply(CommandBatch{1, 1, 1, 0, {"a"}}, 7);
   Stream stream;
   one.state.save(stream);
   Cluster other;
   ASSERT_TRUE(other.state.load(stream));
-  EXPECT_EQ(other.apply(Batch{1, 1, 1, 0, {"a"}}), Replicated::Effect::None);
-  other.apply(Batch{1, 1, 2, 1, {"b"}});
+  EXPECT_EQ(other.apply(CommandBatch{1, 1, 1, 0, {"a"}}), ReplicatedState::Effect::None);
+  other.apply(CommandBatch{1, 1, 2, 1, {"b"}});
   EXPECT_EQ(other.diary.state().text, "a7b7");
 }
 
-TEST(Replicated, NumbersGoRoundAndTheLastMemberStays) {
+TEST(ReplicatedState, NumbersGoRoundAndTheLastMemberStays) {
   Cluster cluster;
-  cluster.apply(Found{{{.id = 1, .identity = 1, .address = "first"}}});
-  cluster.apply(Dismiss{1});
+  cluster.apply(Bootstrap{{{.id = 1, .identity = 1, .address = "first"}}});
+  cluster.apply(BeginRemoval{1});
   for (std::uint32_t id = 2; id <= ServerSet::maxServers; ++id) {
-    cluster.apply(Admit{id, "other"});
-    cluster.apply(Dismiss{id});
-    cluster.apply(Forget{id});
+    cluster.apply(AddMember{id, "other"});
+    cluster.apply(BeginRemoval{id});
+    cluster.apply(FinishRemoval{id});
   }
-  cluster.apply(Admit{256, "removed before"});
-  cluster.apply(Admit{1000, "first"});
-  cluster.apply(Admit{1001, "new"});
-  EXPECT_EQ(*find(cluster.state.members(), 1), (Member{1, 1, "first"}));
-  EXPECT_EQ(*find(cluster.state.members(), 2), (Member{2, 1001, "new"}));
+  cluster.apply(AddMember{256, "removed before"});
+  cluster.apply(AddMember{1000, "first"});
+  cluster.apply(AddMember{1001, "new"});
+  EXPECT_EQ(*find(cluster.state.members(), 1), (MemberRecord{1, 1, "first"}));
+  EXPECT_EQ(*find(cluster.state.members(), 2), (MemberRecord{2, 1001, "new"}));
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 // Applies committed entries, saves snapshots and loads them.
 //
-// While a lane saves a machine without freeze(), or loads one, it has the machine to itself.
-// Entries and reads then wait, but the member still votes, stores and answers its leader.
+// A worker has exclusive use of the machine while it loads it, or saves one without freeze(). Entries and reads then wait, but the member still votes, stores entries and answers its leader.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -20,54 +19,54 @@ namespace raft::node {
 
 class Applier {
  public:
-  struct Events {
-    std::function<void(Index, const machine::Replicated::Applied&, std::vector<std::string>&)>
+  struct Callbacks {
+    std::function<void(Index, const machine::ReplicatedState::Applied&, std::vector<std::string>&)>
         applied;  // with the replies
     std::function<void()> loaded;
-    std::function<void(const Error&)> broken;
+    std::function<void(const Error&)> loadFailed;
   };
 
-  // `state` has the snapshot up to `index`, which has `snapshotBytes`.
-  Applier(Host& host, wal::Folder& folder, const Settings& settings, machine::Replicated state,
-          Index index, std::uint64_t snapshotBytes, std::uint64_t seed, Events events);
+  // `state` was loaded from the snapshot up to `index`, whose size is `snapshotBytes`.
+  Applier(Host& host, wal::Folder& folder, const Settings& settings, machine::ReplicatedState state,
+          Index index, std::uint64_t snapshotBytes, std::uint64_t seed, Callbacks callbacks);
 
   void add(const Apply& entries) { queue_.push_back(entries); }
-  // Replaces the state, and all entries that wait, by the snapshot file of that index.
+  // Drops the queued entries, and loads the snapshot file of that index.
   void restore(Index index);
 
-  // Applies entries for a short while, and begins a snapshot if one is due.
+  // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due.
   void turn();
-  bool canTurn() const { return isFree() && !queue_.empty(); }
+  bool hasWork() const { return isMachineAvailable() && !queue_.empty(); }
 
   // Whether state() may be read.
-  bool isFree() const { return !isLent_ && restore_ == Index{0}; }
-  const machine::Replicated& state() const { return state_; }
+  bool isMachineAvailable() const { return !isMachineOnWorker_ && pendingRestore_ == Index{0}; }
+  const machine::ReplicatedState& state() const { return state_; }
   Index lastApplied() const { return lastApplied_; }
-  // The newest snapshot that it has saved; 0: none.
+  // The index of the newest snapshot that it has saved, or 0.
   Index lastSaved() const { return lastSaved_; }
 
  private:
   void applyNext();
   void save();
   void load();
-  void planSnapshot(std::uint64_t lastSize);
+  void scheduleSnapshot(std::uint64_t lastSize);
 
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
-  machine::Replicated state_;
-  Events events_;
+  machine::ReplicatedState state_;
+  Callbacks callbacks_;
   Random random_;
   std::deque<Apply> queue_ = {};
   std::vector<std::string> replies_ = {};
   Index lastApplied_;
   Index lastSaved_ = 0;
-  Index restore_ = 0;  // the snapshot to load next
-  bool isLent_ = false;
+  Index pendingRestore_ = 0;  // the snapshot to load next
+  bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
   bool hasFailedToSave_ = false;  // at the last attempt
   std::uint64_t bytesSinceSnapshot_ = 0;
-  std::uint64_t snapshotAfter_ = 0;
+  std::uint64_t snapshotThreshold_ = 0;
   Time saveNotBefore_ = {};
 };
 

@@ -7,6 +7,8 @@
 
 #include <xxhash.h>
 
+#include "raft/little_endian.h"
+
 namespace raft::node {
 
 namespace {
@@ -14,18 +16,6 @@ namespace {
 constexpr std::uint64_t checkedBytes = 12;  // of the header
 
 std::uint64_t checksumOf(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
-
-void store(char* place, std::uint64_t size, std::uint64_t value) {
-  for (std::uint64_t i = 0; i < size; ++i) place[i] = static_cast<char>(value >> 8 * i);
-}
-
-std::uint64_t numberIn(std::string_view bytes) {
-  std::uint64_t value = 0;
-  for (std::uint64_t i = 0; i < bytes.size(); ++i) {
-    value |= std::uint64_t{static_cast<std::uint8_t>(bytes[i])} << 8 * i;
-  }
-  return value;
-}
 
 }  // namespace
 
@@ -37,24 +27,24 @@ std::uint64_t beginFrame(std::string& out) {
 void endFrame(std::string& out, std::uint64_t begin) {
   const std::string_view body = std::string_view(out).substr(begin + frameHeaderBytes);
   char* header = &out[begin];
-  store(header, 4, body.size());
-  store(header + 4, 8, checksumOf(body));
-  store(header + checkedBytes, 4, checksumOf({header, checkedBytes}));
+  storeLittleEndian<4>(header, body.size());
+  storeLittleEndian<8>(header + 4, checksumOf(body));
+  storeLittleEndian<4>(header + checkedBytes, checksumOf({header, checkedBytes}));
 }
 
 std::expected<std::optional<std::string_view>, const char*> takeFrame(std::string_view& bytes,
-                                                                      std::uint64_t mostBytes) {
+                                                                      std::uint64_t maxBytes) {
   if (bytes.size() < frameHeaderBytes) return std::nullopt;
-  // The length counts only after this check.
+  // The length is trusted only after this check.
   const std::uint64_t expected = checksumOf(bytes.substr(0, checkedBytes)) & UINT32_MAX;
-  if (numberIn(bytes.substr(checkedBytes, 4)) != expected) {
+  if (loadLittleEndian<4>(bytes.substr(checkedBytes)) != expected) {
     return std::unexpected("it sends bytes that no member sends, or only one side has TLS");
   }
-  const std::uint64_t length = numberIn(bytes.substr(0, 4));
-  if (length > mostBytes) return std::unexpected("it sends a message that is too large");
+  const std::uint64_t length = loadLittleEndian<4>(bytes);
+  if (length > maxBytes) return std::unexpected("it sends a message that is too large");
   if (bytes.size() - frameHeaderBytes < length) return std::nullopt;
   const std::string_view body = bytes.substr(frameHeaderBytes, length);
-  if (numberIn(bytes.substr(4, 8)) != checksumOf(body)) {
+  if (loadLittleEndian<8>(bytes.substr(4)) != checksumOf(body)) {
     return std::unexpected("a message from it is damaged");
   }
   bytes.remove_prefix(frameHeaderBytes + length);

@@ -24,12 +24,12 @@ struct LastCommand {
   std::uint64_t digest() const { return last.size(); }
 };
 
-// As a snapshot of machine::Replicated begins.
+// As a snapshot of machine::ReplicatedState begins.
 struct SavedState {
   std::uint64_t time = 0;
   ServerId lastId = 0;
-  std::vector<Member> members = {};
-  std::vector<machine::Replicated::Session> sessions = {};
+  std::vector<MemberRecord> members = {};
+  std::vector<machine::ReplicatedState::BatchId> sessions = {};
 };
 
 struct QuietHost final : Host {
@@ -42,7 +42,7 @@ struct QuietHost final : Host {
   void dial(LinkId link, const std::string&) override { links[link] = 2; }
   void send(LinkId, std::string) override {}
   void close(LinkId link) override { links.erase(link); }
-  void run(Lane, std::function<void()> work, std::function<void()> then) override {
+  void run(Worker, std::function<void()> work, std::function<void()> then) override {
     jobs.push_back(std::move(work));
     jobs.push_back(std::move(then));
   }
@@ -103,7 +103,7 @@ struct Drawer {
     eachFieldIn(UINT8_MAX, value, [&](auto& field) { fill(field); });
   }
 
-  std::string_view request() { return orRaw(wire::bytesOf(any<machine::Request>())); }
+  std::string_view request() { return orRaw(wire::bytesOf(any<machine::Payload>())); }
   void fill(Entries& entries) {
     Log log;
     while (input.ConsumeBool()) {
@@ -111,7 +111,7 @@ struct Drawer {
       Entry entry{.term = any<Term>(), .type = type};
       if (type == EntryType::Configuration) entry.command = encode(any<Configuration>());
       if (type == EntryType::Command) {
-        entry.command = orRaw(wire::bytesOf(machine::Stamped{number(), 0, request()}));
+        entry.command = orRaw(wire::bytesOf(machine::StampedPayload{number(), 0, request()}));
       }
       log.append(std::move(entry));
     }
@@ -123,8 +123,8 @@ struct Drawer {
     return {orRaw(std::move(bytes))};
   }
   void fill(Rpc& rpc) { rpc = rpcOf(any<Message>()); }
-  void fill(Forward& forward) { forward = {any<Term>(), request()}; }
-  void fill(Block& block) {
+  void fill(ProposeRequest& forward) { forward = {any<Term>(), request()}; }
+  void fill(BlockResponse& block) {
     const std::string state = wire::bytesOf(any<SavedState>());
     const std::string length = {static_cast<char>(state.size()), 0, 0, 0};
     block = {number(), number(), number(), orRaw(length + state)};
@@ -178,7 +178,7 @@ class FuzzedMember {
     const LinkId link = node_->accepted();
     host_.links[link] = peer;
     const bool waits = settings_.cluster.empty();
-    Hello hello = {.cluster = waits ? 1 : firstRoster(settings_, 1)->cluster,
+    Hello hello = {.cluster = waits ? 1 : initialRoster(settings_, 1)->cluster,
                    .from = {peer, peer.value, {static_cast<char>('a' + peer.value - 1)}}};
     // A member draws its identity in this way.
     if (waits) hello.members = {{1, Random::stream(1, 0, 0).next() | 1, "a"}};
@@ -223,7 +223,8 @@ class FuzzedMember {
     install.configuration =
         drawer.rarely() ? drawer.any<Configuration>() : Configuration{ServerSet::firstServers(3)};
     install.done = true;
-    const Block block{install.lastIncludedIndex, 0, 1 + drawer.number(), drawer.any<Block>().bytes};
+    const BlockResponse block{install.lastIncludedIndex, 0, 1 + drawer.number(),
+                              drawer.any<BlockResponse>().bytes};
     node_->received(link, frameOf(drawer.rpcOf(install)) + frameOf(block));
   }
 

@@ -1,4 +1,4 @@
-// What a node needs of the world. The runtime has sockets and threads, and the simulator a seed.
+// The interface between a node and its environment. The runtime implements it with sockets and threads, and the simulator with seeded random choices.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -9,14 +9,14 @@
 
 namespace raft::node {
 
-// A connection. The node hands out the numbers, from 1 on, and never repeats one.
+// Identifies a connection. The node assigns ids from 1 on, and never reuses one.
 using LinkId = std::uint64_t;
 
-// The jobs of one lane run one after another, beside the node and the other lanes.
-enum class Lane : std::uint8_t {
+// A background thread. Each runs its jobs in order, concurrently with the node and the others.
+enum class Worker : std::uint8_t {
   Log,       // writes and syncs the log
   Machine,   // saves and loads the state machine
-  Transfer,  // reads and writes the blocks of snapshots that travel
+  Transfer,  // reads and writes snapshot blocks for transfers
 };
 
 struct DiskUsage {
@@ -24,37 +24,36 @@ struct DiskUsage {
   std::uint64_t freeBytes = 0;
 };
 
-// No function here calls the node. Its events come later, one at a time.
+// No function here calls back into the node. The host delivers results later, one at a time.
 class Host {
  public:
   virtual ~Host() = default;
 
-  // By a clock that never goes back.
+  // Monotonic time.
   virtual Time now() = 0;
-  // Since 1970. It may jump.
+  // Wall-clock time since 1970. It may jump.
   virtual Duration wallTime() = 0;
 
-  // Opens a connection. If that fails, the event is Node::closed().
+  // Opens a connection. The host reports a failure through Node::closed().
   virtual void dial(LinkId link, const std::string& address) = 0;
-  // The bytes arrive in order, or the connection breaks. They may be sent while it still opens. The
-  // host breaks a connection with more than maxUnsentBytes.
+  // The bytes arrive in order, or the connection closes. The node may send while it is still connecting. The host closes a connection with more than maxUnsentBytes.
   virtual void send(LinkId link, std::string bytes) = 0;
-  // Drops what is unsent. No event of that link follows.
+  // Drops the unsent bytes. The host delivers nothing more for that link.
   virtual void close(LinkId link) = 0;
 
-  // Calls `work` on the lane. Afterwards, `then` is an event of the node.
-  virtual void run(Lane lane, std::function<void()> work, std::function<void()> then) = 0;
+  // Runs `work` on the worker, and afterwards `then` on the node's thread.
+  virtual void run(Worker worker, std::function<void()> work, std::function<void()> then) = 0;
 
   // Logs an event for the operator.
   virtual void report(const Event& event) = 0;
   // Whether the last operation on the folder that failed did so for lack of space.
   virtual bool isDiskFull() const { return false; }
-  // As last measured. It does not wait for the disk.
+  // Returns the last measurement, without waiting for the disk.
   virtual DiskUsage diskUsage() { return {}; }
   // For checkers: the node's server has started, or has taken a step.
   virtual void started(const Server&) {}
   virtual void stepped(const Input&, const Effects&, const Server&) {}
-  // Whether the effects in stepped() must have facts. These say who leads, so report() does not.
+  // Whether stepped() needs the facts of each step. These tell who leads, so the node then reports no LeaderElected.
   virtual bool wantsFacts() const { return false; }
 };
 
@@ -62,7 +61,5 @@ inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation
                               const std::string& cause) {
   host.report(event::DiskFailed{operation, cause, host.isDiskFull()});
 }
-
-constexpr std::uint64_t maxUnsentBytes = std::uint64_t{96} << 20;
 
 }  // namespace raft::node

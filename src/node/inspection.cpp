@@ -10,10 +10,10 @@ namespace raft::node {
 
 namespace {
 
-// Lets no change through, and no sync, which a read-only disk may refuse.
-class FolderToRead final : public wal::Folder {
+// Refuses all changes, and skips syncs, which a read-only disk may refuse.
+class ReadOnlyFolder final : public wal::Folder {
  public:
-  explicit FolderToRead(wal::Folder& folder) : folder_(folder) {}
+  explicit ReadOnlyFolder(wal::Folder& folder) : folder_(folder) {}
 
   wal::Result<std::vector<std::string>> list() override { return folder_.list(); }
   wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override {
@@ -33,8 +33,8 @@ class FolderToRead final : public wal::Folder {
   wal::Folder& folder_;
 };
 
-// Returns the first refusal of a start.
-wal::Result<> readLikeAStart(wal::Folder& folder, machine::Machine& machine, Inspection& found) {
+// Returns the first error that a start would meet.
+wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspection& found) {
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   found.member = *file;
@@ -43,7 +43,7 @@ wal::Result<> readLikeAStart(wal::Folder& folder, machine::Machine& machine, Ins
   if (!log) return std::unexpected(log.error());
   found.log = LogSummary::of(log->state());
   if (!log->state().snapshot.exists()) return {};
-  machine::Replicated state(machine);
+  machine::ReplicatedState state(machine);
   const auto loaded = readSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
   if (!loaded) return std::unexpected(loaded.error());
   return {};
@@ -59,13 +59,14 @@ Inspection::Verdict Inspection::verdict() const {
   if (!std::ranges::all_of(survey.damage, &wal::Damage::isHarmless)) return Verdict::Damaged;
   if (!member) return Verdict::Empty;
   if (member->unfinished != Unfinished::Nothing) return Verdict::Unfinished;
-  return member->roster.self.state == Member::State::Removed ? Verdict::Removed : Verdict::Whole;
+  return member->roster.self.state == MemberRecord::State::Removed ? Verdict::Removed
+                                                                   : Verdict::Whole;
 }
 
 wal::Result<Inspection> inspect(wal::Folder& folder, machine::Machine& machine) {
   Inspection found;
-  FolderToRead guarded(folder);
-  const wal::Result<> start = readLikeAStart(guarded, machine, found);
+  ReadOnlyFolder guarded(folder);
+  const wal::Result<> start = dryRunStart(guarded, machine, found);
   std::optional<std::uint64_t> identity;
   if (found.member) identity = found.member->roster.self.identity;
   wal::Result<wal::Survey> survey = wal::survey(guarded, identity);

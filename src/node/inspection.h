@@ -1,4 +1,4 @@
-// What a data folder holds, and what a start would make of it.
+// Inspects a data folder: its contents, and whether a member could start with it.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -35,9 +35,7 @@ struct Inspection {
   Verdict verdict() const;
 };
 
-// Reads the folder by the functions of a start, and surveys all files. It writes to no file. It
-// loads the snapshot into `machine`, in place of its state.
-// Fails if the folder cannot be listed.
+// Reads the folder as a start does, and surveys all files, without writing. Loads the snapshot into `machine`, which loses its state. Fails only if the folder cannot be listed.
 wal::Result<Inspection> inspect(wal::Folder& folder, machine::Machine& machine);
 // For a folder in use, where a write may look like damage. If `first` has any, it inspects again,
 // and keeps the damage that both have found.

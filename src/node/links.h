@@ -1,4 +1,4 @@
-// The connections of a member: whom it dials, the handshake, frames, and when it gives one up.
+// The connections of a member: dialling, the handshake, framing, pings and timeouts.
 //
 // Either side may dial, since only one of them may know the other's address. So two members may
 // have two connections. Each sends on one, and reads both.
@@ -19,7 +19,7 @@ namespace raft::node {
 
 class Links {
  public:
-  // Takes a packet from a member. Returns false for one that no member sends.
+  // Handles a packet from a member. Returns false if it is invalid, which closes the connection.
   using Deliver = std::function<bool(LinkId, ServerId from, const Packet&)>;
 
   Links(Host& host, const Settings& settings, Roster& roster, std::uint64_t seed)
@@ -27,59 +27,58 @@ class Links {
 
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
-  void noteClosed(LinkId id, const std::string& why);
+  void onClosed(LinkId id, const std::string& why);
 
-  // The connection on which this member sends to that one; 0: none. What is sent on one connection
-  // arrives in order, until it closes.
+  // Returns the connection for sending to that member, or 0. Packets on one connection arrive in order, until it closes.
   LinkId to(ServerId peer) const;
   ServerSet connected() const;
-  // Those among them that were heard lately.
+  // The connected members from which something has arrived recently.
   ServerSet answering() const;
-  // Those that ask to be admitted.
-  std::vector<Member> newcomers() const;
-  // Why a member has taken this one's folder for a stranger. Empty if none has.
-  const std::string& disowned() const { return disowned_; }
+  // The connected peers that ask to be admitted.
+  std::vector<MemberRecord> newcomers() const;
+  // Why a peer has rejected this member's data folder. Empty if none has.
+  const std::string& rejectionReason() const { return rejectionReason_; }
 
   // These drop the message if there is no such connection.
   void send(LinkId id, const Packet& packet);
   void send(const Envelope& envelope);
-  // The connected members that know the packet Report. sendToAll() sends it to these.
-  ServerSet reporting() const;
-  void sendToAll(const Report& report);
-  // Hands the host what was sent.
+  // The connected members whose protocol version has StatusReport. broadcast() sends to these.
+  ServerSet peersWithReports() const;
+  void broadcast(const StatusReport& report);
+  // Passes the buffered packets to the host.
   void flush();
-  // Tells all of a new roster, and drops those that are no longer members.
-  void greetAll();
-  // Pings, closes silent connections, and dials missing members and `invited`.
-  void tick(const std::vector<std::string>& invited);
+  // Sends the changed roster to all peers, and stops talking to removed members.
+  void broadcastHello();
+  // Sends pings, closes silent connections, and dials missing members and `joiningAddresses`.
+  void tick(const std::vector<std::string>& joiningAddresses);
   void closeAll();
 
  private:
   struct Link {
-    std::string dialled = {};  // the address; empty: the other side has dialled
-    Verdict::Kind kind = Verdict::Kind::Waiting;
-    Member peer = {};               // identity 0: no Hello has come
-    std::vector<Member> told = {};  // by a member's last Hello
+    std::string dialledAddress = {};  // empty for an incoming connection
+    Handshake::Kind kind = Handshake::Kind::Waiting;
+    MemberRecord peer = {};                     // identity 0: no Hello has come
+    std::vector<MemberRecord> advertised = {};  // the members in its last Hello
     std::uint32_t version = oldestProtocolVersion;
     std::uint8_t codec = oldestCodecVersion;
-    bool hasGreeted = false;
-    std::string in = {};  // the beginning of a frame
+    bool hasSentHello = false;
+    std::string in = {};  // an incomplete frame
     std::string out = {};
-    Time heardAt = {};
-    Time sentAt = {};
+    Time lastReceivedAt = {};
+    Time lastSentAt = {};
   };
-  struct Redial {
+  struct Backoff {
     Time notBefore = {};
-    Duration pause = {};
+    Duration delay = {};
   };
 
-  const char* take(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
-  void shakeHands(LinkId id, Link& link, const Hello& hello);
-  void greet(Link& link, const Hello& hello);
-  std::set<std::string> wanted(const std::vector<std::string>& invited) const;
+  const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
+  void onHello(LinkId id, Link& link, const Hello& hello);
+  void sendHello(Link& link, const Hello& hello);
+  std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
   void dial(const std::string& address);
   void close(LinkId id, const std::string& why);
-  void choose();
+  void selectSendLinks();
   void reportOnce(const Event& event);
 
   Host& host_;
@@ -88,12 +87,12 @@ class Links {
   Random random_;
   LinkId lastId_ = 0;
   std::map<LinkId, Link> links_ = {};
-  std::map<ServerId, LinkId> chosen_ = {};
-  std::map<std::string, Redial> redials_ = {};
+  std::map<ServerId, LinkId> sendLinks_ = {};
+  std::map<std::string, Backoff> backoffs_ = {};
   std::vector<Event> reported_ = {};  // since the last successful handshake
-  ServerSet lost_ = {};               // the members whose loss was reported
-  std::string disowned_ = {};
-  std::string envelope_ = {};  // memory for encoding
+  ServerSet lostPeers_ = {};          // the members whose loss was reported
+  std::string rejectionReason_ = {};
+  std::string encodeBuffer_ = {};  // reused, to save allocations
 };
 
 }  // namespace raft::node

@@ -3,34 +3,28 @@
 #include <memory>
 #include <utility>
 
+#include "node/limits.h"
 #include "wal/member_file.h"
 
 namespace raft::node {
 
-namespace {
-
-// While the disk stalls. Raft survives lost messages, and later answers replace earlier ones.
-constexpr std::uint64_t mostHeld = 4096;
-
-}  // namespace
-
-LogQueue::LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration pause, Step step)
+LogQueue::LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration delay, Step step)
     : host_(host),
       folder_(folder),
       log_(std::move(log)),
-      pause_(pause),
+      delay_(delay),
       step_(std::move(step)),
       durableSnapshot_(log_.state().snapshot.lastIncludedIndex),
-      endedAt_(host.now()) {}
+      lastJobEndedAt_(host.now()) {}
 
-bool LogQueue::letsPass(const Send& send) {
-  if (send.after <= durable_) return true;
-  if (held_.size() == mostHeld) held_.pop_front();
+bool LogQueue::holdUntilDurable(const Send& send) {
+  if (send.after <= durable_) return false;
+  if (held_.size() == maxHeldMessages) held_.pop_front();
   held_.push_back(send);
-  return false;
+  return true;
 }
 
-std::optional<Envelope> LogQueue::release() {
+std::optional<Envelope> LogQueue::takeReleased() {
   if (held_.empty() || held_.front().after > durable_) return std::nullopt;
   Envelope envelope = std::move(held_.front().envelope);
   held_.pop_front();
@@ -40,9 +34,9 @@ std::optional<Envelope> LogQueue::release() {
 void LogQueue::turn(bool closing) {
   if (isBusy_) return;
   const bool hasWork = !queued_.empty() || memberFile_;
-  if (!hasWork && isWitnessed_ && problem_.empty()) return;
-  const bool hasPaused = host_.now() - endedAt_ >= pause_;
-  const bool isDue = problem_.empty() ? hasWork || hasPaused || closing : hasPaused && !closing;
+  if (!hasWork && isSealed_ && problem_.empty()) return;
+  const bool hasWaited = host_.now() - lastJobEndedAt_ >= delay_;
+  const bool isDue = problem_.empty() ? hasWork || hasWaited || closing : hasWaited && !closing;
   if (!isDue) return;
 
   isBusy_ = true;
@@ -50,30 +44,30 @@ void LogQueue::turn(bool closing) {
       Job{.memberFile = std::exchange(memberFile_, {}), .writes = std::exchange(queued_, {})});
   const auto then = [this, job] {
     isBusy_ = false;
-    endedAt_ = host_.now();
-    job->result ? succeed(*job) : fail(*job);
+    lastJobEndedAt_ = host_.now();
+    job->result ? onSuccess(*job) : onFailure(*job);
   };
   host_.run(
-      Lane::Log, [this, job] { perform(*job); }, then);
+      Worker::Log, [this, job] { perform(*job); }, then);
 }
 
-// On the lane.
+// Runs on the worker.
 void LogQueue::perform(Job& job) {
   if (job.memberFile) job.result = wal::writeMemberFile(folder_, *job.memberFile);
   if (job.result) job.result = job.writes.empty() ? log_.seal() : log_.append(job.writes);
 }
 
-void LogQueue::succeed(const Job& job) {
+void LogQueue::onSuccess(const Job& job) {
   if (!std::exchange(problem_, {}).empty()) host_.report(event::LogWritableAgain{});
-  isWitnessed_ = job.writes.empty();
+  isSealed_ = job.writes.empty();
   if (job.writes.empty()) return;
   durable_ = job.writes.back().id;
   durableSnapshot_ = log_.state().snapshot.lastIncludedIndex;
   step_(Written{durable_});
 }
 
-// The server asks for one new write with all that the failed and the queued ones had.
-void LogQueue::fail(Job& job) {
+// The queued writes are dropped, because the server answers WriteFailed with one write that covers them all.
+void LogQueue::onFailure(Job& job) {
   if (problem_.empty()) {
     reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error().message);
   }

@@ -1,4 +1,4 @@
-// Group commit: one job at a time writes all that has come since the last one, with one sync.
+// Group commit: one job at a time writes everything that was queued since the last job, with one sync.
 #pragma once
 #include <deque>
 #include <functional>
@@ -13,22 +13,21 @@ namespace raft::node {
 
 class LogQueue {
  public:
-  // Gives the server a Written or a WriteFailed.
+  // Steps the server with a Written or a WriteFailed.
   using Step = std::function<void(const Input&)>;
 
-  // After a failure, it tries again after `pause`. After as much idle time, it seals the log.
-  LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration pause, Step step);
+  // `delay` is both the wait before a retry, and the idle time after which the log is sealed.
+  LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration delay, Step step);
 
   void add(Write write) { queued_.push_back(std::move(write)); }
   // Writes the member file, before the writes that are added later.
   void addMemberFile(std::string contents) { memberFile_ = std::move(contents); }
 
-  // Whether the message may leave. Otherwise release() returns it when its write is durable.
-  bool letsPass(const Send& send);
-  std::optional<Envelope> release();
+  // Holds the message back, and returns true, if the write that it depends on is not durable yet. takeReleased() returns it once that write is.
+  bool holdUntilDurable(const Send& send);
+  std::optional<Envelope> takeReleased();
 
-  // Begins a job if one is due. With `closing`, a seal is due at once, and nothing after a
-  // failure.
+  // Starts a job if one is due. With `closing`, it seals the log at once, and retries nothing.
   void turn(bool closing);
   bool isBusy() const { return isBusy_; }
   // Why the last job failed. Empty if it did not.
@@ -43,13 +42,13 @@ class LogQueue {
     wal::Result<> result = {};
   };
   void perform(Job& job);
-  void succeed(const Job& job);
-  void fail(Job& job);
+  void onSuccess(const Job& job);
+  void onFailure(Job& job);
 
   Host& host_;
   wal::Folder& folder_;
-  wal::Log log_;  // the lane has it while a job runs
-  Duration pause_;
+  wal::Log log_;  // only the worker touches it while a job runs
+  Duration delay_;
   Step step_;
   std::vector<Write> queued_ = {};
   std::optional<std::string> memberFile_ = {};
@@ -57,8 +56,8 @@ class LogQueue {
   WriteId durable_ = 0;
   Index durableSnapshot_;
   bool isBusy_ = false;
-  bool isWitnessed_ = false;
-  Time endedAt_ = {};  // the last job
+  bool isSealed_ = false;
+  Time lastJobEndedAt_ = {};
   std::string problem_ = {};
 };
 

@@ -1,14 +1,13 @@
 // Changes of members and of the leader.
 //
-// A change is first a wish in the replicated table, so it outlives the leader that began it. Each
-// tick compares what is with what should be and asks for the next step, until it sees its effect.
-// So no request needs an answer.
+// A membership change is first recorded in the replicated member table, so it survives a change of leader. Each tick reconciles the Raft configuration with that table, and repeats the next step until its effect shows. So no request needs a response.
 #pragma once
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "node/forwarder.h"
 #include "node/links.h"
 #include "node/node.h"
 #include "node/words.h"
@@ -16,63 +15,58 @@
 namespace raft::node {
 
 // What a member knows of its cluster.
-struct View {
+struct ClusterView {
   const Roster& roster;
-  const std::vector<Member>& table;  // as of lastApplied
+  const std::vector<MemberRecord>& table;  // as of lastApplied
   Index lastApplied;
   const Server& server;
   const Links& links;
 };
 
-// The entry that the table needs next on this member's account: the founders, its own address, or a
-// newcomer that has connected to it.
-std::optional<machine::Request> nextRegistration(const View& view);
-// A leader's next steps towards the table.
-std::optional<ChangeConfiguration> nextChange(const View& view);
-std::optional<machine::Forget> nextToForget(const View& view);
-// The voter to which a leader hands over best.
+// The next change of the table that this member must propose: the founders, its own address, or a newcomer that has connected to it.
+std::optional<machine::Payload> nextRegistration(const ClusterView& view);
+// A leader's next steps to make the configuration match the table.
+std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);
+std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view);
+// The connected voter with the most complete log. Requires a leader.
 std::optional<ServerId> bestSuccessor(const Server& server, const Links& links);
 
 // The calls add(), remove() and transfer() that wait at this member.
-class Wishes {
+class AdminRequests {
  public:
-  struct Actions {
-    // Each returns false if no leader is in reach.
-    std::function<bool(const machine::Request&)> submit;
-    std::function<bool(ServerId to)> handOver;
-  };
-
   void add(std::string address, Time deadline, Callback<ServerId> done);
   void remove(ServerId id, Time deadline, Callback<ServerId> done);
   void transfer(ServerId to, Time deadline, Callback<ServerId> done);
 
-  // The addresses that add() waits for.
-  std::vector<std::string> invited() const;
-  // Ends those that are fulfilled or impossible. With `actions`, asks for the others again.
-  void pursue(const View& view, const Actions* actions);
+  // The addresses of the pending add() calls.
+  std::vector<std::string> joiningAddresses() const;
+  // Completes the requests that have succeeded or become impossible. With a `forwarder`, it also sends the others to the leader again.
+  void advance(const ClusterView& view, Forwarder* forwarder);
   void expire(Time now, const Reason& why, const OptionNames& names);
   Time nextDeadline() const;
-  bool empty() const { return wishes_.empty(); }
+  bool empty() const { return requests_.empty(); }
 
  private:
   enum class Kind : std::uint8_t { Add, Remove, Transfer };
-  struct Wish {
+  struct AdminRequest {
     Kind kind;
     std::string address;  // to add
     ServerId id;          // to remove, or to lead; 0: any other
     Time deadline;
     Callback<ServerId> done;
-    bool isBegun = false;
+    bool hasBegun = false;
     ServerId firstLeader = 0;
-    bool isUnanswered = false;  // by those that could lead
+    bool isTargetSilent = false;  // no voter that could take over answers
   };
-  using Ending = std::optional<Result<ServerId>>;
-  static Ending pursueAdd(Wish& wish, const View& view);
-  static Ending pursueRemove(Wish& wish, const View& view, const Actions* actions);
-  static Ending pursueTransfer(Wish& wish, const View& view, const Actions* actions);
-  void endIf(const std::function<Ending(Wish&)>& ending);
+  using Outcome = std::optional<Result<ServerId>>;
+  static Outcome advanceAdd(AdminRequest& request, const ClusterView& view);
+  static Outcome advanceRemove(AdminRequest& request, const ClusterView& view,
+                               Forwarder* forwarder);
+  static Outcome advanceTransfer(AdminRequest& request, const ClusterView& view,
+                                 Forwarder* forwarder);
+  void completeIf(const std::function<Outcome(AdminRequest&)>& outcomeOf);
 
-  std::vector<Wish> wishes_ = {};
+  std::vector<AdminRequest> requests_ = {};
 };
 
 }  // namespace raft::node

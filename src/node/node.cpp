@@ -1,7 +1,8 @@
-// The node's turn: what arrives goes to the server, and the server's effects go to the parts.
+// The node's main loop: inputs go to the Raft server, and its effects to the other parts.
 #include <algorithm>
 #include <utility>
 
+#include "node/limits.h"
 #include "node/running_node.h"
 #include "raft/wire.h"
 
@@ -9,24 +10,23 @@ namespace raft::node {
 
 namespace {
 
-using Effect = machine::Replicated::Effect;
-
-constexpr int timeoutsToStop = 4;
+using Effect = machine::ReplicatedState::Effect;
 
 raft::Settings serverSettings(const Settings& settings) {
   const Duration timeout = settings.electionTimeout;
   return {.electionTimeoutMin = timeout,
           .electionTimeoutMax = 2 * timeout,
-          .heartbeatInterval = timeout / 6,
-          .beyond = {.writeTimeout = 20 * timeout,
+          .heartbeatInterval = timeout / heartbeatsPerTimeout,
+          .beyond = {.writeTimeout = timeoutsToWrite * timeout,
                      .preVote = true,
                      .leaderStickiness = true,
                      .checkQuorum = true,
-                     .maxMessagesInFlight = 256,
-                     .maxBytesInFlight = std::uint64_t{8} << 20,
+                     .maxMessagesInFlight = maxAppendsInFlight,
+                     .maxBytesInFlight = maxAppendBytesInFlight,
+                     .maxBytesPerMessage = maxAppendBytes,
                      .conflictHints = true,
                      .maxUncommittedBytes = maxWaitingBytes,
-                     .catchUpPatience = 20 * timeout,
+                     .catchUpPatience = timeoutsToCatchUp * timeout,
                      .maxBacklogBytes = 4 * settings.snapshotAfterBytes,
                      .announceCommits = true}};
 }
@@ -37,19 +37,18 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
                          Recovered recovered)
     : settings_(std::move(settings)),
       host_(host),
-      folder_(folder),
       random_{.seed = seed},
       roster_(std::move(recovered.roster)),
       savedRoster_(roster_),
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
       links_(host, settings_, roster_, random_.next()),
-      applier_(
-          host, folder, settings_, std::move(recovered.state), durable_.snapshot.lastIncludedIndex,
-          recovered.snapshotBytes, random_.next(),
-          {.applied = std::bind_front(&RunningNode::noteApplied, this),
-           .loaded = [this] { noteLoaded(); },
-           .broken = [this](const Error& error) { close(withRemedy(error, settings_.names)); }}),
+      applier_(host, folder, settings_, std::move(recovered.state),
+               durable_.snapshot.lastIncludedIndex, recovered.snapshotBytes, random_.next(),
+               {.applied = std::bind_front(&RunningNode::onApplied, this),
+                .loaded = [this] { onSnapshotLoaded(); },
+                .loadFailed =
+                    [this](const Error& error) { close(withRemedy(error, settings_.names)); }}),
       log_(host, folder, std::move(recovered.log), settings_.electionTimeout,
            [this](const Input& input) { step(input); }),
       transfers_(
@@ -57,9 +56,14 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
           {.fetched = [this](const Envelope& install) { step(install); },
            .unreadable =
                [this](Index index, const std::string& why) {
-                 if (!needsFile(index)) return;
+                 if (!compactor_.isBeingSent(index)) return;
                  close({Error::Code::Damaged, words(why, " ", howToReplace(settings_.names))});
                }}),
+      compactor_(host, folder, settings_, server_),
+      inbox_(host, server_, links_, random_,
+             {.step = std::bind_front(&RunningNode::step, this),
+              .ownReadConfirmed = [this](std::uint64_t requestId,
+                                         Index index) { reads_.onResponse(requestId, index); }}),
       proposals_(settings_.commandsPerEntry) {
   if (roster_.self.id != ServerId{0}) {
     startServer();
@@ -77,70 +81,71 @@ void RunningNode::startServer() {
   host_.started(server_);
 }
 
-void RunningNode::step(const Input& input) {
-  if (!isActive()) return;
+const Effects& RunningNode::step(const Input& input) {
+  if (!isActive()) return effects_;
   server_.step(host_.now(), input, effects_);
   host_.stepped(input, effects_, server_);
-  perform(effects_);
+  dispatchEffects();
+  return effects_;
 }
 
-// It only fills queues, so no step happens within another.
-void RunningNode::perform(Effects& effects) {
-  if (effects.write) log_.add(std::move(*effects.write));
-  while (const std::optional<Envelope> held = log_.release()) links_.send(*held);
-  for (const Send& send : effects.send) {
-    if (log_.letsPass(send)) links_.send(send.envelope);
+// It only fills queues, so steps never nest.
+void RunningNode::dispatchEffects() {
+  if (effects_.write) log_.add(std::move(*effects_.write));
+  while (const std::optional<Envelope> held = log_.takeReleased()) links_.send(*held);
+  for (const Send& send : effects_.send) {
+    if (!log_.holdUntilDurable(send)) links_.send(send.envelope);
   }
-  if (const std::optional<Snapshot>& snapshot = effects.more->restore) {
+  if (const std::optional<Snapshot>& snapshot = effects_.more->restore) {
     applier_.restore(snapshot->lastIncludedIndex);
   }
-  if (!effects.apply.entries.empty()) applier_.add(effects.apply);
-  answerQuestions(effects);
+  if (!effects_.apply.entries.empty()) applier_.add(effects_.apply);
+  inbox_.answerReads(effects_);
 }
 
 void RunningNode::received(LinkId link, std::string_view bytes) {
   if (!isActive()) return;
   links_.receive(link, bytes, [this](LinkId on, ServerId from, const Packet& packet) {
-    return deliver(on, from, packet);
+    return handlePacket(on, from, packet);
   });
 }
 
-bool RunningNode::deliver(LinkId link, ServerId from, const Packet& packet) {
-  if (server_.id == ServerId{0}) followRoster();  // the same bytes have brought its admission
-  const auto take = [&]<class Kind>(const Kind& it) {
+bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet) {
+  if (server_.id == ServerId{0}) saveRosterIfChanged();  // an earlier packet may have admitted it
+  const auto handle = [&]<class Kind>(const Kind& it) {
     if constexpr (std::same_as<Kind, Rpc>) {
-      return deliver(link, from, it);
-    } else if constexpr (std::same_as<Kind, Forward>) {
-      const bool isValid = it.request.size() <= maxCommandBytes + 1024 &&
-                           wire::valueOf<machine::Request>(it.request);
-      return isValid && (!leads(it.term) || append(it.request));
-    } else if constexpr (std::same_as<Kind, AskReadIndex>) {
-      return !leads(it.term) || confirm(link, it.ticket);
-    } else if constexpr (std::same_as<Kind, HandOver>) {
-      if (leads(it.term)) handOver(it.to);
-    } else if constexpr (std::same_as<Kind, ReadIndex>) {
-      reads_.noteAnswer(it.ticket, it.index);
-    } else if constexpr (std::same_as<Kind, AskBlock> || std::same_as<Kind, Block>) {
+      return handleRpc(link, from, it);
+    } else if constexpr (std::same_as<Kind, ProposeRequest>) {
+      const bool isValid =
+          it.payload.size() <= maxPayloadBytes && wire::valueOf<machine::Payload>(it.payload);
+      return isValid && (!inbox_.leads(it.term) || inbox_.enqueue(it.payload));
+    } else if constexpr (std::same_as<Kind, ReadIndexRequest>) {
+      return !inbox_.leads(it.term) || inbox_.requestReadIndex(link, it.requestId);
+    } else if constexpr (std::same_as<Kind, TransferRequest>) {
+      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
+    } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
+      reads_.onResponse(it.requestId, it.index);
+    } else if constexpr (std::same_as<Kind, BlockRequest> || std::same_as<Kind, BlockResponse>) {
       transfers_.receive(link, it);
     } else if constexpr (std::same_as<Kind, Digest>) {
-      if (const auto diverged = digests_.noteOf(from, it)) host_.report(*diverged);
-    } else if constexpr (std::same_as<Kind, Report>) {
-      reports_.note(from, it);
+      detector_.onPeerDigest(from, it);
+    } else if constexpr (std::same_as<Kind, StatusReport>) {
+      reporter_.onPeerReport(from, it);
     }
     return true;
   };
-  return std::visit(take, packet);
+  return std::visit(handle, packet);
 }
 
-bool RunningNode::deliver(LinkId link, ServerId from, const Rpc& rpc) {
+bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
   if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {
     if (install->offset != 0 || !install->done || !install->data.bytes().empty()) return false;
     const Index index = install->lastIncludedIndex;
-    const bool has =
+    const bool hasEntries =
         index <= server_.commitIndex || server_.log.matches(index, install->lastIncludedTerm);
-    if (!has && install->term >= server_.currentTerm) {
+    if (!hasEntries && install->term >= server_.currentTerm) {
       transfers_.fetch(link, *envelope);
       return true;
     }
@@ -149,47 +154,46 @@ bool RunningNode::deliver(LinkId link, ServerId from, const Rpc& rpc) {
   return true;
 }
 
-void RunningNode::noteApplied(Index index, const machine::Replicated::Applied& applied,
-                              std::vector<std::string>& replies) {
+void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied& applied,
+                            std::vector<std::string>& replies) {
   if (applied.effect == Effect::Commands) {
-    hasUncompared_ = true;
-    const bool isOwn = applied.batch.origin == server_.id && applied.batch.start == roster_.starts;
-    if (isOwn) proposals_.noteApplied(applied.batch.sequence, replies);
+    detector_.onCommandsApplied();
+    const bool isOwn =
+        applied.batch.origin == server_.id && applied.batch.incarnation == roster_.starts;
+    if (isOwn) proposals_.onApplied(applied.batch.sequence, replies);
   } else if (applied.effect == Effect::Members) {
-    adoptTable();
+    onTableChanged();
   } else if (applied.effect == Effect::Unreadable) {
     host_.report(event::EntrySkipped{index});
   } else if (applied.effect == Effect::Compare) {
-    hasUncompared_ = false;
-    const Digest digest{index, applier_.state().machine().digest().value_or(0)};
-    for (const ServerId peer : links_.connected()) links_.send(links_.to(peer), digest);
-    if (const auto diverged = digests_.noteOwn(digest)) host_.report(*diverged);
+    detector_.onOwnDigest({index, applier_.state().machine().digest().value_or(0)});
   }
 }
 
-void RunningNode::noteLoaded() {
-  adoptTable();
-  const machine::Replicated::Session own = applier_.state().sessionOf(server_.id);
-  if (own.start == roster_.starts) proposals_.noteSkipped(own.sequence);
+void RunningNode::onSnapshotLoaded() {
+  onTableChanged();
+  const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
+  if (own.incarnation == roster_.starts) proposals_.onReplacedBySnapshot(own.sequence);
 }
 
-void RunningNode::adoptTable() {
-  if (table_ != applier_.state().members()) askAgainAt_ = {};  // the next step may follow at once
+void RunningNode::onTableChanged() {
+  // After a change, the next step of a membership change may follow at once.
+  if (table_ != applier_.state().members()) retryMembershipAt_ = {};
   table_ = applier_.state().members();
-  adopt(roster_, table_, links_.connected());
+  mergeTable(roster_, table_, links_.connected());
 }
 
-// The member file goes to the disk before anything that the server writes afterwards.
-void RunningNode::followRoster() {
+// The member file reaches the disk before any later write of the server.
+void RunningNode::saveRosterIfChanged() {
   if (roster_ == savedRoster_) return;
   savedRoster_ = roster_;
   log_.addMemberFile(wire::bytesOf(roster_));
-  links_.greetAll();
+  links_.broadcastHello();
   if (server_.id != roster_.self.id) startServer();
 }
 
 void RunningNode::turn() {
-  if (isActive()) work();
+  if (isActive()) advance();
   links_.flush();
   log_.turn(!isActive());
   if (phase_ != Phase::Closing || log_.isBusy()) return;
@@ -197,35 +201,75 @@ void RunningNode::turn() {
   phase_ = Phase::Stopped;
 }
 
-void RunningNode::work() {
-  followRoster();
+void RunningNode::advance() {
+  saveRosterIfChanged();
   const Time now = host_.now();
   if (server_.id != ServerId{0}) {
     if (now >= server_.deadline()) step(Timeout{});
     applier_.turn();
-    followRoster();
-    if (applier_.isFree()) reads_.serve(applier_.lastApplied());
-    if (!wishes_.empty()) wishes_.pursue(view(), nullptr);
-    reportChanges();
+    saveRosterIfChanged();
+    if (applier_.isMachineAvailable()) reads_.serve(applier_.lastApplied());
+    if (!adminRequests_.empty()) adminRequests_.advance(view(), nullptr);
+    reporter_.reportChanges();
   }
-  if (now >= nextExpiry()) expireCalls(now, whyLate());
-  forward();
+  if (now >= nextExpiry()) expireCalls(now, reporter_.whyLate());
+  forwardCalls();
   if (now >= tickAt_) tick();
-  proposeAppended();
-  if (roster_.self.state == Member::State::Removed) {
+  inbox_.proposeQueued();
+  if (roster_.self.state == MemberRecord::State::Removed) {
     close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
-  } else if (!links_.disowned().empty() && server_.log.lastIndex() == Index{0}) {
-    close({Error::Code::Replaced, words("This member has an empty log, and ", links_.disowned(),
-                                        ". ", howToReplace(settings_.names))});
+  } else if (!links_.rejectionReason().empty() && server_.log.lastIndex() == Index{0}) {
+    close({Error::Code::Replaced,
+           words("This member has an empty log, and ", links_.rejectionReason(), ". ",
+                 howToReplace(settings_.names))});
   } else if (phase_ == Phase::Stopping) {
-    goOnStopping();
+    continueShutdown();
   }
+}
+
+// The periodic work, once in each heartbeat interval.
+void RunningNode::tick() {
+  const Time now = host_.now();
+  tickAt_ = now + settings_.electionTimeout / heartbeatsPerTimeout;
+  links_.tick(adminRequests_.joiningAddresses());
+  if (server_.id == ServerId{0} || !isActive()) return;
+  transfers_.tick();
+  reporter_.tick(now);
+  const Index saved = applier_.lastSaved();
+  if (compactor_.shouldCompact(saved, links_.connected())) step(Compact{saved});
+  compactor_.removeOldSnapshots(log_.durableSnapshot());
+  reconcileMembers();
+  if (server_.isLeader() && applier_.isMachineAvailable() && detector_.takeDueCheck(now)) {
+    if (applier_.state().machine().digest()) forwarder_.submit(machine::CompareDigests{});
+  }
+}
+
+void RunningNode::reconcileMembers() {
+  if (const auto change = nextConfigurationChange(view())) step(*change);
+  forwardCalls();  // that step may have changed the route
+  const Time now = host_.now();
+  if (now < retryMembershipAt_ || !forwarder_.route().exists()) return;
+  const std::optional<machine::Payload> registration = nextRegistration(view());
+  const std::optional<machine::FinishRemoval> removal = nextFinishedRemoval(view());
+  if (registration) forwarder_.submit(*registration);
+  if (removal) forwarder_.submit(*removal);
+  if (registration || removal || !adminRequests_.empty()) {
+    retryMembershipAt_ = now + settings_.electionTimeout;
+  }
+  adminRequests_.advance(view(), &forwarder_);
+}
+
+Status RunningNode::status() const {
+  Status status = reporter_.status();
+  status.isStopped = isStopped();
+  return status;
 }
 
 Time RunningNode::deadline() const {
   if (!isActive()) return Time::max();
-  const bool canForward = route_.exists() && (proposals_.canSend() || reads_.canAsk());
-  if (applier_.canTurn() || canForward) return host_.now();
+  const bool canForward =
+      forwarder_.route().exists() && (proposals_.canSend() || reads_.needsRequest());
+  if (applier_.hasWork() || canForward) return host_.now();
   const Time server = server_.id == ServerId{0} ? Time::max() : server_.deadline();
   return std::min({server, tickAt_, nextExpiry(), stopAt_});
 }
@@ -236,15 +280,13 @@ void RunningNode::stop() {
   stopAt_ = host_.now() + timeoutsToStop * settings_.electionTimeout;
 }
 
-// A leader that stops would leave its cluster without one for an election timeout (thesis §3.10).
-// It stays until it hears of the next one, since that may need its vote.
-void RunningNode::goOnStopping() {
+// A stopping leader transfers its leadership, or the cluster would have none for an election timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
+void RunningNode::continueShutdown() {
   const bool hasCalls = !proposals_.empty() || reads_.size() != 0;
   const bool hasSuccessor = server_.isLeader() && bestSuccessor(server_, links_);
-  const bool awaitsLeader = reportedLeader_.second == server_.id && server_.id != ServerId{0} &&
-                            server_.currentTerm != reportedLeader_.first;
-  if (hasSuccessor) handOver(0);
-  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && route_.exists());
+  const bool awaitsLeader = reporter_.awaitsSuccessor();
+  if (hasSuccessor) inbox_.transferLeadership(0);
+  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }
 
@@ -252,9 +294,8 @@ void RunningNode::goOnStopping() {
 void RunningNode::close(const Reason& why) {
   if (!isActive()) return;
   phase_ = Phase::Closing;
-  stoppedBecause_ = why;
-  host_.report(event::Stopped{why.code, why.text});
-  expireCalls(Time::max(), refusal());
+  reporter_.onStopped(why);
+  expireCalls(Time::max(), reporter_.whyStopped());
 }
 
 }  // namespace raft::node

@@ -1,9 +1,6 @@
 // One member of a cluster: every decision of the runtime, without a clock, thread, socket or file.
 //
-// The host calls these functions from one thread at a time. After any number of events and calls it
-// calls turn(), and also at deadline(). Only turn() sends and writes, so all that has come since
-// the last one shares an entry, a packet and a sync. Callbacks run within turn() or an event, and
-// may make new calls.
+// The host calls these functions from one thread at a time. It calls turn() after any number of inputs, and at deadline(). Only turn() sends and writes, so all inputs since the last turn share an entry, a packet and a sync. Callbacks run within turn() or an input, and may make new calls.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -21,7 +18,7 @@
 
 namespace raft::node {
 
-// Is called exactly once, unless the node is destroyed before it has stopped.
+// The node calls it exactly once, unless the node is destroyed before it has stopped.
 template <class T = void>
 using Callback = std::function<void(Result<T>)>;
 
@@ -36,29 +33,27 @@ class Node {
                                             machine::Machine& machine);
   virtual ~Node() = default;
 
-  // Events of the network. accepted() returns the number of a connection that another side opened.
+  // Inputs from the network. accepted() returns the id for an incoming connection.
   virtual LinkId accepted() = 0;
   virtual void received(LinkId link, std::string_view bytes) = 0;
-  // `why` is the system's word for it, such as "Connection refused".
+  // `why` is the system's error text, such as "Connection refused".
   virtual void closed(LinkId link, const std::string& why) = 0;
 
-  // Has the cluster apply the command once, and gives its reply. The commands of one member are
-  // applied in the order of these calls, if at all.
+  // Replicates the command, applies it at most once, and returns its reply. The commands of one member are applied in the order of these calls.
   virtual void propose(std::string command, Time deadline, Callback<std::string> done) = 0;
-  // While `done` runs with a success, the machine has all commands that were complete anywhere
-  // before this call, and may be read.
+  // A linearizable read. While `done` runs with a success, the machine reflects every command that completed at any member before this call.
   virtual void read(Time deadline, Callback<> done) = 0;
-  // Admits the new member that runs at this address, and gives its number once it is a voter.
+  // Adds the new member that runs at this address, and returns its id once it is a voter.
   virtual void add(std::string address, Time deadline, Callback<ServerId> done) = 0;
-  // Takes a member out of the cluster for good. That member stops.
+  // Removes a member permanently. That member stops.
   virtual void remove(ServerId id, Time deadline, Callback<> done) = 0;
-  // Has that voter lead, or any other than the present leader. Gives the new leader.
+  // Transfers the leadership to that voter, or to any other one. Returns the new leader.
   virtual void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) = 0;
   virtual Status status() const = 0;
-  // Whether no lane saves or loads the machine. It may then be read, but may be stale.
+  // Whether the machine may be read, because no worker saves or loads it. Its state may be stale.
   virtual bool hasMachine() const = 0;
 
-  // Refuses new calls, transfers the leadership if it has it, and ends the calls that are left.
+  // Refuses new calls, transfers the leadership if it leads, and fails the remaining calls.
   virtual void stop() = 0;
   // Whether all calls have ended and the log is closed: after stop(), after its removal from the
   // cluster, or after damage. Calls are then refused at once.

@@ -4,6 +4,7 @@
 // starts. So a missing log is either a first start that crashed, or a loss.
 #include <utility>
 
+#include "node/limits.h"
 #include "node/running_node.h"
 #include "node/snapshot_stream.h"
 #include "node/stored.h"
@@ -11,9 +12,6 @@
 namespace raft::node {
 
 namespace {
-
-using std::chrono::hours;
-using std::chrono::milliseconds;
 
 std::unexpected<Error> damaged(const std::string& what, const OptionNames& names) {
   return notDone(Error::Code::Damaged, words(what, " Nothing was changed. ", howToReplace(names)));
@@ -28,10 +26,11 @@ Result<> checkSettings(const Settings& settings) {
                    words("An address is HOST:PORT, without blanks, and has at most ",
                          maxAddressBytes, " characters."));
   }
-  if (settings.electionTimeout < milliseconds(1) || settings.electionTimeout > hours(1)) {
+  if (settings.electionTimeout < minElectionTimeout ||
+      settings.electionTimeout > maxElectionTimeout) {
     return notDone(Error::Code::BadOption, "The election timeout must be from 1 ms to 1 hour.");
   }
-  if (settings.snapshotAfterBytes > std::uint64_t{1} << 40) {
+  if (settings.snapshotAfterBytes > maxSnapshotAfterBytes) {
     return notDone(Error::Code::BadOption, "snapshotAfterBytes must be at most 2^40.");
   }
   return {};
@@ -43,7 +42,7 @@ Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Fol
   const std::uint64_t identity = Random::stream(seed, 0, 0).next() | 1;
   const std::optional<RosterFile>& stored = *file;
   if (!stored) {
-    const auto first = firstRoster(settings, identity);
+    const auto first = initialRoster(settings, identity);
     return first ? Result<Roster>(*first) : notDone(Error::Code::BadOption, first.error());
   }
   if (std::string why = whyNoStart(folder, *stored); !why.empty()) {
@@ -52,7 +51,7 @@ Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Fol
   }
   Roster roster = stored->roster;
   roster.self.address = settings.address;
-  if (Member* listed = machine::find(roster.members, roster.self.id)) *listed = roster.self;
+  if (MemberRecord* listed = machine::find(roster.members, roster.self.id)) *listed = roster.self;
   return roster;
 }
 
@@ -62,7 +61,7 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   if (!roster) return std::unexpected(roster.error());
   wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
   if (!log) return damaged(log.error().message, settings.names);
-  Recovered recovered{std::move(*roster), std::move(*log), machine::Replicated(machine), 0};
+  Recovered recovered{std::move(*roster), std::move(*log), machine::ReplicatedState(machine), 0};
   const Snapshot& snapshot = recovered.log.state().snapshot;
   if (!snapshot.exists()) return recovered;
   const auto size = loadSnapshot(folder, snapshot.lastIncludedIndex, recovered.state);
@@ -71,9 +70,8 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   return recovered;
 }
 
-// What was read may have come from a cache, so it is written again before it counts. Until then,
-// the disk may still name an older snapshot.
-wal::Result<> begin(wal::Folder& folder, Recovered& recovered) {
+// What was read may have come from the page cache, so it is written again before the member relies on it. Until then, the disk may still name an older snapshot.
+wal::Result<> persistStart(wal::Folder& folder, Recovered& recovered) {
   Roster& roster = recovered.roster;
   wal::Result<> result;
   if (roster.starts == 0) result = writeRosterFile(folder, {roster});
@@ -91,7 +89,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   if (Result<> valid = checkSettings(settings); !valid) return std::unexpected(valid.error());
   Result<Recovered> recovered = recover(settings, seed, folder, machine);
   if (!recovered) return std::unexpected(recovered.error());
-  if (const wal::Result<> begun = begin(folder, *recovered); !begun) {
+  if (const wal::Result<> begun = persistStart(folder, *recovered); !begun) {
     return notDone(Error::Code::FolderUnusable, begun.error().message);
   }
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));

@@ -1,7 +1,6 @@
-// What members send each other, one Packet in a frame.
+// The messages between members. Each frame holds one Packet.
 //
-// Releases talk to each other: a new kind goes last, with a new protocolVersion, and is sent only
-// to a peer whose Hello has that version. No field changes.
+// Different releases must interoperate. So no field ever changes. A new packet type goes last, raises protocolVersion, and is sent only to peers whose Hello has that version.
 #pragma once
 #include <cstdint>
 #include <string_view>
@@ -14,7 +13,7 @@
 
 namespace raft::node {
 
-using machine::Member;
+using machine::MemberRecord;
 using raft::operator==;
 
 constexpr std::uint32_t protocolVersion = 2;
@@ -26,40 +25,39 @@ struct Hello {
   std::uint32_t oldestVersion = oldestProtocolVersion;
   std::uint32_t codec = codecVersion;
   std::uint64_t cluster = 0;  // 0: it has none yet
-  Member from = {};           // with the number 0, it asks to be admitted
-  std::vector<Member> members = {};
+  MemberRecord from = {};     // with the id 0, it asks to be admitted
+  std::vector<MemberRecord> members = {};
 };
 struct Ping {};  // shows that an idle connection works
 struct Rpc {
-  std::string_view envelope = {};  // of the core's codec
+  std::string_view envelope = {};  // a Raft message, encoded by raft/codec.h
 };
 
-// To the leader of `term`. Any other member drops them, and the sender repeats them when it learns
-// of another leader.
-struct Forward {
+// The next three go to the leader of `term`. Any other member drops them, and the sender resends them when it learns of a new leader.
+struct ProposeRequest {
   Term term = 0;
-  std::string_view request = {};  // a machine::Request
+  std::string_view payload = {};  // a machine::Payload
 };
-struct AskReadIndex {
+struct ReadIndexRequest {
   Term term = 0;
-  std::uint64_t ticket = 0;
+  std::uint64_t requestId = 0;
 };
-struct HandOver {
+struct TransferRequest {
   Term term = 0;
   ServerId to = 0;  // 0: any voter
 };
-// The answer to AskReadIndex, on the same connection.
-struct ReadIndex {
-  std::uint64_t ticket = 0;
+// The answer to ReadIndexRequest, on the same connection.
+struct ReadIndexResponse {
+  std::uint64_t requestId = 0;
   Index index = 0;
 };
 
-// A follower fetches the snapshot that its leader has named.
-struct AskBlock {
+// A follower pulls the snapshot that an InstallSnapshot has named, block by block.
+struct BlockRequest {
   Index snapshot = 0;
   std::uint64_t number = 0;
 };
-struct Block {
+struct BlockResponse {
   Index snapshot = 0;
   std::uint64_t number = 0;
   std::uint64_t blocks = 0;  // 0: the sender does not have that snapshot
@@ -76,12 +74,12 @@ struct Lag {
   ServerId member = 0;
   std::uint64_t entries = 0;
 };
-struct Report {
+struct StatusReport {
   MemberReport own = {};
   std::vector<Lag> lags = {};  // only a leader knows them
 };
 
-using Packet = std::variant<Hello, Ping, Rpc, Forward, AskReadIndex, HandOver, ReadIndex, AskBlock,
-                            Block, Digest, Report>;
+using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport>;
 
 }  // namespace raft::node

@@ -1,24 +1,22 @@
-// What the other members have last said of themselves. It is for operators, and decides nothing.
+// The latest status report of each other member. Only operators use these; no decision does.
 #pragma once
 #include <algorithm>
 #include <map>
 #include <optional>
 
+#include "node/limits.h"
 #include "node/protocol.h"
 
 namespace raft::node {
 
 class Reports {
  public:
-  // Of a problem. A longer one is cut.
-  static constexpr std::uint64_t mostProblemBytes = 1000;
-
-  void note(ServerId from, Report report) {
-    report.own.problem.resize(std::min<std::uint64_t>(report.own.problem.size(), mostProblemBytes));
+  void record(ServerId from, StatusReport report) {
+    report.own.problem.resize(std::min<std::uint64_t>(report.own.problem.size(), maxProblemBytes));
     reports_[from] = std::move(report);
   }
 
-  // A member may return with a release that does not report. Its last report would stay for ever.
+  // Drops the reports of all others. A member may restart with a release that sends none, and its last report would stay for ever.
   void keepOnly(const ServerSet& members) {
     std::erase_if(reports_, [&](const auto& each) { return !members.contains(each.first); });
   }
@@ -28,7 +26,7 @@ class Reports {
     return found == reports_.end() ? std::nullopt : std::optional(found->second.own);
   }
 
-  // As that leader has told it.
+  // Returns the lag from that leader's report.
   std::optional<std::uint64_t> lagOf(ServerId member, ServerId leader) const {
     const auto found = reports_.find(leader);
     if (found == reports_.end()) return std::nullopt;
@@ -37,7 +35,7 @@ class Reports {
   }
 
  private:
-  std::map<ServerId, Report> reports_ = {};
+  std::map<ServerId, StatusReport> reports_ = {};
 };
 
 }  // namespace raft::node

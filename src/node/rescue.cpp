@@ -12,19 +12,18 @@ namespace raft::node {
 
 namespace {
 
-Roster rosterAlone(const Roster& before, std::uint64_t seed) {
-  Member self = before.self;
-  self.state = Member::State::Present;
-  const std::uint64_t cluster = 2 * (Random::stream(seed, 0, 1).next() | 1);  // see isRefounded()
+Roster singleMemberRoster(const Roster& before, std::uint64_t seed) {
+  MemberRecord self = before.self;
+  self.state = MemberRecord::State::Present;
+  const std::uint64_t cluster =
+      2 * (Random::stream(seed, 0, 1).next() | 1);  // see isRecoveredCluster()
   return {.cluster = cluster, .starts = before.starts + 1, .self = self, .members = {self}};
 }
 
-// No single write changes both the log and the member file. So a mark keeps members from starting
-// while the log is new and the cluster's id is old. The snapshot comes before the mark: no log
-// names it yet, so a full disk leaves the old folder.
-wal::Result<std::uint64_t> foundAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
-                                      std::uint64_t seed) {
-  const Roster roster = rosterAlone(survivor.roster, seed);
+// The log and the member file cannot change atomically. So a marker prevents a start while the log is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet, so a full disk leaves the old folder intact.
+wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
+                                          std::uint64_t seed) {
+  const Roster roster = singleMemberRoster(survivor.roster, seed);
   const Index index = survivor.log.state().log.lastIndex() + 1;
   const Term term = survivor.log.state().currentTerm + 1;
   survivor.state.keepOnly(roster.self);
@@ -80,7 +79,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   }
   wal::Result<wal::Log> read = readLog(folder, stored->roster, Settings().segmentBytes);
   if (!read) return std::unexpected(read.error());
-  Survivor survivor{stored->roster, std::move(*read), machine::Replicated(machine)};
+  Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
   const Log& log = survivor.log.state().log;
   if (log.lastIndex() == Index{0} || survivor.roster.self.id == ServerId{0}) {
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
@@ -99,10 +98,10 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
 
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
                                         std::uint64_t seed) {
-  return foundAlone(folder, survivor, Unfinished::Recovery, seed);
+  return bootstrapAlone(folder, survivor, Unfinished::Recovery, seed);
 }
 
-// The mark comes before all that takes long, since a start takes an empty folder for a new member.
+// The marker is written before the slow steps, because a start would treat an empty folder as a new member.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
                                         const Restore& restore) {
   const auto found = earlierRestore(folder);
@@ -120,8 +119,8 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
   }
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
-  Survivor founder{roster, std::move(*log), machine::Replicated(machine)};
-  return foundAlone(folder, founder, Unfinished::Restore, restore.seed);
+  Survivor founder{roster, std::move(*log), machine::ReplicatedState(machine)};
+  return bootstrapAlone(folder, founder, Unfinished::Restore, restore.seed);
 }
 
 }  // namespace raft::node

@@ -1,4 +1,4 @@
-// A new cluster of one, from the folder of a survivor or from a backup.
+// Creates a single-member cluster from the folder of a surviving member, or from a backup.
 //
 // The cluster gets a random id, so no member of another cluster ever talks to it. Its whole state
 // is in one snapshot, which each member that joins fetches.
@@ -15,7 +15,7 @@ namespace raft::node {
 struct Survivor {
   Roster roster;
   wal::Log log;
-  machine::Replicated state;  // after the last entry of the log, committed or not
+  machine::ReplicatedState state;  // after the last entry of the log, committed or not
 };
 
 // Changes nothing in the folder. Refuses damage, and a member without entries. `machine` must be

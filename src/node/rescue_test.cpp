@@ -33,12 +33,12 @@ struct IdleHost final : Host {
   void dial(LinkId, const std::string&) override {}
   void send(LinkId, std::string) override {}
   void close(LinkId) override {}
-  void run(Lane, std::function<void()>, std::function<void()>) override {}
+  void run(Worker, std::function<void()>, std::function<void()>) override {}
   void report(const Event&) override {}
 };
 
 Settings oldSettings() { return {.address = "b:1", .cluster = {"a:1", "b:1", "c:1"}}; }
-Roster oldRoster() { return firstRoster(oldSettings(), 77).value(); }
+Roster oldRoster() { return initialRoster(oldSettings(), 77).value(); }
 
 // Why a start refuses a copy of the folder. Empty if it does not.
 std::string refusalOfStart(const MemoryFolder& folder) {
@@ -56,14 +56,14 @@ void writeOldMember(MemoryFolder& folder) {
   roster.starts = 1;
   ASSERT_TRUE(writeRosterFile(folder, {roster}));
   TextMachine machine;
-  machine::Replicated state(machine);
+  machine::ReplicatedState state(machine);
   wal::Log log = wal::Log::read(folder, 77, true, 600).value();
   std::vector<std::string> replies;
   for (std::uint64_t i = 1; i <= 6; ++i) {
     const std::string letter(1, static_cast<char>('a' + i - 1));
-    const std::string request = wire::bytesOf(machine::Request(
-        machine::Batch{.origin = 1, .start = 1, .sequence = i, .commands = {letter}}));
-    const std::string stamped = wire::bytesOf(machine::Stamped{.request = request});
+    const std::string request = wire::bytesOf(machine::Payload(
+        machine::CommandBatch{.origin = 1, .incarnation = 1, .sequence = i, .commands = {letter}}));
+    const std::string stamped = wire::bytesOf(machine::StampedPayload{.payload = request});
     Log one;
     one.append({.term = 3, .command = std::string_view(stamped)});
     Write write{.id = 0, .currentTerm = 3, .from = i, .entries = one.from(1)};
@@ -98,7 +98,7 @@ void expectNewCluster(MemoryFolder& folder, const std::string& text) {
   TextMachine machine;
   const Survivor found = readSurvivor(folder, machine).value();
   EXPECT_EQ(machine.state().all, text);
-  EXPECT_TRUE(isRefounded(found.roster.cluster));
+  EXPECT_TRUE(isRecoveredCluster(found.roster.cluster));
   EXPECT_TRUE(found.roster.members == std::vector{found.roster.self});
   EXPECT_TRUE(found.state.members() == found.roster.members);
   EXPECT_TRUE(found.log.state().snapshot.configuration ==
@@ -141,11 +141,12 @@ TEST(Recovery, ANewcomerAtAnOldAddressDoesNotBindItselfToTheOldCluster) {
   MemoryFolder folder;
   writeOldMember(folder);
   const std::uint64_t cluster = recover(folder, 1).value();
-  Roster newcomer = firstRoster({.address = "a:1", .join = {"b:1"}}, 99).value();
-  const Roster old = firstRoster({.address = "c:1", .cluster = oldSettings().cluster}, 55).value();
-  meet(newcomer, helloOf(old));
+  Roster newcomer = initialRoster({.address = "a:1", .join = {"b:1"}}, 99).value();
+  const Roster old =
+      initialRoster({.address = "c:1", .cluster = oldSettings().cluster}, 55).value();
+  processHello(newcomer, helloOf(old));
   const Hello recovered = helloOf(rosterOf(folder));
-  EXPECT_EQ(meet(newcomer, recovered).kind, Verdict::Kind::Waiting);
+  EXPECT_EQ(processHello(newcomer, recovered).kind, Handshake::Kind::Waiting);
   EXPECT_EQ(newcomer.cluster, cluster);
 }
 

@@ -10,21 +10,20 @@ namespace raft::node {
 
 namespace {
 
-using enum Verdict::Kind;
+using enum Handshake::Kind;
 using machine::find;
 
-bool isRemoved(const Member& member) { return member.state == Member::State::Removed; }
+bool isRemoved(const MemberRecord& member) { return member.state == MemberRecord::State::Removed; }
 
-bool isOtherFolder(const Member& one, const Member& other) {
+bool hasOtherIdentity(const MemberRecord& one, const MemberRecord& other) {
   return one.identity != 0 && other.identity != 0 && one.identity != other.identity;
 }
 
-// Until all numbers are taken, none is used again. Another folder under the number of a removed
-// member is then that of a founder which has lost its own.
-bool reusesNumbers(const Roster& roster) { return roster.members.size() == ServerSet::maxServers; }
+// Ids are reused only when all are taken. Before that, a new identity under a removed id can only be a founder that has lost its folder.
+bool reusesIds(const Roster& roster) { return roster.members.size() == ServerSet::maxServers; }
 
 bool isWellFormed(const Hello& hello) {
-  const auto isMember = [](const Member& each) {
+  const auto isMember = [](const MemberRecord& each) {
     return ServerSet::canHold(each.id) && isPrintableAddress(each.address);
   };
   const bool isNew = hello.from.id == ServerId{0} && isPrintableAddress(hello.from.address);
@@ -32,76 +31,76 @@ bool isWellFormed(const Hello& hello) {
          std::ranges::all_of(hello.members, isMember);
 }
 
-// Why the two cannot talk, whoever they are. Empty if they can.
-std::string mismatch(const Roster& roster, const Hello& hello) {
+// Returns why the protocol versions or the clusters do not match. Empty if they do.
+std::string whyIncompatible(const Roster& roster, const Hello& hello) {
   if (hello.version < oldestProtocolVersion || hello.oldestVersion > protocolVersion) {
     return words("it speaks versions ", hello.oldestVersion, " to ", hello.version,
                  " of the protocol, and this member ", oldestProtocolVersion, " to ",
                  protocolVersion);
   }
   if (hello.cluster == 0 || roster.cluster == 0 || hello.cluster == roster.cluster) return {};
-  if (isRefounded(roster.cluster)) {
+  if (isRecoveredCluster(roster.cluster)) {
     return "it belongs to another cluster. This one comes from a recovery or a backup, and takes "
            "only members that join it with an empty folder";
   }
-  if (isRefounded(hello.cluster)) {
+  if (isRecoveredCluster(hello.cluster)) {
     return "it belongs to another cluster, which comes from a recovery or a backup. To become its "
            "member, join it with an empty folder";
   }
   return "it belongs to another cluster. All founders need the same list of addresses";
 }
 
-// A member that has lost its folder has forgotten its votes and entries, and must not count as the
-// one that it was (thesis §3.8). Two members that know different folders under one number may stand
-// on different logs.
-Verdict compare(const Roster& roster, const Hello& hello) {
+// A member that has lost its folder has forgotten its votes and entries, so it must not keep its id (thesis §3.8). Two members that know different identities for one id may have incompatible logs.
+Handshake checkIdentities(const Roster& roster, const Hello& hello) {
   if (hello.from.id == roster.self.id) return {Refused, "it has the number of this member"};
-  const Member* sender = find(roster.members, hello.from.id);
-  const bool isSuccessor = sender && isOtherFolder(*sender, hello.from) && reusesNumbers(roster);
-  if (sender && isRemoved(*sender) && !isSuccessor) return {Refused};
-  for (const Member& told : hello.members) {
-    const Member* known = find(roster.members, told.id);
-    if (!known || isRemoved(*known) || !isOtherFolder(*known, told)) continue;
-    if (isRemoved(told) && (told.id != roster.self.id || roster.founders == 0)) continue;
-    if (told.id == roster.self.id) {
-      return {Replaced, words("it knows member ", told.id, " with another data folder")};
+  const MemberRecord* sender = find(roster.members, hello.from.id);
+  const bool isReusedId = sender && hasOtherIdentity(*sender, hello.from) && reusesIds(roster);
+  if (sender && isRemoved(*sender) && !isReusedId) return {Refused};
+  for (const MemberRecord& advertised : hello.members) {
+    const MemberRecord* known = find(roster.members, advertised.id);
+    if (!known || isRemoved(*known) || !hasOtherIdentity(*known, advertised)) continue;
+    if (isRemoved(advertised) && (advertised.id != roster.self.id || roster.founders == 0))
+      continue;
+    if (advertised.id == roster.self.id) {
+      return {Replaced, words("it knows member ", advertised.id, " with another data folder")};
     }
-    return {Refused, words("member ", told.id, " has had another data folder. Remove that member")};
+    return {Refused,
+            words("member ", advertised.id, " has had another data folder. Remove that member")};
   }
   return {Peer};
 }
 
-void put(Roster& roster, const Member& member) {
-  Member* known = find(roster.members, member.id);
+void upsert(Roster& roster, const MemberRecord& member) {
+  MemberRecord* known = find(roster.members, member.id);
   (known ? *known : roster.members.emplace_back()) = member;
   if (member.id == roster.self.id) roster.self = member;
 }
 
-// Nothing is believed that would undo a removal, or replace a folder that is still a member.
-void learn(Roster& roster, const Member& told) {
-  const Member* known = find(roster.members, told.id);
-  if (!known) return put(roster, told);
-  if (isOtherFolder(*known, told)) {
-    if (isRemoved(*known) && !isRemoved(told) && reusesNumbers(roster)) put(roster, told);
+// Ignores a record that would undo a removal, or replace the identity of a present member.
+void mergeMember(Roster& roster, const MemberRecord& advertised) {
+  const MemberRecord* known = find(roster.members, advertised.id);
+  if (!known) return upsert(roster, advertised);
+  if (hasOtherIdentity(*known, advertised)) {
+    if (isRemoved(*known) && !isRemoved(advertised) && reusesIds(roster))
+      upsert(roster, advertised);
     return;
   }
-  Member merged = *known;
-  merged.identity = std::max(known->identity, told.identity);
-  merged.state = std::max(known->state, told.state);
-  put(roster, merged);
+  MemberRecord merged = *known;
+  merged.identity = std::max(known->identity, advertised.identity);
+  merged.state = std::max(known->state, advertised.state);
+  upsert(roster, merged);
 }
 
-// A cluster admits nobody at the address of one of its members. It dials that address, though, even
-// if it is what a recovery has left behind.
-bool mayAdmit(const Hello& hello, const Member& newcomer) {
-  return std::ranges::none_of(hello.members, [&](const Member& each) {
+// A cluster admits nobody at the address of a present member. It still dials that address, for example if it is the old cluster of a recovered member.
+bool mayAdmit(const Hello& hello, const MemberRecord& newcomer) {
+  return std::ranges::none_of(hello.members, [&](const MemberRecord& each) {
     return each.address == newcomer.address && !isRemoved(each);
   });
 }
 
 // A newcomer is admitted when it finds itself in the roster of a member.
-void lookForAdmission(Roster& roster, const Hello& hello) {
-  const auto own = std::ranges::find(hello.members, roster.self.identity, &Member::identity);
+void acceptAdmission(Roster& roster, const Hello& hello) {
+  const auto own = std::ranges::find(hello.members, roster.self.identity, &MemberRecord::identity);
   if (own == hello.members.end() || own->id == hello.from.id) return;
   roster.cluster = hello.cluster;
   roster.self.id = own->id;
@@ -117,8 +116,8 @@ bool isPrintableAddress(std::string_view address) {
          std::ranges::all_of(address, isVisible);
 }
 
-// The founders have the same list, so each finds the same numbers and the same id of the cluster.
-std::expected<Roster, std::string> firstRoster(const Settings& settings, std::uint64_t identity) {
+// All founders have the same list, so they compute the same member ids and the same cluster id.
+std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity) {
   Roster roster{.self = {.identity = identity, .address = settings.address}};
   if (settings.cluster.empty()) return roster;
   const OptionNames& names = settings.names;
@@ -144,7 +143,7 @@ std::expected<Roster, std::string> firstRoster(const Settings& settings, std::ui
                                  ", ", settings.address, ". Add it, or use ", names.join,
                                  " for a new member."));
   }
-  put(roster, Member(roster.self));
+  upsert(roster, MemberRecord(roster.self));
   return roster;
 }
 
@@ -152,38 +151,40 @@ Hello helloOf(const Roster& roster) {
   return {.cluster = roster.cluster, .from = roster.self, .members = roster.members};
 }
 
-Verdict meet(Roster& roster, const Hello& hello) {
-  if (std::string why = mismatch(roster, hello); !why.empty()) return {Refused, std::move(why)};
+Handshake processHello(Roster& roster, const Hello& hello) {
+  if (std::string why = whyIncompatible(roster, hello); !why.empty())
+    return {Refused, std::move(why)};
   if (!isWellFormed(hello)) return {Refused, "its greeting is malformed"};
-  if (hello.from.identity == roster.self.identity) return {Refused};  // its own address
+  if (hello.from.identity == roster.self.identity) return {Refused};  // it has dialled itself
   if (hello.from.id == ServerId{0}) return {roster.self.id == ServerId{0} ? Waiting : Newcomer};
   if (roster.self.id == ServerId{0}) {
-    // So that it asks only one cluster for admission.
+    // From now on it asks only this cluster for admission.
     if (mayAdmit(hello, roster.self)) roster.cluster = hello.cluster;
-    lookForAdmission(roster, hello);
+    acceptAdmission(roster, hello);
     if (roster.self.id == ServerId{0}) return {Waiting};
   }
-  Verdict verdict = compare(roster, hello);
-  if (verdict.kind != Peer) return verdict;
-  for (const Member& told : hello.members) learn(roster, told);
-  learn(roster, hello.from);
-  Member& sender = *find(roster.members, hello.from.id);
+  Handshake handshake = checkIdentities(roster, hello);
+  if (handshake.kind != Peer) return handshake;
+  for (const MemberRecord& advertised : hello.members) mergeMember(roster, advertised);
+  mergeMember(roster, hello.from);
+  MemberRecord& sender = *find(roster.members, hello.from.id);
   if (sender.identity != hello.from.identity) return {Refused, "its greeting is malformed"};
   sender.address = hello.from.address;
-  return verdict;
+  return handshake;
 }
 
-// A member that replays its log sees old tables, so a state only advances here, too.
-void adopt(Roster& roster, const std::vector<Member>& table, const ServerSet& connected) {
-  for (const Member& member : table) {
+// A member that replays its log sees old tables, so a member's state never moves backwards.
+void mergeTable(Roster& roster, const std::vector<MemberRecord>& table,
+                const ServerSet& connected) {
+  for (const MemberRecord& member : table) {
     if (!ServerSet::canHold(member.id) || !isPrintableAddress(member.address)) continue;
-    const Member* known = find(roster.members, member.id);
+    const MemberRecord* known = find(roster.members, member.id);
     const bool isCurrent = member.id == roster.self.id || connected.contains(member.id);
-    if (known && isOtherFolder(*known, member)) {
-      if (!isCurrent) put(roster, member);
+    if (known && hasOtherIdentity(*known, member)) {
+      if (!isCurrent) upsert(roster, member);
       continue;
     }
-    learn(roster, member);
+    mergeMember(roster, member);
     if (!isCurrent) find(roster.members, member.id)->address = member.address;
   }
 }

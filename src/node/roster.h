@@ -1,7 +1,6 @@
-// Who this member is, whom it knows, and whom it talks to.
+// This member's identity, the members that it knows, and the rules of the handshake.
 //
-// The replicated table of members decides. But a member that starts must find the others before it
-// has applied anything. So it keeps a copy in its member file, and adds what handshakes tell it.
+// The replicated member table is the authority. But a starting member must find the others before it has applied anything. So it caches the table in its member file, and adds what it learns from handshakes.
 #pragma once
 #include <cstdint>
 #include <expected>
@@ -13,40 +12,41 @@
 
 namespace raft::node {
 
-// What follows from a Hello.
-struct Verdict {
+// The result of checking a Hello.
+struct Handshake {
   enum class Kind : std::uint8_t {
     Peer,      // another member
     Newcomer,  // it asks to be admitted
     Waiting,   // this member is not admitted yet
     Refused,
-    Replaced,  // the sender knows another data folder under this member's number
+    Replaced,  // the sender knows another data folder under this member's id
   };
   Kind kind = Kind::Refused;
-  std::string why = {};  // for the last two; empty if nobody needs to know
+  std::string why = {};  // for Refused and Replaced; empty if it is not worth logging
 };
 
 // The contents of the member file: a stored format (raft/wire.h).
 struct Roster {
   std::uint64_t cluster = 0;   // 0: it has none yet
   std::uint32_t founders = 0;  // how many founded the cluster; 0 if this member was not among them
-  std::uint64_t starts = 0;    // that succeeded
-  Member self = {};
-  std::vector<Member> members = {};  // with this one, once it has a number
+  std::uint64_t starts = 0;    // the count of successful starts
+  MemberRecord self = {};
+  std::vector<MemberRecord> members = {};  // includes this one, once it has an id
 };
 
-// Founders compute an odd id from their addresses. A cluster that comes from a recovery or a backup
-// draws an even one, so no list of addresses leads to it.
-constexpr bool isRefounded(std::uint64_t cluster) { return cluster != 0 && cluster % 2 == 0; }
+// Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even one, so that no list of addresses yields it.
+constexpr bool isRecoveredCluster(std::uint64_t cluster) {
+  return cluster != 0 && cluster % 2 == 0;
+}
 
-// The roster for an empty folder, or what is wrong with the settings.
-std::expected<Roster, std::string> firstRoster(const Settings& settings, std::uint64_t identity);
+// Returns the roster for an empty folder, or what is wrong with the settings.
+std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity);
 Hello helloOf(const Roster& roster);
-// Judges the sender, and learns from it unless it is refused.
-Verdict meet(Roster& roster, const Hello& hello);
-// Takes over the replicated table, but for the addresses of the members in `connected`.
-void adopt(Roster& roster, const std::vector<Member>& table, const ServerSet& connected);
-// Whether the text may stand for an address in a message: short, and without control characters.
+// Classifies the sender. Unless it is refused, merges its members into the roster.
+Handshake processHello(Roster& roster, const Hello& hello);
+// Merges the replicated table into the roster. Members in `connected` keep their addresses.
+void mergeTable(Roster& roster, const std::vector<MemberRecord>& table, const ServerSet& connected);
+// Whether an address is safe to print: short, and without control characters.
 bool isPrintableAddress(std::string_view address);
 
 }  // namespace raft::node

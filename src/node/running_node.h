@@ -1,27 +1,29 @@
-// The one class that implements Node. It joins the server to the parts beside it.
+// The implementation of Node. It owns the Raft server, and connects it to the other parts.
 #pragma once
-#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "node/applier.h"
-#include "node/calls.h"
-#include "node/digests.h"
+#include "node/compactor.h"
+#include "node/divergence.h"
+#include "node/forwarder.h"
+#include "node/leader_inbox.h"
 #include "node/links.h"
 #include "node/log_queue.h"
 #include "node/membership.h"
 #include "node/node.h"
-#include "node/reports.h"
+#include "node/pending_calls.h"
 #include "node/snapshot_transfer.h"
+#include "node/status_reporter.h"
 
 namespace raft::node {
 
-// What a start finds in its folder.
+// The state that a start has read from the folder.
 struct Recovered {
   Roster roster;
   wal::Log log;
-  machine::Replicated state;
+  machine::ReplicatedState state;
   std::uint64_t snapshotBytes;
 };
 
@@ -33,132 +35,82 @@ class RunningNode final : public Node {
   // node.cpp
   LinkId accepted() override { return links_.accept(); }
   void received(LinkId link, std::string_view bytes) override;
-  void closed(LinkId link, const std::string& why) override { links_.noteClosed(link, why); }
+  void closed(LinkId link, const std::string& why) override { links_.onClosed(link, why); }
   void stop() override;
   bool isStopped() const override { return phase_ == Phase::Stopped; }
-  bool hasMachine() const override { return applier_.isFree(); }
+  bool hasMachine() const override { return applier_.isMachineAvailable(); }
+  Status status() const override;
   void turn() override;
   Time deadline() const override;
 
-  // forwarding.cpp
+  // client_calls.cpp
   void propose(std::string command, Time deadline, Callback<std::string> done) override;
   void read(Time deadline, Callback<> done) override;
   void add(std::string address, Time deadline, Callback<ServerId> done) override;
   void remove(ServerId id, Time deadline, Callback<> done) override;
   void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) override;
 
-  // status.cpp
-  Status status() const override;
-
  private:
   enum class Phase : std::uint8_t {
     Running,
-    Stopping,  // it takes no new calls, and hands over
-    Closing,   // it only ends the log's last jobs
+    Stopping,  // it refuses new calls, and transfers the leadership
+    Closing,   // it only waits for the log's last jobs
     Stopped,
-  };
-  // The way to the leader. What is sent on one route arrives, or the route ends.
-  struct Route {
-    Term term = 0;    // 0: there is none
-    LinkId link = 0;  // 0: this member leads
-    bool exists() const { return term != Term{0}; }
-  };
-  // A question for a read index, which the server confirms.
-  struct Question {
-    ReadId id;
-    LinkId link;
-    std::uint64_t ticket;
   };
 
   // node.cpp
   bool isActive() const { return phase_ < Phase::Closing; }
+  ClusterView view() const { return {roster_, table_, applier_.lastApplied(), server_, links_}; }
   void startServer();
-  void step(const Input& input);
-  void perform(Effects& effects);
-  bool deliver(LinkId link, ServerId from, const Packet& packet);
-  bool deliver(LinkId link, ServerId from, const Rpc& rpc);
-  void noteApplied(Index index, const machine::Replicated::Applied& applied,
-                   std::vector<std::string>& replies);
-  void noteLoaded();
-  void adoptTable();
-  void followRoster();
-  void work();
-  void goOnStopping();
+  const Effects& step(const Input& input);
+  void dispatchEffects();
+  bool handlePacket(LinkId link, ServerId from, const Packet& packet);
+  bool handleRpc(LinkId link, ServerId from, const Rpc& rpc);
+  void onApplied(Index index, const machine::ReplicatedState::Applied& applied,
+                 std::vector<std::string>& replies);
+  void onSnapshotLoaded();
+  void onTableChanged();
+  void saveRosterIfChanged();
+  void advance();
+  void tick();
+  void reconcileMembers();
+  void continueShutdown();
   void close(const Reason& why);
 
-  // upkeep.cpp
-  void tick();
-  void tendMembers();
-  void compact();
-  void removeOldSnapshots();
-  bool needsFile(Index snapshot) const;
-
-  // forwarding.cpp
-  Reason refusal() const;
-  Route route() const;
-  void forward();
-  bool submit(const machine::Request& request);
-  bool askToHandOver(ServerId to);
-  bool leads(Term term) const;
-  bool append(std::string_view request);
-  void proposeAppended();
-  bool confirm(LinkId link, std::uint64_t ticket);
-  void answerQuestions(const Effects& effects);
-  void handOver(ServerId to);
-  void expireCalls(Time now, const Reason& why);
+  // client_calls.cpp
+  void forwardCalls();
   Time nextExpiry() const;
-
-  // status.cpp
-  View view() const { return {roster_, table_, applier_.lastApplied(), server_, links_}; }
-  Reason problem() const;
-  MemberReport ownReport() const;
-  std::optional<std::uint64_t> lagOf(ServerId member) const;
-  void sendReport();
-  Reason whyNotWriting() const;
-  std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
-  Reason whyNoLeader() const;
-  Reason whyLate() const;
-  void reportChanges();
+  void expireCalls(Time now, const Reason& why);
 
   const Settings settings_;
   Host& host_;
-  wal::Folder& folder_;
   Random random_;
   Roster roster_;
   Roster savedRoster_;
-  std::vector<Member> table_;  // a copy, since a lane may have the replicated state
-  Persistent durable_;         // until the server starts
-  Server server_ = {};         // with the number 0 until this member is admitted
-  Effects effects_ = {};
+  std::vector<MemberRecord> table_;  // a copy, because a worker may be using the replicated state
+  Persistent durable_;               // until the server starts
+  Server server_ = {};               // its id is 0 until this member is admitted
+  Effects effects_ = {};             // of the last step
 
   Links links_;
   Applier applier_;
   LogQueue log_;
   SnapshotTransfers transfers_;
-  Proposals proposals_;
-  Reads reads_ = {};
-  Wishes wishes_ = {};
-  Digests digests_ = {};
-  Reports reports_ = {};
+  Compactor compactor_;
+  LeaderInbox inbox_;
+  Forwarder forwarder_{server_, links_, inbox_};
+  DivergenceDetector detector_{host_, settings_, links_};
+  StatusReporter reporter_{host_, settings_, roster_, server_, links_, applier_, log_, detector_};
 
-  Route route_ = {};
-  std::vector<Command> toPropose_ = {};  // a leader's, from all members
-  std::uint64_t bytesToPropose_ = 0;
-  std::deque<Question> questions_ = {};
+  PendingProposals proposals_;
+  PendingReads reads_ = {};
+  AdminRequests adminRequests_ = {};
 
   Phase phase_ = Phase::Running;
-  Reason stoppedBecause_ = {Error::Code::Stopped};
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
-  Time askAgainAt_ = {};  // for the entries about members
-  Time expiredAt_ = {};
-  Time compactAt_ = Time::max();
-  Time compareAt_ = {};
-  Time reportAt_ = {};
-  bool hasUncompared_ = false;  // commands
-  Index removedBefore_ = 0;     // snapshots
-  std::pair<Term, ServerId> reportedLeader_ = {};
-  Configuration reportedConfiguration_ = {};
+  Time retryMembershipAt_ = {};
+  Time lastExpiryAt_ = {};
 };
 
 }  // namespace raft::node

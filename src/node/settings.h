@@ -11,8 +11,10 @@ namespace raft::node {
 
 constexpr std::uint64_t maxCommandBytes = std::uint64_t{16} << 20;
 constexpr std::uint64_t maxAddressBytes = 270;
-// Of the calls that wait at one member. Each counts as its command and 100 bytes.
+// The memory of all calls that wait at one member. Each counts as its command plus 100 bytes.
 constexpr std::uint64_t maxWaitingBytes = std::uint64_t{128} << 20;
+// Of the blocks in which a snapshot is stored and sent.
+constexpr std::uint32_t defaultBlockBytes = 256 * 1024;
 
 // How messages name the options and the manual. A program whose users set the options by flags or
 // in a file gives its own names.
@@ -40,7 +42,7 @@ struct Settings {
   // With an empty folder: members of a running cluster. Without both lists, it waits for an add().
   std::vector<std::string> join = {};
 
-  // The shortest; the longest is twice that. Heartbeats and all other times follow from it.
+  // The minimum; the maximum is twice that. Heartbeats and all other times are derived from it.
   Duration electionTimeout = std::chrono::milliseconds(300);
   // A snapshot follows after this many bytes of entries, or a quarter of the last one if that is
   // more.
@@ -48,7 +50,7 @@ struct Settings {
 
   // The simulator makes these small.
   std::uint64_t segmentBytes = std::uint64_t{16} << 20;
-  std::uint32_t blockBytes = 256 * 1024;
+  std::uint32_t blockBytes = defaultBlockBytes;
   std::uint32_t commandsPerEntry = 256;
 
   OptionNames names = {};

@@ -29,9 +29,9 @@ class FileSource final : public SnapshotSource {
 
   std::string_view read(std::uint64_t size) override {
     size = std::min(size, left_);
-    if (buffer_.size() - place_ < size) fill(size);
-    const std::string_view bytes = std::string_view(buffer_).substr(place_, size);
-    place_ += bytes.size();
+    if (buffer_.size() - offset_ < size) fill(size);
+    const std::string_view bytes = std::string_view(buffer_).substr(offset_, size);
+    offset_ += bytes.size();
     left_ = bytes.size() < size ? 0 : left_ - size;
     return bytes;
   }
@@ -40,9 +40,9 @@ class FileSource final : public SnapshotSource {
 
  private:
   void fill(std::uint64_t size) {
-    buffer_.erase(0, std::exchange(place_, 0));
-    while (result_ && buffer_.size() < size && next_ < reader_.blocks()) {
-      const wal::Result<std::string> block = reader_.block(next_++);
+    buffer_.erase(0, std::exchange(offset_, 0));
+    while (result_ && buffer_.size() < size && nextBlock_ < reader_.blocks()) {
+      const wal::Result<std::string> block = reader_.block(nextBlock_++);
       if (!block) {
         result_ = std::unexpected(block.error());
         return;
@@ -54,9 +54,9 @@ class FileSource final : public SnapshotSource {
 
   wal::BlockReader& reader_;
   std::uint64_t left_;
-  std::uint64_t next_ = 0;  // block
+  std::uint64_t nextBlock_ = 0;  // block
   std::string buffer_ = {};
-  std::uint64_t place_ = 0;  // in the buffer
+  std::uint64_t offset_ = 0;  // in the buffer
   wal::Result<> result_ = {};
 };
 
@@ -73,7 +73,7 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
 }
 
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
-                                        machine::Replicated& state) {
+                                        machine::ReplicatedState& state) {
   const auto reader = wal::openSnapshot(folder, index);
   if (!reader) return std::unexpected(reader.error());
   const wal::Result<bool> isLoaded =
@@ -84,7 +84,8 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
                                "entry ", index, ". Is this the program that wrote it?"));
 }
 
-Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state) {
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
+                                   machine::ReplicatedState& state) {
   const wal::Result<std::uint64_t> size = readSnapshot(folder, index, state);
   if (size) return *size;
   const wal::Error& error = size.error();

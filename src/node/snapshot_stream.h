@@ -1,4 +1,4 @@
-// The replicated state into a snapshot file and out of it. These take long, and run on a lane.
+// Saves the replicated state to a snapshot file, and loads it. Both take long, and run on a worker.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -15,9 +15,10 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
                                         const machine::Machine::Frozen& save);
 // Loads the state. An error has a path, unless the state machine refuses the bytes.
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
-                                        machine::Replicated& state);
+                                        machine::ReplicatedState& state);
 // The same for a member. The error is Damaged or SnapshotRefused.
-Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index, machine::Replicated& state);
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
+                                   machine::ReplicatedState& state);
 // Checks all blocks, and then gives their bytes to `load`. Returns what that returns.
 wal::Result<bool> loadBlocks(wal::BlockReader& reader,
                              const std::function<bool(SnapshotSource&)>& load);

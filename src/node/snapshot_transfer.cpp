@@ -2,24 +2,22 @@
 
 #include <utility>
 
+#include "node/limits.h"
+
 namespace raft::node {
 
 namespace {
-
-constexpr std::uint64_t blocksInFlight = 4;
-constexpr std::uint64_t mostReading = 64;  // a follower whose question is dropped starts again
-constexpr int timeoutsOfPatience = 10;
 
 struct ReadBlock {
   std::uint64_t blocks = 0;
   std::string bytes = {};
 };
 
-wal::Result<ReadBlock> readBlock(wal::Folder& folder, const AskBlock& ask) {
-  const auto reader = wal::openSnapshot(folder, ask.snapshot);
+wal::Result<ReadBlock> readBlock(wal::Folder& folder, const BlockRequest& request) {
+  const auto reader = wal::openSnapshot(folder, request.snapshot);
   if (!reader) return std::unexpected(reader.error());
-  if (ask.number >= (*reader)->blocks()) return ReadBlock{(*reader)->blocks()};
-  wal::Result<std::string> bytes = (*reader)->block(ask.number);
+  if (request.number >= (*reader)->blocks()) return ReadBlock{(*reader)->blocks()};
+  wal::Result<std::string> bytes = (*reader)->block(request.number);
   if (!bytes) return std::unexpected(bytes.error());
   return ReadBlock{(*reader)->blocks(), std::move(*bytes)};
 }
@@ -34,20 +32,20 @@ void SnapshotTransfers::fetch(LinkId link, const Envelope& install) {
     fetch_->install = install;
     return;
   }
-  giveUp();
+  endFetch();
   if (host_.now() < fetchNotBefore_) return;
   fetch_ = std::make_unique<Fetch>(Fetch{link, install, index, host_.now()});
   if (!hasFailedToStore_) host_.report(event::SnapshotFetchStarted{index, install.from});
-  for (std::uint64_t number = 0; number < blocksInFlight; ++number) {
-    links_.send(link, AskBlock{index, number});
+  for (std::uint64_t number = 0; number < maxBlocksInFlight; ++number) {
+    links_.send(link, BlockRequest{index, number});
   }
 }
 
-void SnapshotTransfers::receive(LinkId link, const Block& block) {
+void SnapshotTransfers::receive(LinkId link, const BlockResponse& block) {
   if (!fetch_ || fetch_->link != link || fetch_->index != block.snapshot) return;
-  if (block.blocks == 0) return giveUp();
-  const bool isAsked = block.number < fetch_->written + blocksInFlight;
-  if (block.number != fetch_->received || block.number >= block.blocks || !isAsked) return;
+  if (block.blocks == 0) return endFetch();
+  const bool isRequested = block.number < fetch_->written + maxBlocksInFlight;
+  if (block.number != fetch_->received || block.number >= block.blocks || !isRequested) return;
   const bool isLast = ++fetch_->received == block.blocks;
   const auto result = std::make_shared<wal::Result<>>();
   const auto work = [this, result, isLast, file = fetch_->file, index = block.snapshot,
@@ -56,12 +54,12 @@ void SnapshotTransfers::receive(LinkId link, const Block& block) {
     *result = file->result;
   };
   const auto then = [this, result, file = fetch_->file, blocks = block.blocks] {
-    if (fetch_ && fetch_->file == file) noteWritten(*result, blocks);
+    if (fetch_ && fetch_->file == file) onBlockWritten(*result, blocks);
   };
-  host_.run(Lane::Transfer, work, then);
+  host_.run(Worker::Transfer, work, then);
 }
 
-// On the lane.
+// Runs on the worker.
 void SnapshotTransfers::write(File& file, Index index, const std::string& bytes, bool isLast) {
   if (file.result && !file.writer) {
     auto writer = wal::SnapshotWriter::create(folder_, index, "fetched", settings_.blockBytes);
@@ -75,52 +73,54 @@ void SnapshotTransfers::write(File& file, Index index, const std::string& bytes,
   if (const auto size = file.writer->finish(); !size) file.result = std::unexpected(size.error());
 }
 
-void SnapshotTransfers::noteWritten(const wal::Result<>& result, std::uint64_t blocks) {
+void SnapshotTransfers::onBlockWritten(const wal::Result<>& result, std::uint64_t blocks) {
   if (!result) {
     if (!hasFailedToStore_) {
       reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error().message);
     }
     hasFailedToStore_ = true;
-    fetchNotBefore_ = host_.now() + timeoutsOfPatience * settings_.electionTimeout;
-    return giveUp();
+    fetchNotBefore_ = host_.now() + timeoutsUntilRefetch * settings_.electionTimeout;
+    return endFetch();
   }
-  fetch_->movedAt = host_.now();
-  const std::uint64_t next = fetch_->written++ + blocksInFlight;
-  if (next < blocks) links_.send(fetch_->link, AskBlock{fetch_->index, next});
+  fetch_->lastProgressAt = host_.now();
+  const std::uint64_t next = fetch_->written++ + maxBlocksInFlight;
+  if (next < blocks) links_.send(fetch_->link, BlockRequest{fetch_->index, next});
   if (fetch_->written < blocks) return;
   hasFailedToStore_ = false;
   const Envelope install = fetch_->install;
-  giveUp();
-  events_.fetched(install);
+  endFetch();
+  callbacks_.fetched(install);
 }
 
-// The lane closes the file, and removes it unless it is finished.
-void SnapshotTransfers::giveUp() {
+// The worker closes the file, and removes it unless it is finished.
+void SnapshotTransfers::endFetch() {
   if (!fetch_) return;
   host_.run(
-      Lane::Transfer, [file = fetch_->file] { file->writer.reset(); }, [] {});
+      Worker::Transfer, [file = fetch_->file] { file->writer.reset(); }, [] {});
   fetch_.reset();
 }
 
 void SnapshotTransfers::tick() {
-  if (!fetch_ || fetch_->written < fetch_->received) return;  // its own disk may take any time
-  if (host_.now() - fetch_->movedAt > timeoutsOfPatience * settings_.electionTimeout) giveUp();
+  if (!fetch_ || fetch_->written < fetch_->received) return;  // a slow local disk is no stall
+  if (host_.now() - fetch_->lastProgressAt > timeoutsUntilRefetch * settings_.electionTimeout)
+    endFetch();
 }
 
-void SnapshotTransfers::receive(LinkId link, const AskBlock& ask) {
-  if (reading_ == mostReading) return;
-  ++reading_;
+void SnapshotTransfers::receive(LinkId link, const BlockRequest& request) {
+  if (pendingReads_ == maxPendingBlockReads) return;
+  ++pendingReads_;
   const auto block = std::make_shared<wal::Result<ReadBlock>>();
-  const auto then = [this, link, ask, block] {
-    --reading_;
+  const auto then = [this, link, request, block] {
+    --pendingReads_;
     if (*block) {
-      return links_.send(link, Block{ask.snapshot, ask.number, (*block)->blocks, (*block)->bytes});
+      return links_.send(
+          link, BlockResponse{request.snapshot, request.number, (*block)->blocks, (*block)->bytes});
     }
-    links_.send(link, Block{ask.snapshot, ask.number});
-    events_.unreadable(ask.snapshot, block->error().message);
+    links_.send(link, BlockResponse{request.snapshot, request.number});
+    callbacks_.unreadable(request.snapshot, block->error().message);
   };
   host_.run(
-      Lane::Transfer, [this, ask, block] { *block = readBlock(folder_, ask); }, then);
+      Worker::Transfer, [this, request, block] { *block = readBlock(folder_, request); }, then);
 }
 
 }  // namespace raft::node

@@ -1,4 +1,4 @@
-// Snapshot files on their way from a leader to a follower.
+// Transfers snapshot files from a leader to a follower.
 //
 // The core's snapshots have no bytes: their index names a file. A follower holds an InstallSnapshot
 // back until it has fetched that file, block by block. It asks for a few blocks at a time, so
@@ -16,30 +16,30 @@ namespace raft::node {
 
 class SnapshotTransfers {
  public:
-  struct Events {
+  struct Callbacks {
     std::function<void(const Envelope&)> fetched;  // the InstallSnapshot that was held back
     std::function<void(Index, const std::string& why)> unreadable;
   };
 
   SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, Links& links,
-                    Events events)
+                    Callbacks callbacks)
       : host_(host),
         folder_(folder),
         settings_(settings),
         links_(links),
-        events_(std::move(events)) {}
+        callbacks_(std::move(callbacks)) {}
 
   // The follower's part. Requires an InstallSnapshot::Request.
   void fetch(LinkId link, const Envelope& install);
-  void receive(LinkId link, const Block& block);
-  // Gives up a fetch that makes no progress.
+  void receive(LinkId link, const BlockResponse& block);
+  // Abandons a fetch that makes no progress.
   void tick();
 
   // The leader's part.
-  void receive(LinkId link, const AskBlock& ask);
+  void receive(LinkId link, const BlockRequest& request);
 
  private:
-  struct File {  // the lane has it
+  struct File {  // only the worker touches it
     std::unique_ptr<wal::SnapshotWriter> writer = {};
     wal::Result<> result = {};
   };
@@ -47,24 +47,24 @@ class SnapshotTransfers {
     LinkId link;
     Envelope install;
     Index index;
-    Time movedAt;
+    Time lastProgressAt;
     std::shared_ptr<File> file = std::make_shared<File>();
     std::uint64_t received = 0;  // blocks
     std::uint64_t written = 0;
   };
   void write(File& file, Index index, const std::string& bytes, bool isLast);
-  void noteWritten(const wal::Result<>& result, std::uint64_t blocks);
-  void giveUp();
+  void onBlockWritten(const wal::Result<>& result, std::uint64_t blocks);
+  void endFetch();
 
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
   Links& links_;
-  Events events_;
+  Callbacks callbacks_;
   std::unique_ptr<Fetch> fetch_ = {};
   Time fetchNotBefore_ = {};
-  bool hasFailedToStore_ = false;  // since the last whole fetch; further attempts are no news
-  std::uint64_t reading_ = 0;      // blocks for followers
+  bool hasFailedToStore_ = false;   // since the last complete fetch; retries are not logged
+  std::uint64_t pendingReads_ = 0;  // blocks for followers
 };
 
 }  // namespace raft::node

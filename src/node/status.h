@@ -11,7 +11,7 @@
 
 namespace raft {
 
-// What a member tells the others of itself, twice in each election timeout.
+// The status that a member sends to the others, twice in each election timeout.
 struct MemberReport {
   RoleName role = RoleName::Follower;
   Term term = 0;
@@ -25,12 +25,12 @@ struct MemberStatus {
   ServerId id = 0;
   std::string address = {};
   bool isVoter = false;
-  bool isConnected = false;  // to the member that tells this; true for itself
+  bool isConnected = false;  // to the reporting member; true for that member itself
   Index matchIndex = 0;      // only a leader knows it
   // Whether it was heard within the last few election timeouts. A paused member stays connected
   // for longer.
   bool answers = false;
-  // Nothing unless it answers, and has a release that reports.
+  // Empty if the member does not answer, or its release sends no reports.
   std::optional<MemberReport> report = {};
   // How many committed entries it lacks, as the leader last knew. Nothing without a leader.
   std::optional<std::uint64_t> lag = {};

@@ -1,5 +1,4 @@
-// The member file has the Roster (raft/wire.h). While work is unfinished, a mark follows it. A
-// release that knows no marks cannot read such a file, and so it does not start either.
+// The member file holds the Roster (raft/wire.h). During a recovery or a restore, a marker follows it. A release that knows no markers cannot parse such a file, so it does not start either.
 #include "node/stored.h"
 
 #include <algorithm>
@@ -47,7 +46,7 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file) {
   if (file.unfinished == Unfinished::Restore) {
     return words(path, ": a restore has begun and not ended. Run `raftlab serve --restore` again.");
   }
-  if (file.roster.self.state != Member::State::Removed) return {};
+  if (file.roster.self.state != MemberRecord::State::Removed) return {};
   return words(path, ": member ", file.roster.self.id,
                " was removed from its cluster. To return, let it join with an empty folder.");
 }
@@ -58,9 +57,10 @@ wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
       wal::Log::read(folder, roster.self.identity, roster.starts == 0, segmentBytes);
   if (!log) return log;
   const ServerId id = std::max(roster.self.id, ServerId{1});
-  const char* untrue = problem(id, ServerSet::firstServers(roster.founders), log->state());
-  if (untrue == nullptr) return log;
-  return std::unexpected(words(folder.pathOf(""), ": the log breaks the rule that ", untrue, "."));
+  const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());
+  if (brokenRule == nullptr) return log;
+  return std::unexpected(
+      words(folder.pathOf(""), ": the log breaks the rule that ", brokenRule, "."));
 }
 
 }  // namespace raft::node

@@ -1,4 +1,4 @@
-// The member file and the log, as a start, an inspection and a recovery all read them.
+// Reads the member file and the log, for a start, an inspection and a recovery alike.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace raft::node {
 
-// Work on the folder that has begun and not ended (node/rescue.h).
+// An operation of node/rescue.h that was interrupted.
 enum class Unfinished : std::uint8_t { Nothing, Recovery, Restore };
 
 struct RosterFile {
@@ -17,11 +17,11 @@ struct RosterFile {
   Unfinished unfinished = Unfinished::Nothing;
 };
 
-// Nothing if the folder has no member file, log or snapshot.
+// Returns nothing if the folder has no member file, log or snapshot.
 wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder);
-// Durably. A crash leaves the old contents or the new ones.
+// Writes it durably and atomically.
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
-// Why no member starts with this whole file, and what to do. Empty if one does.
+// Returns why a member must not start with this undamaged file, and what to do. Empty if it may.
 std::string whyNoStart(const wal::Folder& folder, const RosterFile& file);
 
 // Refuses a log with which the member's server cannot start.

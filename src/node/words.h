@@ -1,4 +1,4 @@
-// Sentences for operators.
+// Helpers for the text of errors and log messages.
 #pragma once
 #include <concepts>
 #include <string>
@@ -10,17 +10,17 @@
 
 namespace raft::node {
 
-inline void addTo(std::string& out, std::string_view text) { out += text; }
-void addTo(std::string& out, std::integral auto number) { out += std::to_string(number); }
+inline void appendTo(std::string& out, std::string_view text) { out += text; }
+void appendTo(std::string& out, std::integral auto number) { out += std::to_string(number); }
 template <class Tag, class Rep>
-void addTo(std::string& out, Number<Tag, Rep> number) {
+void appendTo(std::string& out, Number<Tag, Rep> number) {
   out += std::to_string(number.value);
 }
 
-// Texts and numbers, one after another.
+// Concatenates texts and numbers.
 std::string words(const auto&... parts) {
   std::string out;
-  (addTo(out, parts), ...);
+  (appendTo(out, parts), ...);
   return out;
 }
 
@@ -35,7 +35,7 @@ inline std::string howToReplace(const OptionNames& names) {
                "join with an empty folder (", names.manual, ", \"Replace a member\").");
 }
 
-// The error as a running or starting member tells it: damage comes with its remedy.
+// Adds to an error about damage how to replace the member.
 inline Reason withRemedy(const Error& error, const OptionNames& names) {
   if (error.code != Error::Code::Damaged) return {error.code, error.message};
   return {error.code, words(error.message, " ", howToReplace(names))};

@@ -36,7 +36,7 @@ std::optional<Address> parseHost(const std::string& host) {
   return std::nullopt;
 }
 
-std::unexpected<Error> noAddress(std::string text, const std::string& why) {
+std::unexpected<Error> badAddress(std::string text, const std::string& why) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   return notDone(
@@ -48,17 +48,17 @@ std::unexpected<Error> noAddress(std::string text, const std::string& why) {
 
 Result<Address> parseAddress(const std::string& text) {
   if (text.size() > node::maxAddressBytes) {
-    return noAddress(text.substr(0, 20) + "...",
-                     "has more than " + std::to_string(node::maxAddressBytes) + " bytes");
+    return badAddress(text.substr(0, 20) + "...",
+                      "has more than " + std::to_string(node::maxAddressBytes) + " bytes");
   }
   const std::size_t colon = text.rfind(':');
-  if (colon == std::string::npos || text.ends_with(']')) return noAddress(text, "has no port");
+  if (colon == std::string::npos || text.ends_with(']')) return badAddress(text, "has no port");
   std::optional<Address> address = parseHost(text.substr(0, colon));
-  if (!address) return noAddress(text, "begins with neither a host name nor an IP address");
+  if (!address) return badAddress(text, "begins with neither a host name nor an IP address");
   const char* end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, address->port);
   if (error != std::errc() || rest != end || address->port == 0) {
-    return noAddress(text, "has no port from 1 to 65535");
+    return badAddress(text, "has no port from 1 to 65535");
   }
   return *address;
 }

@@ -18,6 +18,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "runtime/limits.h"
 #include "runtime/network.h"
 #include "runtime/tls.h"
 
@@ -31,7 +32,7 @@ inline std::error_code lastSystemError() { return {errno, std::system_category()
 
 // Gives a socket or an acceptor its descriptor, or returns why there is none. Asio's own
 // descriptors would stay open in the programs that this process starts.
-inline std::error_code adopt(auto& socket, const tcp& protocol, int descriptor) {
+inline std::error_code assignDescriptor(auto& socket, const tcp& protocol, int descriptor) {
   if (descriptor < 0) return lastSystemError();
   std::error_code error;
   if (socket.assign(protocol, descriptor, error)) {
@@ -41,35 +42,36 @@ inline std::error_code adopt(auto& socket, const tcp& protocol, int descriptor) 
   return socket.non_blocking(true, error);
 }
 inline std::error_code openSocket(auto& socket, const tcp& protocol) {
-  return adopt(socket, protocol, ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
+  return assignDescriptor(socket, protocol,
+                          ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
 }
 
-// Its pending operations share the ownership.
+// Pending operations keep the connection alive.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   struct Handlers {
     std::function<void(std::string_view)> received;
     std::function<void(const std::string& why)> closed;
-    // Optional: the other side sends no more. Without it, that closes the connection.
+    // Optional: called at end of stream. Without this handler, that closes the connection.
     std::function<void()> ended = {};
-    // Optional: bytes that had to wait have left, or defer() was called.
+    // Optional: called when queued bytes were written, and after defer().
     std::function<void()> wrote = {};
   };
   struct Sizes {
-    std::size_t read;          // at a time
-    std::uint64_t mostUnsent;  // beyond that, the connection fails
+    std::size_t read;         // the size of the read buffer
+    std::uint64_t maxUnsent;  // beyond that, the connection fails
   };
 
   // `tls` is null for plain TCP. The handlers run as events of the socket's context.
   Connection(Socket socket, asio::ssl::context* tls, Handlers handlers,
-             Sizes sizes = {bufferBytes, node::maxUnsentBytes})
+             Sizes sizes = {socketBufferBytes, node::maxUnsentBytes})
       : socket_(std::move(socket)),
         tlsContext_(tls),
         handlers_(std::move(handlers)),
         sizes_(sizes) {}
 
-  // For a socket that was accepted.
-  void accept() { shakeHands(nullptr); }
+  // Starts a connection whose socket was accepted.
+  void accept() { handshake(nullptr); }
 
   // Tries the endpoints of that address, the last one first. There must be one.
   void connect(const Address& address, std::vector<tcp::endpoint> endpoints) {
@@ -77,7 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     endpoints.pop_back();
     auto connected = [self = shared_from_this(), address, endpoints](std::error_code error) {
       if (self->isBroken_) return;
-      if (!error) return self->shakeHands(&address);
+      if (!error) return self->handshake(&address);
       if (endpoints.empty()) return self->fail(error.message());
       self->connect(address, endpoints);
     };
@@ -91,12 +93,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void send(std::string bytes) {
     if (isBroken_ || writeError_ || bytes.empty()) return;
     unsentBytes_ += bytes.size();
-    if (unsentBytes_ > sizes_.mostUnsent) {
-      return fail("More than " + std::to_string(sizes_.mostUnsent >> 20) + " MiB are unsent");
+    if (unsentBytes_ > sizes_.maxUnsent) {
+      return fail("More than " + std::to_string(sizes_.maxUnsent >> 20) + " MiB are unsent");
     }
     // Small pieces share a write, but the bytes of a pending write must not move.
     if (unsent_.size() > (isWriting_ ? 1U : 0U) &&
-        unsent_.back().size() + bytes.size() <= bufferBytes) {
+        unsent_.back().size() + bytes.size() <= socketBufferBytes) {
       unsent_.back() += bytes;
     } else {
       unsent_.push_back(std::move(bytes));
@@ -108,18 +110,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
     if (isOpen_ && !isWriting_ && !isBroken_ && !writeError_) write();
   }
 
-  // Whether bytes may have left.
+  // Whether it has ever been open, so that the other side may have received bytes.
   bool hasOpened() const { return isOpen_; }
   std::uint64_t unsentBytes() const { return unsentBytes_; }
 
-  // While it is paused, it begins no read, so the other side must wait.
+  // Stops or resumes reading, for backpressure.
   void pause(bool isPaused) {
     isPaused_ = isPaused;
     if (isOpen_) read();
   }
 
-  // Tells the other side that no more bytes come. All must be sent. Unlike a close, this lets it
-  // read them even if it is still writing.
+  // Half-closes the connection. Requires that nothing is unsent. Unlike a close, this lets the other side read everything even if it is still writing.
   void endSending() {
     if (!isOpen_ || isBroken_) return;
     std::error_code ignored;
@@ -152,20 +153,18 @@ class Connection : public std::enable_shared_from_this<Connection> {
   }
 
  private:
-  static constexpr std::size_t bufferBytes = std::size_t{64} << 10;
-
   void closeSocket() {
     std::error_code ignored;
     std::ignore = socket_.close(ignored);
   }
 
   // `dialled` is null on the side that has accepted.
-  void shakeHands(const Address* dialled) {
+  void handshake(const Address* dialled) {
     std::error_code error;
     if (socket_.set_option(tcp::no_delay(true), error)) return fail(error.message());
     if (tlsContext_ == nullptr) return begin();
     tls_ = std::make_unique<asio::ssl::stream<Socket&>>(socket_, *tlsContext_);
-    if (dialled != nullptr && !demandHost(SSL_get0_param(tls_->native_handle()), *dialled)) {
+    if (dialled != nullptr && !requireHostName(SSL_get0_param(tls_->native_handle()), *dialled)) {
       return fail("TLS: cannot check the name " + dialled->host);
     }
     tls_->async_handshake(dialled != nullptr ? tls_->client : tls_->server,

@@ -27,12 +27,12 @@ inline bool areLoopback(const std::vector<tcp::endpoint>& endpoints) {
                              [](const auto& one) { return one.address().is_loopback(); });
 }
 
-// It must outlive the last event of its context that runs.
+// It must outlive every handler that its io_context runs.
 class Listener {
  public:
   struct Handlers {
     std::function<void(Socket)> accepted;
-    std::function<void(std::error_code)> failing;  // once, until an accept succeeds again
+    std::function<void(std::error_code)> failing;  // called once for a series of errors
   };
 
   Listener(asio::io_context& io, Handlers handlers) : io_(io), handlers_(std::move(handlers)) {}
@@ -42,20 +42,16 @@ class Listener {
     std::error_code error;
     for (const tcp::endpoint& endpoint : endpoints) {
       error = listenAt(endpoint);
-      const bool isLacking = error.value() == EADDRNOTAVAIL || error.value() == EAFNOSUPPORT;
-      if (error && !isLacking) return error;
+      const bool isUnavailable = error.value() == EADDRNOTAVAIL || error.value() == EAFNOSUPPORT;
+      if (error && !isUnavailable) return error;
     }
     return ports_.empty() ? error : std::error_code();
   }
 
-  // No event of the context may run afterwards.
+  // No handler of the io_context may run afterwards.
   void close() { ports_.clear(); }
 
  private:
-  // After an error such as EMFILE the connection still waits, so the next accept would fail at
-  // once.
-  static constexpr auto pauseAfterError = std::chrono::milliseconds(100);
-
   struct Port {
     Port(asio::io_context& io, tcp p) : protocol(p), acceptor(io), pause(io) {}
     tcp protocol;
@@ -84,7 +80,7 @@ class Listener {
   void accept(Port& port) {
     Socket socket(io_);
     const int descriptor = ::accept4(port.acceptor.native_handle(), nullptr, nullptr, SOCK_CLOEXEC);
-    const std::error_code error = adopt(socket, port.protocol, descriptor);
+    const std::error_code error = assignDescriptor(socket, port.protocol, descriptor);
     if (error && error.value() != EAGAIN && error.value() != ECONNABORTED) {
       return pauseAccepting(port, error);
     }
@@ -95,7 +91,7 @@ class Listener {
 
   void pauseAccepting(Port& port, std::error_code error) {
     if (!std::exchange(port.isFailing, true)) handlers_.failing(error);
-    port.pause.expires_after(pauseAfterError);
+    port.pause.expires_after(acceptRetryDelay);
     port.pause.async_wait([this, &port](std::error_code) { accept(port); });
   }
 

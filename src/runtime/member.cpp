@@ -1,4 +1,4 @@
-// The real host of a node: a loop on one thread, which joins the network, the lanes and the calls.
+// The real node::Host: an event loop on one thread, which connects the network, the workers and the calls.
 #include "runtime/member.h"
 
 #include <atomic>
@@ -10,8 +10,9 @@
 
 #include "node/node.h"
 #include "runtime/address.h"
-#include "runtime/calls.h"
-#include "runtime/guest.h"
+#include "runtime/call_queue.h"
+#include "runtime/limits.h"
+#include "runtime/loop_service.h"
 #include "runtime/network.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"
@@ -19,8 +20,8 @@
 namespace raft::runtime {
 namespace {
 
-// Call it in the handler of an exception.
-std::string textOfException() {
+// Call it in a catch block.
+std::string currentExceptionText() {
   try {
     throw;
   } catch (const std::exception& exception) {
@@ -58,31 +59,34 @@ Result<> checkOptions(const Options& options) {
   return cluster ? checkAddresses(names.join, options.join, names) : cluster;
 }
 
-class Loop final : public Member,
-                   public std::enable_shared_from_this<Loop>,
-                   private node::Host,
-                   private Network::Events {
+class EventLoop final : public Member,
+                        public std::enable_shared_from_this<EventLoop>,
+                        private node::Host,
+                        private Network::Events {
  public:
-  explicit Loop(const Options& options)
+  explicit EventLoop(const Options& options)
       : log_(options.log),
         onEvent_(options.onEvent),
         names_(options.names),
         listener_(options.listener),
         timeout_(TimeLimit(options.timeout).valueOr({})) {}
-  ~Loop() override {
+  ~EventLoop() override {
     if (thread_.joinable()) thread_.detach();  // a callback has destroyed the replica
-    dismissGuest();
+    detachService();
   }
 
   // The network comes first: a folder must not be founded with an address that does not work.
-  Result<> start(const Options& options, const MakeMachine& make, Guest* guest) {
+  Result<> start(const Options& options, const MakeMachine& make, LoopService* service) {
     auto network = Network::open(options, *this);
     if (!network) return std::unexpected(network.error());
     network_ = std::move(*network);
-    guest_ = guest;
-    if (guest != nullptr) {
-      const auto peek = [this] { return node_ && node_->hasMachine() ? machine_.get() : nullptr; };
-      if (Result<> came = guest->arrive(network_->context(), *this, peek); !came) return came;
+    service_ = service;
+    if (service != nullptr) {
+      const auto getMachine = [this] {
+        return node_ && node_->hasMachine() ? machine_.get() : nullptr;
+      };
+      if (Result<> attached = service->attach(network_->context(), *this, getMachine); !attached)
+        return attached;
     }
     machine_ = make();
     auto folder = PosixFolder::open(options.data);
@@ -100,47 +104,50 @@ class Loop final : public Member,
     node_ = std::move(*node);
     diskUsage_ = folder_->usage();
     status_ = node_->status();
-    lanes_.start(this);
-    thread_ = startThread("raft loop", this, [self = shared_from_this()] { self->live(); });
+    workers_.start(this);
+    thread_ = startThread("raft loop", this, [self = shared_from_this()] { self->runLoop(); });
     return {};
   }
 
   void propose(std::string command, Callback<std::string> done, TimeLimit timeout) override {
-    submit(Calls::Effect::Changes, std::move(done),
-           [command = std::move(command), end = endOf(timeout)](auto& node, auto ended) mutable {
-             node.propose(std::move(command), end, std::move(ended));
+    submit(CallQueue::Effect::Changes, std::move(done),
+           [command = std::move(command), deadline = deadlineAfter(timeout)](
+               auto& node, auto complete) mutable {
+             node.propose(std::move(command), deadline, std::move(complete));
            });
   }
 
   void read(Reader reader, Callback<> done, TimeLimit timeout) override {
-    submit(Calls::Effect::Reads, std::move(done),
-           [this, reader = std::move(reader), end = endOf(timeout)](auto& node, auto ended) {
-             node.read(end, [this, &reader, ended = std::move(ended)](Result<> ready) {
-               ended(ready ? runReader(reader) : std::move(ready));
+    submit(CallQueue::Effect::Reads, std::move(done),
+           [this, reader = std::move(reader), deadline = deadlineAfter(timeout)](auto& node,
+                                                                                 auto complete) {
+             node.read(deadline, [this, &reader, complete = std::move(complete)](Result<> ready) {
+               complete(ready ? runReader(reader) : std::move(ready));
              });
            });
   }
 
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
-    submit(Calls::Effect::Changes, std::move(done),
-           [this, address = std::move(address), end = endOf(timeout)](auto& node, auto ended) {
+    submit(CallQueue::Effect::Changes, std::move(done),
+           [this, address = std::move(address), deadline = deadlineAfter(timeout)](auto& node,
+                                                                                   auto complete) {
              const Result<Address> parsed = parseMemberAddress(address, names_);
-             if (!parsed) return ended(std::unexpected(parsed.error()));
-             node.add(address, end, std::move(ended));
+             if (!parsed) return complete(std::unexpected(parsed.error()));
+             node.add(address, deadline, std::move(complete));
            });
   }
 
   void remove(ServerId id, Callback<> done, TimeLimit timeout) override {
-    submit(Calls::Effect::Changes, std::move(done),
-           [id, end = endOf(timeout)](auto& node, auto ended) {
-             node.remove(id, end, std::move(ended));
+    submit(CallQueue::Effect::Changes, std::move(done),
+           [id, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
+             node.remove(id, deadline, std::move(complete));
            });
   }
 
   void transfer(std::optional<ServerId> to, Callback<ServerId> done, TimeLimit timeout) override {
-    submit(Calls::Effect::Changes, std::move(done),
-           [to, end = endOf(timeout)](auto& node, auto ended) {
-             node.transfer(to, end, std::move(ended));
+    submit(CallQueue::Effect::Changes, std::move(done),
+           [to, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
+             node.transfer(to, deadline, std::move(complete));
            });
   }
 
@@ -150,7 +157,7 @@ class Loop final : public Member,
   }
 
   void stop() override {
-    if (!isToStop_.exchange(true)) network_->wake();
+    if (!isStopRequested_.exchange(true)) network_->wake();
     if (ownsThisThread()) return;
     const std::lock_guard lock(joinMutex_);
     if (thread_.joinable()) thread_.join();
@@ -166,17 +173,17 @@ class Loop final : public Member,
     network_->send(link, std::move(bytes));
   }
   void close(node::LinkId link) override { network_->close(link); }
-  void run(node::Lane lane, std::function<void()> work, std::function<void()> then) override {
-    if (lane != node::Lane::Log || !listener_) {
-      return lanes_.run(lane, std::move(work), std::move(then));
+  void run(node::Worker worker, std::function<void()> work, std::function<void()> then) override {
+    if (worker != node::Worker::Log || !listener_) {
+      return workers_.run(worker, std::move(work), std::move(then));
     }
-    // That lane has one job at a time.
+    // That worker has one job at a time.
     const auto timed = [this, work = std::move(work)] {
       const Time began = now();
       work();
       lastSync_ = now() - began;
     };
-    lanes_.run(lane, timed, [this, then = std::move(then)] {
+    workers_.run(worker, timed, [this, then = std::move(then)] {
       listener_->synced(lastSync_);
       then();
     });
@@ -205,10 +212,10 @@ class Loop final : public Member,
   }
   void closed(node::LinkId link, const std::string& why) override { node_->closed(link, why); }
 
-  Time endOf(TimeLimit timeout) { return now() + timeout.valueOr(timeout_); }
+  Time deadlineAfter(TimeLimit timeout) { return now() + timeout.valueOr(timeout_); }
 
   template <class T, class Begin>
-  void submit(Calls::Effect effect, Callback<T> done, Begin begin) {
+  void submit(CallQueue::Effect effect, Callback<T> done, Begin begin) {
     const bool isFirst = calls_.submit(effect, std::move(begin), std::move(done));
     if (isFirst && !ownsThisThread()) network_->wake();
   }
@@ -219,33 +226,34 @@ class Loop final : public Member,
       return {};
     } catch (...) {
       return notDone(Error::Code::Exception,
-                     "The function of the read has thrown: " + textOfException());
+                     "The function of the read has thrown: " + currentExceptionText());
     }
   }
 
-  void live() {
+  void runLoop() {
     try {
       for (turn(); !node_->isStopped(); turn()) {
         // Callbacks often make the next calls. Their entries then share a packet with the news of
         // the commit, which saves each follower a turn.
-        if (calls_.haveArrived()) turn();
+        if (calls_.hasIncoming()) turn();
         if (node_->isStopped()) break;
         const Time present = now();
-        const Time until = calls_.haveArrived() ? present : std::max(node_->deadline(), present);
+        const Time until = calls_.hasIncoming() ? present : std::max(node_->deadline(), present);
         network_->wait(until - present);
-        lanes_.finish();
+        workers_.finish();
       }
     } catch (...) {
-      // It has left the node in the middle of a step, so the node is not called again.
-      problem_ = "The state machine or the runtime has thrown: " + textOfException();
+      // The exception has interrupted a step of the node, so the node is not called again.
+      problem_ = "The state machine or the runtime has thrown: " + currentExceptionText();
     }
-    end();
+    shutDown();
   }
 
   void turn() {
-    const bool isToStop = isToStop_;  // first, so that the calls before a stop() come before it
+    const bool isStopRequested =
+        isStopRequested_;  // read first, so that calls made before stop() go first
     calls_.begin(*node_);
-    if (isToStop && !std::exchange(isStopping_, true)) node_->stop();
+    if (isStopRequested && !std::exchange(isStopping_, true)) node_->stop();
     node_->turn();
     if (now() >= measureAt_) measureDisk();
     Status status = node_->status();
@@ -254,22 +262,22 @@ class Loop final : public Member,
     finishCalls();
   }
 
-  // On a lane, since a disk may hang.
+  // On a worker, since a disk may hang.
   void measureDisk() {
     measureAt_ = Time::max();
     const auto usage = std::make_shared<node::DiskUsage>();
     const auto then = [this, usage] {
       diskUsage_ = *usage;
-      measureAt_ = now() + std::chrono::seconds(1);
+      measureAt_ = now() + diskUsageInterval;
     };
-    lanes_.run(
-        node::Lane::Transfer, [this, usage] { *usage = folder_->usage(); }, then);
+    workers_.run(
+        node::Worker::Transfer, [this, usage] { *usage = folder_->usage(); }, then);
   }
 
-  void end() {
+  void shutDown() {
     network_->shutDown();
     folder_->abandon();
-    lanes_.stop();
+    workers_.stop();
     node_.reset();
     folder_.reset();
     if (!problem_.empty()) report(node::event::Stopped{Error::Code::Exception, problem_});
@@ -279,11 +287,11 @@ class Loop final : public Member,
     publish(std::move(last));
     calls_.close(node::sentenceOf(node::event::Stopped{.cause = status().problem}));
     finishCalls();
-    dismissGuest();
+    detachService();
   }
 
-  void dismissGuest() {
-    if (Guest* guest = std::exchange(guest_, nullptr)) guest->leave();
+  void detachService() {
+    if (LoopService* service = std::exchange(service_, nullptr)) service->detach();
   }
 
   void publish(Status status) {
@@ -300,12 +308,12 @@ class Loop final : public Member,
     calls_.finish([this] { stopForCallback(); });
   }
 
-  // Call it in the handler of a callback's exception. The node is intact, so it stops cleanly.
+  // Call it in the catch block for a callback's exception. The node is intact, so it stops cleanly.
   void stopForCallback() {
     if (!problem_.empty()) return;
-    problem_ = "A callback has thrown: " + textOfException();
+    problem_ = "A callback has thrown: " + currentExceptionText();
     publish(status());
-    isToStop_ = true;
+    isStopRequested_ = true;
     network_->wake();
   }
 
@@ -315,19 +323,19 @@ class Loop final : public Member,
   const std::shared_ptr<StepListener> listener_;
   const Duration timeout_;
   std::unique_ptr<Network> network_;
-  Guest* guest_ = nullptr;
+  LoopService* service_ = nullptr;
   std::unique_ptr<machine::Machine> machine_;
   std::unique_ptr<PosixFolder> folder_;
-  Calls calls_;
+  CallQueue calls_;
   std::unique_ptr<node::Node> node_;
-  Lanes lanes_{[this] { network_->wake(); }};
+  Workers workers_{[this] { network_->wake(); }};
   std::string problem_;  // the first exception
   bool isStopping_ = false;
   node::DiskUsage diskUsage_ = {};
   Time measureAt_ = {};
   Duration lastSync_ = {};
 
-  std::atomic<bool> isToStop_ = false;
+  std::atomic<bool> isStopRequested_ = false;
   mutable std::mutex statusMutex_;
   Status status_;
   std::mutex joinMutex_;
@@ -337,21 +345,22 @@ class Loop final : public Member,
 }  // namespace
 
 Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeMachine& make) {
-  return openWithGuest(options, make, nullptr);
+  return openWithService(options, make, nullptr);
 }
 
-Result<std::shared_ptr<Member>> openWithGuest(const Options& options,
-                                              const Member::MakeMachine& make, Guest* guest) {
+Result<std::shared_ptr<Member>> openWithService(const Options& options,
+                                                const Member::MakeMachine& make,
+                                                LoopService* service) {
   if (Result<> checked = checkOptions(options); !checked) return std::unexpected(checked.error());
   try {
-    auto loop = std::make_shared<Loop>(options);
-    if (Result<> started = loop->start(options, make, guest); !started) {
+    auto loop = std::make_shared<EventLoop>(options);
+    if (Result<> started = loop->start(options, make, service); !started) {
       return std::unexpected(started.error());
     }
     return loop;
   } catch (...) {
     return notDone(Error::Code::Exception,
-                   "The member of '" + options.data + "' cannot start: " + textOfException());
+                   "The member of '" + options.data + "' cannot start: " + currentExceptionText());
   }
 }
 

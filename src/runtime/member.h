@@ -12,13 +12,13 @@
 
 namespace raft {
 
-// Takes the result of a call.
+// Receives the result of a call.
 template <class T = void>
 using Callback = std::function<void(Result<T>)>;
 
 namespace runtime {
 
-// Its loop shares the ownership until it has stopped.
+// The event loop keeps the member alive until it has stopped.
 class Member {
  public:
   using MakeMachine = std::function<std::unique_ptr<machine::Machine>()>;

@@ -8,6 +8,7 @@
 #include <asio/executor_work_guard.hpp>
 
 #include "runtime/connection.h"
+#include "runtime/limits.h"
 #include "runtime/listener.h"
 #include "runtime/threads.h"
 
@@ -15,9 +16,6 @@ namespace raft::runtime {
 namespace {
 
 using Ips = Result<std::vector<std::string>>;
-
-// A flood of bytes or connections must not keep the node from its turn.
-constexpr int maxEventsPerWait = 64;
 
 class AsioNetwork final : public Network {
  public:
@@ -56,8 +54,7 @@ class AsioNetwork final : public Network {
 
   void wait(Duration longest) override {
     for (const auto& [link, connection] : links_) connection->flush();
-    if (longest > Duration::zero())
-      io_.run_one_for(std::min<Duration>(longest, std::chrono::hours(1)));
+    if (longest > Duration::zero()) io_.run_one_for(std::min(longest, maxWait));
     for (int events = 0; events < maxEventsPerWait && io_.poll_one() != 0;) ++events;
   }
 

@@ -1,4 +1,4 @@
-// The connections of a member, by TCP with or without TLS, and the place where its loop waits.
+// The connections of a member, by TCP with or without TLS. The event loop blocks in wait().
 #pragma once
 #include <functional>
 #include <memory>

@@ -11,6 +11,7 @@
 #include <netinet/tcp.h>
 #include <sys/resource.h>
 
+#include "node/limits.h"
 #include "runtime/certificates_test_support.h"
 #include "runtime/loopback_test_support.h"
 

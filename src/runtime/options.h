@@ -53,18 +53,18 @@ struct Options {
   std::optional<Tls> tls = {};
   // Allows listening beyond loopback without TLS. Whoever reaches the port can change the state.
   bool insecure = false;
-  // Of each call that has none of its own.
+  // The timeout of each call that is given none.
   Duration timeout = std::chrono::seconds(5);
-  // The shortest; the longest is twice that. Heartbeats and all other times follow from it.
+  // The minimum; the maximum is twice that. Heartbeats and all other times are derived from it.
   Duration electionTimeout = node::Settings().electionTimeout;
   // A snapshot follows after this many bytes of commands, or a quarter of the last one if that is
   // more.
   std::uint64_t snapshotAfterBytes = node::Settings().snapshotAfterBytes;
-  // Takes sentences for an operator, within open() and then on the loop's thread.
+  // Receives log messages, within open() and then on the loop's thread.
   std::function<void(const std::string&)> log = {};
   // With a listener, `log` leaves it to the listener to say who leads.
   std::shared_ptr<StepListener> listener = {};
-  // Takes the events of which `log` gets the sentences, on the same thread.
+  // Receives the typed event of each log message, on the same thread.
   std::function<void(const node::Event&)> onEvent = {};
   // How errors and events name these options.
   node::OptionNames names = {};

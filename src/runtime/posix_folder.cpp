@@ -22,8 +22,8 @@ namespace {
 constexpr int folderFlags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
 
 // Repeats a system call that a signal has interrupted.
-template <class Call>
-auto uninterrupted(Call call) {
+template <class SystemCall>
+auto retryOnInterrupt(SystemCall call) {
   auto result = call();
   while (result < 0 && errno == EINTR) result = call();
   return result;
@@ -47,9 +47,9 @@ std::unexpected<Error> unusable(const char* action, const std::string& path, int
 
 // Returns 0, or the error.
 int syncFolderAt(const std::filesystem::path& path) {
-  const int descriptor = uninterrupted([&] { return ::open(path.c_str(), folderFlags); });
+  const int descriptor = retryOnInterrupt([&] { return ::open(path.c_str(), folderFlags); });
   if (descriptor < 0) return errno;
-  const int error = uninterrupted([&] { return ::fsync(descriptor); }) < 0 ? errno : 0;
+  const int error = retryOnInterrupt([&] { return ::fsync(descriptor); }) < 0 ? errno : 0;
   ::close(descriptor);
   return error;
 }
@@ -74,7 +74,7 @@ class PosixFolder::OpenFile final : public wal::File {
  public:
   static wal::Result<std::unique_ptr<wal::File>> open(PosixFolder& folder, const std::string& name,
                                                       int flags) {
-    const int descriptor = uninterrupted([&] {
+    const int descriptor = retryOnInterrupt([&] {
       return ::openat(folder.descriptor_, name.c_str(), flags | O_CLOEXEC, S_IRUSR | S_IWUSR);
     });
     const int error = errno;
@@ -91,7 +91,7 @@ class PosixFolder::OpenFile final : public wal::File {
   wal::Result<> write(std::uint64_t offset, std::string_view bytes) override {
     while (!bytes.empty()) {
       if (folder_.isAbandoned_) return folder_.fail("write", path_, ECANCELED);
-      const ssize_t count = uninterrupted([&] {
+      const ssize_t count = retryOnInterrupt([&] {
         return ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
       });
       if (count <= 0) return folder_.fail("write", path_, count < 0 ? errno : EIO);
@@ -105,7 +105,7 @@ class PosixFolder::OpenFile final : public wal::File {
     std::string bytes(size, '\0');
     for (std::uint64_t done = 0; done < bytes.size();) {
       if (folder_.isAbandoned_) return folder_.fail("read", path_, ECANCELED);
-      const ssize_t count = uninterrupted([&] {
+      const ssize_t count = retryOnInterrupt([&] {
         return ::pread(descriptor_, &bytes[done], size - done, static_cast<off_t>(offset + done));
       });
       if (count < 0) return folder_.fail("read", path_, errno);
@@ -123,7 +123,7 @@ class PosixFolder::OpenFile final : public wal::File {
 
   wal::Result<> sync() override {
     if (folder_.isAbandoned_) return folder_.fail("sync", path_, ECANCELED);
-    if (uninterrupted([&] { return ::fdatasync(descriptor_); }) == 0) return {};
+    if (retryOnInterrupt([&] { return ::fdatasync(descriptor_); }) == 0) return {};
     return folder_.fail("sync", path_, errno);
   }
 
@@ -138,10 +138,10 @@ Result<std::unique_ptr<PosixFolder>> PosixFolder::open(const std::string& path) 
     return notDone(Error::Code::FolderUnusable, "The path of the data folder is empty.");
   }
   if (Result<> created = createFolders(path); !created) return std::unexpected(created.error());
-  const int descriptor = uninterrupted([&] { return ::open(path.c_str(), folderFlags); });
+  const int descriptor = retryOnInterrupt([&] { return ::open(path.c_str(), folderFlags); });
   if (descriptor < 0) return unusable("open the folder", path, errno);
   std::unique_ptr<PosixFolder> folder(new PosixFolder(path, descriptor));
-  if (uninterrupted([&] { return ::flock(descriptor, LOCK_EX | LOCK_NB); }) == 0) return folder;
+  if (retryOnInterrupt([&] { return ::flock(descriptor, LOCK_EX | LOCK_NB); }) == 0) return folder;
   if (errno != EWOULDBLOCK) return unusable("lock the folder", path, errno);
   return notDone(Error::Code::FolderInUse,
                  "The folder " + path +
@@ -151,7 +151,7 @@ Result<std::unique_ptr<PosixFolder>> PosixFolder::open(const std::string& path) 
 
 wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::openUnlocked(const std::string& path) {
   const std::string folder = path.empty() ? "." : path;
-  const int descriptor = uninterrupted([&] { return ::open(folder.c_str(), folderFlags); });
+  const int descriptor = retryOnInterrupt([&] { return ::open(folder.c_str(), folderFlags); });
   if (descriptor < 0) return cannot("open the folder", folder, errno);
   return std::unique_ptr<PosixFolder>(new PosixFolder(path, descriptor));
 }
@@ -225,7 +225,7 @@ wal::Result<> PosixFolder::remove(const std::string& name) {
 
 wal::Result<> PosixFolder::sync() {
   if (isAbandoned_) return fail("sync", path_, ECANCELED);
-  if (uninterrupted([&] { return ::fsync(descriptor_); }) == 0) return {};
+  if (retryOnInterrupt([&] { return ::fsync(descriptor_); }) == 0) return {};
   return fail("sync", path_, errno);
 }
 

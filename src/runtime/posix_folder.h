@@ -26,7 +26,7 @@ class PosixFolder final : public wal::Folder {
 
   // Requires openUnlocked(). It holds a shared lock for an instant.
   bool isLockedByAnother() const;
-  // For this process.
+  // Whether this process lacks the permission to write.
   bool isReadOnly() const;
 
   // Lets all later reads, writes and syncs fail at once, so that a long job ends quickly. remove()

@@ -20,7 +20,7 @@ namespace raft::runtime {
 // The member to which this thread belongs, if any.
 inline thread_local const void* ownerOfThisThread = nullptr;
 
-// While it lives, this thread takes no signals but those of its own faults.
+// Blocks all signals in this thread for its lifetime, except those of the thread's own faults.
 class BlockedSignals {
  public:
   BlockedSignals() {
@@ -48,31 +48,31 @@ inline std::thread startThread(const char* name, const void* owner, std::functio
   });
 }
 
-// One thread for each node::Lane. The loop calls all functions.
-class Lanes {
+// One thread for each node::Worker. The loop calls all functions.
+class Workers {
  public:
-  // The lanes call `wake` when finish() has something to do.
-  explicit Lanes(std::function<void()> wake) : wake_(std::move(wake)) {}
-  Lanes(const Lanes&) = delete;
-  ~Lanes() { stop(); }
+  // The workers call `wake` when finish() has something to do.
+  explicit Workers(std::function<void()> wake) : wake_(std::move(wake)) {}
+  Workers(const Workers&) = delete;
+  ~Workers() { stop(); }
 
   void start(const void* owner) {
     constexpr std::array names = {"raft log", "raft machine", "raft transfer"};
-    for (std::size_t i = 0; i < lanes_.size(); ++i) {
-      lanes_[i].thread = startThread(names[i], owner, [this, i] { serve(lanes_[i]); });
+    for (std::size_t i = 0; i < workers_.size(); ++i) {
+      workers_[i].thread = startThread(names[i], owner, [this, i] { serve(workers_[i]); });
     }
   }
 
-  void run(node::Lane which, std::function<void()> work, std::function<void()> then) {
-    Lane& lane = lanes_.at(std::to_underlying(which));
+  void run(node::Worker which, std::function<void()> work, std::function<void()> then) {
+    Worker& worker = workers_.at(std::to_underlying(which));
     {
       const std::lock_guard lock(mutex_);
-      lane.jobs.push_back({std::move(work), std::move(then)});
+      worker.jobs.push_back({std::move(work), std::move(then)});
     }
-    lane.changed.notify_one();
+    worker.changed.notify_one();
   }
 
-  // Calls `then` of each job that has ended, or throws what its work has thrown.
+  // Runs `then` for each finished job, or rethrows the exception of its work.
   void finish() {
     std::vector<Job> ended;
     {
@@ -85,16 +85,16 @@ class Lanes {
     }
   }
 
-  // Waits for the work that has begun, and drops all jobs.
+  // Waits for the running jobs, and drops the others.
   void stop() {
     {
       const std::lock_guard lock(mutex_);
       isStopped_ = true;
     }
-    for (Lane& lane : lanes_) {
-      lane.changed.notify_one();
-      if (lane.thread.joinable()) lane.thread.join();
-      lane.jobs.clear();
+    for (Worker& worker : workers_) {
+      worker.changed.notify_one();
+      if (worker.thread.joinable()) worker.thread.join();
+      worker.jobs.clear();
     }
     ended_.clear();
   }
@@ -105,14 +105,14 @@ class Lanes {
     std::function<void()> then = {};
     std::exception_ptr thrown = {};
   };
-  struct Lane {
+  struct Worker {
     std::deque<Job> jobs;
     std::condition_variable changed;
     std::thread thread;
   };
 
-  void serve(Lane& lane) {
-    for (Job job; take(lane, job);) {
+  void serve(Worker& worker) {
+    for (Job job; take(worker, job);) {
       try {
         job.work();
       } catch (...) {
@@ -128,18 +128,18 @@ class Lanes {
     }
   }
 
-  bool take(Lane& lane, Job& job) {
+  bool take(Worker& worker, Job& job) {
     std::unique_lock lock(mutex_);
-    lane.changed.wait(lock, [&] { return isStopped_ || !lane.jobs.empty(); });
+    worker.changed.wait(lock, [&] { return isStopped_ || !worker.jobs.empty(); });
     if (isStopped_) return false;
-    job = std::move(lane.jobs.front());
-    lane.jobs.pop_front();
+    job = std::move(worker.jobs.front());
+    worker.jobs.pop_front();
     return true;
   }
 
   std::function<void()> wake_;
   std::mutex mutex_;
-  std::array<Lane, 3> lanes_;
+  std::array<Worker, 3> workers_;
   std::vector<Job> ended_;
   bool isStopped_ = false;
 };

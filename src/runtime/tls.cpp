@@ -37,7 +37,7 @@ int verifyOwnCertificate(SSL_CTX* context, const Address& own, int purpose) {
                        X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context),
                                            SSL_CTX_get0_certificate(context), chain) == 1 &&
                        X509_STORE_CTX_set_purpose(check.get(), purpose) == 1 &&
-                       demandHost(X509_STORE_CTX_get0_param(check.get()), own);
+                       requireHostName(X509_STORE_CTX_get0_param(check.get()), own);
   if (!isReady) return X509_V_ERR_OUT_OF_MEM;
   return X509_verify_cert(check.get()) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check.get());
 }
@@ -119,9 +119,10 @@ Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix) 
   return context;
 }
 
-bool demandHost(X509_VERIFY_PARAM* demands, const Address& address) {
-  if (address.isNumeric) return X509_VERIFY_PARAM_set1_ip_asc(demands, address.host.c_str()) == 1;
-  return X509_VERIFY_PARAM_set1_host(demands, address.host.data(), address.host.size()) == 1;
+bool requireHostName(X509_VERIFY_PARAM* parameters, const Address& address) {
+  if (address.isNumeric)
+    return X509_VERIFY_PARAM_set1_ip_asc(parameters, address.host.c_str()) == 1;
+  return X509_VERIFY_PARAM_set1_host(parameters, address.host.data(), address.host.size()) == 1;
 }
 
 }  // namespace raft::runtime

@@ -1,4 +1,4 @@
-// What OpenSSL is to demand of a connection.
+// Sets up OpenSSL's contexts for members, for the server's clients, and for a client.
 #pragma once
 #include <memory>
 
@@ -21,10 +21,10 @@ Result<TlsContext> loadTls(const Tls& files, const Address& own, const std::stri
 // For TLS 1.2 or 1.3 with clients. Only with `ca` must they show a certificate.
 Result<TlsContext> loadTlsForClients(const Tls& files, const std::string& prefix = "tls.");
 
-// For the other side of that. It shows a certificate only if the files have one.
+// For a client of such a server. It shows a certificate only if `files` has one.
 Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix = "tls.");
 
-// Demands that the certificate names this host. Returns false if memory is lacking.
-bool demandHost(X509_VERIFY_PARAM* demands, const Address& address);
+// Requires the peer's certificate to name this host. Returns false if memory runs out.
+bool requireHostName(X509_VERIFY_PARAM* parameters, const Address& address);
 
 }  // namespace raft::runtime

@@ -30,19 +30,19 @@ void Checks::stepped(const Input& input, const Effects& effects, const Server& s
   failIfViolated(safety_);
   failIfViolated(membership_);
 
-  if (effects.more->restore) ++timeline_.tally["snapshots fetched"];
-  if (std::holds_alternative<Compact>(input)) ++timeline_.tally["snapshots taken"];
-  if (std::holds_alternative<WriteFailed>(input)) ++timeline_.tally["failed writes of the log"];
+  if (effects.more->restore) ++timeline_.counters["snapshots fetched"];
+  if (std::holds_alternative<Compact>(input)) ++timeline_.counters["snapshots taken"];
+  if (std::holds_alternative<WriteFailed>(input)) ++timeline_.counters["failed writes of the log"];
   if (const auto* propose = std::get_if<Propose>(&input)) countRepetitions(*propose);
 }
 
 void Checks::countRepetitions(const Propose& propose) {
   for (const Command& entry : propose.commands) {
     std::string_view rest = entry.bytes();
-    while (rest.contains(Request::mark)) {
-      rest.remove_prefix(rest.find(Request::mark) + Request::mark.size());
+    while (rest.contains(ClientRequest::mark)) {
+      rest.remove_prefix(rest.find(ClientRequest::mark) + ClientRequest::mark.size());
       if (std::exchange(calls_.at(takeNumber(rest)).isProposed, true)) {
-        ++timeline_.tally["commands repeated"];
+        ++timeline_.counters["commands repeated"];
       }
     }
   }
@@ -60,7 +60,7 @@ void Checks::applied(const Applied& applied) {
 }
 
 void Checks::appliedFirst(const Applied& applied) {
-  Call& call = calls_.at(applied.call);
+  CallRecord& call = calls_.at(applied.call);
   std::uint64_t& last = lastCall_[call.process];
   if (call.position) fail(applied.call, "takes effect twice");
   if (call.isNotDone) fail(applied.call, "takes effect after the answer NotDone");
@@ -76,54 +76,58 @@ void Checks::appliedFirst(const Applied& applied) {
   order_.push_back(applied);
 }
 
-std::uint64_t Checks::called(std::uint32_t process, const Request& request) {
+std::uint64_t Checks::called(std::uint32_t process, const ClientRequest& request) {
   using linear::Function;
   const auto client = static_cast<std::uint32_t>(calls_.size());
   const std::string key = std::to_string(request.key);
   switch (request.kind) {
-    case Request::Kind::Write: history_.called(client, Function::Write, key, request.value); break;
-    case Request::Kind::Append:
+    case ClientRequest::Kind::Write:
+      history_.called(client, Function::Write, key, request.value);
+      break;
+    case ClientRequest::Kind::Append:
       history_.called(client, Function::Append, key, request.value);
       break;
-    case Request::Kind::CompareAndSet:
+    case ClientRequest::Kind::CompareAndSet:
       history_.calledCompareAndSet(client, key, unlessEmpty(request.expected), request.value);
       break;
-    case Request::Kind::Read: history_.called(client, Function::Read, key); break;
+    case ClientRequest::Kind::Read: history_.called(client, Function::Read, key); break;
   }
-  calls_.push_back({process, request.kind, shown_});
-  ++timeline_.tally["calls"];
+  calls_.push_back({process, request.kind, observedCommands_});
+  ++timeline_.counters["calls"];
   return client;
 }
 
 void Checks::answered(std::uint64_t number, const Result<std::string>& result) {
-  Call& call = calls_[number];
+  CallRecord& call = calls_[number];
   if (result) {
-    ++timeline_.tally["calls answered"];
+    ++timeline_.counters["calls answered"];
     call.isAnswered = true;
     record(number, *result);
-    if (call.kind == Request::Kind::Read) return;
+    if (call.kind == ClientRequest::Kind::Read) return;
     if (!call.position) return fail(number, "is answered, but no member has applied it");
-    shown_ = std::max(shown_, *call.position + 1);
+    observedCommands_ = std::max(observedCommands_, *call.position + 1);
     if (order_[*call.position].reply != *result) fail(number, "gets another reply than its own");
   } else if (result.error().kind == Error::Kind::NotDone) {
-    ++timeline_.tally["calls not done"];
+    ++timeline_.counters["calls not done"];
     call.isNotDone = true;
     if (call.position) fail(number, "took effect, but is NotDone: " + result.error().message);
   } else {
-    ++timeline_.tally["calls unknown"];
+    ++timeline_.counters["calls unknown"];
   }
 }
 
 void Checks::read(std::uint64_t call, std::uint64_t commands) {
-  if (commands < calls_[call].shownBefore) fail(call, "reads an older state than a call before it");
-  shown_ = std::max(shown_, commands);
+  if (commands < calls_[call].observedBefore)
+    fail(call, "reads an older state than a call before it");
+  observedCommands_ = std::max(observedCommands_, commands);
 }
 
 void Checks::record(std::uint64_t call, const std::string& reply) {
   const auto operation = static_cast<linear::OperationId>(call);
-  const Request::Kind kind = calls_[call].kind;
-  if (kind == Request::Kind::Read) return history_.read(operation, unlessEmpty(reply));
-  if (kind == Request::Kind::Append) return history_.appended(operation, std::string_view(reply));
+  const ClientRequest::Kind kind = calls_[call].kind;
+  if (kind == ClientRequest::Kind::Read) return history_.read(operation, unlessEmpty(reply));
+  if (kind == ClientRequest::Kind::Append)
+    return history_.appended(operation, std::string_view(reply));
   history_.responded(operation, reply == "ok" ? linear::Outcome::Ok : linear::Outcome::Mismatch);
 }
 

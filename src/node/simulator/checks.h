@@ -1,5 +1,4 @@
-// The checks of a simulated run: of the servers' steps, of the applied commands, and of the answers
-// that clients get. Each fails the timeline.
+// Checks a simulated run: the servers' steps, the applied commands, and the replies to clients. A violation fails the timeline.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -26,18 +25,18 @@ class Checks {
   void applied(const Applied& applied);
 
   // A client calls at this process, which is one start of one member. Returns the call's number.
-  std::uint64_t called(std::uint32_t process, const Request& request);
+  std::uint64_t called(std::uint32_t process, const ClientRequest& request);
   void answered(std::uint64_t call, const Result<std::string>& result);
-  // The read sees a state with so many commands. Unlike the history, this looks at all keys.
+  // Checks that a read which sees so many applied commands is not stale. Unlike the history's check, this covers all keys at once.
   void read(std::uint64_t call, std::uint64_t commands);
-  // Whether the history is linearizable. Call it once, at the end.
+  // Checks that the history is linearizable. Call it once, at the end.
   void finish();
 
  private:
-  struct Call {
+  struct CallRecord {
     std::uint32_t process;
-    Request::Kind kind;
-    std::uint64_t shownBefore;
+    ClientRequest::Kind kind;
+    std::uint64_t observedBefore;
     std::optional<std::uint64_t> position = {};  // in `order_`
     bool isNotDone = false;
     bool isAnswered = false;
@@ -55,9 +54,9 @@ class Checks {
   check::Membership membership_ = {};
   std::map<ServerId, Vitals> vitals_ = {};
   linear::ClientHistory history_{linear::ObjectKind::KeyValue};
-  std::uint64_t shown_ = 0;          // answers have shown that so many commands were applied
-  std::vector<Call> calls_ = {};     // as the history's operations
-  std::vector<Applied> order_ = {};  // as the first member applied them
+  std::uint64_t observedCommands_ = 0;  // the most applied commands that a reply has revealed
+  std::vector<CallRecord> calls_ = {};  // as the history's operations
+  std::vector<Applied> order_ = {};     // as the first member applied them
   std::map<std::uint32_t, std::uint64_t> lastCall_ = {};  // that was applied, of each process
 };
 

@@ -16,16 +16,16 @@ class Cluster {
       : timeline(seed), settings_(std::move(settings)) {
     for (std::uint32_t i = 0; i < founders; ++i) newMember();
     const std::vector<std::string> all = addresses();
-    for (Member& member : members) member.settings.cluster = all;
+    for (SimulatedMember& member : members) member.settings.cluster = all;
   }
 
-  // With these, segments and snapshots are frequent.
+  // Settings that make new segments and snapshots frequent.
   static Settings small() {
     return {.snapshotAfterBytes = 2000, .segmentBytes = 1024, .blockBytes = 64};
   }
 
   // A member with an empty folder, which is not started and knows no other.
-  Member& newMember() {
+  SimulatedMember& newMember() {
     Settings settings = settings_;
     settings.address = newAddress();
     const auto number = static_cast<std::uint32_t>(members.size() + 1);
@@ -35,14 +35,14 @@ class Cluster {
   std::vector<std::string> addresses() const {
     std::vector<std::string> all;
     all.reserve(members.size());
-    for (const Member& member : members) all.push_back(member.settings.address);
+    for (const SimulatedMember& member : members) all.push_back(member.settings.address);
     return all;
   }
 
-  // The one of the highest term, or null.
-  Member* leader() {
-    Member* found = nullptr;
-    for (Member& member : members) {
+  // Returns the leader with the highest term, or null.
+  SimulatedMember* leader() {
+    SimulatedMember* found = nullptr;
+    for (SimulatedMember& member : members) {
       if (!member.isUp() || !member.isChecked) continue;
       const Status status = member.status();
       if (status.role != RoleName::Leader) continue;
@@ -51,9 +51,9 @@ class Cluster {
     return found;
   }
 
-  // Nothing travels between this member and any other for a while.
-  void isolate(const Member& member, Duration duration) {
-    for (const Member& other : members) {
+  // Partitions this member from all others for a while.
+  void isolate(const SimulatedMember& member, Duration duration) {
+    for (const SimulatedMember& other : members) {
       network.hold(member.number(), other.number(), duration);
       network.hold(other.number(), member.number(), duration);
     }
@@ -61,7 +61,7 @@ class Cluster {
 
   // Runs until the call has ended.
   template <class T>
-  Result<T> await(const Answer<T>& answer) {
+  Result<T> await(const FutureResult<T>& answer) {
     timeline.runUntil([&] { return answer->has_value(); }, 60s);
     return answer->value_or(unknown("The callback has not run."));
   }
@@ -69,7 +69,7 @@ class Cluster {
   Timeline timeline;
   Network network{timeline};
   Checks checks{timeline};
-  std::deque<Member> members = {};
+  std::deque<SimulatedMember> members = {};
 
  private:
   Settings settings_;

@@ -14,27 +14,26 @@ class Faults {
  public:
   // Starts the founders. Faults follow until `end`, and none lasts beyond it. Members that are down
   // are started again, also later. `burst` has clients call at a member.
-  Faults(Cluster& cluster, Time end, std::function<void(Member&)> burst);
+  Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)> burst);
   Faults(const Faults&) = delete;
 
   void endRestarts() { restarts_ = false; }
-  // Whether the cluster must have it: it has founded or asked to join, and nobody may have removed
-  // it.
-  static bool mustBelong(const Member& member);
+  // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has tried to remove it.
+  static bool mustBeMember(const SimulatedMember& member);
 
  private:
   using Fault = void (Faults::*)();
-  struct Notes {
+  struct MemberState {
     bool hasOpened = false;
-    bool hasDiskTrouble = false;
+    bool hasDiskFault = false;
   };
 
   void next();
-  void adopt(Member& member);
-  void restartLater(Member& member);
-  void start(Member& member);
-  void move(Member& member);
-  void calmDown();
+  void manage(SimulatedMember& member);
+  void restartLater(SimulatedMember& member);
+  void start(SimulatedMember& member);
+  void move(SimulatedMember& member);
+  void endFaults();
 
   void crashOne();
   void crashSeveral();
@@ -55,25 +54,25 @@ class Faults {
   void removeMember();
   void transfer();
 
-  // Often the leader.
-  Member& victim();
-  // Null if the one that is drawn is down or paused.
-  Member* awakeMember();
+  // Picks a member, with a bias towards the leader.
+  SimulatedMember& victim();
+  // Picks a random member. Returns null if that one is down or paused.
+  SimulatedMember* awakeMember();
   Crash anyCrash() { return timeline_.oneIn(3) ? Crash::Kill : Crash::PowerCut; }
-  // Notes a fault that lasts, and draws how long.
-  Duration lasting(const std::string& what);
-  void troubleDisk(Member& member, const std::string& what);
+  // Draws the duration of a fault, and logs the fault.
+  Duration drawDuration(const std::string& what);
+  void endDiskFaultLater(SimulatedMember& member, const std::string& what);
   bool mayMove() const;
   bool isOver() const { return timeline_.now() >= end_; }
 
   Cluster& cluster_;
   Timeline& timeline_;
   Time end_;
-  std::function<void(Member&)> burst_;
+  std::function<void(SimulatedMember&)> burst_;
   std::vector<Fault> kinds_ = {};
-  Duration gap_;  // between faults, at most
+  Duration maxGap_;  // between faults, at most
   bool restarts_ = true;
-  std::map<std::uint32_t, Notes> notes_ = {};  // by member
+  std::map<std::uint32_t, MemberState> states_ = {};  // by member
   std::vector<std::string> freeAddresses_ = {};
 };
 

@@ -15,8 +15,8 @@ namespace raft::node::simulator {
 class Simulated : public testing::Test {
  protected:
   void SetUp() override {
-    for (Member& member : cluster.members) ASSERT_TRUE(member.start());
-    for (Member& member : cluster.members) ASSERT_TRUE(write(member));
+    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(write(member));
   }
   void TearDown() override {
     cluster.checks.finish();
@@ -24,29 +24,29 @@ class Simulated : public testing::Test {
     if (HasFailure()) std::cout << timeline.story();
   }
 
-  Result<std::string> write(Member& member, const std::string& value = "v") {
+  Result<std::string> write(SimulatedMember& member, const std::string& value = "v") {
     return cluster.await(member.call({.value = value}, 5s));
   }
-  Result<std::string> read(Member& member) {
-    return cluster.await(member.call({.kind = Request::Kind::Read}, 5s));
+  Result<std::string> read(SimulatedMember& member) {
+    return cluster.await(member.call({.kind = ClientRequest::Kind::Read}, 5s));
   }
   bool eventually(const std::function<bool()>& holds) { return timeline.runUntil(holds, 20s); }
-  bool stops(Member& member) {
+  bool stops(SimulatedMember& member) {
     return eventually([&] { return !member.isUp(); });
   }
-  Member& leader() {
+  SimulatedMember& leader() {
     eventually([&] { return cluster.leader() != nullptr; });
     return cluster.leader() ? *cluster.leader() : cluster.members[0];
   }
-  Member& follower() { return cluster.members[leader().number() % 3]; }
-  void writeUntilSnapshotAt(const Member& member) {
+  SimulatedMember& follower() { return cluster.members[leader().number() % 3]; }
+  void writeUntilSnapshotAt(const SimulatedMember& member) {
     for (int i = 0; i < 100 && member.status().snapshotIndex == Index{0}; ++i) {
       ASSERT_TRUE(write(leader(), std::string(100, 'x')));
     }
   }
   // Flips a bit in the member's last file with that word in its name.
   void expectRefusalOfDamage(const std::string& word) {
-    Member& member = follower();
+    SimulatedMember& member = follower();
     writeUntilSnapshotAt(member);
     member.stop();
     ASSERT_TRUE(stops(member));
@@ -59,6 +59,7 @@ class Simulated : public testing::Test {
     const Result<> started = member.start();
     ASSERT_FALSE(started);
     EXPECT_THAT(started.error().message, testing::HasSubstr(member.folder.pathOf(file)));
+    EXPECT_EQ(started.error().code, Error::Code::Damaged);
     EXPECT_TRUE(member.folder.files() == before);
   }
 

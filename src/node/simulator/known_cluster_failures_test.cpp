@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-std::int64_t votersAt(const Member& member) {
+std::int64_t votersAt(const SimulatedMember& member) {
   return std::ranges::count(member.status().members, true, &MemberStatus::isVoter);
 }
 
@@ -25,19 +25,19 @@ void expectNotDoneWithoutALeader(const Result<T>& result) {
 
 // The leader and the new member believe in four voters, and the other two in three.
 TEST_F(KnownFailure, AChangeOfMembersBesideAPartitionAndAKillLosesNothing) {
-  Member& old = leader();
+  SimulatedMember& old = leader();
   const std::array others{&follower(), &otherFollower()};
-  Member& added = cluster.newMember();
+  SimulatedMember& added = cluster.newMember();
   ASSERT_TRUE(added.start());
   old.add(added.settings.address, 30s);
   ASSERT_TRUE(eventually([&] { return votersAt(old) == 4; }));
-  for (const Member* other : others) {
-    for (const Member* apart : {&old, &added}) {
+  for (const SimulatedMember* other : others) {
+    for (const SimulatedMember* apart : {&old, &added}) {
       cluster.network.hold(apart->number(), other->number(), 10s);
       cluster.network.hold(other->number(), apart->number(), 10s);
     }
   }
-  const Answer<std::string> ofMinority = old.call({.value = "minority"}, 2s);
+  const FutureResult<std::string> ofMinority = old.call({.value = "minority"}, 2s);
   ASSERT_TRUE(write(*others[0], "majority"));
   ASSERT_EQ(votersAt(added), 4);
   ASSERT_EQ(votersAt(*others[0]), 3);
@@ -45,19 +45,19 @@ TEST_F(KnownFailure, AChangeOfMembersBesideAPartitionAndAKillLosesNothing) {
   old.crash(Crash::Kill);
   ASSERT_TRUE(old.start());
 
-  for (const Member& member : cluster.members) {
+  for (const SimulatedMember& member : cluster.members) {
     EXPECT_TRUE(eventually([&] { return votersAt(*others[0]) == 4 && votersAt(member) == 4; }));
   }
   expectEverywhere("majority");
 }
 
 TEST_F(KnownFailure, AMemberStartsFromASnapshotThatLacksIt) {
-  Member& old = leader();
+  SimulatedMember& old = leader();
   fillUntil([&] { return old.status().snapshotIndex != Index{0}; });
   const Index ofThree = old.status().snapshotIndex;
-  Member& added = cluster.newMember();
+  SimulatedMember& added = cluster.newMember();
   ASSERT_TRUE(added.start());
-  const Answer<ServerId> number = old.add(added.settings.address, 30s);
+  const FutureResult<ServerId> number = old.add(added.settings.address, 30s);
   ASSERT_TRUE(eventually([&] { return added.status().snapshotIndex == ofThree; }));
   cluster.isolate(added, 200ms);  // so that its log has no entry about itself
   timeline.run(100ms);
@@ -83,15 +83,15 @@ class KnownFailureAtFirst : public KnownFailure {
 };
 
 TEST_F(KnownFailureAtFirst, AnAdminCommandWaitsForALeaderOrIsNotDone) {
-  Member& first = cluster.members[0];
-  Member& added = cluster.newMember();
+  SimulatedMember& first = cluster.members[0];
+  SimulatedMember& added = cluster.newMember();
   ASSERT_TRUE(first.start());
   expectNotDoneWithoutALeader(cluster.await(first.add(added.settings.address, 2s)));
   expectNotDoneWithoutALeader(cluster.await(first.remove(3, 2s)));
   expectNotDoneWithoutALeader(cluster.await(first.transfer(2, 2s)));
 
   ASSERT_TRUE(added.start());
-  const Answer<ServerId> number = first.add(added.settings.address, 30s);
+  const FutureResult<ServerId> number = first.add(added.settings.address, 30s);
   timeline.run(2s);
   ASSERT_EQ(cluster.leader(), nullptr);
   ASSERT_TRUE(cluster.members[1].start());
@@ -104,13 +104,13 @@ TEST_F(KnownFailureAtFirst, AnAdminCommandWaitsForALeaderOrIsNotDone) {
 // The new leader has the acknowledged write, but does not know that it is committed (§8). Its
 // follower confirms its leadership, while its own disk holds up the no-op.
 TEST_F(KnownFailure, ANewLeaderAnswersNoReadBeforeItsNoOpIsCommitted) {
-  Member& old = leader();
+  SimulatedMember& old = leader();
   ASSERT_TRUE(write(old, "acknowledged"));
   cluster.isolate(old, 60s);
   old.crash(Crash::PowerCut);
-  Member& next = leader();
-  next.stall(Lane::Log, 200ms);
-  const Answer<std::string> answer = next.call({.kind = Request::Kind::Read}, 5s);
+  SimulatedMember& next = leader();
+  next.stall(Worker::Log, 200ms);
+  const FutureResult<std::string> answer = next.call({.kind = ClientRequest::Kind::Read}, 5s);
   timeline.run(150ms);
   ASSERT_EQ(valueAt(next), "v");
   EXPECT_FALSE(answer->has_value());
@@ -120,7 +120,7 @@ TEST_F(KnownFailure, ANewLeaderAnswersNoReadBeforeItsNoOpIsCommitted) {
 // With a longer election timeout, the leader does not step down as it wakes. So it is for a machine
 // whose clock has paused, too.
 TEST_F(KnownFailure, APausedLeaderAnswersNoStaleRead) {
-  Member& old = follower();
+  SimulatedMember& old = follower();
   old.crash(Crash::Kill);
   old.settings.electionTimeout = 1500ms;
   ASSERT_TRUE(old.start());
@@ -133,7 +133,7 @@ TEST_F(KnownFailure, APausedLeaderAnswersNoStaleRead) {
   ASSERT_TRUE(write(leader(), "fresh"));
 
   ASSERT_TRUE(eventually([&] { return old.isAwake(); }));
-  const Answer<std::string> answer = old.call({.kind = Request::Kind::Read}, 5s);
+  const FutureResult<std::string> answer = old.call({.kind = ClientRequest::Kind::Read}, 5s);
   timeline.run(100ms);
   ASSERT_EQ(old.status().role, RoleName::Leader);
   ASSERT_EQ(valueAt(old), "stale");
@@ -141,21 +141,22 @@ TEST_F(KnownFailure, APausedLeaderAnswersNoStaleRead) {
 }
 
 TEST_F(KnownFailure, ACommandThatIsForwardedAgainIsAppliedOnce) {
-  Member& old = leader();
-  Member& member = follower();
+  SimulatedMember& old = leader();
+  SimulatedMember& member = follower();
   cluster.network.hold(old.number(), member.number(), 60s);
-  const Answer<std::string> answer = member.call({.kind = Request::Kind::Append, .value = "+"}, 9s);
+  const FutureResult<std::string> answer =
+      member.call({.kind = ClientRequest::Kind::Append, .value = "+"}, 9s);
   ASSERT_TRUE(eventually([&] { return valueAt(old) == "v+"; }));
   old.crash(Crash::PowerCut);
 
   EXPECT_EQ(cluster.await(answer).value_or(""), "v+");
   timeline.run(10s);
-  EXPECT_EQ(timeline.tally["commands repeated"], 1U);
+  EXPECT_EQ(timeline.counters["commands repeated"], 1U);
   expectEverywhere("v+");
 }
 
 TEST_F(KnownFailure, ACommandIsNotSentAgainAfterItsDeadline) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   cluster.isolate(member, 5s);  // long enough for its connections to close
   const Result<std::string> reply = cluster.await(member.call({.value = "given-up"}, 1s));
   ASSERT_FALSE(reply);
@@ -169,7 +170,7 @@ TEST_F(KnownFailure, ACommandIsNotSentAgainAfterItsDeadline) {
 
 // Makes a member look to its peers like one of protocol version 1: its Hello names that version,
 // and it sends no later kind of packet. Such a packet would close its connection, so none may come.
-void playVersion1(Member& member) {
+void playVersion1(SimulatedMember& member) {
   const auto isOfVersion1 = [](const Packet& packet) {
     return packet.index() <= Packet(Digest{}).index();
   };
@@ -196,7 +197,7 @@ void playVersion1(Member& member) {
   };
 }
 
-void playPresentVersion(Member& member) {
+void playPresentVersion(SimulatedMember& member) {
   member.onSend = [](std::string&) {};
   member.onReceive = [](LinkId, std::string_view) {};
 }
@@ -204,27 +205,27 @@ void playPresentVersion(Member& member) {
 class KnownFailureInUpgrade : public KnownFailure {
  protected:
   void SetUp() override {
-    for (Member& member : cluster.members) playVersion1(member);
+    for (SimulatedMember& member : cluster.members) playVersion1(member);
     KnownFailure::SetUp();
   }
 
   // It returns so late that it needs a snapshot. Then each member leads once, and all serve.
-  void restart(Member& member, const std::function<void(Member&)>& play) {
+  void restart(SimulatedMember& member, const std::function<void(SimulatedMember&)>& play) {
     member.stop();
     ASSERT_TRUE(stops(member));
     leaveBehind(member);
     play(member);
     ASSERT_TRUE(member.start());
-    for (Member& next : cluster.members) {
+    for (SimulatedMember& next : cluster.members) {
       ASSERT_TRUE(read(member));
       ASSERT_TRUE(cluster.await(member.transfer(next.status().id, 5s)));
-      for (Member& each : cluster.members) ASSERT_TRUE(write(each, next.name()));
+      for (SimulatedMember& each : cluster.members) ASSERT_TRUE(write(each, next.name()));
       expectEverywhere(next.name());
     }
     timeline.run(1s);
   }
   // Only members of version 2 report to each other.
-  static std::int64_t reportsAt(const Member& member) {
+  static std::int64_t reportsAt(const SimulatedMember& member) {
     const Status status = member.status();
     return std::ranges::count_if(status.members, [&](const MemberStatus& each) {
       return each.id != status.id && each.report;
@@ -241,7 +242,7 @@ TEST_F(KnownFailureInUpgrade, MembersOfTwoVersionsServeTogetherOnTheWayUpAndBack
     restart(cluster.members[i], playVersion1);
     EXPECT_EQ(reportsAt(cluster.members[0]), i - 1);
   }
-  EXPECT_EQ(timeline.tally["snapshots fetched"], 5U);
+  EXPECT_EQ(timeline.counters["snapshots fetched"], 5U);
 }
 
 }  // namespace

@@ -9,19 +9,20 @@ namespace {
 using testing::HasSubstr;
 
 TEST_F(KnownFailure, NoReplyComesBeforeAMajorityHasSynced) {
-  for (Member& quick : cluster.members) {
+  for (SimulatedMember& quick : cluster.members) {
     const std::string value = "synced-" + quick.name();
-    for (Member& member : cluster.members) {
-      if (&member != &quick) member.stall(Lane::Log, 200ms);
+    for (SimulatedMember& member : cluster.members) {
+      if (&member != &quick) member.stall(Worker::Log, 200ms);
     }
-    const Answer<std::string> answer = leader().call({.value = value}, 5s);
+    const FutureResult<std::string> answer = leader().call({.value = value}, 5s);
     timeline.run(150ms);
     ASSERT_NE(fileOf(quick, "log", value), "");
     EXPECT_FALSE(answer->has_value());
 
     ASSERT_TRUE(cluster.await(answer));
-    for (Member& member : cluster.members) member.crash(Crash::PowerCut);
-    for (Member& member : cluster.members) ASSERT_TRUE(&member == &quick || member.start());
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::PowerCut);
+    for (SimulatedMember& member : cluster.members)
+      ASSERT_TRUE(&member == &quick || member.start());
     expectEverywhere(value);
     ASSERT_TRUE(quick.start());
     expectEverywhere(value);
@@ -30,12 +31,12 @@ TEST_F(KnownFailure, NoReplyComesBeforeAMajorityHasSynced) {
 
 // Only the member that loses power can tell the next leader of the write.
 TEST_F(KnownFailure, APowerCutBesidePausesDoesNotSplitTheCluster) {
-  Member& old = leader();
-  Member& cut = follower();
-  Member& behind = otherFollower();
+  SimulatedMember& old = leader();
+  SimulatedMember& cut = follower();
+  SimulatedMember& behind = otherFollower();
   behind.pause(1s);
   cluster.network.hold(old.number(), behind.number(), 10s);
-  cut.stall(Lane::Log, 100ms);  // so that an answer before its sync would come before the cut
+  cut.stall(Worker::Log, 100ms);  // so that an answer before its sync would come before the cut
   ASSERT_TRUE(write(old, "first,"));
   cut.crash(Crash::PowerCut);
   old.pause(10s);
@@ -44,15 +45,16 @@ TEST_F(KnownFailure, APowerCutBesidePausesDoesNotSplitTheCluster) {
 
   ASSERT_TRUE(leads(cut));
   ASSERT_EQ(old.status().role, RoleName::Leader);
-  ASSERT_TRUE(cluster.await(cut.call({.kind = Request::Kind::Append, .value = "second"}, 5s)));
+  ASSERT_TRUE(
+      cluster.await(cut.call({.kind = ClientRequest::Kind::Append, .value = "second"}, 5s)));
   expectEverywhere("first,second");
 }
 
 // If the damaged member cut its log there, it would form a majority that lacks the write.
 TEST_F(KnownFailure, AFlippedBitOnAMinorityLosesNoAcknowledgedWrite) {
-  Member& old = leader();
-  Member& damaged = follower();
-  Member& behind = otherFollower();
+  SimulatedMember& old = leader();
+  SimulatedMember& damaged = follower();
+  SimulatedMember& behind = otherFollower();
   behind.crash(Crash::Kill);
   ASSERT_TRUE(write(old, "precious"));
   ASSERT_TRUE(cluster.await(old.call({.key = fillerKey}, 5s)));
@@ -72,8 +74,8 @@ TEST_F(KnownFailure, AFlippedBitOnAMinorityLosesNoAcknowledgedWrite) {
 }
 
 TEST_F(KnownFailure, ADamagedSnapshotOfTheLeaderDoesNotSpread) {
-  Member& old = leader();
-  Member& behind = follower();
+  SimulatedMember& old = leader();
+  SimulatedMember& behind = follower();
   behind.crash(Crash::Kill);
   ASSERT_TRUE(write(old, "precious"));
   leaveBehind(behind);
@@ -93,7 +95,7 @@ TEST_F(KnownFailure, ADamagedSnapshotOfTheLeaderDoesNotSpread) {
 // A fetched snapshot lies beyond the end of the log, until a checkpoint has replaced that log. The
 // power fails at each operation on the way.
 TEST_F(KnownFailure, ACrashBetweenSnapshotAndLogLeavesNoGap) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   std::set<bool> startsFromFetched;
   for (std::uint64_t operations = 0; operations < 12; ++operations) {
     member.crash(Crash::Kill);
@@ -101,7 +103,7 @@ TEST_F(KnownFailure, ACrashBetweenSnapshotAndLogLeavesNoGap) {
     const Index fetched = leader().status().snapshotIndex;
     ASSERT_TRUE(member.start());
     ASSERT_TRUE(eventually([&] { return member.status().snapshotIndex == fetched; }));
-    member.crashAfter(operations, Crash::PowerCut, Lane::Log);
+    member.crashAfter(operations, Crash::PowerCut, Worker::Log);
     if (!timeline.runUntil([&] { return !member.isUp(); }, 1s)) member.crash(Crash::PowerCut);
 
     ASSERT_TRUE(member.start());
@@ -112,7 +114,7 @@ TEST_F(KnownFailure, ACrashBetweenSnapshotAndLogLeavesNoGap) {
 }
 
 TEST_F(KnownFailure, ALogWhoseSnapshotIsMissingIsRefused) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   fillUntil([&] { return member.status().snapshotIndex != Index{0}; });
   member.stop();
   ASSERT_TRUE(stops(member));
@@ -124,11 +126,11 @@ TEST_F(KnownFailure, ALogWhoseSnapshotIsMissingIsRefused) {
 }
 
 TEST_F(KnownFailure, ACrashWithinTheWriteOfASnapshotLosesNothing) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   int unfinished = 0;
   for (std::uint64_t operations = 1; operations <= 16; ++operations) {
-    timeline.run(1s);  // the lane removes older snapshots
-    member.crashAfter(operations, operations % 2 ? Crash::Kill : Crash::PowerCut, Lane::Machine);
+    timeline.run(1s);  // the worker removes older snapshots
+    member.crashAfter(operations, operations % 2 ? Crash::Kill : Crash::PowerCut, Worker::Machine);
     fillUntil([&] { return !member.isUp(); });
     unfinished += fileOf(member, ".saved").empty() ? 0 : 1;
 
@@ -140,19 +142,19 @@ TEST_F(KnownFailure, ACrashWithinTheWriteOfASnapshotLosesNothing) {
 }
 
 TEST_F(KnownFailure, ASecondSnapshotMayArriveBeforeTheFirstIsLoaded) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   member.crash(Crash::Kill);
   leaveBehind(member);
   ASSERT_TRUE(member.start());
-  member.stall(Lane::Machine, 20s);
-  ASSERT_TRUE(eventually([&] { return timeline.tally["snapshots fetched"] == 1; }));
+  member.stall(Worker::Machine, 20s);
+  ASSERT_TRUE(eventually([&] { return timeline.counters["snapshots fetched"] == 1; }));
   const Index first = member.status().snapshotIndex;
   timeline.run(1s);  // the leader keeps its entries until the member has caught up
   cluster.isolate(member, 10s);
   ASSERT_TRUE(eventually([&] { return member.hasReported("it is silent"); }));
   ASSERT_TRUE(write(leader(), "second"));
   leaveBehind(member);
-  ASSERT_TRUE(eventually([&] { return timeline.tally["snapshots fetched"] == 2; }));
+  ASSERT_TRUE(eventually([&] { return timeline.counters["snapshots fetched"] == 2; }));
   ASSERT_LT(member.status().lastApplied, first);
 
   expectEverywhere("second");
@@ -162,8 +164,8 @@ TEST_F(KnownFailure, ASecondSnapshotMayArriveBeforeTheFirstIsLoaded) {
 }
 
 TEST_F(KnownFailure, ALeaderWithAFullDiskDoesNotStopTheOthers) {
-  Member& full = leader();
-  Member& other = follower();
+  SimulatedMember& full = leader();
+  SimulatedMember& other = follower();
   full.folder.setCapacity(0);
   ASSERT_TRUE(write(other, std::string(5000, 'x')));
   ASSERT_TRUE(eventually([&] { return full.hasReported("the disk is full"); }));
@@ -176,9 +178,9 @@ TEST_F(KnownFailure, ALeaderWithAFullDiskDoesNotStopTheOthers) {
 }
 
 TEST_F(KnownFailure, ALeaderWhoseDiskHangsDoesNotStopTheOthers) {
-  Member& hanging = leader();
-  Member& other = follower();
-  hanging.stall(Lane::Log, 15s);
+  SimulatedMember& hanging = leader();
+  SimulatedMember& other = follower();
+  hanging.stall(Worker::Log, 15s);
   for (int i = 0; i < 100; ++i) {
     ASSERT_TRUE(write(other, "while-it-hangs"));
     timeline.run(100ms);

@@ -15,33 +15,35 @@ class KnownFailure : public Simulated {
   // The key of write() and read() is not this one.
   static constexpr std::uint64_t fillerKey = 1;
 
-  Member& otherFollower() { return cluster.members[(leader().number() + 1) % 3]; }
+  SimulatedMember& otherFollower() { return cluster.members[(leader().number() + 1) % 3]; }
   // What a read without a leader would see.
-  static const std::string& valueAt(const Member& member) { return member.contents.values[0]; }
-  bool leads(const Member& member) {
+  static const std::string& valueAt(const SimulatedMember& member) {
+    return member.contents.values[0];
+  }
+  bool leads(const SimulatedMember& member) {
     return eventually([&] { return cluster.leader() == &member; });
   }
-  bool hasLeaderBesides(const Member& old) {
+  bool hasLeaderBesides(const SimulatedMember& old) {
     return eventually([&] { return cluster.leader() && cluster.leader() != &old; });
   }
 
   // Adds to the log, slowly enough for each snapshot to be finished before the next write.
   void fillUntil(const std::function<bool()>& holds) {
     for (int i = 0; i < 200 && !holds(); ++i) {
-      const Request filler{.key = fillerKey, .value = std::string(100, 'x')};
+      const ClientRequest filler{.key = fillerKey, .value = std::string(100, 'x')};
       ASSERT_TRUE(cluster.await(leader().call(filler, 5s)));
       timeline.runUntil(holds, 100ms);
     }
     ASSERT_TRUE(holds());
   }
   // Afterwards the leader's log lacks entries that this member needs.
-  void leaveBehind(const Member& member) {
+  void leaveBehind(const SimulatedMember& member) {
     const Index end = std::max(member.status().commitIndex, leader().status().commitIndex);
     fillUntil([&] { return leader().status().snapshotIndex > end + 1; });
   }
 
   // The last of the member's files whose name and bytes contain these. Empty if there is none.
-  static std::string fileOf(const Member& member, std::string_view inName,
+  static std::string fileOf(const SimulatedMember& member, std::string_view inName,
                             std::string_view inBytes = {}) {
     std::string found;
     for (const auto& [name, bytes] : member.folder.files()) {
@@ -52,14 +54,14 @@ class KnownFailure : public Simulated {
 
   // Each member that runs reads this value, and then all of them have the same state.
   void expectEverywhere(const std::string& value) {
-    for (Member& member : cluster.members) {
+    for (SimulatedMember& member : cluster.members) {
       if (!member.isUp()) continue;
       ASSERT_TRUE(eventually([&] { return member.isAwake() && member.status().leader; }));
       const Result<std::string> reply =
-          cluster.await(member.call({.kind = Request::Kind::Read}, 30s));
+          cluster.await(member.call({.kind = ClientRequest::Kind::Read}, 30s));
       EXPECT_EQ(reply ? *reply : reply.error().message, value) << member.name();
     }
-    for (const Member& member : cluster.members) {
+    for (const SimulatedMember& member : cluster.members) {
       EXPECT_TRUE(!member.isUp() || member.contents == leader().contents) << member.name();
     }
   }

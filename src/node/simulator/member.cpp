@@ -6,13 +6,13 @@ namespace raft::node::simulator {
 
 namespace {
 
-constexpr std::array<std::string_view, 3> crashesInLane{
+constexpr std::array<std::string_view, 3> crashesOnWorker{
     "crashes in a job of the log", "crashes in a job of the machine", "crashes in a transfer"};
 
 }  // namespace
 
-Member::Member(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
-               Checks& checks)
+SimulatedMember::SimulatedMember(std::uint32_t number, Settings settings, Timeline& timeline,
+                                 Network& network, Checks& checks)
     : settings(std::move(settings)),
       folder(Random{timeline.random.next()}, "m" + std::to_string(number)),
       number_(number),
@@ -22,16 +22,16 @@ Member::Member(std::uint32_t number, Settings settings, Timeline& timeline, Netw
 
 // Processes.
 
-Result<> Member::start() {
+Result<> SimulatedMember::start() {
   timeline_.note(name() + " starts at " + settings.address);
   process_ = std::make_unique<Process>();
   process_->machine = newMachine();
   auto node = Node::open(settings, timeline_.random.next(), *this, folder, *process_->machine);
   if (node) process_->node = std::move(*node);
   if (folder.isPowerCut()) {
-    ++timeline_.tally["crashes in a start"];
+    ++timeline_.counters["crashes in a start"];
     crash(nextCrash_);
-    return notDone(hasCrashed);
+    return notDone(Error::Code::Stopped, "It has crashed.");
   }
   if (!node) {
     timeline_.note(name() + " does not start: " + node.error().message);
@@ -43,19 +43,19 @@ Result<> Member::start() {
   return {};
 }
 
-std::unique_ptr<machine::Machine> Member::newMachine() {
-  const Store::Witness witness = [this](const Applied& applied) {
+std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
+  const Store::ApplyObserver observer = [this](const Applied& applied) {
     if (isChecked) checks_.applied(applied);
   };
   if (timeline_.oneIn(2)) {
     return std::make_unique<machine::MachineOf<Store>>(
-        [this, witness] { return Store(contents, witness); });
+        [this, observer] { return Store(contents, observer); });
   }
   return std::make_unique<machine::MachineOf<FreezingStore>>(
-      [this, witness] { return FreezingStore(contents, witness); });
+      [this, observer] { return FreezingStore(contents, observer); });
 }
 
-void Member::crash(Crash crash) {
+void SimulatedMember::crash(Crash crash) {
   timeline_.note(name() + (crash == Crash::Kill ? " is killed" : " loses power"));
   folder.cutPowerAfter(0);  // no destructor cleans up
   if (isUp()) end(crash == Crash::PowerCut);
@@ -65,40 +65,41 @@ void Member::crash(Crash crash) {
   folder.crash();
   for (const auto& [file, bytes] : folder.files()) {
     const bool isTorn = file.contains("log") && before.contains(file) && before.at(file) != bytes;
-    if (isTorn) ++timeline_.tally["torn tails"];
+    if (isTorn) ++timeline_.counters["torn tails"];
   }
 }
 
-void Member::crashAfter(std::uint64_t operations, Crash crash, std::optional<Lane> lane) {
+void SimulatedMember::crashAfter(std::uint64_t operations, Crash crash,
+                                 std::optional<Worker> worker) {
   nextCrash_ = crash;
-  if (lane) {
-    plannedCrash_ = {operations, *lane};
+  if (worker) {
+    plannedCrash_ = {operations, *worker};
   } else {
     folder.cutPowerAfter(operations);
   }
 }
 
-void Member::cancelCrash() {
+void SimulatedMember::cancelCrash() {
   plannedCrash_.reset();
   folder.cutPowerAfter(UINT64_MAX);
 }
 
-void Member::pause(Duration duration) {
+void SimulatedMember::pause(Duration duration) {
   pausedUntil_ = std::max(pausedUntil_, timeline_.now() + duration);
 }
 
-void Member::stall(Lane lane, Duration duration) {
-  process_->lanes[std::to_underlying(lane)].stalledUntil = timeline_.now() + duration;
+void SimulatedMember::stall(Worker worker, Duration duration) {
+  process_->workers[std::to_underlying(worker)].stalledUntil = timeline_.now() + duration;
 }
 
-void Member::stop() {
+void SimulatedMember::stop() {
   timeline_.note(name() + " is told to stop");
   process_->isStopping = true;
   process_->node->stop();
   wake();
 }
 
-void Member::exitAfterStop() {
+void SimulatedMember::exitAfterStop() {
   timeline_.note(name() + " has stopped");
   if (!process_->isStopping && !mayStop) {
     timeline_.fail(name() + " stops without cause: " + status().problem);
@@ -107,28 +108,28 @@ void Member::exitAfterStop() {
   end(false);
 }
 
-void Member::end(bool isSilent) {
+void SimulatedMember::end(bool isSilent) {
   for (const auto& [call, due] : process_->calls) checkInTime(due);
   if (process_->node) lastStatus_ = status();
   process_.reset();
   network_.leave(*this, isSilent);
   pausedUntil_ = {};
-  ++ends_;
+  ++incarnation_;
   onDown();
 }
 
 // Events.
 
-void Member::post(Time time, std::function<void()> event) {
-  timeline_.at(time, [this, ends = ends_, event = std::move(event)]() mutable {
-    if (ends != ends_) return;
+void SimulatedMember::post(Time time, std::function<void()> event) {
+  timeline_.at(time, [this, incarnation = incarnation_, event = std::move(event)]() mutable {
+    if (incarnation != incarnation_) return;
     if (!isAwake()) return post(pausedUntil_ + timeline_.upTo(2ms), std::move(event));
     event();
     if (isUp() && folder.isPowerCut()) crash(nextCrash_);
   });
 }
 
-void Member::turnAt(Time time) {
+void SimulatedMember::turnAt(Time time) {
   if (time >= process_->nextTurn) return;
   process_->nextTurn = time;
   post(time, [this, time] {
@@ -136,7 +137,7 @@ void Member::turnAt(Time time) {
   });
 }
 
-void Member::turn() {
+void SimulatedMember::turn() {
   process_->nextTurn = Time::max();
   process_->node->turn();
   if (process_->node->isStopped()) return exitAfterStop();
@@ -146,52 +147,52 @@ void Member::turn() {
   turnAt(std::max(deadline, timeline_.now() + 10us));
 }
 
-LinkId Member::accepted() {
+LinkId SimulatedMember::accepted() {
   wake();
   return process_->node->accepted();
 }
 
-void Member::received(LinkId link, std::string_view bytes) {
+void SimulatedMember::received(LinkId link, std::string_view bytes) {
   onReceive(link, bytes);
   process_->node->received(link, bytes);
   wake();
 }
 
-void Member::closed(LinkId link, const std::string& why) {
+void SimulatedMember::closed(LinkId link, const std::string& why) {
   process_->node->closed(link, why);
   wake();
 }
 
 // Jobs.
 
-void Member::run(Lane lane, std::function<void()> work, std::function<void()> then) {
-  auto& waiting = process_->lanes[std::to_underlying(lane)].waiting;
+void SimulatedMember::run(Worker worker, std::function<void()> work, std::function<void()> then) {
+  auto& waiting = process_->workers[std::to_underlying(worker)].waiting;
   waiting.push_back({std::move(work), std::move(then)});
-  if (waiting.size() == 1) postWork(lane);
+  if (waiting.size() == 1) postWork(worker);
 }
 
-void Member::postWork(Lane lane) {
-  const int factor = lane == Lane::Machine ? 20 : 1;
-  post(timeline_.now() + timeline_.upTo(factor * jobTime), [this, lane] { work(lane); });
+void SimulatedMember::postWork(Worker worker) {
+  const int factor = worker == Worker::Machine ? 20 : 1;
+  post(timeline_.now() + timeline_.upTo(factor * jobTime), [this, worker] { work(worker); });
 }
 
-void Member::work(Lane lane) {
-  Jobs& jobs = process_->lanes[std::to_underlying(lane)];
+void SimulatedMember::work(Worker worker) {
+  Jobs& jobs = process_->workers[std::to_underlying(worker)];
   if (timeline_.now() < jobs.stalledUntil) {
-    return post(jobs.stalledUntil, [this, lane] { work(lane); });
+    return post(jobs.stalledUntil, [this, worker] { work(worker); });
   }
-  if (plannedCrash_ && plannedCrash_->lane == lane) {
+  if (plannedCrash_ && plannedCrash_->worker == worker) {
     folder.cutPowerAfter(plannedCrash_->operations);
     plannedCrash_.reset();
   }
   jobs.waiting.front().work();
   if (folder.isPowerCut()) {
-    ++timeline_.tally[crashesInLane[std::to_underlying(lane)]];
+    ++timeline_.counters[crashesOnWorker[std::to_underlying(worker)]];
     return;
   }
   jobs.done.push_back(std::move(jobs.waiting.front().then));
   jobs.waiting.pop_front();
-  if (!jobs.waiting.empty()) postWork(lane);
+  if (!jobs.waiting.empty()) postWork(worker);
   post(timeline_.now() + timeline_.upTo(jobTime), [this, &jobs] {
     jobs.done.front()();
     jobs.done.pop_front();
@@ -201,43 +202,48 @@ void Member::work(Lane lane) {
 
 // The rest of Host.
 
-Time Member::now() {
+Time SimulatedMember::now() {
   if (hasLongTurns && timeline_.oneIn(30)) timeline_.skip(timeline_.upTo(8ms));
   return timeline_.now();
 }
 
-Duration Member::wallTime() { return 500'000h + timeline_.now().sinceOrigin() + wallOffset; }
+Duration SimulatedMember::wallTime() {
+  return 500'000h + timeline_.now().sinceOrigin() + wallOffset;
+}
 
-void Member::dial(LinkId link, const std::string& address) { network_.dial(*this, link, address); }
+void SimulatedMember::dial(LinkId link, const std::string& address) {
+  network_.dial(*this, link, address);
+}
 
-void Member::send(LinkId link, std::string bytes) {
+void SimulatedMember::send(LinkId link, std::string bytes) {
   onSend(bytes);
   if (!folder.isPowerCut()) network_.send(*this, link, bytes);
 }
 
-void Member::close(LinkId link) { network_.close(*this, link); }
+void SimulatedMember::close(LinkId link) { network_.close(*this, link); }
 
-void Member::report(const node::Event& event) {
+void SimulatedMember::report(const node::Event& event) {
   const std::string sentence = sentenceOf(event);
   timeline_.note(name() + " reports: " + sentence);
   reports_ += sentence + "\n";
+  events_.push_back(event);
   if (!mayDiffer && std::holds_alternative<event::StateDiverged>(event)) {
     timeline_.fail(name() + " reports: " + sentence);
   }
 }
 
-void Member::started(const Server& server) {
+void SimulatedMember::started(const Server& server) {
   if (isChecked) checks_.started(server, std::exchange(hasStartedServer_, true));
 }
 
-void Member::stepped(const Input& input, const Effects& effects, const Server& server) {
+void SimulatedMember::stepped(const Input& input, const Effects& effects, const Server& server) {
   if (isChecked) checks_.stepped(input, effects, server);
 }
 
 // Calls.
 
 template <class T>
-Callback<T> Member::watched(Time deadline, Callback<T> callback) {
+Callback<T> SimulatedMember::trackCall(Time deadline, Callback<T> callback) {
   process_->calls[++calls_] = {deadline, timeline_.skipped()};
   wake();
   return [this, call = calls_, callback = std::move(callback)](Result<T> result) {
@@ -250,33 +256,35 @@ Callback<T> Member::watched(Time deadline, Callback<T> callback) {
 }
 
 template <class T>
-Callback<T> Member::into(Answer<T>& answer, Time deadline, const std::string& what) {
+Callback<T> SimulatedMember::storeResultIn(FutureResult<T>& answer, Time deadline,
+                                           const std::string& what) {
   timeline_.note(name() + " is asked to " + what);
   answer = std::make_shared<std::optional<Result<T>>>();
-  return watched<T>(deadline, [this, answer, what](Result<T> result) {
+  return trackCall<T>(deadline, [this, answer, what](Result<T> result) {
     timeline_.note(name() + " answers '" + what + "': " + (result ? "ok" : result.error().message));
     *answer = std::move(result);
   });
 }
 
-void Member::checkInTime(const Due& due) {
-  const Duration excused = timeline_.skipped() - due.skipped + 10ms;
-  if (timeline_.now() <= std::max(due.deadline, pausedUntil_) + excused) return;
+void SimulatedMember::checkInTime(const CallDeadline& due) {
+  const Duration tolerance = timeline_.skipped() - due.skipped + 10ms;
+  if (timeline_.now() <= std::max(due.deadline, pausedUntil_) + tolerance) return;
   timeline_.fail(name() + " misses the deadline of a call, " +
                  std::to_string(due.deadline.count() / 1000) + " ms");
 }
 
-Answer<std::string> Member::call(const Request& request, Duration timeout,
-                                 const std::function<void()>& then) {
+FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Duration timeout,
+                                                const std::function<void()>& then) {
   const Time deadline = timeline_.now() + timeout;
-  const std::uint64_t call = checks_.called(number_ << 16 | ends_, request);
+  const std::uint64_t call = checks_.called(number_ << 16 | incarnation_, request);
   auto answer = std::make_shared<std::optional<Result<std::string>>>();
-  auto done = watched<std::string>(deadline, [this, call, answer, then](Result<std::string> reply) {
-    checks_.answered(call, reply);
-    *answer = std::move(reply);
-    if (then) then();
-  });
-  if (request.kind != Request::Kind::Read) {
+  auto done =
+      trackCall<std::string>(deadline, [this, call, answer, then](Result<std::string> reply) {
+        checks_.answered(call, reply);
+        *answer = std::move(reply);
+        if (then) then();
+      });
+  if (request.kind != ClientRequest::Kind::Read) {
     process_->node->propose(request.command(call), deadline, std::move(done));
     return answer;
   }
@@ -288,26 +296,26 @@ Answer<std::string> Member::call(const Request& request, Duration timeout,
   return answer;
 }
 
-Answer<ServerId> Member::add(const std::string& address, Duration timeout) {
+FutureResult<ServerId> SimulatedMember::add(const std::string& address, Duration timeout) {
   const Time deadline = timeline_.now() + timeout;
-  Answer<ServerId> answer;
-  process_->node->add(address, deadline, into(answer, deadline, "add " + address));
+  FutureResult<ServerId> answer;
+  process_->node->add(address, deadline, storeResultIn(answer, deadline, "add " + address));
   return answer;
 }
 
-Answer<void> Member::remove(ServerId id, Duration timeout) {
+FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
   const Time deadline = timeline_.now() + timeout;
-  Answer<void> answer;
+  FutureResult<void> answer;
   process_->node->remove(id, deadline,
-                         into(answer, deadline, "remove " + std::to_string(id.value)));
+                         storeResultIn(answer, deadline, "remove " + std::to_string(id.value)));
   return answer;
 }
 
-Answer<ServerId> Member::transfer(std::optional<ServerId> to, Duration timeout) {
+FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Duration timeout) {
   const Time deadline = timeline_.now() + timeout;
   const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
-  Answer<ServerId> answer;
-  process_->node->transfer(to, deadline, into(answer, deadline, what));
+  FutureResult<ServerId> answer;
+  process_->node->transfer(to, deadline, storeResultIn(answer, deadline, what));
   return answer;
 }
 

@@ -18,49 +18,48 @@
 namespace raft::node::simulator {
 
 enum class Crash : std::uint8_t {
-  Kill,      // the folder keeps what is unsynced, and peers are told
-  PowerCut,  // neither
+  Kill,      // unsynced bytes survive, and peers see the connections close
+  PowerCut,  // unsynced bytes may be lost, and peers notice nothing
 };
 
 // Empty until the call's callback has run.
 template <class T>
-using Answer = std::shared_ptr<std::optional<Result<T>>>;
+using FutureResult = std::shared_ptr<std::optional<Result<T>>>;
 
-class Member final : private Host, private Endpoint {
+class SimulatedMember final : private Host, private Endpoint {
  public:
-  Member(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
-         Checks& checks);
+  SimulatedMember(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
+                  Checks& checks);
 
-  static constexpr const char* hasCrashed = "It has crashed.";  // an error of start()
-
-  // Requires that it is down. A machine with or without freeze() is drawn.
+  // Requires that it is down. Picks at random a machine with or without freeze(). The error is Stopped if it crashes during the start.
   Result<> start();
   // A power cut also harms the folder of a member that is down.
   void crash(Crash crash);
-  // It crashes after so many operations on its folder: from now on, or in the next job of `lane`.
-  void crashAfter(std::uint64_t operations, Crash crash, std::optional<Lane> lane = {});
+  // It crashes after so many operations on its folder: from now on, or in the next job of `worker`.
+  void crashAfter(std::uint64_t operations, Crash crash, std::optional<Worker> worker = {});
   void cancelCrash();
   void pause(Duration duration);
-  // No job of that lane runs for a while. Requires that it is up.
-  void stall(Lane lane, Duration duration);
-  // It is down once its node has stopped.
+  // No job of that worker runs for a while. Requires that it is up.
+  void stall(Worker worker, Duration duration);
+  // Begins a clean stop. The member is down once its node has stopped.
   void stop();
 
   // These require isAwake(). `then` runs within the callback.
-  Answer<std::string> call(const Request& request, Duration timeout,
-                           const std::function<void()>& then = {});
-  Answer<ServerId> add(const std::string& address, Duration timeout);
-  Answer<void> remove(ServerId id, Duration timeout);
-  Answer<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
+  FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
+                                 const std::function<void()>& then = {});
+  FutureResult<ServerId> add(const std::string& address, Duration timeout);
+  FutureResult<void> remove(ServerId id, Duration timeout);
+  FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
 
   bool isUp() const { return process_ != nullptr; }
   bool isAwake() const { return isUp() && pausedUntil_ <= timeline_.now(); }
-  // Of a member that is down: its last.
+  // Returns the last status if the member is down.
   Status status() const { return isUp() ? process_->node->status() : lastStatus_; }
-  // The simulator's own, which need not be its id.
+  // The simulator's number for the member, which may differ from its Raft id.
   std::uint32_t number() const override { return number_; }
   std::string name() const { return "m" + std::to_string(number_); }
   bool hasReported(std::string_view words) const { return reports_.contains(words); }
+  const std::vector<Event>& events() const { return events_; }
 
   Settings settings;  // of its next start
   wal::MemoryFolder folder;
@@ -69,8 +68,8 @@ class Member final : private Host, private Endpoint {
   Duration wallOffset = {};   // its wall clock is ahead by this
   bool hasLongTurns = false;  // whether time passes within a turn
   bool isChecked = true;      // false: it is no part of the cluster that the checks judge
-  bool mayStop = false;       // without stop()
-  bool mayDiffer = false;     // in its digest
+  bool mayStop = false;       // whether it may stop unasked, as after its removal
+  bool mayDiffer = false;     // whether its state may diverge
   std::function<void()> onDown = [] {};
   // These see the bytes of its connections. `onSend` gets whole frames, and may change them.
   std::function<void(std::string&)> onSend = [](std::string&) {};
@@ -86,7 +85,7 @@ class Member final : private Host, private Endpoint {
     std::deque<std::function<void()>> done = {};
     Time stalledUntil = {};
   };
-  struct Due {
+  struct CallDeadline {
     Time deadline;
     Duration skipped;  // by the timeline before the call
   };
@@ -94,15 +93,15 @@ class Member final : private Host, private Endpoint {
   struct Process {
     std::unique_ptr<machine::Machine> machine = {};
     std::unique_ptr<Node> node = {};
-    std::array<Jobs, 3> lanes = {};
-    std::map<std::uint64_t, Due> calls = {};  // without a callback so far
+    std::array<Jobs, 3> workers = {};
+    std::map<std::uint64_t, CallDeadline> calls = {};  // without a callback so far
     Time nextTurn = Time::max();
     std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
     bool isStopping = false;
   };
   struct PlannedCrash {
     std::uint64_t operations;
-    Lane lane;
+    Worker worker;
   };
 
   Time now() override;
@@ -110,7 +109,7 @@ class Member final : private Host, private Endpoint {
   void dial(LinkId link, const std::string& address) override;
   void send(LinkId link, std::string bytes) override;
   void close(LinkId link) override;
-  void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
+  void run(Worker worker, std::function<void()> work, std::function<void()> then) override;
   void report(const node::Event& event) override;
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;
@@ -121,26 +120,26 @@ class Member final : private Host, private Endpoint {
   void closed(LinkId link, const std::string& why) override;
 
   std::unique_ptr<machine::Machine> newMachine();
-  // An event of the present process. It waits for the end of a pause.
+  // Schedules an event for the current process. A pause delays it, and a crash drops it.
   void post(Time time, std::function<void()> event);
-  void postWork(Lane lane);
-  void work(Lane lane);
+  void postWork(Worker worker);
+  void work(Worker worker);
   void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
   void turnAt(Time time);
   void turn();
   void exitAfterStop();
   void end(bool isSilent);
   template <class T>
-  Callback<T> watched(Time deadline, Callback<T> callback);
+  Callback<T> trackCall(Time deadline, Callback<T> callback);
   template <class T>
-  Callback<T> into(Answer<T>& answer, Time deadline, const std::string& what);
-  void checkInTime(const Due& due);
+  Callback<T> storeResultIn(FutureResult<T>& answer, Time deadline, const std::string& what);
+  void checkInTime(const CallDeadline& due);
 
   std::uint32_t number_;
   Timeline& timeline_;
   Network& network_;
   Checks& checks_;
-  std::uint32_t ends_ = 0;  // of its processes
+  std::uint32_t incarnation_ = 0;  // how many of its processes have ended
   std::uint64_t calls_ = 0;
   bool hasStartedServer_ = false;
   Time pausedUntil_ = {};
@@ -148,6 +147,7 @@ class Member final : private Host, private Endpoint {
   std::optional<PlannedCrash> plannedCrash_ = {};
   Status lastStatus_ = {};
   std::string reports_ = {};
+  std::vector<Event> events_ = {};
   std::unique_ptr<Process> process_ = {};
 };
 

@@ -4,17 +4,19 @@
 #include <iterator>
 #include <vector>
 
+#include "node/limits.h"
+
 namespace raft::node::simulator {
 
 void Network::leave(Endpoint& endpoint, bool isSilent) {
   std::erase_if(listeners_, [&](const auto& each) { return each.second == &endpoint; });
-  std::vector<End> its;
+  std::vector<End> ownEnds;
   for (const auto& [name, each] : open_) {
-    if (name.first == endpoint.number()) its.push_back(each);
+    if (name.first == endpoint.number()) ownEnds.push_back(each);
   }
-  for (const End each : its) {
+  for (const End each : ownEnds) {
     forget(each);
-    end(each.other(), isSilent ? Ending::ToldIfItSends : Ending::Told);
+    end(each.other(), isSilent ? CloseNotice::OnSend : CloseNotice::Immediate);
   }
 }
 
@@ -29,10 +31,10 @@ void Network::dial(Endpoint& from, LinkId link, const std::string& address) {
 
 void Network::connect(Connection& connection) {
   Side& dialler = connection.sides[0];
-  if (!dialler.endpoint || dialler.ending != Ending::None) return;
+  if (!dialler.endpoint || dialler.closeNotice != CloseNotice::None) return;
   const auto listener = listeners_.find(connection.address);
   if (listener == listeners_.end()) {
-    return end({&connection, 0}, timeline_.oneIn(8) ? Ending::NeverTold : Ending::Told);
+    return end({&connection, 0}, timeline_.oneIn(8) ? CloseNotice::Never : CloseNotice::Immediate);
   }
   Endpoint& to = *listener->second;
   const Time held = heldUntil(dialler.number, to);
@@ -54,13 +56,14 @@ void Network::send(Endpoint& from, LinkId link, std::string_view bytes) {
   const auto found = open_.find({from.number(), link});
   if (found == open_.end()) return;
   const End own = found->second;
-  if (own.own().ending == Ending::ToldIfItSends && timeline_.oneIn(4)) end(own, Ending::Told);
-  if (own.own().ending != Ending::None) return;
+  if (own.own().closeNotice == CloseNotice::OnSend && timeline_.oneIn(4))
+    end(own, CloseNotice::Immediate);
+  if (own.own().closeNotice != CloseNotice::None) return;
   std::string& unsent = own.other().own().incoming;
   unsent += bytes;
   if (unsent.size() > maxUnsentBytes) {
-    end(own, Ending::Told);
-    end(own.other(), Ending::Told);
+    end(own, CloseNotice::Immediate);
+    end(own.other(), CloseNotice::Immediate);
   }
   schedule(own.other());
 }
@@ -70,7 +73,7 @@ void Network::close(Endpoint& from, LinkId link) {
   if (found == open_.end()) return;
   const End own = found->second;
   forget(own);
-  if (own.other().own().ending == Ending::None) end(own.other(), Ending::Told);
+  if (own.other().own().closeNotice == CloseNotice::None) end(own.other(), CloseNotice::Immediate);
 }
 
 void Network::hold(std::uint32_t from, std::uint32_t to, Duration duration) {
@@ -82,16 +85,16 @@ void Network::breakOne() {
   if (open_.empty()) return;
   const auto place = static_cast<std::int64_t>(timeline_.random.below(open_.size()));
   const End one = std::next(open_.begin(), place)->second;
-  constexpr std::array endings{Ending::Told, Ending::Told, Ending::ToldIfItSends,
-                               Ending::NeverTold};
-  end(one, timeline_.oneOf(endings));
-  end(one.other(), timeline_.oneOf(endings));
-  ++timeline_.tally["connections broken"];
+  constexpr std::array notices{CloseNotice::Immediate, CloseNotice::Immediate, CloseNotice::OnSend,
+                               CloseNotice::Never};
+  end(one, timeline_.oneOf(notices));
+  end(one.other(), timeline_.oneOf(notices));
+  ++timeline_.counters["connections broken"];
 }
 
-void Network::end(End to, Ending ending) {
+void Network::end(End to, CloseNotice closeNotice) {
   Side& side = to.own();
-  side.ending = ending;
+  side.closeNotice = closeNotice;
   // The rest had not left the sender.
   if (timeline_.oneIn(2)) side.incoming.resize(timeline_.random.below(side.incoming.size() + 1));
   schedule(to);
@@ -107,11 +110,11 @@ void Network::forget(End end) {
 void Network::schedule(End to) {
   Side& side = to.own();
   if (side.isDue || !side.endpoint) return;
-  if (side.incoming.empty() && side.ending != Ending::Told) return;
+  if (side.incoming.empty() && side.closeNotice != CloseNotice::Immediate) return;
   side.isDue = true;
   const std::uint32_t from = to.other().own().number;
   const Time free = std::max(timeline_.now(), heldUntil(from, *side.endpoint));
-  const Duration delay = timeline_.upTo(latency) + slowness[from] + slowness[side.number];
+  const Duration delay = timeline_.upTo(latency) + extraLatency[from] + extraLatency[side.number];
   timeline_.at(free + delay, [this, to] { deliver(to); });
 }
 
@@ -122,7 +125,7 @@ void Network::deliver(End to) {
   if (!endpoint) return;
   if (heldUntil(to.other().own().number, *endpoint) > timeline_.now()) return schedule(to);
   if (side.incoming.empty()) {
-    if (side.ending != Ending::Told) return;
+    if (side.closeNotice != CloseNotice::Immediate) return;
     forget(to);
     const bool wasOpen = to.connection->address.empty();
     return endpoint->closed(side.link, wasOpen ? "Connection reset by peer" : "Connection refused");

@@ -30,7 +30,7 @@ class Network {
   explicit Network(Timeline& timeline) : timeline_(timeline) {}
 
   void listen(Endpoint& endpoint, const std::string& address) { listeners_[address] = &endpoint; }
-  // Ends its connections. The other sides of a silent one hear of that only if they send.
+  // Closes all connections of the endpoint. With `isSilent`, a peer notices only when it sends.
   void leave(Endpoint& endpoint, bool isSilent);
 
   // As in Host.
@@ -40,21 +40,21 @@ class Network {
 
   // Nothing arrives in this direction for a while. As with TCP, it arrives afterwards.
   void hold(std::uint32_t from, std::uint32_t to, Duration duration);
-  // Breaks any one connection. Each side may not notice.
+  // Breaks a random connection. Either side may fail to notice.
   void breakOne();
 
-  Duration latency = 1ms;                           // at most
-  std::map<std::uint32_t, Duration> slowness = {};  // more latency to and from a member
+  Duration latency = 1ms;                               // at most
+  std::map<std::uint32_t, Duration> extraLatency = {};  // more latency to and from a member
 
  private:
-  enum class Ending : std::uint8_t { None, Told, ToldIfItSends, NeverTold };
+  enum class CloseNotice : std::uint8_t { None, Immediate, OnSend, Never };
   struct Side {
     Endpoint* endpoint = nullptr;  // null: not yet accepted, or closed
     std::uint32_t number = 0;
     LinkId link = 0;
     std::string incoming = {};
-    bool isDue = false;            // an event will deliver to it
-    Ending ending = Ending::None;  // follows `incoming`
+    bool isDue = false;                           // an event will deliver to it
+    CloseNotice closeNotice = CloseNotice::None;  // how it learns of the close, after `incoming`
   };
   struct Connection {
     std::string address;  // that was dialled; empty once it has answered
@@ -72,9 +72,9 @@ class Network {
   void connect(Connection& connection);
   void schedule(End to);
   void deliver(End to);
-  void end(End to, Ending ending);
+  void end(End to, CloseNotice closeNotice);
   void forget(End end);
-  // The time before which nothing from the other side reaches this one.
+  // Returns the time until which traffic in that direction is held.
   Time heldUntil(std::uint32_t from, const Endpoint& to);
 
   Timeline& timeline_;

@@ -38,20 +38,20 @@ class Run {
 
   Outcome play() {
     const std::uint64_t founders = cluster_.members.size();
-    Faults faults(cluster_, endOfFaults, [this](Member& member) { burst(member); });
+    Faults faults(cluster_, endOfFaults, [this](SimulatedMember& member) { burst(member); });
     keepCalling();
     timeline_.run(endOfFaults.sinceOrigin());
     recover();
-    const std::vector<Member*> members = belonging();
-    for (Member& member : cluster_.members) {
+    const std::vector<SimulatedMember*> members = listedMembers();
+    for (SimulatedMember& member : cluster_.members) {
       const bool belongs = std::ranges::count(members, &member) > 0;
-      if (belongs && member.number() > founders) ++timeline_.tally["members added"];
-      if (!belongs && member.mayStop) ++timeline_.tally["members removed"];
+      if (belongs && member.number() > founders) ++timeline_.counters["members added"];
+      if (!belongs && member.mayStop) ++timeline_.counters["members removed"];
     }
     faults.endRestarts();
     stopAll();
     if (timeline_.failure().empty()) cluster_.checks.finish();
-    return {timeline_.failure(), timeline_.story(), timeline_.fingerprint(), timeline_.tally};
+    return {timeline_.failure(), timeline_.story(), timeline_.fingerprint(), timeline_.counters};
   }
 
   const std::string& story() const { return timeline_.story(); }
@@ -65,23 +65,23 @@ class Run {
     });
   }
 
-  void burst(Member& member) {
+  void burst(SimulatedMember& member) {
     for (std::uint64_t left = 1 + timeline_.random.below(3); left > 0; --left) call(member);
   }
 
-  void call(Member& member) {
+  void call(SimulatedMember& member) {
     if (!member.isAwake() || timeline_.now() >= endOfFaults) return;
-    const Request request = drawRequest(member);
+    const ClientRequest request = drawRequest(member);
     const Duration timeout = timeline_.upTo(timeline_.oneIn(8) ? 30ms : 4s);
     member.call(request, timeout, [this, &member] {
       if (timeline_.oneIn(5)) call(member);
     });
   }
 
-  Request drawRequest(const Member& member) {
-    using enum Request::Kind;
+  ClientRequest drawRequest(const SimulatedMember& member) {
+    using enum ClientRequest::Kind;
     constexpr std::array kinds{Write, Append, Append, CompareAndSet, Read, Read};
-    Request request{timeline_.oneOf(kinds), timeline_.random.below(Contents::keys)};
+    ClientRequest request{timeline_.oneOf(kinds), timeline_.random.below(Contents::keys)};
     request.value = std::to_string(++values_) + ",";
     if (timeline_.oneIn(10)) request.value.append(timeline_.random.below(600), '.');
     if (request.kind == CompareAndSet) request.expected = member.contents.values.at(request.key);
@@ -89,12 +89,12 @@ class Run {
   }
 
   // The members that the leader lists.
-  std::vector<Member*> belonging() {
-    std::vector<Member*> found;
-    const Member* leader = cluster_.leader();
+  std::vector<SimulatedMember*> listedMembers() {
+    std::vector<SimulatedMember*> found;
+    const SimulatedMember* leader = cluster_.leader();
     if (!leader) return found;
     const std::vector<MemberStatus> listed = leader->status().members;
-    for (Member& member : cluster_.members) {
+    for (SimulatedMember& member : cluster_.members) {
       const ServerId id = member.status().id;
       if (std::ranges::count(listed, id, &MemberStatus::id) > 0) found.push_back(&member);
     }
@@ -102,40 +102,43 @@ class Run {
   }
 
   void recover() {
-    std::string lack;
+    std::string problem;
     do {
       timeline_.run(300ms);
-      lack = lackOfHealth();
-    } while (!lack.empty() && timeline_.failure().empty() &&
+      problem = whyUnhealthy();
+    } while (!problem.empty() && timeline_.failure().empty() &&
              timeline_.now() < endOfFaults + timeToRecover);
-    if (lack.empty()) return;
-    for (const Member& member : cluster_.members) noteStatus(member);
-    timeline_.fail("long after the faults, " + lack);
+    if (problem.empty()) return;
+    for (const SimulatedMember& member : cluster_.members) noteStatus(member);
+    timeline_.fail("long after the faults, " + problem);
   }
 
   // Empty if every member serves, and all have one state.
-  std::string lackOfHealth() {
-    const std::vector<Member*> members = belonging();
+  std::string whyUnhealthy() {
+    const std::vector<SimulatedMember*> members = listedMembers();
     if (members.empty()) return "there is no leader";
-    for (Member& member : cluster_.members) {
+    for (SimulatedMember& member : cluster_.members) {
       const bool belongs = std::ranges::count(members, &member) > 0;
-      if (!belongs && Faults::mustBelong(member)) return member.name() + " is no member";
+      if (!belongs && Faults::mustBeMember(member)) return member.name() + " is no member";
     }
-    for (Member* member : members) {
-      for (const Request::Kind kind : {Request::Kind::Write, Request::Kind::Read}) {
+    for (SimulatedMember* member : members) {
+      for (const ClientRequest::Kind kind :
+           {ClientRequest::Kind::Write, ClientRequest::Kind::Read}) {
         if (!member->isAwake()) return member->name() + " is down";
-        const Answer<std::string> answer = member->call({.kind = kind}, 1s);
+        const FutureResult<std::string> answer = member->call({.kind = kind}, 1s);
         timeline_.runUntil([&] { return answer->has_value() || !member->isUp(); }, 2s);
         const Result<std::string> reply = answer->value_or(unknown("It has ended."));
         if (!reply) return member->name() + " does not serve: " + reply.error().message;
       }
     }
-    const auto isEqual = [&](const Member* one) { return one->contents == members[0]->contents; };
+    const auto isEqual = [&](const SimulatedMember* one) {
+      return one->contents == members[0]->contents;
+    };
     const auto allEqual = [&] { return std::ranges::all_of(members, isEqual); };
     return timeline_.runUntil(allEqual, 1s) ? "" : "the states differ";
   }
 
-  void noteStatus(const Member& member) {
+  void noteStatus(const SimulatedMember& member) {
     const Status status = member.status();
     std::string text = member.name() + " has id " + std::to_string(status.id.value) + ", term " +
                        std::to_string(status.term.value) + ", commit index " +
@@ -150,10 +153,10 @@ class Run {
 
   // Only a stop shows that no callback is left.
   void stopAll() {
-    for (Member& member : cluster_.members) {
+    for (SimulatedMember& member : cluster_.members) {
       if (member.isUp() && timeline_.failure().empty()) member.stop();
     }
-    for (const Member& member : cluster_.members) {
+    for (const SimulatedMember& member : cluster_.members) {
       if (!member.isUp() || timeline_.runUntil([&] { return !member.isUp(); }, 5s)) continue;
       timeline_.fail(member.name() + " does not stop");
     }

@@ -11,7 +11,7 @@ struct Outcome {
   std::string failure;  // empty: none
   std::string story;    // the faults, and the members' reports
   std::uint64_t fingerprint;
-  Tally tally;
+  Counters counters;
 };
 
 // If an assertion ends the process, this prints the seed and the story first.

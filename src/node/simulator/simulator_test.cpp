@@ -19,19 +19,19 @@ TEST(Seeded, NoRunFails) {
   const char* chosen = std::getenv("RAFTLAB_SEED");  // NOLINT(concurrency-mt-unsafe)
   const std::uint64_t first = chosen ? std::strtoull(chosen, nullptr, 10) : 1;
   const std::uint64_t runs = chosen ? 1 : scaled(250);
-  Tally all;
+  Counters all;
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
     const Outcome outcome = runSeed(seed);
     if (chosen || !outcome.failure.empty()) std::cout << outcome.story;
     ASSERT_EQ(outcome.failure, "") << "Repeat it with RAFTLAB_SEED=" << seed;
-    for (const auto& [name, count] : outcome.tally) all[name] += count;
+    for (const auto& [name, count] : outcome.counters) all[name] += count;
   }
   std::cout << runs << " runs\n";
   for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
 }
 
 TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
-  Tally all;
+  Counters all;
   const auto lacks = [&](const char* name) { return all[name] < 3; };
   std::vector<const char*> lacking{"snapshots taken",
                                    "snapshots fetched",
@@ -51,7 +51,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "calls not done",
                                    "calls unknown"};
   for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
-    for (const auto& [name, count] : runSeed(seed).tally) all[name] += count;
+    for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;
     std::erase_if(lacking, std::not_fn(lacks));
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
@@ -66,7 +66,7 @@ TEST(Seeded, OneSeedGivesOneRun) {
 }
 
 TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   member.crash(Crash::Kill);
   for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
   member.isChecked = false;
@@ -79,9 +79,9 @@ TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
 }
 
 TEST_F(Simulated, AMemberOfAnotherClusterIsRefused) {
-  Member& away = follower();
+  SimulatedMember& away = follower();
   away.crash(Crash::Kill);
-  Member& stranger = cluster.newMember();
+  SimulatedMember& stranger = cluster.newMember();
   stranger.settings.address = away.settings.address;
   stranger.settings.cluster = {away.settings.address, leader().settings.address};
   stranger.isChecked = false;
@@ -93,6 +93,16 @@ TEST_F(Simulated, AMemberOfAnotherClusterIsRefused) {
   EXPECT_EQ(stranger.contents.commands, 0U);
 }
 
+TEST_F(Simulated, AnErrorNamesTheOptionsAsTheProgramDoes) {
+  SimulatedMember& member = cluster.newMember();
+  member.settings.cluster = member.settings.join = {"a:1"};
+  member.settings.names = {.cluster = "--founders", .join = "--seed"};
+  const Result<> started = member.start();
+  ASSERT_FALSE(started);
+  EXPECT_EQ(started.error().code, Error::Code::BadOption);
+  EXPECT_THAT(started.error().message, HasSubstr("--founders or --seed"));
+}
+
 TEST_F(Simulated, ADamagedLogRefusesToStartAndChangesNoByte) { expectRefusalOfDamage("log"); }
 
 TEST_F(Simulated, ADamagedSnapshotRefusesToStartAndChangesNoByte) {
@@ -100,43 +110,50 @@ TEST_F(Simulated, ADamagedSnapshotRefusesToStartAndChangesNoByte) {
 }
 
 TEST_F(Simulated, AFullDiskRefusesWritesWithASentenceAndRecovers) {
-  for (Member& member : cluster.members) member.folder.setCapacity(0);
-  Member& member = leader();
+  for (SimulatedMember& member : cluster.members) member.folder.setCapacity(0);
+  SimulatedMember& member = leader();
   EXPECT_FALSE(write(member, std::string(5000, 'x')));
   const Result<std::string> refused = write(member);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("the disk is full"));
+  EXPECT_EQ(refused.error().code, Error::Code::CannotWrite);
   EXPECT_THAT(member.status().problem, HasSubstr("the disk is full"));
 
-  for (Member& each : cluster.members) each.folder.setCapacity(UINT64_MAX);
+  for (SimulatedMember& each : cluster.members) each.folder.setCapacity(UINT64_MAX);
   timeline.run(5s);
   EXPECT_TRUE(write(member));
   EXPECT_EQ(member.status().problem, "");
 }
 
 TEST_F(Simulated, MachinesThatDifferAreReported) {
-  for (Member& member : cluster.members) member.mayDiffer = true;
-  Member& odd = follower();
+  for (SimulatedMember& member : cluster.members) member.mayDiffer = true;
+  SimulatedMember& odd = follower();
   odd.contents.values[1] = "odd";
   writeUntilSnapshotAt(odd);
   timeline.run(10s);
   EXPECT_TRUE(odd.hasReported("differs"));
+  EXPECT_GT(std::ranges::count(odd.events(), "state", kindOf), 0);
+  EXPECT_EQ(odd.status().problemCode, Error::Code::Diverged);
   EXPECT_THAT(odd.status().problem, HasSubstr("differs"));
 }
 
 TEST_F(Simulated, WithoutALeaderACommandIsNotDone) {
-  Member& member = follower();
+  SimulatedMember& member = follower();
   cluster.isolate(member, 60s);
   ASSERT_TRUE(eventually([&] { return !member.status().leader; }));
   const Result<std::string> reply = write(member);
   ASSERT_FALSE(reply);
   EXPECT_EQ(reply.error().kind, Error::Kind::NotDone);
   EXPECT_THAT(reply.error().message, HasSubstr("leader"));
+  EXPECT_EQ(reply.error().code, Error::Code::NoLeader);
+  const NoQuorum count = member.status().noQuorum.value_or(NoQuorum());
+  EXPECT_EQ(count.answering, 1U);
+  EXPECT_EQ(count.voters, 3U);
 }
 
 TEST_F(Simulated, AForwardedCommandWithoutAReplyIsUnknown) {
-  Member& member = follower();
-  for (const Member& other : cluster.members) {
+  SimulatedMember& member = follower();
+  for (const SimulatedMember& other : cluster.members) {
     cluster.network.hold(other.number(), member.number(), 60s);
   }
   const Result<std::string> reply = write(member, "forwarded");
@@ -146,7 +163,7 @@ TEST_F(Simulated, AForwardedCommandWithoutAReplyIsUnknown) {
 }
 
 TEST_F(Simulated, ACleanStopTransfersLeadership) {
-  Member& old = leader();
+  SimulatedMember& old = leader();
   old.stop();
   const auto anotherLeads = [&] { return cluster.leader() && cluster.leader() != &old; };
   EXPECT_TRUE(timeline.runUntil(anotherLeads, old.settings.electionTimeout / 3));
@@ -154,11 +171,12 @@ TEST_F(Simulated, ACleanStopTransfersLeadership) {
 }
 
 TEST_F(Simulated, ARemovedFollowerAndARemovedLeaderStop) {
-  for (Member* member : {&follower(), &leader()}) {
+  for (SimulatedMember* member : {&follower(), &leader()}) {
     member->mayStop = true;
     EXPECT_TRUE(cluster.await(leader().remove(member->status().id, 5s)));
     EXPECT_TRUE(stops(*member));
     EXPECT_THAT(member->status().problem, HasSubstr("removed"));
+    EXPECT_EQ(member->status().problemCode, Error::Code::Removed);
   }
   EXPECT_TRUE(write(leader()));
   EXPECT_EQ(leader().status().members.size(), 1U);
@@ -166,22 +184,22 @@ TEST_F(Simulated, ARemovedFollowerAndARemovedLeaderStop) {
 
 TEST_F(Simulated, AnAddedMemberFetchesASnapshotAndVotes) {
   writeUntilSnapshotAt(leader());
-  Member& member = cluster.newMember();
+  SimulatedMember& member = cluster.newMember();
   ASSERT_TRUE(member.start());
   EXPECT_EQ(cluster.await(follower().add(member.settings.address, 10s)).value_or(0), ServerId{4});
-  EXPECT_EQ(timeline.tally["snapshots fetched"], 1U);
+  EXPECT_EQ(timeline.counters["snapshots fetched"], 1U);
   EXPECT_EQ(cluster.await(member.transfer(4, 5s)).value_or(0), ServerId{4});
   EXPECT_EQ(read(member).value_or(""), std::string(100, 'x'));
 }
 
 TEST_F(Simulated, TwoMembersThatHaveMovedFindEachOtherThroughAThird) {
-  Member& first = cluster.members[0];
-  Member& second = cluster.members[1];
-  Member& third = cluster.members[2];
+  SimulatedMember& first = cluster.members[0];
+  SimulatedMember& second = cluster.members[1];
+  SimulatedMember& third = cluster.members[2];
   third.folder.setCapacity(0);  // so no leader can commit the new addresses
   third.call({.value = std::string(5000, 'x')}, 1s);
   ASSERT_TRUE(eventually([&] { return third.hasReported("the disk is full"); }));
-  for (Member* member : {&first, &second}) {
+  for (SimulatedMember* member : {&first, &second}) {
     member->crash(Crash::Kill);
     member->settings.address = cluster.newAddress();
   }
@@ -199,12 +217,12 @@ TEST_F(Simulated, ACommandBeyondTheLimitIsRefusedAtOnce) {
 }
 
 TEST_F(Simulated, OneSlowMemberSlowsNobody) {
-  Member& slow = follower();
+  SimulatedMember& slow = follower();
   slow.jobTime = 2s;
-  cluster.network.slowness[slow.number()] = 200ms;
+  cluster.network.extraLatency[slow.number()] = 200ms;
   const Term term = leader().status().term;
   for (int i = 0; i < 200; ++i) {
-    Member& member = cluster.members[(slow.number() + i % 2) % 3];
+    SimulatedMember& member = cluster.members[(slow.number() + i % 2) % 3];
     const Time before = timeline.now();
     ASSERT_TRUE(write(member, std::string(100, 'x')));
     ASSERT_LT(timeline.now() - before, 100ms);

@@ -27,7 +27,7 @@ inline std::uint64_t takeNumber(std::string_view& text) {
   return number;
 }
 
-struct Request {
+struct ClientRequest {
   enum class Kind : std::uint8_t { Write, Append, CompareAndSet, Read };
   // Every command begins with this, so that one can find it in an entry.
   static constexpr std::string_view mark = "call ";
@@ -43,7 +43,7 @@ struct Request {
   }
 };
 
-// What a store tells the checks of each command.
+// The record of an applied command, for the checks.
 struct Applied {
   std::uint64_t position;  // how many commands the state had before
   std::uint64_t call;
@@ -71,29 +71,30 @@ struct Contents {
   bool operator==(const Contents&) const = default;
 };
 
-// It keeps its contents outside, where clients and checks read them whatever its type.
+// The contents live outside the store, so that clients and checks can read them for either type of store.
 class Store {
  public:
-  using Witness = std::function<void(const Applied&)>;
+  using ApplyObserver = std::function<void(const Applied&)>;
 
-  Store(Contents& contents, Witness witness) : contents_(contents), witness_(std::move(witness)) {
+  Store(Contents& contents, ApplyObserver observer)
+      : contents_(contents), observer_(std::move(observer)) {
     contents_ = {};
   }
 
   std::string apply(const Context& context, std::string_view command) {
     takeWord(command);
     Applied applied{contents_.commands++, takeNumber(command), context, "ok"};
-    const auto kind = static_cast<Request::Kind>(takeNumber(command));
+    const auto kind = static_cast<ClientRequest::Kind>(takeNumber(command));
     std::string& value = contents_.values.at(takeNumber(command));
     const std::string_view argument = takeWord(command);
-    if (kind == Request::Kind::Append) {
+    if (kind == ClientRequest::Kind::Append) {
       applied.reply = value += argument;
-    } else if (kind == Request::Kind::Write || value == command) {
+    } else if (kind == ClientRequest::Kind::Write || value == command) {
       value = argument;
     } else {
       applied.reply = "mismatch";
     }
-    witness_(applied);
+    observer_(applied);
     return applied.reply;
   }
   std::string save() const { return contents_.text(); }
@@ -112,7 +113,7 @@ class Store {
 
  private:
   Contents& contents_;
-  Witness witness_;
+  ApplyObserver observer_;
 };
 
 // The same, with freeze() and streams.

@@ -1,4 +1,4 @@
-// The virtual time of a simulated run: its events, its chance, and what is noted about it.
+// The discrete-event core of a simulation: virtual time, the event queue, random numbers and the log of the run.
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace raft::node::simulator {
 using namespace std::chrono_literals;
 
 // How often each named thing has happened.
-using Tally = std::map<std::string_view, std::uint64_t>;
+using Counters = std::map<std::string_view, std::uint64_t>;
 
 class Timeline {
  public:
@@ -53,7 +53,7 @@ class Timeline {
   }
 
   bool oneIn(std::uint64_t times) { return random.below(times) == 0; }
-  Duration upTo(Duration most) { return random.between(0us, most); }
+  Duration upTo(Duration max) { return random.between(0us, max); }
   auto& oneOf(auto& items) { return items[random.below(items.size())]; }
 
   void note(const std::string& sentence) {
@@ -75,7 +75,7 @@ class Timeline {
   std::uint64_t fingerprint() const { return fingerprint_; }
 
   Random random;
-  Tally tally = {};
+  Counters counters = {};
 
  private:
   Time now_ = {};

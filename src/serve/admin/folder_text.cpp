@@ -14,17 +14,18 @@ namespace raft::serve {
 std::string clusterIdText(std::uint64_t cluster) { return fmt::format("{:016x}", cluster); }
 
 std::string rosterLines(const node::Roster& roster) {
-  const node::Member& self = roster.self;
+  const node::MemberRecord& self = roster.self;
   std::string lines = self.id == ServerId{0}
                           ? fmt::format("Member:      not admitted yet, at {}\n", self.address)
                           : fmt::format("Member:      {} at {}\n", self.id.value, self.address);
   if (roster.cluster != 0) {
-    lines += fmt::format("Cluster:     {}{}\n", clusterIdText(roster.cluster),
-                         node::isRefounded(roster.cluster) ? ", from a recovery or a backup" : "");
+    lines += fmt::format(
+        "Cluster:     {}{}\n", clusterIdText(roster.cluster),
+        node::isRecoveredCluster(roster.cluster) ? ", from a recovery or a backup" : "");
   }
   std::string others;
-  for (const node::Member& member : roster.members) {
-    if (member.id == self.id || member.state == node::Member::State::Removed) continue;
+  for (const node::MemberRecord& member : roster.members) {
+    if (member.id == self.id || member.state == node::MemberRecord::State::Removed) continue;
     others +=
         fmt::format("{}{} at {}", others.empty() ? "" : ", ", member.id.value, member.address);
   }

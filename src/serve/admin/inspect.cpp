@@ -136,8 +136,8 @@ void describeMember(InspectionReport& out, const node::Inspection& found) {
     out.json["address"] = roster.self.address;
     out.json["cluster"] = clusterIdText(roster.cluster);
     out.json["members"] = Json::array();
-    for (const node::Member& each : roster.members) {
-      if (each.state == node::Member::State::Removed) continue;
+    for (const node::MemberRecord& each : roster.members) {
+      if (each.state == node::MemberRecord::State::Removed) continue;
       out.json["members"].push_back({{"id", each.id.value}, {"address", each.address}});
     }
   }

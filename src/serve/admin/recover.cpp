@@ -84,8 +84,8 @@ int failToRecover(const std::string& sentence) {
 
 int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
                   std::uint64_t keys) {
-  const node::Member self = survivor.roster.self;
-  const bool isRemoved = self.state == node::Member::State::Removed;
+  const node::MemberRecord self = survivor.roster.self;
+  const bool isRemoved = self.state == node::MemberRecord::State::Removed;
   const std::string summary = fmt::format(
       "Folder:      {}\n{}{}Keys:        {}\n{}{}", flags.data, rosterLines(survivor.roster),
       logLines(node::LogSummary::of(survivor.log.state())), keys,

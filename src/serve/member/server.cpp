@@ -4,8 +4,8 @@
 #include <optional>
 #include <random>
 
-#include "runtime/guest.h"
 #include "runtime/listener.h"
+#include "runtime/loop_service.h"
 #include "serve/admin/backup_on_disk.h"
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
@@ -49,7 +49,7 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
 }
 
 // All but the constructor, the destructor and status() runs on the member's loop.
-class RunningStoreServer final : public StoreServer, private runtime::Guest {
+class RunningStoreServer final : public StoreServer, private runtime::LoopService {
  public:
   RunningStoreServer(ServerSettings settings, Endpoints endpoints,
                      std::unique_ptr<asio::ssl::context> tls)
@@ -82,7 +82,7 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
       monitor_ = std::make_unique<Monitor>(std::move(*http));
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
-    auto member = runtime::openWithGuest(options, make, this);
+    auto member = runtime::openWithService(options, make, this);
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
     if (monitor_) monitor_->start(*member_);
@@ -92,7 +92,7 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
   Status status() const override { return member_->status(); }
 
  private:
-  Result<> arrive(asio::io_context& loop, runtime::Member& member, Peek peek) override {
+  Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek) override {
     loop_ = &loop;
     shared_.member = &member;
     peek_ = std::move(peek);
@@ -127,7 +127,7 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
     return {};
   }
 
-  void leave() override {
+  void detach() override {
     listener_.reset();
     timer_.reset();
     backups_.reset();
@@ -207,7 +207,7 @@ class RunningStoreServer final : public StoreServer, private runtime::Guest {
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   ClientConnection::Shared shared_ = {};
   asio::io_context* loop_ = nullptr;
-  Peek peek_ = {};
+  GetMachine peek_ = {};
   std::unique_ptr<runtime::Listener> listener_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};

@@ -1,0 +1,91 @@
+// The calls of a node's clients: their admission, their forwarding to the leader, and their expiry.
+#include <algorithm>
+#include <utility>
+
+#include "node/limits.h"
+#include "node/running_node.h"
+
+namespace raft::node {
+
+namespace {
+
+std::unexpected<Error> refuse(const Reason& why) { return notDone(why.code, why.text); }
+
+std::unexpected<Error> overloaded() {
+  return notDone(Error::Code::Overloaded, "Too many calls wait at this member. Try again later.");
+}
+
+}  // namespace
+
+void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (command.size() > maxCommandBytes) {
+    return done(
+        notDone(Error::Code::TooLarge, words("The command has ", command.size(),
+                                             " bytes, and the limit is ", maxCommandBytes, ".")));
+  }
+  if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
+  if (proposals_.bytes() + command.size() > maxWaitingBytes) return done(overloaded());
+  proposals_.add(std::move(command), deadline, std::move(done));
+}
+
+void RunningNode::read(Time deadline, Callback<> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (reads_.size() >= maxPendingReads) return done(overloaded());
+  reads_.add(deadline, std::move(done));
+}
+
+void RunningNode::add(std::string address, Time deadline, Callback<ServerId> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (!isPrintableAddress(address)) {
+    return done(notDone(Error::Code::BadAddress, "An address is HOST:PORT."));
+  }
+  adminRequests_.add(std::move(address), deadline, std::move(done));
+}
+
+void RunningNode::remove(ServerId id, Time deadline, Callback<> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  adminRequests_.remove(id, deadline, [done = std::move(done)](const Result<ServerId>& result) {
+    done(result ? Result<>() : Result<>(std::unexpected(result.error())));
+  });
+  tickAt_ = retryMembershipAt_ = {};
+}
+
+void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (to && !ServerSet::canHold(*to)) {
+    return done(notDone(Error::Code::NoSuchMember, words("There is no member ", *to, ".")));
+  }
+  adminRequests_.transfer(to.value_or(0), deadline, std::move(done));
+  tickAt_ = retryMembershipAt_ = {};
+}
+
+// Calls are resent only when the route changes, because nothing is lost on one route.
+void RunningNode::forwardCalls() {
+  const bool resend = forwarder_.updateRoute();
+  if (!forwarder_.route().exists() || !isActive()) return;
+  if (resend) retryMembershipAt_ = {};
+  proposals_.send(server_.id, roster_.starts, resend,
+                  [this](const machine::Payload& batch) { forwarder_.submit(batch); });
+  const std::optional<std::uint64_t> requestId = reads_.nextRequestId(resend);
+  if (!requestId) return;
+  forwarder_.requestReadIndex(*requestId);
+  // A single voter has confirmed the read already.
+  const bool leads = forwarder_.route().link == 0;
+  if (leads && applier_.isMachineAvailable()) reads_.serve(applier_.lastApplied());
+}
+
+Time RunningNode::nextExpiry() const {
+  const Time first =
+      std::min({proposals_.nextDeadline(), reads_.nextDeadline(), adminRequests_.nextDeadline()});
+  return std::max(first, lastExpiryAt_ + expiryInterval);
+}
+
+void RunningNode::expireCalls(Time now, const Reason& why) {
+  lastExpiryAt_ = host_.now();
+  proposals_.expire(now, why);
+  reads_.expire(now, why);
+  adminRequests_.expire(now, why, settings_.names);
+}
+
+}  // namespace raft::node

@@ -1,0 +1,47 @@
+#include "node/forwarder.h"
+
+#include <utility>
+
+#include "raft/wire.h"
+
+namespace raft::node {
+
+Route routeToLeader(const Server& server, const Links& links) {
+  const std::optional<ServerId> leader = server.leader();
+  if (!leader) return {};
+  if (*leader == server.id) return {.term = server.currentTerm};
+  const LinkId link = links.to(*leader);
+  return link == 0 ? Route{} : Route{server.currentTerm, link};
+}
+
+bool Forwarder::updateRoute() {
+  const Route before = std::exchange(route_, routeToLeader(server_, links_));
+  return before.term != route_.term || before.link != route_.link;
+}
+
+bool Forwarder::submit(const machine::Payload& payload) {
+  if (!route_.exists()) return false;
+  const std::string bytes = wire::bytesOf(payload);
+  if (route_.link == 0) {
+    inbox_.enqueue(bytes);
+  } else {
+    links_.send(route_.link, ProposeRequest{route_.term, bytes});
+  }
+  return true;
+}
+
+bool Forwarder::requestTransfer(ServerId to) {
+  if (inbox_.leads(route_.term)) inbox_.transferLeadership(to);
+  if (route_.link != 0) links_.send(route_.link, TransferRequest{route_.term, to});
+  return route_.exists();
+}
+
+void Forwarder::requestReadIndex(std::uint64_t requestId) {
+  if (route_.link == 0) {
+    inbox_.requestReadIndex(0, requestId);
+  } else {
+    links_.send(route_.link, ReadIndexRequest{route_.term, requestId});
+  }
+}
+
+}  // namespace raft::node

@@ -1,0 +1,60 @@
+// What a leader does with the requests of all members, its own included: proposals, read indexes
+// and transfers of the leadership.
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "node/links.h"
+
+namespace raft::node {
+
+class LeaderInbox {
+ public:
+  struct Callbacks {
+    std::function<const Effects&(const Input&)> step;  // of the server
+    std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
+  };
+
+  LeaderInbox(Host& host, const Server& server, Links& links, Random& random, Callbacks callbacks)
+      : host_(host),
+        server_(server),
+        links_(links),
+        random_(random),
+        callbacks_(std::move(callbacks)) {}
+
+  // Whether this member leads that term. The next three functions require it.
+  bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
+
+  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the queue is then too long.
+  bool enqueue(std::string_view payload);
+  // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns false, and drops the request, if too many are pending.
+  bool requestReadIndex(LinkId link, std::uint64_t requestId);
+  // `to` is 0 for the best successor. Does nothing during a transfer, or without a connection.
+  void transferLeadership(ServerId to);
+
+  // Proposes all queued payloads in one step, or drops them if this member no longer leads. They stay queued during a transfer, and while too much is uncommitted.
+  void proposeQueued();
+  // Responds to the requests that a step has confirmed, and drops those that it has lost.
+  void answerReads(const Effects& effects);
+
+ private:
+  struct PendingReadIndex {
+    ReadId id;
+    LinkId link;
+    std::uint64_t requestId;
+  };
+
+  Host& host_;
+  const Server& server_;
+  Links& links_;
+  Random& random_;
+  Callbacks callbacks_;
+  std::vector<Command> queued_ = {};
+  std::uint64_t queuedBytes_ = 0;
+  std::deque<PendingReadIndex> reads_ = {};
+};
+
+}  // namespace raft::node

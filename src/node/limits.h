@@ -1,0 +1,92 @@
+// The limits and the intervals of a node, and how they depend on each other. Those that programs
+// see are in node/settings.h.
+#pragma once
+#include <chrono>
+#include <cstdint>
+
+#include "node/settings.h"
+#include "raft/server_set.h"
+#include "raft/start.h"
+#include "wal/limits.h"
+
+namespace raft::node {
+
+// Settings.
+constexpr Duration minElectionTimeout = std::chrono::milliseconds(1);
+constexpr Duration maxElectionTimeout = std::chrono::hours(1);
+constexpr std::uint64_t maxSnapshotAfterBytes = std::uint64_t{1} << 40;
+
+// Calls.
+constexpr std::uint64_t callOverheadBytes = 100;  // the memory of one call, besides its command
+constexpr std::uint64_t maxPendingReads = maxWaitingBytes / callOverheadBytes;
+constexpr std::uint64_t maxPendingReadIndexes = 100'000;  // at a leader
+// A larger command is a batch of its own.
+constexpr std::uint64_t maxBatchBytes = std::uint64_t{256} << 10;
+constexpr std::uint64_t maxPayloadBytes = maxCommandBytes + 1024;  // a batch with its header
+// Batches that a member has sent to the leader, and has not applied yet.
+constexpr std::uint64_t maxForwardedBytesInFlight = std::uint64_t{8} << 20;
+
+// Replication to one follower.
+constexpr std::uint32_t maxAppendsInFlight = 256;
+constexpr std::uint64_t maxAppendBytesInFlight = std::uint64_t{8} << 20;
+constexpr std::uint64_t maxAppendBytes = std::uint64_t{1} << 20;  // or one larger entry
+constexpr std::uint64_t maxBlocksInFlight = 4;                    // of a snapshot
+// For all followers together. A follower whose request is dropped starts its fetch again.
+constexpr std::uint64_t maxPendingBlockReads = 64;
+// Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
+constexpr std::uint64_t maxHeldMessages = 4096;
+
+// Connections.
+constexpr std::uint64_t maxStrangerLinks = 64;  // accepted, and not from members
+constexpr std::uint64_t maxLinksPerPeer = 4;
+constexpr std::uint64_t maxHelloBytes = std::uint64_t{128} << 10;
+constexpr std::uint64_t maxFrameBytes = maxCommandBytes + (std::uint64_t{2} << 20);
+constexpr std::uint64_t maxUnsentBytes = std::uint64_t{96} << 20;  // then the host closes it
+
+// For operators.
+constexpr std::uint64_t maxRememberedEvents = 64;  // about connections, so that none is repeated
+constexpr std::uint64_t maxProblemBytes = 1000;    // in another member's report; the rest is cut
+constexpr std::uint64_t maxKeptDigests = 16;
+
+// Times, as multiples of the election timeout.
+constexpr int heartbeatsPerTimeout = 6;
+constexpr int reportsPerTimeout = 2;
+constexpr int timeoutsBetweenDials = 3;  // at most
+constexpr int timeoutsUntilUnresponsive = 3;
+constexpr int timeoutsUntilDisconnect = 10;
+constexpr int timeoutsUntilRefetch = 10;  // after a fetch of a snapshot has stalled or failed
+constexpr int timeoutsUntilSaveRetry = 10;
+constexpr int timeoutsUntilCompaction = 10;  // a leader waits so long for lagging followers
+constexpr int timeoutsBetweenDigests = 10;
+constexpr int timeoutsToWrite = 20;
+constexpr int timeoutsToCatchUp = 20;
+constexpr int timeoutsToStop = 4;
+
+// How long one turn applies entries before the node looks at the network again.
+constexpr Duration applyTimeBudget = std::chrono::milliseconds(2);
+// The search for expired calls visits all calls, so it runs at most this often.
+constexpr Duration expiryInterval = std::chrono::milliseconds(5);
+
+static_assert(maxCommandBytes + callOverheadBytes <= maxWaitingBytes,
+              "the largest command can wait");
+static_assert(maxBatchBytes <= maxCommandBytes, "a full batch is a valid payload");
+static_assert(maxPayloadBytes + maxAppendBytes < maxFrameBytes, "any AppendEntries fits a frame");
+static_assert(maxFrameBytes <= UINT32_MAX, "a frame's length has four bytes");
+static_assert((ServerSet::maxServers + 1) * (maxAddressBytes + 64) <= maxHelloBytes,
+              "a Hello can list the largest cluster");
+static_assert(maxHelloBytes <= maxFrameBytes, "a Hello is repeated after the handshake");
+static_assert(defaultBlockBytes < maxFrameBytes, "a block of a snapshot fits a frame");
+static_assert(maxFrameBytes <= wal::maxSnapshotBlockBytes, "each block that arrives can be stored");
+static_assert(maxBlocksInFlight <= maxPendingBlockReads,
+              "a leader serves a follower's whole window");
+// Each of the first two windows may be exceeded by one message.
+static_assert(maxAppendBytesInFlight + maxForwardedBytesInFlight + 2 * maxFrameBytes +
+                      maxBlocksInFlight * defaultBlockBytes <=
+                  maxUnsentBytes,
+              "full windows do not close a connection");
+static_assert(1 < timeoutsUntilUnresponsive && timeoutsUntilUnresponsive < timeoutsUntilDisconnect,
+              "an idle peer, which pings once in a timeout, stays responsive and connected");
+static_assert(minElectionTimeout / heartbeatsPerTimeout > Duration::zero(),
+              "heartbeats have a pause");
+
+}  // namespace raft::node

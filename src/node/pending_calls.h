@@ -1,0 +1,92 @@
+// The commands and reads that wait at this member, whichever member leads.
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "machine/replicated.h"
+#include "node/node.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+// Commands are forwarded in numbered batches. A batch is resent to each new leader until this member applies it, which yields the replies. The sessions of machine::ReplicatedState drop duplicates.
+class PendingProposals {
+ public:
+  using Session = machine::ReplicatedState::BatchId;
+  using Submit = std::function<void(const machine::Payload&)>;
+
+  explicit PendingProposals(std::uint32_t commandsPerEntry) : commandsPerEntry_(commandsPerEntry) {}
+
+  void add(std::string command, Time deadline, Callback<std::string> done);
+  // The memory of all pending commands, which maxWaitingBytes bounds.
+  std::uint64_t bytes() const { return bytes_; }
+  bool empty() const { return waiting_.empty() && batches_.empty(); }
+
+  // Submits the waiting commands, up to maxForwardedBytesInFlight. With `resend`, it first submits all batches that are not applied yet.
+  void send(ServerId origin, std::uint64_t incarnation, bool resend, const Submit& submit);
+  // Whether send() has anything new to do.
+  bool canSend() const;
+  void onApplied(std::uint64_t sequence, std::vector<std::string>& replies);
+  // A snapshot has replaced the entries of the batches up to this one.
+  void onReplacedBySnapshot(std::uint64_t sequence);
+  // Fails the calls whose deadline is `now` or earlier.
+  void expire(Time now, const Reason& why);
+  Time nextDeadline() const { return nextDeadline_; }
+
+ private:
+  struct PendingCommand {
+    std::string command;
+    Time deadline;
+    Callback<std::string> done;  // null once it has run
+  };
+  struct SentBatch {
+    std::uint64_t sequence;
+    std::uint64_t bytes;
+    std::vector<PendingCommand> calls;
+  };
+  void formBatch();
+  SentBatch takeFirst();
+
+  std::uint32_t commandsPerEntry_;
+  std::deque<PendingCommand> waiting_ = {};  // never sent
+  std::deque<SentBatch> batches_ = {};       // sent, in order
+  std::uint64_t lastSequence_ = 0;
+  std::uint64_t bytes_ = 0;
+  std::uint64_t bytesInFlight_ = 0;
+  Time nextDeadline_ = Time::max();  // or earlier
+};
+
+// Linearizable reads by ReadIndex (thesis §6.4): a read gets the leader's commit index, and waits until this member has applied it. One request serves all reads that came before it.
+class PendingReads {
+ public:
+  void add(Time deadline, Callback<> done);
+  std::uint64_t size() const { return reads_.size(); }
+
+  // Returns the id of a ReadIndexRequest to send now, if one is needed. With `resend`, earlier requests count as lost.
+  std::optional<std::uint64_t> nextRequestId(bool resend);
+  bool needsRequest() const;
+  void onResponse(std::uint64_t requestId, Index index);
+  // Completes the reads whose read index is at most `applied`.
+  void serve(Index applied);
+  void expire(Time now, const Reason& why);
+  Time nextDeadline() const { return nextDeadline_; }
+
+ private:
+  struct PendingRead {
+    std::uint64_t requestId;  // of the first request after the read arrived
+    Time deadline;
+    Callback<> done;
+    Index index = 0;  // the read index, once the request is answered
+  };
+
+  std::deque<PendingRead> reads_ = {};
+  std::uint64_t lastRequested_ = 0;
+  std::uint64_t lastAnswered_ = 0;
+  Time nextDeadline_ = Time::max();  // or earlier
+};
+
+}  // namespace raft::node

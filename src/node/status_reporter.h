@@ -1,0 +1,71 @@
+// Tells operators and callers how a member is doing. It only reads the other parts of the node.
+#pragma once
+#include <optional>
+#include <utility>
+
+#include "node/applier.h"
+#include "node/divergence.h"
+#include "node/links.h"
+#include "node/log_queue.h"
+#include "node/reports.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+class StatusReporter {
+ public:
+  StatusReporter(Host& host, const Settings& settings, const Roster& roster, const Server& server,
+                 Links& links, const Applier& applier, const LogQueue& log,
+                 const DivergenceDetector& detector)
+      : host_(host),
+        settings_(settings),
+        roster_(roster),
+        server_(server),
+        links_(links),
+        applier_(applier),
+        log_(log),
+        detector_(detector) {}
+
+  // All but Status::isStopped.
+  Status status() const;
+  // Why a call has missed its deadline.
+  Reason whyLate() const;
+  // Requires that the last write of the log has failed.
+  Reason whyNotWriting() const;
+  // Why a member that is stopping or has stopped refuses a call.
+  Reason whyStopped() const;
+
+  // Reports the stop, and keeps its reason. `why` has no text after Node::stop().
+  void onStopped(const Reason& why);
+  // Reports a new leader, and a newly committed configuration.
+  void reportChanges();
+  // Whether this member is the last leader that reportChanges() has seen, and its term is over.
+  bool awaitsSuccessor() const;
+
+  // Sends this member's report to its peers, if that is due.
+  void tick(Time now);
+  void onPeerReport(ServerId from, const StatusReport& report) { reports_.record(from, report); }
+
+ private:
+  Reason problem() const;
+  Reason whyNoLeader() const;
+  std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
+  MemberReport ownReport() const;
+  std::optional<std::uint64_t> lagOf(ServerId member) const;
+
+  Host& host_;
+  const Settings& settings_;
+  const Roster& roster_;
+  const Server& server_;
+  Links& links_;
+  const Applier& applier_;
+  const LogQueue& log_;
+  const DivergenceDetector& detector_;
+  Reports reports_ = {};
+  Time nextReportAt_ = {};
+  std::optional<Reason> stopped_ = {};
+  std::pair<Term, ServerId> reportedLeader_ = {};
+  Configuration reportedConfiguration_ = {};
+};
+
+}  // namespace raft::node

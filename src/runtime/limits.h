@@ -1,0 +1,25 @@
+// The limits and the intervals of the runtime's sockets and threads.
+#pragma once
+#include <chrono>
+#include <cstddef>
+
+#include "node/limits.h"
+
+namespace raft::runtime {
+
+// One read from a member's socket, and the size up to which small writes are joined.
+constexpr std::size_t socketBufferBytes = std::size_t{64} << 10;
+// A flood of bytes or connections must not keep the node from its turn.
+constexpr int maxEventsPerWait = 64;
+// A longer wait could overflow the clock's arithmetic.
+constexpr Duration maxWait = std::chrono::hours(1);
+// After an error such as EMFILE the connection still waits, so an immediate accept would fail too.
+constexpr Duration acceptRetryDelay = std::chrono::milliseconds(100);
+constexpr Duration diskUsageInterval = std::chrono::seconds(1);
+
+static_assert(socketBufferBytes <= node::maxUnsentBytes,
+              "a joined write does not close its connection");
+static_assert(node::maxUnsentBytes % (1 << 20) == 0, "an error names this limit in whole MiB");
+static_assert(node::maxElectionTimeout <= maxWait, "the loop can sleep until its next timeout");
+
+}  // namespace raft::runtime
