@@ -271,33 +271,38 @@ void Recording::advanced() {
 void Recording::noteAnswers() {
   const explain::View view = run_.view();
   Json all = Json::array();
-  const auto ask = [&](const std::string& question, const explain::Answer& answer) {
-    if (!answer.empty()) all.push_back({textOf(question), textOf(answer)});
+  // `premise` is what the question assumes (Premise in ui/run.ts).
+  const auto ask = [&](const std::string& question, const explain::Answer& answer, Json premise) {
+    if (!answer.empty()) all.push_back({textOf(question), textOf(answer), std::move(premise)});
+  };
+  const auto askRole = [&](ServerId id) {
+    const bool leads = view[id].isLeader();
+    const std::string name = names_.of(id);
+    ask(leads ? "Why does " + name + " lead?" : "Why is " + name + " not leader?",
+        explain::whyRole(view, id), {{"server", id.value - 1}, {"leads", leads}});
   };
   const std::optional<ServerId> leader = run_.world().leader();
   Index committed = 0;
   for (ServerId id : view.up) committed = std::max(committed, view[id].commitIndex);
-  if (!leader) ask("Why is there no leader?", explain::whyNoLeader(view));
+  if (!leader) ask("Why is there no leader?", explain::whyNoLeader(view), {{"noLeader", true}});
   if (leader && run_.world().server(*leader).log.lastIndex() > committed) {
     const Index next = committed + 1;
     const std::string entry = "entry " + trace::text(next.value);
     ask(next <= view.committed->lastIndex()
             ? "Why does no server know that " + entry + " is committed?"
             : "Why is " + entry + " not committed?",
-        explain::whyNotCommitted(view, next));
+        explain::whyNotCommitted(view, next), {{"uncommitted", next.value}});
   }
   // A new leader may not know yet that the change is complete.
   const auto& change = view.journal->change();
   const bool isComplete = change && change->state == explain::RequestState::Complete;
   if (leader && view[*leader].as<Leader>()->beyond.changing && !isComplete) {
-    ask("Why is the membership change not complete?", explain::whyChangeNotComplete(view));
+    ask("Why is the membership change not complete?", explain::whyChangeNotComplete(view),
+        Json::object());
   }
-  if (leader) ask("Why does " + names_.of(*leader) + " lead?", explain::whyRole(view, *leader));
+  if (leader) askRole(*leader);
   for (ServerId id : view.up) {
-    if (!leader || view[id].leader() == leader) continue;
-    ask(view[id].isLeader() ? "Why does " + names_.of(id) + " lead?"
-                            : "Why is " + names_.of(id) + " not leader?",
-        explain::whyRole(view, id));
+    if (leader && view[id].leader() != leader) askRole(id);
   }
   if (answered_ == all) return;
   data_.answers.push_back({count_ == 0 ? 0 : count_ - 1, all});
@@ -341,6 +346,9 @@ std::string Recording::part(std::string_view path, std::string_view text) {
   data.scenario = text;
   data.properties = properties();
   data.failures = all(result.failures);
+  for (const check::Violation& each : run_.violations()) {
+    if (each.earlier) data.earlier[check::nameOf(each)] = each.earlier->count();
+  }
   if (scenario.task) data.task = taskOf(*scenario.task, result);
   return runJson(std::move(data));
 }

@@ -84,6 +84,7 @@ std::string runJson(RunData run) {
               {"flights", listJson(std::move(run.flights))},
               {"steps", std::move(run.steps)},
               {"failures", std::move(run.failures)},
+              {"earlier", std::move(run.earlier)},
               {"texts", std::move(run.texts)},
               {"answers", std::move(run.answers)}};
   if (!run.task.is_null()) out["task"] = std::move(run.task);

@@ -66,6 +66,7 @@ struct RunData {
   Json properties = Json::array();
   Json steps = Json::array();
   Json failures = Json::array();
+  Json earlier = Json::object();
   Json texts = Json::array();
   Json answers = Json::array();
   Json task = nullptr;  // null: none

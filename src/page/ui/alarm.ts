@@ -41,7 +41,7 @@ export function alarm(
   const ignored = new Set<Finding>();
   let shown: Finding | undefined;
   let isHere = false;
-  let earlier: string | undefined;
+  let earlier: number | undefined;
 
   function close(): void {
     for (const each of findings) if (shown && each.place <= shown.place) ignored.add(each);
@@ -53,9 +53,9 @@ export function alarm(
     reason.replaceChildren(...prose(`${finding.reason}.`));
     text(there, `Go to ${clock(finding.time)}`);
     there.onclick = () => control.goTo(finding.place);
-    earlier = /\((\d+(?:\.\d+)?) ms\)/.exec(finding.reason)?.[1];
-    text(before, `Go to ${earlier} ms`);
-    before.onclick = () => control.goToTime(Number(earlier) * 1000);
+    earlier = finding.earlier;
+    text(before, `Go to ${clock(earlier ?? 0)}`);
+    before.onclick = () => control.goToTime(earlier ?? 0);
     const first = findings.find((each) => each.place < finding.place);
     lines.replaceChildren(
       ...(finding.meaning ? [el("p", {}, ...prose(finding.meaning)),

@@ -15,6 +15,8 @@ export interface Finding {
   events: [place: number, time: number, sentence: string][];
   /** The name of the violated property, or empty. */
   property: string;
+  /** The time of the earlier event that the violation contradicts. */
+  earlier: number | undefined;
 }
 
 export function findingsOf(run: Run): Finding[] {
@@ -33,6 +35,7 @@ export function findingsOf(run: Run): Finding[] {
         : fact["evidence"] as string[] | undefined ?? [],
       events: fact["events"] as Finding["events"] | undefined ?? [],
       property,
+      earlier: run.earlier[property],
     };
   });
 }

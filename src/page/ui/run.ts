@@ -128,6 +128,8 @@ export interface Run {
   /** The scenario's text. */
   scenario: string;
   properties: { name: string; meaning: string }[];
+  /** For a violated property, the time of the earlier event that the violation contradicts. */
+  earlier: Record<string, number>;
   facts: Fact[];
   /** Each fact in a few words. */
   deeds: string[];
@@ -150,7 +152,17 @@ export interface Run {
   untold?: Set<number>;
   /** Questions and answers. `answers` has the indices of those that make sense from a place on. */
   texts: (string | string[])[];
-  answers: [place: number, [question: number, answer: number][]][];
+  answers: [place: number, [question: number, answer: number, Premise][]][];
+}
+
+/** What a question assumes. */
+export interface Premise {
+  noLeader?: true;
+  /** A server, from 0, and whether it leads. */
+  server?: number;
+  leads?: boolean;
+  /** The index of an entry that no running server knows as committed. */
+  uncommitted?: number;
 }
 
 export interface Patch {

@@ -5,11 +5,13 @@ import {
 import { el } from "./dom";
 import type { Moment, Part } from "./moment";
 import { prose } from "./prose";
+import type { Premise } from "./run";
 import { countWhile } from "./telling";
 
 export interface Question {
   question: string;
   answer: string[];
+  premise?: Premise;
 }
 
 /** The most likely one first. None assumes what the page does not show at this moment. */
@@ -23,31 +25,22 @@ export function questionsAt(moment: Moment): Question[] {
   const next = answers[known];
   if (next && next[0] <= last && answers[known - 1]?.[0] !== place) ++known;
   const textOf = (at: number): string[] => [texts[at] ?? []].flat();
-  const recorded = (at: number): Question[] => (answers[at]?.[1] ?? []).map(([question, answer]) =>
-    ({ question: textOf(question).join(" "), answer: textOf(answer) }));
-  const fits = ({ question }: Question): boolean => isPremiseTrue(question, moment);
+  const recorded = (at: number): Question[] =>
+    (answers[at]?.[1] ?? []).map(([question, answer, premise]) =>
+      ({ question: textOf(question).join(" "), answer: textOf(answer), premise }));
+  const fits = ({ premise }: Question): boolean => isTrue(premise ?? {}, moment);
   // Facts of other servers may stand between a change and the answers that know of it.
   const follows = known < answers.length && facts[answers[known]![0]]?.time === time;
   const isStale = known === 0 || !recorded(known - 1).every(fits);
   return recorded(follows && isStale ? known : known - 1).filter(fits);
 }
 
-// For the questions of Recording::noteAnswers.
-function isPremiseTrue(question: string, { run, servers }: Moment): boolean {
-  if (question === "Why is there no leader?") {
-    return !servers.some(({ role, running }) => role === "leader" && running === "up");
-  }
-  const [, name, isDenied] = /^Why (?:is|does) (\S+) (?:(not leader)|lead)\?$/.exec(question) ?? [];
-  const server = servers[run.servers.indexOf(name ?? "")];
-  if (server) return (server.role === "leader" && server.running !== "down") === !isDenied;
-  const index = indexIn(question);
-  return index === undefined
-    || servers.every(({ running, commitIndex }) => running === "down" || commitIndex < index);
-}
-
-function indexIn(question: string): number | undefined {
-  const [, index] = /\bentry (\d+) /.exec(question) ?? [];
-  return index === undefined ? undefined : Number(index);
+function isTrue({ noLeader, server, leads, uncommitted }: Premise, { servers }: Moment): boolean {
+  if (noLeader) return !servers.some(({ role, running }) => role === "leader" && running === "up");
+  const named = servers[server ?? -1];
+  if (named) return (named.role === "leader" && named.running !== "down") === leads;
+  return uncommitted === undefined
+    || servers.every(({ running, commitIndex }) => running === "down" || commitIndex < uncommitted);
 }
 
 /** What the servers' states alone say about an entry, for a page that has no core to ask. */
@@ -144,7 +137,7 @@ export function why(changed: () => void, ask?: Ask): Why {
     const [leader] = moment.servers
       .filter(({ role, running }) => role === "leader" && running === "up")
       .sort((a, b) => b.currentTerm - a.currentTerm);
-    const recorded = questions.find(({ question }) => indexIn(question) === index);
+    const recorded = questions.find(({ premise }) => premise?.uncommitted === index);
     return recorded && leader?.log?.[index]?.term === term
       ? recorded : plainlyAbout(moment, index, term);
   }

@@ -116,7 +116,9 @@ class Run : private trace::Observers<Run> {
   explain::View view() const;
   // The result so far.
   Result result() const;
-  // Whether there are violations, required ones included.
+  // The violations so far, required ones included.
+  std::vector<check::Violation> violations() const;
+  // Whether there are any.
   bool isViolated() const { return !violationsTold_.empty(); }
   // The results of the scenario's measures so far.
   const std::vector<Measured>& measured() const { return measured_; }
@@ -220,7 +222,6 @@ class Run : private trace::Observers<Run> {
   void lookAtWatches();
   void endWatches(Time now);
   static std::string watchText(const Watching&);
-  std::vector<check::Violation> violations() const;
   void noteViolations();
   void expectViolations();
   void fail(Position at, std::string expected, std::string instead, explain::Answer why = {});
