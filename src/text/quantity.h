@@ -10,7 +10,7 @@ namespace raft::text {
 
 // A number of the smallest unit: bytes, or microseconds.
 struct Amount {
-  enum class Rest { None, BelowHalf, HalfOrMore };
+  enum class Rest : std::uint8_t { None, BelowHalf, HalfOrMore };
   std::uint64_t whole = 0;
   Rest rest = Rest::None;  // the part of a unit that `whole` lacks
 
@@ -19,7 +19,7 @@ struct Amount {
 
 // Why a text is no amount.
 struct BadAmount {
-  enum class Kind { Spelling, Negative, TooLarge };
+  enum class Kind : std::uint8_t { Spelling, Negative, TooLarge };
   Kind kind;
   std::string sentence;  // "'x' is no number: expected a size such as 64MiB or 1GB"
 };

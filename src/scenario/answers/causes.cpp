@@ -71,10 +71,10 @@ struct Causes::Chain {
     if (f.role == RoleName::Candidate || f.preVoted) return addRefusals(since);
     if (!f.leaderId) return;
     const Fact* silenced =
-        latest<trace::Crashed, trace::Paused, SteppedDown, BecameFollower>(*f.leaderId);
-    const Fact* heard = latest<LeaderHeard>(fact.server, *f.leaderId);
+        latest<trace::Crashed, trace::Paused, SteppedDown, BecameFollower>(f.leaderId);
+    const Fact* heard = latest<LeaderHeard>(fact.server, f.leaderId);
     if (silenced && heard && silenced->step > heard->step) return add(silenced);
-    addSince(since, latest<trace::MessageLost>(*f.leaderId, fact.server));
+    addSince(since, latest<trace::MessageLost>(f.leaderId, fact.server));
   }
   // The answers to the fact's server as a candidate, or their absence.
   void addRefusals(Time since) const {

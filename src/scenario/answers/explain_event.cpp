@@ -11,7 +11,8 @@ namespace {
 
 const Evidence& evidenceOf(const Occurred& asked, const Scene& scene) {
   const Evidence* evidence = scene.witness ? scene.witness->about(asked) : nullptr;
-  RAFT_ASSERT(evidence, "the run follows the question");
+  // The static analyzer does not see that RAFT_ASSERT ends the program.
+  if (!evidence) assertionBroken({"evidence", "the run follows the question", __FILE__, __LINE__});
   return *evidence;
 }
 
@@ -36,8 +37,8 @@ struct Answering {
     return {.holds = true, .answer = event.causes, .verdict = event.deed, .time = event.time};
   }
 
-  Explanation happened() const {
-    Explanation out = about(*evidence.event);
+  Explanation happened(const Testimony& event) const {
+    Explanation out = about(event);
     if (asked.kinds.size() == 1 && evidence.count > 1 && evidence.firstTime != out.time) {
       out.answer.push_back(scene.say("This is the latest of % such events; the first was at %.",
                                      evidence.count, evidence.firstTime));
@@ -45,8 +46,8 @@ struct Answering {
     return out;
   }
 
-  Explanation hindered() const {
-    Explanation out = about(*evidence.obstacle);
+  Explanation hindered(const Testimony& obstacle) const {
+    Explanation out = about(obstacle);
     const std::optional<Testimony>& event = evidence.event;
     if (event && event->deed != out.verdict) {
       out.answer.push_back(scene.say("% %, %.", event->time < out.time ? "Earlier, at" : "Then, at",
@@ -175,8 +176,8 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
   const Evidence& evidence = answering.evidence;
   const std::optional<Condition> pending = denied ? answering.pending() : std::nullopt;
   Explanation out = pending             ? explain(*pending, scene)
-                    : evidence.obstacle ? answering.hindered()
-                    : evidence.event    ? answering.happened()
+                    : evidence.obstacle ? answering.hindered(*evidence.obstacle)
+                    : evidence.event    ? answering.happened(*evidence.event)
                                         : answering.absent();
   out.holds = denied ? pending || evidence.obstacle || !evidence.event : evidence.event.has_value();
   return out;

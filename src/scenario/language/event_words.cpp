@@ -173,7 +173,8 @@ std::size_t lengthOf(std::string_view phrase, std::span<const std::string> words
   for (const std::string_view base : partsOf(phrase, ' ')) {
     const auto isSkipped = [&] { return isFiller(words[at]) && !isFormOf(words[at], base); };
     while (at != 0 && at < words.size() && isSkipped()) ++at;
-    if (at == words.size() || !isFormOf(words[at++], base)) return 0;
+    if (at == words.size() || !isFormOf(words[at], base)) return 0;
+    ++at;
   }
   return at;
 }
