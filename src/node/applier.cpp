@@ -28,7 +28,8 @@ Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
   scheduleSnapshot(snapshotBytes);
 }
 
-// The threshold grows with the snapshot, so that saving takes a bounded share of the time (thesis §5.1.2). Jitter keeps the members from all saving at once.
+// The threshold grows with the snapshot, so that saving takes a bounded share of the time (thesis
+// §5.1.2). Jitter keeps the members from all saving at once.
 void Applier::scheduleSnapshot(std::uint64_t lastSize) {
   const std::uint64_t threshold = std::max(settings_.snapshotAfterBytes, lastSize / 4);
   snapshotThreshold_ = threshold + random_.below(threshold / 4 + 1);

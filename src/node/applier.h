@@ -1,6 +1,7 @@
 // Applies committed entries, saves snapshots and loads them.
 //
-// A worker has exclusive use of the machine while it loads it, or saves one without freeze(). Entries and reads then wait, but the member still votes, stores entries and answers its leader.
+// A worker has exclusive use of the machine while it loads it, or saves one without freeze().
+// Entries and reads then wait, but the member still votes, stores entries and answers its leader.
 #pragma once
 #include <cstdint>
 #include <deque>

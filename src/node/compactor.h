@@ -11,9 +11,11 @@ class Compactor {
   Compactor(Host& host, wal::Folder& folder, const Settings& settings, const Server& server)
       : host_(host), folder_(folder), settings_(settings), server_(server) {}
 
-  // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected followers that lag a little, because they would need the whole snapshot.
+  // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected
+  // followers that lag a little, because they would need the whole snapshot.
   bool shouldCompact(Index saved, const ServerSet& connected);
-  // `durable` is the snapshot that the log on the disk names. Removes the older files, except those that a follower is fetching.
+  // `durable` is the snapshot that the log on the disk names. Removes the older files, except those
+  // that a follower is fetching.
   void removeOldSnapshots(Index durable);
   // Whether a follower is fetching that snapshot from this member.
   bool isBeingSent(Index snapshot) const;

@@ -18,7 +18,8 @@ class DivergenceDetector {
   // Whether a leader should propose a comparison now. If so, the interval starts again.
   bool takeDueCheck(Time now);
 
-  // These two report the first difference with each peer. The first also sends the digest to all peers.
+  // These two report the first difference with each peer. The first also sends the digest to all
+  // peers.
   void onOwnDigest(const Digest& digest);
   void onPeerDigest(ServerId peer, const Digest& digest);
 

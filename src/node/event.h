@@ -102,7 +102,8 @@ using Event =
 std::string sentenceOf(const Event& event);
 // The name of its type for structured logs, such as "snapshot-saved". It never changes.
 std::string_view nameOf(const Event& event);
-// Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection" or "state".
+// Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection" or
+// "state".
 std::string_view kindOf(const Event& event);
 
 }  // namespace raft::node

@@ -7,7 +7,8 @@
 
 namespace raft::node {
 
-// The path to the leader. A request on a route arrives, or else the route changes: a connection loses nothing until it closes, and a leader drops nothing until its term ends.
+// The path to the leader. A request on a route arrives, or else the route changes: a connection
+// loses nothing until it closes, and a leader drops nothing until its term ends.
 struct Route {
   Term term = 0;    // 0: there is no route
   LinkId link = 0;  // 0: this member leads

@@ -1,4 +1,5 @@
-// The interface between a node and its environment. The runtime implements it with sockets and threads, and the simulator with seeded random choices.
+// The interface between a node and its environment. The runtime implements it with sockets and
+// threads, and the simulator with seeded random choices.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -36,7 +37,8 @@ class Host {
 
   // Opens a connection. The host reports a failure through Node::closed().
   virtual void dial(LinkId link, const std::string& address) = 0;
-  // The bytes arrive in order, or the connection closes. The node may send while it is still connecting. The host closes a connection with more than maxUnsentBytes.
+  // The bytes arrive in order, or the connection closes. The node may send while it is still
+  // connecting. The host closes a connection with more than maxUnsentBytes.
   virtual void send(LinkId link, std::string bytes) = 0;
   // Drops the unsent bytes. The host delivers nothing more for that link.
   virtual void close(LinkId link) = 0;
@@ -53,7 +55,8 @@ class Host {
   // For checkers: the node's server has started, or has taken a step.
   virtual void started(const Server&) {}
   virtual void stepped(const Input&, const Effects&, const Server&) {}
-  // Whether stepped() needs the facts of each step. These tell who leads, so the node then reports no LeaderElected.
+  // Whether stepped() needs the facts of each step. These tell who leads, so the node then reports
+  // no LeaderElected.
   virtual bool wantsFacts() const { return false; }
 };
 

@@ -28,14 +28,17 @@ class LeaderInbox {
   // Whether this member leads that term. The next three functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
-  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the queue is then too long.
+  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
+  // queue is then too long.
   bool enqueue(std::string_view payload);
-  // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns false, and drops the request, if too many are pending.
+  // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns
+  // false, and drops the request, if too many are pending.
   bool requestReadIndex(LinkId link, std::uint64_t requestId);
   // `to` is 0 for the best successor. Does nothing during a transfer, or without a connection.
   void transferLeadership(ServerId to);
 
-  // Proposes all queued payloads in one step, or drops them if this member no longer leads. They stay queued during a transfer, and while too much is uncommitted.
+  // Proposes all queued payloads in one step, or drops them if this member no longer leads. They
+  // stay queued during a transfer, and while too much is uncommitted.
   void proposeQueued();
   // Responds to the requests that a step has confirmed, and drops those that it has lost.
   void answerReads(const Effects& effects);

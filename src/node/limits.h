@@ -69,7 +69,7 @@ constexpr Duration expiryInterval = std::chrono::milliseconds(5);
 
 static_assert(maxCommandBytes + callOverheadBytes <= maxWaitingBytes,
               "the largest command can wait");
-static_assert(maxBatchBytes <= maxCommandBytes, "a full batch is a valid payload");
+static_assert(maxBatchBytes <= maxCommandBytes, "a full batch fits into an entry");
 static_assert(maxPayloadBytes + maxAppendBytes < maxFrameBytes, "any AppendEntries fits a frame");
 static_assert(maxFrameBytes <= UINT32_MAX, "a frame's length has four bytes");
 static_assert((ServerSet::maxServers + 1) * (maxAddressBytes + 64) <= maxHelloBytes,

@@ -68,7 +68,8 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
   return deliver(id, link.peer.id, *packet) ? nullptr : malformed;
 }
 
-// A refused connection stays open until it times out, so that the other side can read this member's Hello and learn the reason.
+// A refused connection stays open until it times out, so that the other side can read this member's
+// Hello and learn the reason.
 void Links::onHello(LinkId id, Link& link, const Hello& hello) {
   const bool wasPeer = link.kind == Kind::Peer;
   const bool wasAdmitted = roster_.self.id != ServerId{0};
@@ -119,7 +120,8 @@ void Links::broadcastHello() {
   selectSendLinks();
 }
 
-// Keeps the selected connection as long as it works, because each change makes the member resend its pending calls.
+// Keeps the selected connection as long as it works, because each change makes the member resend
+// its pending calls.
 void Links::selectSendLinks() {
   std::erase_if(sendLinks_, [&](const auto& choice) {
     const auto link = links_.find(choice.second);

@@ -29,7 +29,8 @@ class Links {
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
   void onClosed(LinkId id, const std::string& why);
 
-  // Returns the connection for sending to that member, or 0. Packets on one connection arrive in order, until it closes.
+  // Returns the connection for sending to that member, or 0. Packets on one connection arrive in
+  // order, until it closes.
   LinkId to(ServerId peer) const;
   ServerSet connected() const;
   // The connected members from which something has arrived recently.

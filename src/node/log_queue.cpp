@@ -66,7 +66,8 @@ void LogQueue::onSuccess(const Job& job) {
   step_(Written{durable_});
 }
 
-// The queued writes are dropped, because the server answers WriteFailed with one write that covers them all.
+// The queued writes are dropped, because the server answers WriteFailed with one write that covers
+// them all.
 void LogQueue::onFailure(Job& job) {
   if (problem_.empty()) {
     reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error().message);

@@ -1,4 +1,5 @@
-// Group commit: one job at a time writes everything that was queued since the last job, with one sync.
+// Group commit: one job at a time writes everything that was queued since the last job, with one
+// sync.
 #pragma once
 #include <deque>
 #include <functional>
@@ -23,7 +24,8 @@ class LogQueue {
   // Writes the member file, before the writes that are added later.
   void addMemberFile(std::string contents) { memberFile_ = std::move(contents); }
 
-  // Holds the message back, and returns true, if the write that it depends on is not durable yet. takeReleased() returns it once that write is.
+  // Holds the message back, and returns true, if the write that it depends on is not durable yet.
+  // takeReleased() returns it once that write is.
   bool holdUntilDurable(const Send& send);
   std::optional<Envelope> takeReleased();
 

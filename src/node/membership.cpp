@@ -24,7 +24,8 @@ ServerSet reachable(const ClusterView& view) {
   return view.links.answering() | ServerSet{view.server.id};
 }
 
-// Whether this member leads, has no change or transfer in progress, and has applied its configuration.
+// Whether this member leads, has no change or transfer in progress, and has applied its
+// configuration.
 bool mayReconfigure(const ClusterView& view) {
   const Leader* leader = view.server.as<Leader>();
   const Index configured = std::max(view.server.configurationIndex, view.server.log.baseIndex());
@@ -32,7 +33,8 @@ bool mayReconfigure(const ClusterView& view) {
          view.lastApplied >= configured;
 }
 
-// Whether a learner needs no more snapshots, so that the server can time its catch-up (thesis §4.2.1).
+// Whether a learner needs no more snapshots, so that the server can time its catch-up (thesis
+// §4.2.1).
 bool isCatchingUpByLog(const Server& server, ServerId learner) {
   const Progress& progress = server.as<Leader>()->of(learner);
   return progress.matchIndex >= server.configurationIndex && progress.matchIndex != Index{0} &&

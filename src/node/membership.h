@@ -1,6 +1,8 @@
 // Changes of members and of the leader.
 //
-// A membership change is first recorded in the replicated member table, so it survives a change of leader. Each tick reconciles the Raft configuration with that table, and repeats the next step until its effect shows. So no request needs a response.
+// A membership change is first recorded in the replicated member table, so it survives a change of
+// leader. Each tick reconciles the Raft configuration with that table, and repeats the next step
+// until its effect shows. So no request needs a response.
 #pragma once
 #include <functional>
 #include <optional>
@@ -23,7 +25,8 @@ struct ClusterView {
   const Links& links;
 };
 
-// The next change of the table that this member must propose: the founders, its own address, or a newcomer that has connected to it.
+// The next change of the table that this member must propose: the founders, its own address, or a
+// newcomer that has connected to it.
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);
 // A leader's next steps to make the configuration match the table.
 std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);
@@ -40,7 +43,8 @@ class AdminRequests {
 
   // The addresses of the pending add() calls.
   std::vector<std::string> joiningAddresses() const;
-  // Completes the requests that have succeeded or become impossible. With a `forwarder`, it also sends the others to the leader again.
+  // Completes the requests that have succeeded or become impossible. With a `forwarder`, it also
+  // sends the others to the leader again.
   void advance(const ClusterView& view, Forwarder* forwarder);
   void expire(Time now, const Reason& why, const OptionNames& names);
   Time nextDeadline() const;

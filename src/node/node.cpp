@@ -280,7 +280,8 @@ void RunningNode::stop() {
   stopAt_ = host_.now() + timeoutsToStop * settings_.electionTimeout;
 }
 
-// A stopping leader transfers its leadership, or the cluster would have none for an election timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
+// A stopping leader transfers its leadership, or the cluster would have none for an election
+// timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
 void RunningNode::continueShutdown() {
   const bool hasCalls = !proposals_.empty() || reads_.size() != 0;
   const bool hasSuccessor = server_.isLeader() && bestSuccessor(server_, links_);

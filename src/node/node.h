@@ -1,6 +1,8 @@
 // One member of a cluster: every decision of the runtime, without a clock, thread, socket or file.
 //
-// The host calls these functions from one thread at a time. It calls turn() after any number of inputs, and at deadline(). Only turn() sends and writes, so all inputs since the last turn share an entry, a packet and a sync. Callbacks run within turn() or an input, and may make new calls.
+// The host calls these functions from one thread at a time. It calls turn() after any number of
+// inputs, and at deadline(). Only turn() sends and writes, so all inputs since the last turn share
+// an entry, a packet and a sync. Callbacks run within turn() or an input, and may make new calls.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -39,9 +41,11 @@ class Node {
   // `why` is the system's error text, such as "Connection refused".
   virtual void closed(LinkId link, const std::string& why) = 0;
 
-  // Replicates the command, applies it at most once, and returns its reply. The commands of one member are applied in the order of these calls.
+  // Replicates the command, applies it at most once, and returns its reply. The commands of one
+  // member are applied in the order of these calls.
   virtual void propose(std::string command, Time deadline, Callback<std::string> done) = 0;
-  // A linearizable read. While `done` runs with a success, the machine reflects every command that completed at any member before this call.
+  // A linearizable read. While `done` runs with a success, the machine reflects every command that
+  // completed at any member before this call.
   virtual void read(Time deadline, Callback<> done) = 0;
   // Adds the new member that runs at this address, and returns its id once it is a voter.
   virtual void add(std::string address, Time deadline, Callback<ServerId> done) = 0;

@@ -70,7 +70,8 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   return recovered;
 }
 
-// What was read may have come from the page cache, so it is written again before the member relies on it. Until then, the disk may still name an older snapshot.
+// What was read may have come from the page cache, so it is written again before the member relies
+// on it. Until then, the disk may still name an older snapshot.
 wal::Result<> persistStart(wal::Folder& folder, Recovered& recovered) {
   Roster& roster = recovered.roster;
   wal::Result<> result;

@@ -1,4 +1,5 @@
-// A callback may add a call. So each function here removes the finished calls before it runs their callbacks.
+// A callback may add a call. So each function here removes the finished calls before it runs their
+// callbacks.
 #include "node/pending_calls.h"
 
 #include <algorithm>
@@ -37,7 +38,8 @@ void PendingProposals::formBatch() {
   batches_.push_back(std::move(batch));
 }
 
-// Each batch names the previous batch that is still pending. So a batch that overtakes a lost one is not applied, and an expired batch blocks no later one.
+// Each batch names the previous batch that is still pending. So a batch that overtakes a lost one
+// is not applied, and an expired batch blocks no later one.
 void PendingProposals::send(ServerId origin, std::uint64_t incarnation, bool resend,
                             const Submit& submit) {
   const std::uint64_t first = resend ? 0 : batches_.size();

@@ -13,7 +13,9 @@
 
 namespace raft::node {
 
-// Commands are forwarded in numbered batches. A batch is resent to each new leader until this member applies it, which yields the replies. The sessions of machine::ReplicatedState drop duplicates.
+// Commands are forwarded in numbered batches. A batch is resent to each new leader until this
+// member applies it, which yields the replies. The sessions of machine::ReplicatedState drop
+// duplicates.
 class PendingProposals {
  public:
   using Session = machine::ReplicatedState::BatchId;
@@ -26,7 +28,8 @@ class PendingProposals {
   std::uint64_t bytes() const { return bytes_; }
   bool empty() const { return waiting_.empty() && batches_.empty(); }
 
-  // Submits the waiting commands, up to maxForwardedBytesInFlight. With `resend`, it first submits all batches that are not applied yet.
+  // Submits the waiting commands, up to maxForwardedBytesInFlight. With `resend`, it first submits
+  // all batches that are not applied yet.
   void send(ServerId origin, std::uint64_t incarnation, bool resend, const Submit& submit);
   // Whether send() has anything new to do.
   bool canSend() const;
@@ -60,13 +63,15 @@ class PendingProposals {
   Time nextDeadline_ = Time::max();  // or earlier
 };
 
-// Linearizable reads by ReadIndex (thesis §6.4): a read gets the leader's commit index, and waits until this member has applied it. One request serves all reads that came before it.
+// Linearizable reads by ReadIndex (thesis §6.4): a read gets the leader's commit index, and waits
+// until this member has applied it. One request serves all reads that came before it.
 class PendingReads {
  public:
   void add(Time deadline, Callback<> done);
   std::uint64_t size() const { return reads_.size(); }
 
-  // Returns the id of a ReadIndexRequest to send now, if one is needed. With `resend`, earlier requests count as lost.
+  // Returns the id of a ReadIndexRequest to send now, if one is needed. With `resend`, earlier
+  // requests count as lost.
   std::optional<std::uint64_t> nextRequestId(bool resend);
   bool needsRequest() const;
   void onResponse(std::uint64_t requestId, Index index);

@@ -1,6 +1,7 @@
 // The messages between members. Each frame holds one Packet.
 //
-// Different releases must interoperate. So no field ever changes. A new packet type goes last, raises protocolVersion, and is sent only to peers whose Hello has that version.
+// Different releases must interoperate. So no field ever changes. A new packet type goes last,
+// raises protocolVersion, and is sent only to peers whose Hello has that version.
 #pragma once
 #include <cstdint>
 #include <string_view>
@@ -33,7 +34,8 @@ struct Rpc {
   std::string_view envelope = {};  // a Raft message, encoded by raft/codec.h
 };
 
-// The next three go to the leader of `term`. Any other member drops them, and the sender resends them when it learns of a new leader.
+// The next three go to the leader of `term`. Any other member drops them, and the sender resends
+// them when it learns of a new leader.
 struct ProposeRequest {
   Term term = 0;
   std::string_view payload = {};  // a machine::Payload

@@ -16,7 +16,8 @@ class Reports {
     reports_[from] = std::move(report);
   }
 
-  // Drops the reports of all others. A member may restart with a release that sends none, and its last report would stay for ever.
+  // Drops the reports of all others. A member may restart with a release that sends none, and its
+  // last report would stay for ever.
   void keepOnly(const ServerSet& members) {
     std::erase_if(reports_, [&](const auto& each) { return !members.contains(each.first); });
   }

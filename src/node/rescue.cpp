@@ -20,7 +20,9 @@ Roster singleMemberRoster(const Roster& before, std::uint64_t seed) {
   return {.cluster = cluster, .starts = before.starts + 1, .self = self, .members = {self}};
 }
 
-// The log and the member file cannot change atomically. So a marker prevents a start while the log is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet, so a full disk leaves the old folder intact.
+// The log and the member file cannot change atomically. So a marker prevents a start while the log
+// is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet,
+// so a full disk leaves the old folder intact.
 wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
                                           std::uint64_t seed) {
   const Roster roster = singleMemberRoster(survivor.roster, seed);
@@ -101,7 +103,8 @@ wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
   return bootstrapAlone(folder, survivor, Unfinished::Recovery, seed);
 }
 
-// The marker is written before the slow steps, because a start would treat an empty folder as a new member.
+// The marker is written before the slow steps, because a start would treat an empty folder as a new
+// member.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
                                         const Restore& restore) {
   const auto found = earlierRestore(folder);

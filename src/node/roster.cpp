@@ -19,7 +19,8 @@ bool hasOtherIdentity(const MemberRecord& one, const MemberRecord& other) {
   return one.identity != 0 && other.identity != 0 && one.identity != other.identity;
 }
 
-// Ids are reused only when all are taken. Before that, a new identity under a removed id can only be a founder that has lost its folder.
+// Ids are reused only when all are taken. Before that, a new identity under a removed id can only
+// be a founder that has lost its folder.
 bool reusesIds(const Roster& roster) { return roster.members.size() == ServerSet::maxServers; }
 
 bool isWellFormed(const Hello& hello) {
@@ -50,7 +51,8 @@ std::string whyIncompatible(const Roster& roster, const Hello& hello) {
   return "it belongs to another cluster. All founders need the same list of addresses";
 }
 
-// A member that has lost its folder has forgotten its votes and entries, so it must not keep its id (thesis §3.8). Two members that know different identities for one id may have incompatible logs.
+// A member that has lost its folder has forgotten its votes and entries, so it must not keep its id
+// (thesis §3.8). Two members that know different identities for one id may have incompatible logs.
 Handshake checkIdentities(const Roster& roster, const Hello& hello) {
   if (hello.from.id == roster.self.id) return {Refused, "it has the number of this member"};
   const MemberRecord* sender = find(roster.members, hello.from.id);
@@ -91,7 +93,8 @@ void mergeMember(Roster& roster, const MemberRecord& advertised) {
   upsert(roster, merged);
 }
 
-// A cluster admits nobody at the address of a present member. It still dials that address, for example if it is the old cluster of a recovered member.
+// A cluster admits nobody at the address of a present member. It still dials that address, for
+// example if it is the old cluster of a recovered member.
 bool mayAdmit(const Hello& hello, const MemberRecord& newcomer) {
   return std::ranges::none_of(hello.members, [&](const MemberRecord& each) {
     return each.address == newcomer.address && !isRemoved(each);

@@ -1,6 +1,8 @@
 // This member's identity, the members that it knows, and the rules of the handshake.
 //
-// The replicated member table is the authority. But a starting member must find the others before it has applied anything. So it caches the table in its member file, and adds what it learns from handshakes.
+// The replicated member table is the authority. But a starting member must find the others before
+// it has applied anything. So it caches the table in its member file, and adds what it learns from
+// handshakes.
 #pragma once
 #include <cstdint>
 #include <expected>
@@ -34,7 +36,8 @@ struct Roster {
   std::vector<MemberRecord> members = {};  // includes this one, once it has an id
 };
 
-// Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even one, so that no list of addresses yields it.
+// Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even
+// one, so that no list of addresses yields it.
 constexpr bool isRecoveredCluster(std::uint64_t cluster) {
   return cluster != 0 && cluster % 2 == 0;
 }

@@ -1,4 +1,5 @@
-// The member file holds the Roster (raft/wire.h). During a recovery or a restore, a marker follows it. A release that knows no markers cannot parse such a file, so it does not start either.
+// The member file holds the Roster (raft/wire.h). During a recovery or a restore, a marker follows
+// it. A release that knows no markers cannot parse such a file, so it does not start either.
 #include "node/stored.h"
 
 #include <algorithm>

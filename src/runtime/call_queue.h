@@ -19,7 +19,8 @@ class CallQueue {
  public:
   enum class Effect : std::uint8_t { Reads, Changes };
 
-  // Queues a call, which `begin(node, complete)` later makes at the node. Returns true if the queue was empty, so that the loop may need waking. After close(), `done` runs at once.
+  // Queues a call, which `begin(node, complete)` later makes at the node. Returns true if the queue
+  // was empty, so that the loop may need waking. After close(), `done` runs at once.
   template <class T, class Begin>
   bool submit(Effect effect, Begin begin, node::Callback<T> done) {
     auto call = std::make_unique<TypedCall<T, Begin>>(effect, std::move(begin), std::move(done));
@@ -52,7 +53,8 @@ class CallQueue {
     starting_.clear();
   }
 
-  // Runs the callbacks of the completed calls. If one throws, calls `onException` in the catch block.
+  // Runs the callbacks of the completed calls. If one throws, calls `onException` in the catch
+  // block.
   void finish(const auto& onException) {
     for (const std::unique_ptr<QueuedCall>& call : completed_) {
       try {

@@ -120,7 +120,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     if (isOpen_) read();
   }
 
-  // Half-closes the connection. Requires that nothing is unsent. Unlike a close, this lets the other side read everything even if it is still writing.
+  // Half-closes the connection. Requires that nothing is unsent. Unlike a close, this lets the
+  // other side read everything even if it is still writing.
   void endSending() {
     if (!isOpen_ || isBroken_) return;
     std::error_code ignored;

@@ -1,4 +1,5 @@
-// A service with its own sockets on a member's event loop, so that its calls to the member cross no thread. The Redis server is one. The installed runtime does not offer this.
+// A service with its own sockets on a member's event loop, so that its calls to the member cross no
+// thread. The Redis server is one. The installed runtime does not offer this.
 #pragma once
 #include <asio/ts/netfwd.hpp>
 
@@ -9,13 +10,16 @@ namespace raft::runtime {
 // It must outlive the member's stop().
 class LoopService {
  public:
-  // Returns the member's machine, which may be stale, or null while a worker uses it. Call it only on the loop.
+  // Returns the member's machine, which may be stale, or null while a worker uses it. Call it only
+  // on the loop.
   using GetMachine = std::function<const machine::Machine*()>;
 
   virtual ~LoopService() = default;
-  // Runs within Member::open(), before the folder is touched. The service may later call the member from its handlers.
+  // Runs within Member::open(), before the folder is touched. The service may later call the member
+  // from its handlers.
   virtual Result<> attach(asio::io_context& loop, Member& member, GetMachine getMachine) = 0;
-  // Runs once after attach(), when all calls have ended or the start has failed. The service must release everything that uses the loop. No handler runs afterwards.
+  // Runs once after attach(), when all calls have ended or the start has failed. The service must
+  // release everything that uses the loop. No handler runs afterwards.
   virtual void detach() = 0;
 };
 

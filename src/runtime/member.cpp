@@ -1,4 +1,5 @@
-// The real node::Host: an event loop on one thread, which connects the network, the workers and the calls.
+// The real node::Host: an event loop on one thread, which connects the network, the workers and the
+// calls.
 #include "runtime/member.h"
 
 #include <atomic>

@@ -6,13 +6,14 @@
 
 #include "node/settings.h"
 #include "raft/server_set.h"
+#include "redis/limits.h"
 
 namespace raft::serve {
 
 // Clients
 
 // The upper bound of --max-request. The rest of an entry is for the request's header.
-constexpr std::uint64_t maxRequestBytes = node::maxCommandBytes - (std::uint64_t{1} << 20);
+constexpr std::uint64_t maxRequestBytes = node::maxCommandBytes - redis::maxRequestHeaderBytes;
 constexpr std::size_t clientReadBytes = std::size_t{16} << 10;
 // With more unprocessed input than this, the member stops reading from a busy client.
 constexpr std::size_t maxClientBacklogBytes = std::size_t{1} << 20;

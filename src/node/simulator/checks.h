@@ -1,4 +1,5 @@
-// Checks a simulated run: the servers' steps, the applied commands, and the replies to clients. A violation fails the timeline.
+// Checks a simulated run: the servers' steps, the applied commands, and the replies to clients. A
+// violation fails the timeline.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -27,7 +28,8 @@ class Checks {
   // A client calls at this process, which is one start of one member. Returns the call's number.
   std::uint64_t called(std::uint32_t process, const ClientRequest& request);
   void answered(std::uint64_t call, const Result<std::string>& result);
-  // Checks that a read which sees so many applied commands is not stale. Unlike the history's check, this covers all keys at once.
+  // Checks that a read which sees so many applied commands is not stale. Unlike the history's
+  // check, this covers all keys at once.
   void read(std::uint64_t call, std::uint64_t commands);
   // Checks that the history is linearizable. Call it once, at the end.
   void finish();

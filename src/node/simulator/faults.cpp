@@ -47,7 +47,8 @@ void Faults::endFaults() {
   for (SimulatedMember& member : cluster_.members) {
     member.cancelCrash();
     member.hasLongTurns = false;
-    // A member that is not admitted yet may know only outdated addresses. A restart gives it new ones.
+    // A member that is not admitted yet may know only outdated addresses. A restart gives it new
+    // ones.
     const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};
     if (asks && !freeAddresses_.empty()) member.crash(Crash::Kill);
   }

@@ -18,7 +18,8 @@ class Faults {
   Faults(const Faults&) = delete;
 
   void endRestarts() { restarts_ = false; }
-  // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has tried to remove it.
+  // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has
+  // tried to remove it.
   static bool mustBeMember(const SimulatedMember& member);
 
  private:

@@ -31,7 +31,8 @@ class SimulatedMember final : private Host, private Endpoint {
   SimulatedMember(std::uint32_t number, Settings settings, Timeline& timeline, Network& network,
                   Checks& checks);
 
-  // Requires that it is down. Picks at random a machine with or without freeze(). The error is Stopped if it crashes during the start.
+  // Requires that it is down. Picks at random a machine with or without freeze(). The error is
+  // Stopped if it crashes during the start.
   Result<> start();
   // A power cut also harms the folder of a member that is down.
   void crash(Crash crash);

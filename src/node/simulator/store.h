@@ -71,7 +71,8 @@ struct Contents {
   bool operator==(const Contents&) const = default;
 };
 
-// The contents live outside the store, so that clients and checks can read them for either type of store.
+// The contents live outside the store, so that clients and checks can read them for either type of
+// store.
 class Store {
  public:
   using ApplyObserver = std::function<void(const Applied&)>;

@@ -1,4 +1,5 @@
-// The discrete-event core of a simulation: virtual time, the event queue, random numbers and the log of the run.
+// The discrete-event core of a simulation: virtual time, the event queue, random numbers and the
+// log of the run.
 #pragma once
 #include <algorithm>
 #include <cstdint>

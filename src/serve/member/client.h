@@ -1,5 +1,5 @@
-// A client's connection: it passes bytes to a redis::Session, and that session's requests to the
-// member. It lives on the member's loop.
+// A client's connection: it passes bytes to a redis::RespSession, and that session's requests to
+// the member. It lives on the member's loop.
 #pragma once
 #include <functional>
 #include <memory>
