@@ -315,4 +315,22 @@ TEST(Replica, OpenReportsALockedFolderAndAnExceptionOfMake) {
               AllOf(StartsWith("NotDone"), HasSubstr(cluster.options[0].data)));
 }
 
+TEST(Replica, EachLogMessageIsTheSentenceOfAnEvent) {
+  std::vector<std::string> logged;
+  std::vector<node::Event> events;
+  Cluster cluster(1);
+  cluster.options[0].log = [&](std::string_view message) { logged.emplace_back(message); };
+  cluster.options[0].onEvent = [&](const node::Event& event) { events.push_back(event); };
+  ASSERT_TRUE(cluster.start(0).propose("x"));
+  cluster[0].stop();
+
+  std::vector<std::string> sentences(events.size());
+  std::ranges::transform(events, sentences.begin(), [](auto& it) { return node::sentenceOf(it); });
+  EXPECT_EQ(sentences, logged);
+  ASSERT_FALSE(events.empty());
+  EXPECT_TRUE(events.front() == node::Event(node::event::Started{1, cluster.options[0].address}));
+  EXPECT_TRUE(events.back() == node::Event(node::event::Stopped{}));
+  EXPECT_EQ(cluster[0].propose("y").error().code, Error::Code::Stopped);
+}
+
 }  // namespace raft::runtime::replica_test
