@@ -85,7 +85,7 @@ void Applier::save() {
     } else {
       saveNotBefore_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
       if (!hasFailedToSave_) {
-        reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, size->error().message);
+        reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, size->error());
       }
     }
     hasFailedToSave_ = !*size;

@@ -37,7 +37,7 @@ void Compactor::removeOldSnapshots(Index durable) {
   const auto result = std::make_shared<wal::Result<>>();
   const auto then = [this, result] {
     if (*result) return;
-    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error().message);
+    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
   };
   host_.run(
       Worker::Machine,

@@ -7,6 +7,7 @@
 
 #include "node/event.h"
 #include "raft/server.h"
+#include "wal/error.h"
 
 namespace raft::node {
 
@@ -48,8 +49,6 @@ class Host {
 
   // Logs an event for the operator.
   virtual void report(const Event& event) = 0;
-  // Whether the last operation on the folder that failed did so for lack of space.
-  virtual bool isDiskFull() const { return false; }
   // Returns the last measurement, without waiting for the disk.
   virtual DiskUsage diskUsage() { return {}; }
   // For checkers: the node's server has started, or has taken a step.
@@ -61,8 +60,9 @@ class Host {
 };
 
 inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation,
-                              const std::string& cause) {
-  host.report(event::DiskFailed{operation, cause, host.isDiskFull()});
+                              const wal::Error& error) {
+  host.report(
+      event::DiskFailed{operation, error.message, error.code == wal::Error::Code::DiskFull});
 }
 
 }  // namespace raft::node

@@ -70,7 +70,7 @@ void LogQueue::onSuccess(const Job& job) {
 // them all.
 void LogQueue::onFailure(Job& job) {
   if (problem_.empty()) {
-    reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error().message);
+    reportDiskFailure(host_, event::DiskFailed::Operation::WriteLog, job.result.error());
   }
   problem_ = job.result.error().message;
   if (!memberFile_) memberFile_ = std::move(job.memberFile);

@@ -55,9 +55,9 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
           host, folder, settings_, links_,
           {.fetched = [this](const Envelope& install) { step(install); },
            .unreadable =
-               [this](Index index, const std::string& why) {
+               [this](Index index, const wal::Error& error) {
                  if (!compactor_.isBeingSent(index)) return;
-                 close({Error::Code::Damaged, words(why, " ", howToReplace(settings_.names))});
+                 close({codeOf(error), words(error.message, " ", howToReplace(settings_.names))});
                }}),
       compactor_(host, folder, settings_, server_),
       inbox_(host, server_, links_, random_,

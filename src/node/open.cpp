@@ -13,8 +13,9 @@ namespace raft::node {
 
 namespace {
 
-std::unexpected<Error> damaged(const std::string& what, const OptionNames& names) {
-  return notDone(Error::Code::Damaged, words(what, " Nothing was changed. ", howToReplace(names)));
+std::unexpected<Error> cannotRead(const wal::Error& error, const OptionNames& names) {
+  return notDone(codeOf(error),
+                 words(error.message, " Nothing was changed. ", howToReplace(names)));
 }
 
 Result<> checkSettings(const Settings& settings) {
@@ -38,7 +39,7 @@ Result<> checkSettings(const Settings& settings) {
 
 Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Folder& folder) {
   const auto file = readRosterFile(folder);
-  if (!file) return damaged(file.error().message, settings.names);
+  if (!file) return cannotRead(file.error(), settings.names);
   const std::uint64_t identity = Random::stream(seed, 0, 0).next() | 1;
   const std::optional<RosterFile>& stored = *file;
   if (!stored) {
@@ -60,7 +61,7 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   Result<Roster> roster = readRoster(settings, seed, folder);
   if (!roster) return std::unexpected(roster.error());
   wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
-  if (!log) return damaged(log.error().message, settings.names);
+  if (!log) return cannotRead(log.error(), settings.names);
   Recovered recovered{std::move(*roster), std::move(*log), machine::ReplicatedState(machine), 0};
   const Snapshot& snapshot = recovered.log.state().snapshot;
   if (!snapshot.exists()) return recovered;
@@ -91,7 +92,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   Result<Recovered> recovered = recover(settings, seed, folder, machine);
   if (!recovered) return std::unexpected(recovered.error());
   if (const wal::Result<> begun = persistStart(folder, *recovered); !begun) {
-    return notDone(Error::Code::FolderUnusable, begun.error().message);
+    return notDone(codeOf(begun.error()), begun.error().message);
   }
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }

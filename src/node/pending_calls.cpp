@@ -50,7 +50,7 @@ void PendingProposals::send(ServerId origin, std::uint64_t incarnation, bool res
                                 .sequence = batches_[i].sequence,
                                 .after = i == 0 ? 0 : batches_[i - 1].sequence};
     batch.commands.reserve(batches_[i].calls.size());
-    for (const PendingCommand& call : batches_[i].calls) batch.commands.emplace_back(call.command);
+    for (const PendingProposal& call : batches_[i].calls) batch.commands.emplace_back(call.command);
     submit(std::move(batch));
   }
 }
@@ -75,7 +75,7 @@ void PendingProposals::onApplied(std::uint64_t sequence, std::vector<std::string
 void PendingProposals::onReplacedBySnapshot(std::uint64_t sequence) {
   while (!batches_.empty() && batches_.front().sequence <= sequence) {
     const SentBatch batch = takeFirst();
-    for (const PendingCommand& call : batch.calls) {
+    for (const PendingProposal& call : batch.calls) {
       if (!call.done) continue;
       call.done(unknown(Error::Code::ReplyLost,
                         "The command was applied, but its reply is lost: this member was behind, "
@@ -88,18 +88,19 @@ void PendingProposals::expire(Time now, const Reason& why) {
   std::vector<Callback<std::string>> unsent;
   std::vector<Callback<std::string>> sent;
   nextDeadline_ = Time::max();
-  const auto collectExpired = [&](PendingCommand& call, std::vector<Callback<std::string>>& ended) {
+  const auto collectExpired = [&](PendingProposal& call,
+                                  std::vector<Callback<std::string>>& ended) {
     if (call.done && call.deadline <= now) ended.push_back(std::exchange(call.done, nullptr));
     if (call.done) nextDeadline_ = std::min(nextDeadline_, call.deadline);
   };
-  const auto hasEnded = [](const PendingCommand& call) { return !call.done; };
-  for (PendingCommand& call : waiting_) {
+  const auto hasEnded = [](const PendingProposal& call) { return !call.done; };
+  for (PendingProposal& call : waiting_) {
     collectExpired(call, unsent);
     if (hasEnded(call)) bytes_ -= memoryOf(call.command);
   }
   std::erase_if(waiting_, hasEnded);
   for (SentBatch& batch : batches_) {
-    for (PendingCommand& call : batch.calls) collectExpired(call, sent);
+    for (PendingProposal& call : batch.calls) collectExpired(call, sent);
     if (!std::ranges::all_of(batch.calls, hasEnded)) continue;
     bytes_ -= batch.bytes;
     bytesInFlight_ -= batch.bytes;

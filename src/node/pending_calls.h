@@ -18,7 +18,6 @@ namespace raft::node {
 // duplicates.
 class PendingProposals {
  public:
-  using Session = machine::ReplicatedState::BatchId;
   using Submit = std::function<void(const machine::Payload&)>;
 
   explicit PendingProposals(std::uint32_t commandsPerEntry) : commandsPerEntry_(commandsPerEntry) {}
@@ -41,7 +40,7 @@ class PendingProposals {
   Time nextDeadline() const { return nextDeadline_; }
 
  private:
-  struct PendingCommand {
+  struct PendingProposal {
     std::string command;
     Time deadline;
     Callback<std::string> done;  // null once it has run
@@ -49,14 +48,14 @@ class PendingProposals {
   struct SentBatch {
     std::uint64_t sequence;
     std::uint64_t bytes;
-    std::vector<PendingCommand> calls;
+    std::vector<PendingProposal> calls;
   };
   void formBatch();
   SentBatch takeFirst();
 
   std::uint32_t commandsPerEntry_;
-  std::deque<PendingCommand> waiting_ = {};  // never sent
-  std::deque<SentBatch> batches_ = {};       // sent, in order
+  std::deque<PendingProposal> waiting_ = {};  // never sent
+  std::deque<SentBatch> batches_ = {};        // sent, in order
   std::uint64_t lastSequence_ = 0;
   std::uint64_t bytes_ = 0;
   std::uint64_t bytesInFlight_ = 0;

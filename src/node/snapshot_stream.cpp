@@ -54,7 +54,7 @@ class FileSource final : public SnapshotSource {
 
   wal::BlockReader& reader_;
   std::uint64_t left_;
-  std::uint64_t nextBlock_ = 0;  // block
+  std::uint64_t nextBlock_ = 0;
   std::string buffer_ = {};
   std::uint64_t offset_ = 0;  // in the buffer
   wal::Result<> result_ = {};
@@ -80,17 +80,17 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
       loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
   if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
-  return std::unexpected(words(folder.pathOf(""), ": the state machine refuses the snapshot up to ",
-                               "entry ", index, ". Is this the program that wrote it?"));
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Refused,
+                 words(folder.pathOf(""), ": the state machine refuses the snapshot up to entry ",
+                       index, ". Is this the program that wrote it?")));
 }
 
 Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
                                    machine::ReplicatedState& state) {
   const wal::Result<std::uint64_t> size = readSnapshot(folder, index, state);
   if (size) return *size;
-  const wal::Error& error = size.error();
-  return notDone(error.path.empty() ? Error::Code::SnapshotRefused : Error::Code::Damaged,
-                 error.message);
+  return notDone(codeOf(size.error()), size.error().message);
 }
 
 // All blocks are checked first: a user's load() need not expect a stream that ends early.

@@ -76,7 +76,7 @@ void SnapshotTransfers::write(File& file, Index index, const std::string& bytes,
 void SnapshotTransfers::onBlockWritten(const wal::Result<>& result, std::uint64_t blocks) {
   if (!result) {
     if (!hasFailedToStore_) {
-      reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error().message);
+      reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error());
     }
     hasFailedToStore_ = true;
     fetchNotBefore_ = host_.now() + timeoutsUntilRefetch * settings_.electionTimeout;
@@ -117,7 +117,7 @@ void SnapshotTransfers::receive(LinkId link, const BlockRequest& request) {
           link, BlockResponse{request.snapshot, request.number, (*block)->blocks, (*block)->bytes});
     }
     links_.send(link, BlockResponse{request.snapshot, request.number});
-    callbacks_.unreadable(request.snapshot, block->error().message);
+    callbacks_.unreadable(request.snapshot, block->error());
   };
   host_.run(
       Worker::Transfer, [this, request, block] { *block = readBlock(folder_, request); }, then);

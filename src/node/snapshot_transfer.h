@@ -18,7 +18,7 @@ class SnapshotTransfers {
  public:
   struct Callbacks {
     std::function<void(const Envelope&)> fetched;  // the InstallSnapshot that was held back
-    std::function<void(Index, const std::string& why)> unreadable;
+    std::function<void(Index, const wal::Error&)> unreadable;
   };
 
   SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, Links& links,

@@ -23,7 +23,6 @@ Status StatusReporter::status() const {
                 .commitIndex = server_.commitIndex,
                 .lastApplied = applier_.lastApplied(),
                 .snapshotIndex = server_.snapshot.lastIncludedIndex,
-
                 .problem = std::move(why.text),
                 .cluster = roster_.cluster,
                 .problemCode = why.code};

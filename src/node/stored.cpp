@@ -17,6 +17,11 @@ namespace {
 // In the order of Unfinished.
 constexpr std::array<std::string_view, 3> unfinishedMarks = {"", "RECOVERY", "RESTORE"};
 
+std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string_view what) {
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Damaged, words(folder.pathOf(""), ": ", what, ".")));
+}
+
 }  // namespace
 
 wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
@@ -31,7 +36,7 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
     bytes.remove_suffix(mark.size());
     if (auto roster = wire::valueOf<Roster>(bytes)) return RosterFile{std::move(*roster), kind};
   }
-  return std::unexpected(words(folder.pathOf(""), ": the member file cannot be read."));
+  return damagedFolder(folder, "the member file cannot be read");
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
@@ -60,8 +65,7 @@ wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
   const ServerId id = std::max(roster.self.id, ServerId{1});
   const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());
   if (brokenRule == nullptr) return log;
-  return std::unexpected(
-      words(folder.pathOf(""), ": the log breaks the rule that ", brokenRule, "."));
+  return damagedFolder(folder, words("the log breaks the rule that ", brokenRule));
 }
 
 }  // namespace raft::node

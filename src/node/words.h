@@ -7,6 +7,7 @@
 #include "node/result.h"
 #include "node/settings.h"
 #include "raft/types.h"
+#include "wal/error.h"
 
 namespace raft::node {
 
@@ -24,7 +25,7 @@ std::string words(const auto&... parts) {
   return out;
 }
 
-// Why a call fails or a member is unwell. The code and the sentence become part of an Error.
+// Why a call fails or a member has a problem. The code and the sentence become part of an Error.
 struct Reason {
   Error::Code code = Error::Code::Other;
   std::string text = {};  // empty: there is none
@@ -35,9 +36,19 @@ inline std::string howToReplace(const OptionNames& names) {
                "join with an empty folder (", names.manual, ", \"Replace a member\").");
 }
 
-// Adds to an error about damage how to replace the member.
+// Only a folder that was read and found wrong counts as Damaged: its owner may then delete it.
+inline Error::Code codeOf(const wal::Error& error) {
+  switch (error.code) {
+    case wal::Error::Code::DiskFull: return Error::Code::DiskFull;
+    case wal::Error::Code::Damaged: return Error::Code::Damaged;
+    case wal::Error::Code::Refused: return Error::Code::SnapshotRefused;
+    default: return Error::Code::FolderUnusable;
+  }
+}
+
+// Adds to an error of loadSnapshot() how to replace the member, if that would help.
 inline Reason withRemedy(const Error& error, const OptionNames& names) {
-  if (error.code != Error::Code::Damaged) return {error.code, error.message};
+  if (error.code == Error::Code::SnapshotRefused) return {error.code, error.message};
   return {error.code, words(error.message, " ", howToReplace(names))};
 }
 

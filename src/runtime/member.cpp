@@ -100,7 +100,6 @@ class EventLoop final : public Member,
                                      .snapshotAfterBytes = options.snapshotAfterBytes,
                                      .names = names_};
     auto node = node::Node::open(settings, freshSeed(), *this, *folder_, *machine_);
-    if (!node && isDiskFull()) node.error().code = Error::Code::DiskFull;
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);
     diskUsage_ = folder_->usage();
@@ -198,7 +197,6 @@ class EventLoop final : public Member,
     }
   }
   node::DiskUsage diskUsage() override { return diskUsage_; }
-  bool isDiskFull() const override { return folder_->isDiskFull(); }
   bool wantsFacts() const override { return listener_ != nullptr; }
   void started(const Server& server) override {
     if (listener_) listener_->started(now(), server);

@@ -37,7 +37,9 @@ std::unexpected<wal::Error> cannot(const char* action, const std::string& path, 
   if (error == ECANCELED) cause = "the member is stopping";
   using enum wal::Error::Code;
   return wal::fileError(path, {}, std::string("Cannot ") + action + " " + path + ": " + cause + ".",
-                        error == EACCES ? PermissionDenied : Other);
+                        error == EACCES       ? PermissionDenied
+                        : isOutOfSpace(error) ? DiskFull
+                                              : Other);
 }
 
 std::unexpected<Error> unusable(const char* action, const std::string& path, int error) {
@@ -79,7 +81,7 @@ class PosixFolder::OpenFile final : public wal::File {
     });
     const int error = errno;
     if (descriptor >= 0) return std::make_unique<OpenFile>(folder, name, descriptor);
-    return folder.fail((flags & O_CREAT) != 0 ? "create" : "open", folder.pathOf(name), error);
+    return cannot((flags & O_CREAT) != 0 ? "create" : "open", folder.pathOf(name), error);
   }
 
   OpenFile(PosixFolder& folder, const std::string& name, int descriptor)
@@ -90,11 +92,11 @@ class PosixFolder::OpenFile final : public wal::File {
 
   wal::Result<> write(std::uint64_t offset, std::string_view bytes) override {
     while (!bytes.empty()) {
-      if (folder_.isAbandoned_) return folder_.fail("write", path_, ECANCELED);
+      if (folder_.isAbandoned_) return cannot("write", path_, ECANCELED);
       const ssize_t count = retryOnInterrupt([&] {
         return ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
       });
-      if (count <= 0) return folder_.fail("write", path_, count < 0 ? errno : EIO);
+      if (count <= 0) return cannot("write", path_, count < 0 ? errno : EIO);
       offset += count;
       bytes.remove_prefix(count);
     }
@@ -104,11 +106,11 @@ class PosixFolder::OpenFile final : public wal::File {
   wal::Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     std::string bytes(size, '\0');
     for (std::uint64_t done = 0; done < bytes.size();) {
-      if (folder_.isAbandoned_) return folder_.fail("read", path_, ECANCELED);
+      if (folder_.isAbandoned_) return cannot("read", path_, ECANCELED);
       const ssize_t count = retryOnInterrupt([&] {
         return ::pread(descriptor_, &bytes[done], size - done, static_cast<off_t>(offset + done));
       });
-      if (count < 0) return folder_.fail("read", path_, errno);
+      if (count < 0) return cannot("read", path_, errno);
       if (count == 0) bytes.resize(done);
       done += count;
     }
@@ -117,14 +119,14 @@ class PosixFolder::OpenFile final : public wal::File {
 
   wal::Result<std::uint64_t> size() override {
     struct stat status = {};
-    if (::fstat(descriptor_, &status) < 0) return folder_.fail("read the size of", path_, errno);
+    if (::fstat(descriptor_, &status) < 0) return cannot("read the size of", path_, errno);
     return status.st_size;
   }
 
   wal::Result<> sync() override {
-    if (folder_.isAbandoned_) return folder_.fail("sync", path_, ECANCELED);
+    if (folder_.isAbandoned_) return cannot("sync", path_, ECANCELED);
     if (retryOnInterrupt([&] { return ::fdatasync(descriptor_); }) == 0) return {};
-    return folder_.fail("sync", path_, errno);
+    return cannot("sync", path_, errno);
   }
 
  private:
@@ -156,12 +158,6 @@ wal::Result<std::unique_ptr<PosixFolder>> PosixFolder::openUnlocked(const std::s
   return std::unique_ptr<PosixFolder>(new PosixFolder(path, descriptor));
 }
 
-std::unexpected<wal::Error> PosixFolder::fail(const char* action, const std::string& path,
-                                              int error) {
-  isDiskFull_ = isOutOfSpace(error);
-  return cannot(action, path, error);
-}
-
 bool PosixFolder::isLockedByAnother() const {
   if (::flock(descriptor_, LOCK_SH | LOCK_NB) < 0) return errno == EWOULDBLOCK;
   ::flock(descriptor_, LOCK_UN);
@@ -190,7 +186,7 @@ node::DiskUsage PosixFolder::usage() {
 wal::Result<std::vector<std::string>> PosixFolder::list() {
   dirent** entries = nullptr;
   const int count = ::scandirat(descriptor_, ".", &entries, nullptr, nullptr);
-  if (count < 0) return fail("list", path_, errno);
+  if (count < 0) return cannot("list", path_, errno);
   std::vector<std::string> names;
   for (int i = 0; i < count; ++i) {
     const std::string_view name = entries[i]->d_name;
@@ -214,19 +210,19 @@ wal::Result<std::unique_ptr<wal::File>> PosixFolder::create(const std::string& n
 wal::Result<> PosixFolder::rename(const std::string& from, const std::string& to) {
   if (::renameat(descriptor_, from.c_str(), descriptor_, to.c_str()) == 0) return {};
   const int error = errno;
-  return fail("rename", pathOf(from) + " to " + to, error);
+  return cannot("rename", pathOf(from) + " to " + to, error);
 }
 
 wal::Result<> PosixFolder::remove(const std::string& name) {
   if (::unlinkat(descriptor_, name.c_str(), 0) == 0 || errno == ENOENT) return {};
   const int error = errno;
-  return fail("remove", pathOf(name), error);
+  return cannot("remove", pathOf(name), error);
 }
 
 wal::Result<> PosixFolder::sync() {
-  if (isAbandoned_) return fail("sync", path_, ECANCELED);
+  if (isAbandoned_) return cannot("sync", path_, ECANCELED);
   if (retryOnInterrupt([&] { return ::fsync(descriptor_); }) == 0) return {};
-  return fail("sync", path_, errno);
+  return cannot("sync", path_, errno);
 }
 
 std::string PosixFolder::pathOf(const std::string& name) const {

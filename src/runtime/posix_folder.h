@@ -35,8 +35,6 @@ class PosixFolder final : public wal::Folder {
 
   // What cannot be measured counts as 0. Any thread may call it.
   node::DiskUsage usage();
-  // Whether the last operation that failed did so for lack of space. Any thread may call it.
-  bool isDiskFull() const { return isDiskFull_; }
 
   wal::Result<std::vector<std::string>> list() override;
   wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override;
@@ -49,12 +47,10 @@ class PosixFolder final : public wal::Folder {
  private:
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
-  std::unexpected<wal::Error> fail(const char* action, const std::string& path, int error);
 
   std::string path_;
   int descriptor_;
   std::atomic<bool> isAbandoned_ = false;
-  std::atomic<bool> isDiskFull_ = false;
 };
 
 }  // namespace raft::runtime

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -331,6 +333,17 @@ TEST(Replica, EachLogMessageIsTheSentenceOfAnEvent) {
   EXPECT_TRUE(events.front() == node::Event(node::event::Started{1, cluster.options[0].address}));
   EXPECT_TRUE(events.back() == node::Event(node::event::Stopped{}));
   EXPECT_EQ(cluster[0].propose("y").error().code, Error::Code::Stopped);
+}
+
+// A supervisor may delete a folder that is Damaged.
+TEST(Replica, AFolderThatCannotBeReadIsNotCalledDamaged) {
+  Cluster cluster(1);
+  const std::filesystem::path member = std::filesystem::path(cluster.options[0].data) / "member";
+  std::filesystem::create_directories(member);
+  EXPECT_EQ(Replica<Journal>::open(cluster.options[0]).error().code, Error::Code::FolderUnusable);
+  std::filesystem::remove(member);
+  std::ofstream(member) << std::string(100, 'x');
+  EXPECT_EQ(Replica<Journal>::open(cluster.options[0]).error().code, Error::Code::Damaged);
 }
 
 }  // namespace raft::runtime::replica_test

@@ -11,10 +11,17 @@ namespace raft::wal {
 
 // Programs decide by the fields. Only people read the message.
 struct Error {
-  enum class Code : std::uint8_t { Other, PermissionDenied };
+  enum class Code : std::uint8_t {
+    Other,
+    PermissionDenied,
+    DiskFull,
+    Damaged,  // the folder was read, and its contents are wrong or incomplete
+    Refused,  // the contents are whole, and their reader does not accept them
+  };
 
   // Implicit, so that an error about no particular file is std::unexpected("A sentence.").
   Error(std::string sentence) : message(std::move(sentence)) {}
+  Error(Code cause, std::string sentence) : message(std::move(sentence)), code(cause) {}
   Error(const char* sentence) : message(sentence) {}
 
   // Returns the same error with one more sentence, such as advice.

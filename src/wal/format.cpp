@@ -81,11 +81,12 @@ Result<> checkPreamble(std::string_view file, std::string_view magic, const std:
 std::unexpected<Error> damage(const std::string& path, std::uint64_t offset,
                               const std::string& what) {
   return fileError(path, offset,
-                   path + " is damaged at offset " + std::to_string(offset) + ": " + what + ".");
+                   path + " is damaged at offset " + std::to_string(offset) + ": " + what + ".",
+                   Error::Code::Damaged);
 }
 
 std::unexpected<Error> missingFile(const std::string& path, const std::string& why) {
-  return fileError(path, {}, path + " is missing: " + why + ".");
+  return fileError(path, {}, path + " is missing: " + why + ".", Error::Code::Damaged);
 }
 
 Result<std::string> readFile(Folder& folder, const std::string& name, std::uint64_t maxBytes) {

@@ -211,8 +211,9 @@ Result<Log> Log::read(Folder& folder, std::uint64_t identity, bool mayBeMissing,
   auto state = std::make_unique<State>(State{folder, identity, segmentBytes});
   if (headers->empty()) {
     if (mayBeMissing) return Log(std::move(state));
-    return std::unexpected("The log is missing: " + folder.pathOf("") + " has no file " +
-                           std::string(segmentPrefix) + "NUMBER.");
+    return std::unexpected(Error(Error::Code::Damaged, "The log is missing: " + folder.pathOf("") +
+                                                           " has no file " +
+                                                           std::string(segmentPrefix) + "NUMBER."));
   }
   if (Result<> replayed = replay(folder, *headers, state->durable); !replayed) {
     return std::unexpected(replayed.error());

@@ -17,7 +17,8 @@ Result<std::optional<std::string>> withoutMemberFile(Folder& folder,
     if (numberInName(segmentPrefix, name) || numberInName(snapshotPrefix, name)) {
       const std::string path = folder.pathOf(memberFileName);
       return fileError(path, {},
-                       path + " is missing, although " + folder.pathOf(name) + " is there.");
+                       path + " is missing, although " + folder.pathOf(name) + " is there.",
+                       Error::Code::Damaged);
     }
   }
   return std::nullopt;

@@ -72,13 +72,13 @@ const std::string* ScriptCache::find(std::string_view sha) const {
 void ScriptCache::add(std::string_view text) {
   const std::string sha = sha1Hex(text);
   if (find(sha) != nullptr) return;
-  std::shared_ptr<const Node>* sortKey = &root_;
-  for (std::size_t depth = 0; *sortKey != nullptr; ++depth) {
-    const auto copy = std::make_shared<Node>(**sortKey);
-    *sortKey = copy;
-    sortKey = &copy->children[Node::branch(sha, depth)];
+  std::shared_ptr<const Node>* slot = &root_;
+  for (std::size_t depth = 0; *slot != nullptr; ++depth) {
+    const auto copy = std::make_shared<Node>(**slot);
+    *slot = copy;
+    slot = &copy->children[Node::branch(sha, depth)];
   }
-  *sortKey = std::make_shared<Node>(Node{std::make_shared<Script>(Script{sha, std::string(text)})});
+  *slot = std::make_shared<Node>(Node{std::make_shared<Script>(Script{sha, std::string(text)})});
   ++size_;
   bytes_ += text.size() + scriptOverheadBytes;
   digest_ += hashOf(sha);

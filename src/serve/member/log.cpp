@@ -66,7 +66,6 @@ LogEntry entryOf(const node::Event& event) {
   if (const auto* failed = std::get_if<DiskFailed>(&event)) entry.isDiskFull = failed->isDiskFull;
   if (const auto* stopped = std::get_if<Stopped>(&event)) {
     entry.isRequested = stopped->code == Error::Code::Stopped;
-    entry.isDiskFull = stopped->code == Error::Code::DiskFull;
   }
   if (const auto* configuration = std::get_if<ConfigurationCommitted>(&event)) {
     entry.voters = numbersOf(configuration->voters);
