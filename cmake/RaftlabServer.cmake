@@ -17,11 +17,11 @@ find_package(fmt QUIET)
 find_package(nlohmann_json QUIET)
 set(found RAFTLAB_LUA_C_LIBRARY RAFTLAB_LUA_INCLUDE_DIR RAFTLAB_LUA_CJSON_LIBRARY
           RAFTLAB_LUA_BITOP_LIBRARY CLI11_FOUND fmt_FOUND RAFTLAB_ASIO_INCLUDE_DIR
-          RAFTLAB_XXHASH_INCLUDE_DIR OpenSSL_FOUND nlohmann_json_FOUND)
+          RAFTLAB_XXHASH_INCLUDE_DIR OpenSSL_FOUND nlohmann_json_FOUND
+          RAFTLAB_HTTP_PARSER_INCLUDE_DIR RAFTLAB_HTTP_PARSER_LIBRARY)
 set(packages liblua5.1-0-dev liblua5.1-0-dev lua-cjson-dev lua-bitop-dev libcli11-dev libfmt-dev
-             libasio-dev libxxhash-dev libssl-dev nlohmann-json3-dev)
-list(APPEND found RAFTLAB_HTTP_PARSER_INCLUDE_DIR RAFTLAB_HTTP_PARSER_LIBRARY)
-list(APPEND packages libhttp-parser-dev libhttp-parser-dev)
+             libasio-dev libxxhash-dev libssl-dev nlohmann-json3-dev
+             libhttp-parser-dev libhttp-parser-dev)
 set(lacks "")
 foreach(sign package IN ZIP_LISTS found packages)
   if(NOT ${sign})

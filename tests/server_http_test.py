@@ -35,6 +35,7 @@ class Requests(WatchedTest):
         for request, code, end in (
                 (start + b"\r\n", 200, b"\r\n\r\nok\n"),
                 (b"GET /livez?a=b HTTP/1.0\r\n\r\n", 200, b"\r\n\r\nok\n"),
+                (b"GET /%6civez HTTP/1.1\r\n\r\n", 200, b"\r\n\r\nok\n"),
                 (b"HEAD /livez HTTP/1.1\r\n\r\n", 200, b"\r\n\r\n"),
                 (start + b"Range: bytes=0-0" + b",0-0" * 2000 + b"\r\n\r\n", 200, b"\r\n\r\nok\n"),
                 (start + b"Accept-Encoding: br, gzip\r\n\r\n", 200, b"\r\n\r\nok\n"),

@@ -106,7 +106,7 @@ class Log(WatchedTest):
         self.assertEqual(told(first, "membership"),
                          ["Voters: 1.", "Voters: 1; learners: 2.", "Voters: 1, 2.", "Voters: 1."])
         self.assertEqual([(line["voters"], line["learners"]) for line in lines(first)
-                          if line["event"] == "configuration-committed"],
+                          if line["event"] == "configurationCommitted"],
                          [([1], []), ([1], [2]), ([1, 2], []), ([1], [])])
         self.assertEqual([(lines(each)[-1]["event"], "requested" in lines(each)[-1])
                           for each in (first, second)], [("stopped", True), ("stopped", False)])

@@ -100,7 +100,7 @@ using Event =
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);
-// The name of its type for structured logs, such as "snapshot-saved". It never changes.
+// The name of its type for structured logs, such as "snapshotSaved". It never changes.
 std::string_view nameOf(const Event& event);
 // Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection" or
 // "state".

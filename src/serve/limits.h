@@ -1,4 +1,4 @@
-// The fixed limits of the server. Those that flags set are in redis/limits.h and raft::Options.
+// The fixed limits of the server. The defaults of flags are in redis/limits.h and raft::Options.
 #pragma once
 #include <chrono>
 #include <cstddef>

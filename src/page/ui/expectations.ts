@@ -4,6 +4,7 @@
 // is for the harm that follows.
 import type { Fact, Run } from "./run";
 
+// The second pattern is namingRemark of trace/opening.h, a part of the format of the facts.
 const isTest = (fact: Fact | undefined): boolean => fact?.kind === "expected" ||
   (fact?.kind === "said" && /^The scenario calls .*'$/.test(String(fact["text"])));
 

@@ -33,7 +33,7 @@ Exit codes: 0 done, 1 refused or no leader, 2 a bad flag or no connection, 3 it 
 
 constexpr int exitUnknown = 3;
 
-// The number that a member has sent or accepted.
+// The number that a member has sent or accepted. Other text gives 0.
 Json jsonNumber(const std::string& digits) { return text::parseCount(digits).value_or(0); }
 
 // Returns the exit code.
@@ -63,9 +63,8 @@ int addVerb(const AdminContext& admin) {
   const RespClient::Words command = {"RAFT", "ADD", admin.operands[0]};
   Result<RespReply> id = admin.call(command);
   while (!id && id.error().code == Error::Code::ChangeInProgress && !isStopRequested()) {
-    printError("The new member does not vote yet. Still waiting; Ctrl-C ends only the wait.");
+    printError(text::printable(id.error().message) + " Still waiting; Ctrl-C ends only the wait.");
     id = admin.call(command);
-    if (!id) id.error().kind = Error::Kind::Unknown;  // the first attempt may still complete
   }
   if (!id) return admin.fail(id.error());
   return admin.succeed(fmt::format("{} is member {}, and votes.", command[2], id->text),

@@ -1,5 +1,7 @@
 #include "serve/http/message.h"
 
+#include <charconv>
+
 #include <fmt/core.h>
 
 #include "serve/limits.h"
@@ -14,6 +16,21 @@ constexpr const char* contentPolicy =
     "require-trusted-types-for 'script'";
 
 HttpRequest badRequest() { return {.refusal = HttpReply{HTTP_STATUS_BAD_REQUEST}}; }
+
+// Replaces each %XX by its byte.
+std::string percentDecoded(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const std::string_view digits = text.substr(1, 2);
+    unsigned char byte = 0;
+    const bool isEscape =
+        text.front() == '%' && digits.size() == 2 &&
+        std::from_chars(digits.begin(), digits.end(), byte, 16).ptr == digits.end();
+    out += isEscape ? static_cast<char>(byte) : text.front();
+    text.remove_prefix(isEscape ? 3 : 1);
+  }
+  return out;
+}
 
 }  // namespace
 
@@ -47,7 +64,8 @@ HttpRequest HttpRequestParser::completedRequest() const {
   if (http_parser_parse_url(url_.data(), url_.size(), 0, &parts) != 0) return badRequest();
   const bool hasPath = (parts.field_set & (1U << UF_PATH)) != 0;
   const auto& path = parts.field_data[UF_PATH];
-  return {hasPath ? url_.substr(path.off, path.len) : "/", parser_.method == HTTP_HEAD};
+  return {hasPath ? percentDecoded(url_.substr(path.off, path.len)) : "/",
+          parser_.method == HTTP_HEAD};
 }
 
 std::string httpResponse(const HttpRequest& request, const HttpReply& reply) {

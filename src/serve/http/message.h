@@ -16,7 +16,7 @@ struct HttpReply {
 };
 
 struct HttpRequest {
-  std::string path = {};  // without the query
+  std::string path = {};  // decoded, without the query
   bool isHead = false;
   // The reply to a request that is malformed, is too long, or has another method.
   std::optional<HttpReply> refusal = {};

@@ -42,7 +42,7 @@ class RunningHttpServer final : public HttpServer {
 
   static void reportFailure(std::error_code error) {
     writeLog(
-        {"connection", "accept-failed",
+        {"connection", "acceptFailed",
          "This member cannot accept requests of HTTP: " + error.message() + ". It keeps trying."});
   }
 

@@ -53,8 +53,10 @@ std::string capitalized(std::string text) {
 LogEntry entryOf(const trace::Fact& fact) {
   const bool changesRole =
       fact.is<trace::Started, BecameCandidate, BecameLeader, BecameFollower, SteppedDown>();
+  // "started" is the name of the runtime's event.
+  const std::string_view name = fact.is<trace::Started>() ? "becameFollower" : kindName(fact);
   return {.kind = changesRole ? "role" : "election",
-          .event = std::string(trace::kindName(fact)),
+          .event = std::string(name),
           .message = capitalized(trace::sentence(fact, memberNames())) + ".",
           .headline = capitalized(trace::deed(fact, memberNames())),
           .reason = fact.reason};

@@ -102,7 +102,7 @@ class ProcessLog {
     }
     if (const std::uint64_t count = std::exchange(dropped_, 0); count != 0) {
       write(time,
-            {"other", "lines-dropped",
+            {"other", "linesDropped",
              "The log lacks " + text::counted(count, "line") + " here: its reader took none."});
     }
     write(time, entry);

@@ -155,7 +155,7 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
   const std::uint64_t fit =
       files.rlim_cur - std::min<rlim_t>(reservedDescriptors, files.rlim_cur / 2);
   if (fit >= wanted) return wanted;
-  writeLog({"other", "max-clients-lowered",
+  writeLog({"other", "maxClientsLowered",
             node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open only ",
                         files.rlim_cur, " files. Raise that limit (ulimit -n).")});
   return fit;
@@ -172,7 +172,7 @@ Error withPeerFlag(Error error, const Options& member) {
 int refuseToServe(const Error& error, bool logsJson) {
   if (!logsJson) return reportBadInput(error.message);
   writeLog({.kind = "stop",
-            .event = "start-refused",
+            .event = "startRefused",
             .message = error.message,
             .isDiskFull = error.code == Error::Code::DiskFull});
   return exitBadInput;
@@ -195,7 +195,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(withPeerFlag(server.error(), member), logsJson);
   if (!settings.http.empty()) {
-    writeLog({"start", "listening-http", "Listening for HTTP at " + settings.http + "."});
+    writeLog({"start", "listeningHttp", "Listening for HTTP at " + settings.http + "."});
   }
   writeLog({"start", listeningEvent,
             node::words("Listening for clients at ", settings.listen, ". The data is in ",

@@ -97,7 +97,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     shared_.member = &member;
     peek_ = std::move(peek);
     const auto onFailure = [](std::error_code error) {
-      writeLog({"connection", "accept-failed",
+      writeLog({"connection", "acceptFailed",
                 "This member cannot accept clients: " + error.message() + ". It keeps trying."});
     };
     listener_ = std::make_unique<runtime::Listener>(
@@ -123,7 +123,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (settings_.restore.empty()) return {};
     const Result<std::string> restored = restoreBackup(settings_.restore, settings_.member);
     if (!restored) return std::unexpected(restored.error());
-    writeLog({"other", "backup-restored", *restored});
+    writeLog({"other", "backupRestored", *restored});
     return {};
   }
 
