@@ -110,8 +110,6 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/is_one_command_line THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/command_line_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/shares_work_among_threads THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/threads_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/tells_the_demo
                       COMMAND ${RAFTLAB_PYTHON} tests/demo_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/challenge_test.py

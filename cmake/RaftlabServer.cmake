@@ -46,8 +46,12 @@ if(lacks OR NOT RAFTLAB_BUILD_RUNTIME)
   return()
 endif()
 
-raftlab_floor(redis UNITS 3 LINKS machine raft
-              TEST_LINKS hunt scenario sim check history linear explain trace kv text)
+# Only the store's hunt needs these floors, and it starts no thread.
+set(hunter hunt scenario sim check history linear explain trace kv)
+if(RAFTLAB_THREADED_TESTS)
+  set(hunter "")
+endif()
+raftlab_floor(redis UNITS 3 LINKS machine raft TEST_LINKS ${hunter} text)
 raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
 raftlab_floor(torment LINKS serve runtime node linear text raft posix PACKAGES fmt nlohmann_json)

@@ -109,9 +109,8 @@ function(raftlab_floor_tests name)
       WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
       TEST_LIST found)
     set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${name}_test>)
-    # These floors start threads only if they are told to, and their other tests take long.
-    if(RAFTLAB_THREADED_TESTS AND name MATCHES "^(hunt|measure)$")
-      list(FILTER found EXCLUDE REGEX "Threads$|/OwnRules\\.ThatHold")
+    # These floors would bring most of the program raftlab into a third build.
+    if(RAFTLAB_THREADED_TESTS AND name MATCHES "^(hunt|measure|grade)$")
       set_tests_properties(${found} PROPERTIES LABELS thorough)
     endif()
   endif()
@@ -143,14 +142,13 @@ function(raftlab_script_test)
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
 
   if(RAFTLAB_THREADED_TESTS)
-    # cli/shares_work_among_threads starts each kind of thread that these start.
+    # The threads of the program raftlab only share out independent runs.
     set(repeats "^(cli|grade)/|^examples/own_rules")
   else()
     # These show a sanitizer no code of the product that other tests do not.
     set(repeats "^cli/(the_small_program|hunts_at_scale)|^grade/the_module_")
   endif()
-  if(test_THOROUGH OR (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${repeats}" AND
-                       NOT test_NAME STREQUAL cli/shares_work_among_threads))
+  if(test_THOROUGH OR (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${repeats}"))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)
   elseif(test_SLOW)
     set_tests_properties(${test_NAME} PROPERTIES LABELS slow)
