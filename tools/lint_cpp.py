@@ -12,6 +12,7 @@ import concurrent.futures
 import contextlib
 import functools
 import hashlib
+import json
 import os
 import pathlib
 import re
@@ -120,7 +121,8 @@ class Linter:
                 mark.touch()
 
     def tidy(self, paths: list[str], checks: str) -> str:
-        shown = "|".join(f"(^|/){re.escape(path)}$" for path in self.headers + paths)
+        # As one regular expression, these names would take clang-tidy minutes.
+        shown = json.dumps([{"name": path} for path in self.headers + paths])
         with tempfile.NamedTemporaryFile("w", prefix=UNIT_PREFIX, suffix=".cpp",
                                          encoding="utf-8") as unit:
             unit.writelines(f'#include "{ROOT / path}"  // NOLINT(bugprone-suspicious-include)\n'
@@ -128,7 +130,8 @@ class Linter:
             unit.flush()
             main = paths[0] if len(paths) == 1 else unit.name
             return findings([TIDY, "--quiet", "--config-file=.clang-tidy", f"--checks={checks}",
-                             f"--header-filter={shown}", main, "--", *self.flags(main), *SHALLOW])
+                             "--header-filter=.*", f"--line-filter={shown}", main, "--",
+                             *self.flags(main), *SHALLOW])
 
     def check(self, paths: list[str], checks: str) -> str:
         said = self.tidy(paths, checks)
