@@ -88,15 +88,17 @@ void callsOfOneMember() {
   options.log = [&](const std::string&) { ++sentences; };
   Texts replica = value(Texts::open(options));
   EXPECT(value(replica.propose("a")) == "a" && value(replica.propose("b", patience)) == "ab");
-  EXPECT(value(called<std::string>([&](auto done) { replica.propose("c", done); })) == "abc");
-  EXPECT(called<std::string>([&](auto done) { replica.propose("d", done, patience); }));
+  EXPECT(value(called<std::string>([&](const auto& done) { replica.propose("c", done); })) ==
+         "abc");
+  EXPECT(called<std::string>([&](const auto& done) { replica.propose("d", done, patience); }));
   EXPECT(isNotDone(replica.propose(std::string(raft::node::maxCommandBytes + 1, 'x'))));
 
   const Texts& reader = replica;
   EXPECT(value(reader.read(textOf)) == "abcd" &&
          value(reader.read(&Text::text, patience)) == "abcd");
-  EXPECT(value(called<std::string>([&](auto done) { reader.read(textOf, done); })) == "abcd");
-  EXPECT(called([&](auto done) { reader.read([](const Text&) {}, done, patience); }));
+  EXPECT(value(called<std::string>([&](const auto& done) { reader.read(textOf, done); })) ==
+         "abcd");
+  EXPECT(called([&](const auto& done) { reader.read([](const Text&) {}, done, patience); }));
   EXPECT(isNotDone(reader.read([](const Text&) { throw std::runtime_error("no"); })));
   // On the loop, a call that would wait is refused.
   EXPECT(value(reader.read([&](const Text&) { return isNotDone(replica.propose("e")); })));
@@ -139,16 +141,19 @@ void withoutTemplates() {
   using Machine = raft::machine::MachineOf<Text>;
   const Member::MakeMachine make = [] { return std::make_unique<Machine>(); };
   const std::shared_ptr<Member> member = value(Member::open(alone("member"), make));
-  EXPECT(value(called<std::string>([&](auto done) { member->propose("a", done, {}); })) == "a");
+  EXPECT(value(called<std::string>([&](const auto& done) { member->propose("a", done, {}); })) ==
+         "a");
   const Member::Reader reader = [&](const raft::machine::Machine& each) {
     EXPECT(member->ownsThisThread() && static_cast<const Machine&>(each).state().text == "a");
   };
-  EXPECT(called([&](auto done) { member->read(reader, done, {}); }) && !member->ownsThisThread());
+  EXPECT(called([&](const auto& done) { member->read(reader, done, {}); }) &&
+         !member->ownsThisThread());
   member->stop();
   EXPECT(member->status().isStopped);
-  EXPECT(isNotDone(called<ServerId>([&](auto done) { member->add(freeAddress(), done, {}); })));
-  EXPECT(isNotDone(called([&](auto done) { member->remove(2, done, {}); })));
-  EXPECT(isNotDone(called<ServerId>([&](auto done) { member->transfer({}, done, {}); })));
+  EXPECT(
+      isNotDone(called<ServerId>([&](const auto& done) { member->add(freeAddress(), done, {}); })));
+  EXPECT(isNotDone(called([&](const auto& done) { member->remove(2, done, {}); })));
+  EXPECT(isNotDone(called<ServerId>([&](const auto& done) { member->transfer({}, done, {}); })));
 }
 
 Sums openSums(const std::string& address, const std::vector<std::string>& cluster,
@@ -193,9 +198,10 @@ bool leadsThree(const Sums& replica) {
 void transfers(Sums& replica, ServerId to) {
   EXPECT(eventually([&] { return replica.transfer().has_value(); }));
   EXPECT(eventually([&] { return replica.transfer(10s).has_value(); }));
-  EXPECT(eventually([&] { return called<ServerId>([&](auto done) { replica.transfer(done); }); }));
+  EXPECT(eventually(
+      [&] { return called<ServerId>([&](const auto& done) { replica.transfer(done); }); }));
   EXPECT(eventually([&] { return replica.transfer(to, 10s).value_or(0) == to; }));
-  const auto withCallback = [&](auto done) { replica.transfer(to, done, 10s); };
+  const auto withCallback = [&](const auto& done) { replica.transfer(to, done, 10s); };
   EXPECT(eventually([&] { return called<ServerId>(withCallback).value_or(0) == to; }));
   EXPECT(isNotDone(replica.transfer(ServerId(99))));
 }
@@ -215,9 +221,10 @@ void changesOfMembers(Sums& replica, const std::string& address, std::uint64_t s
   EXPECT(eventually([&] { return added.status().isStopped; }));
 
   const Sums last = openSums(third, {}, {});
-  const ServerId next = value(called<ServerId>([&](auto done) { replica.add(third, done); }));
+  const ServerId next =
+      value(called<ServerId>([&](const auto& done) { replica.add(third, done); }));
   EXPECT(next != id && sumAt(last) == sum);
-  EXPECT(called([&](auto done) { replica.remove(next, done); }));
+  EXPECT(called([&](const auto& done) { replica.remove(next, done); }));
 }
 
 void clusterOfThree() {

@@ -1,6 +1,7 @@
 // Ports and waiting. Only a run that fails waits long.
 #pragma once
 #include <chrono>
+#include <cstdlib>
 #include <future>
 #include <memory>
 #include <string>
@@ -19,6 +20,7 @@ constexpr std::chrono::seconds patience(90);
 // The socket stays bound, so Linux gives its port to nobody else, and a member may listen there.
 inline std::string freeAddress() {
   const int holder = ::socket(AF_INET, SOCK_STREAM, 0);
+  if (holder < 0) std::abort();
   const int on = 1;
   EXPECT(::setsockopt(holder, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0);
   sockaddr_in address = {};
