@@ -28,7 +28,8 @@ test("a mistake stands below the text and leads to its place; the picture stays"
   const text = await textOf(page);
   await area(page).fill(text.replace("[[A], [B, C]]", "[[A], [B, D]]"));
   const mistake = page.getByRole("list", { name: "Mistakes" }).getByRole("button");
-  await mistake.filter({ hasText: /^24:\d+ .*D/ }).waitFor();
+  const line = text.split("\n").findIndex((each) => each.includes("[[A], [B, C]]")) + 1;
+  await mistake.filter({ hasText: new RegExp(`^${line}:\\d+ .*D`) }).waitFor();
   await page.getByText("The picture shows the last text without mistakes.").waitFor();
   assert.equal(await page.locator(".ring .hit").count(), 3);
   await mistake.first().click();
