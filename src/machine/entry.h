@@ -8,6 +8,8 @@
 #include <variant>
 #include <vector>
 
+#include "machine/state_machine.h"
+#include "raft/server_set.h"
 #include "raft/types.h"
 
 namespace raft::machine {
@@ -54,9 +56,15 @@ struct FinishRemoval {  // marks it as Removed, once it has left the configurati
   ServerId id = 0;
 };
 struct CompareDigests {};  // the members compare their digests
+// Raises the version in force, unless a member is missing from `agreed`: one may have been added
+// after the leader asked. Releases before protocol 3 would skip this entry, so none may get it.
+struct RaiseVersion {
+  MachineVersion version = 1;
+  ServerSet agreed = {};
+};
 
 using Payload = std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval,
-                             FinishRemoval, CompareDigests>;
+                             FinishRemoval, CompareDigests, RaiseVersion>;
 
 // The command of a log entry: an encoded Payload, with the leader's time and random seed.
 struct StampedPayload {

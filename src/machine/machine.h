@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "machine/forms.h"
 #include "machine/state_machine.h"
 
 namespace raft::machine {
@@ -25,6 +26,11 @@ class Machine {
   virtual Frozen freeze() = 0;
   // Nothing if the type has no digest().
   virtual std::optional<std::uint64_t> digest() const = 0;
+  // The highest version that the type knows. It never changes.
+  virtual MachineVersion knownVersion() const { return 1; }
+
+  // The version in force for the present state. The runtime sets it, and a save tells its sink.
+  MachineVersion version = 1;
 };
 
 template <StateMachine M>
@@ -32,63 +38,41 @@ class MachineOf final : public Machine {
  public:
   // `make` returns the state before the first command.
   explicit MachineOf(std::function<M()> make = [] { return M(); })
-      : make_(std::move(make)), state_(new M(make_())) {}
+      : make_(std::move(make)), state_(new M(make_())), knownVersion_(knownVersionOf(*state_)) {}
 
   const M& state() const { return *state_; }
 
   std::string apply(const Context& context, std::string_view command) override {
-    if constexpr (requires { state_->apply(context, command); }) {
-      return state_->apply(context, command);
-    } else {
-      return state_->apply(command);
-    }
+    return applyTo(*state_, context, command);
   }
-  void save(SnapshotSink& sink) const override { saveTo(sink, state()); }
+  void save(SnapshotSink& sink) const override {
+    sink.version = version;
+    saveTo(sink, state());
+  }
   bool load(SnapshotSource& source) override {
     state_.reset();  // first, so that two large states never need memory together
     state_.reset(new M(make_()));
-    if constexpr (requires { state_->load(source); }) {
-      return loadFrom(source);
-    } else {
-      return loadFrom(source.read(source.left()));
-    }
+    version = source.version;
+    return loadFrom(source, *state_);
   }
   Frozen freeze() override {
     if constexpr (requires { state_->freeze(); }) {
       const auto frozen = std::make_shared<decltype(state_->freeze())>(state_->freeze());
-      return [frozen](SnapshotSink& sink) { saveTo(sink, *frozen); };
+      return [frozen, inForce = version](SnapshotSink& sink) {
+        sink.version = inForce;
+        saveTo(sink, *frozen);
+      };
     } else {
       return nullptr;
     }
   }
-  std::optional<std::uint64_t> digest() const override {
-    if constexpr (requires { state().digest(); }) {
-      return state().digest();
-    } else {
-      return std::nullopt;
-    }
-  }
+  std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
+  MachineVersion knownVersion() const override { return knownVersion_; }
 
  private:
-  template <Saves State>
-  static void saveTo(SnapshotSink& sink, const State& state) {
-    if constexpr (requires { state.save(sink); }) {
-      state.save(sink);
-    } else {
-      sink.write(std::string(state.save()));
-    }
-  }
-  bool loadFrom(auto&& bytes) {
-    if constexpr (requires { bool{state_->load(bytes)}; }) {
-      return state_->load(bytes);
-    } else {
-      state_->load(bytes);
-      return true;
-    }
-  }
-
   std::function<M()> make_;
   std::unique_ptr<M> state_;
+  MachineVersion knownVersion_;
 };
 
 }  // namespace raft::machine

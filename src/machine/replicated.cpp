@@ -1,11 +1,14 @@
-// A snapshot is: the length of the State (4 bytes, the lowest first), the State, and then the bytes
-// of the user's machine.
+// A snapshot is: the length of the header (4 bytes, the lowest first), the header, and then the
+// bytes of the user's machine. The header is the State, and then the version unless that is 1. So a
+// release without versions loads a snapshot of version 1, and refuses all others.
 #include "machine/replicated.h"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "raft/little_endian.h"
+#include "raft/one_of.h"
 #include "raft/random.h"
 #include "raft/wire.h"
 
@@ -16,10 +19,51 @@ namespace {
 using enum MemberRecord::State;
 
 constexpr std::uint64_t lengthBytes = 4;
+constexpr std::uint64_t maxQuotedBytes = 60;  // of a command
 
 bool hasValidId(const MemberRecord& member) { return ServerSet::canHold(member.id); }
 
+// The first bytes of a command, safe for a terminal or a log.
+std::string quote(std::string_view command) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string out = "\"";
+  for (const char c : command.substr(0, maxQuotedBytes)) {
+    const auto byte = static_cast<std::uint8_t>(c);
+    if (' ' <= c && c <= '~' && c != '"' && c != '\\') {
+      out += c;
+    } else {
+      out += {'\\', 'x', digits[byte / 16], digits[byte % 16]};
+    }
+  }
+  return out + (command.size() > maxQuotedBytes ? "\"..." : "\"");
+}
+
+// Call it in a catch block. `place` is empty, or begins with a blank.
+[[noreturn]] void rethrowFrom(const char* function, const std::string& place = {}) {
+  const std::string what = std::string("The state machine's ") + function + "() has thrown" + place;
+  try {
+    throw;
+  } catch (const std::exception& exception) {
+    throw std::runtime_error(what + ": " + exception.what());
+  } catch (...) {
+    throw std::runtime_error(what + ": an exception that is no std::exception");
+  }
+}
+
+decltype(auto) callNamed(const char* function, const auto& call) {
+  try {
+    return call();
+  } catch (...) {
+    rethrowFrom(function);
+  }
+}
+
 }  // namespace
+
+bool isRaise(std::string_view stamped) {
+  const std::optional<StampedPayload> stamp = wire::valueOf<StampedPayload>(stamped);
+  return stamp && wire::Reader{stamp->payload}.number() == placeOf<RaiseVersion, Payload>;
+}
 
 const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id) {
   const auto found = std::ranges::find(members, id, &MemberRecord::id);
@@ -41,21 +85,49 @@ ReplicatedState::Applied ReplicatedState::apply(Index index, std::string_view st
   const auto applyTo = [&]<class Kind>(const Kind& kind) -> Applied {
     if constexpr (std::same_as<Kind, CommandBatch>) {
       if (!acceptIfNext(kind)) return {};
-      replies.clear();
-      Random seeds{.seed = stamp->seed};
-      const Duration time(static_cast<Duration::rep>(state_.time));
-      for (const std::string_view command : kind.commands) {
-        replies.push_back(machine_->apply({index, time, seeds.next()}, command));
-      }
+      applyCommands(index, stamp->seed, kind, replies);
       return {Effect::Commands, {kind.origin, kind.incarnation, kind.sequence}};
     } else if constexpr (std::same_as<Kind, CompareDigests>) {
       return {Effect::Compare};
+    } else if constexpr (std::same_as<Kind, RaiseVersion>) {
+      return raise(kind);
     } else {
       change(kind);
       return {Effect::Members};
     }
   };
   return std::visit(applyTo, *payload);
+}
+
+void ReplicatedState::applyCommands(Index index, std::uint64_t seed, const CommandBatch& batch,
+                                    std::vector<std::string>& replies) {
+  replies.clear();
+  Random seeds{.seed = seed};
+  const Duration time(static_cast<Duration::rep>(state_.time));
+  for (const std::string_view command : batch.commands) {
+    try {
+      replies.push_back(machine_->apply({index, time, seeds.next(), version()}, command));
+    } catch (...) {
+      rethrowFrom("apply", " at entry " + std::to_string(index.value) + ", for the command " +
+                               quote(command));
+    }
+  }
+}
+
+ReplicatedState::Applied ReplicatedState::raise(const RaiseVersion& raise) {
+  const auto hasAgreed = [&](const MemberRecord& each) {
+    return each.state == Removed || raise.agreed.contains(each.id);
+  };
+  if (raise.version <= version() || !std::ranges::all_of(state_.members, hasAgreed)) return {};
+  if (raise.version > machine_->knownVersion()) {
+    return {.effect = Effect::Unreadable, .needs = raise.version};
+  }
+  machine_->version = raise.version;
+  return {Effect::Raised};
+}
+
+std::optional<std::uint64_t> ReplicatedState::digest() const {
+  return callNamed("digest", [&] { return machine_->digest(); });
 }
 
 // Rejects a duplicate, and a batch whose predecessor is missing. Records any other in the session.
@@ -128,7 +200,8 @@ void ReplicatedState::keepOnly(const MemberRecord& member) {
 }
 
 std::string ReplicatedState::header() const {
-  const std::string state = wire::bytesOf(state_);
+  std::string state = wire::bytesOf(state_);
+  if (version() != MachineVersion{1}) state += wire::bytesOf(version());
   std::string out;
   appendLittleEndian<lengthBytes>(out, state.size());
   return out + state;
@@ -136,15 +209,15 @@ std::string ReplicatedState::header() const {
 
 void ReplicatedState::save(SnapshotSink& sink) const {
   sink.write(header());
-  machine_->save(sink);
+  callNamed("save", [&] { machine_->save(sink); });
 }
 
 Machine::Frozen ReplicatedState::freeze() {
-  Machine::Frozen frozen = machine_->freeze();
+  Machine::Frozen frozen = callNamed("freeze", [&] { return machine_->freeze(); });
   if (!frozen) return nullptr;
   return [header = header(), frozen = std::move(frozen)](SnapshotSink& sink) {
     sink.write(header);
-    frozen(sink);
+    callNamed("save", [&] { frozen(sink); });
   };
 }
 
@@ -152,10 +225,17 @@ bool ReplicatedState::load(SnapshotSource& source) {
   const std::string_view prefix = source.read(lengthBytes);
   if (prefix.size() < lengthBytes) return false;
   const std::uint64_t length = loadLittleEndian<lengthBytes>(prefix);
-  std::optional<State> state = wire::valueOf<State>(source.read(length));
-  if (!state || !std::ranges::all_of(state->members, hasValidId)) return false;
-  state_ = std::move(*state);
-  return machine_->load(source);
+  wire::Reader reader{.rest = source.read(length), .version = UINT8_MAX};
+  State state;
+  reader.take(state);
+  source.version = 1;
+  if (!reader.rest.empty()) reader.take(source.version);
+  if (reader.problem != nullptr || source.version == MachineVersion{0}) return false;
+  machine_->version = source.version;
+  if (source.version > machine_->knownVersion() || !reader.rest.empty()) return false;
+  if (!std::ranges::all_of(state.members, hasValidId)) return false;
+  state_ = std::move(state);
+  return callNamed("load", [&] { return machine_->load(source); });
 }
 
 }  // namespace raft::machine

@@ -1,6 +1,7 @@
 // All replicated state of a cluster: the user's machine, the sessions, the time and the members.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,7 +15,11 @@ namespace raft::machine {
 const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id);
 MemberRecord* find(std::vector<MemberRecord>& members, ServerId id);
 
-// The state depends on the entries alone, and any bytes are a safe entry.
+// Whether the command of an entry is a RaiseVersion. It reads only the first bytes.
+bool isRaise(std::string_view stamped);
+
+// The state depends on the entries alone, and any bytes are a safe entry. An exception from the
+// machine becomes a std::runtime_error, whose sentence names the function, the entry and the command.
 class ReplicatedState {
  public:
   // Identifies a CommandBatch. A member's session is the id of its last applied batch.
@@ -23,10 +28,19 @@ class ReplicatedState {
     std::uint64_t incarnation = 0;
     std::uint64_t sequence = 0;
   };
-  enum class Effect : std::uint8_t { None, Unreadable, Commands, Members, Compare };
+  enum class Effect : std::uint8_t {
+    None,
+    Unreadable,  // only a later program can apply it, so no entry may follow
+    Commands,
+    Members,
+    Compare,
+    Raised,
+  };
   struct Applied {
     Effect effect = Effect::None;
     BatchId batch = {};  // with Commands
+    // With Unreadable: the version to which the entry raises, or 0 for an entry of an unknown kind.
+    MachineVersion needs = 0;
   };
 
   explicit ReplicatedState(Machine& machine) : machine_(&machine) {}
@@ -38,13 +52,17 @@ class ReplicatedState {
   void keepOnly(const MemberRecord& member);
 
   void save(SnapshotSink& sink) const;
-  // These have the contracts of Machine::freeze() and Machine::load().
+  // These have the contracts of Machine::freeze() and Machine::load(). If load() refuses a snapshot
+  // for its version, version() is that version.
   Machine::Frozen freeze();
   bool load(SnapshotSource& source);
 
   const Machine& machine() const { return *machine_; }
   const std::vector<MemberRecord>& members() const { return state_.members; }
   BatchId lastBatchOf(ServerId origin) const;
+  MachineVersion version() const { return machine_->version; }
+  // Nothing if the machine has no digest().
+  std::optional<std::uint64_t> digest() const;
 
  private:
   struct State {  // a stored format
@@ -54,6 +72,9 @@ class ReplicatedState {
     std::vector<BatchId> sessions = {};
   };
 
+  void applyCommands(Index index, std::uint64_t seed, const CommandBatch& batch,
+                     std::vector<std::string>& replies);
+  Applied raise(const RaiseVersion& raise);
   bool acceptIfNext(const CommandBatch& batch);
   void change(const Bootstrap&);
   void change(const UpdateMember&);

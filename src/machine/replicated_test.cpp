@@ -1,7 +1,9 @@
 // Sessions, time and members, as entries change them.
 #include "machine/replicated.h"
 
-#include <gtest/gtest.h>
+#include <expected>
+
+#include <gmock/gmock.h>
 
 #include "raft/wire.h"
 
@@ -30,8 +32,9 @@ struct Stream final : SnapshotSink, SnapshotSource {
   std::uint64_t left() const override { return bytes.size() - place; }
 };
 
+template <class M = Diary>
 struct Cluster {
-  MachineOf<Diary> diary;
+  MachineOf<M> diary;
   ReplicatedState state{diary};
 
   ReplicatedState::Effect apply(const Payload& payload, std::uint64_t time = 0) {
@@ -79,6 +82,99 @@ TEST(ReplicatedState, NumbersGoRoundAndTheLastMemberStays) {
   cluster.apply(AddMember{1001, "new"});
   EXPECT_EQ(*find(cluster.state.members(), 1), (MemberRecord{1, 1, "first"}));
   EXPECT_EQ(*find(cluster.state.members(), 2), (MemberRecord{2, 1001, "new"}));
+}
+
+// Each command with its version. Its snapshot names the version, too.
+struct Versioned {
+  static constexpr std::uint32_t machineVersion = 2;
+  std::string text;
+  std::string apply(const Context& context, std::string_view command) {
+    return text += std::string(command) + std::to_string(context.version.value);
+  }
+  std::string save(MachineVersion version) const {
+    return text + " saved by " + std::to_string(version.value);
+  }
+  void load(std::string_view bytes, MachineVersion version) {
+    text = std::string(bytes) + " loaded as " + std::to_string(version.value);
+  }
+};
+
+TEST(ReplicatedState, AnEntryAndASnapshotHaveTheVersionInForce) {
+  Cluster<Versioned> one;
+  one.apply(Bootstrap{{{.id = 1}, {.id = 2}}});
+  one.apply(CommandBatch{1, 1, 1, 0, {"a"}});
+  EXPECT_EQ(one.apply(RaiseVersion{2, {1}}), ReplicatedState::Effect::None);
+  one.apply(CommandBatch{1, 1, 2, 1, {"b"}});
+  Stream early;
+  one.state.save(early);
+  EXPECT_EQ(one.apply(RaiseVersion{2, {1, 2}}), ReplicatedState::Effect::Raised);
+  EXPECT_EQ(one.apply(RaiseVersion{1, {1, 2}}), ReplicatedState::Effect::None);
+  EXPECT_EQ(one.apply(RaiseVersion{3, {1, 2}}), ReplicatedState::Effect::Unreadable);
+  one.apply(CommandBatch{1, 1, 3, 2, {"c"}});
+  Stream late;
+  one.state.save(late);
+  Stream copy = late;
+
+  Cluster<Versioned> other;
+  ASSERT_TRUE(other.state.load(early));
+  EXPECT_EQ(other.diary.state().text, "a1b1 saved by 1 loaded as 1");
+  ASSERT_TRUE(other.state.load(late));
+  EXPECT_EQ(other.diary.state().text, "a1b1c2 saved by 2 loaded as 2");
+  Cluster older;
+  EXPECT_FALSE(older.state.load(copy));
+  EXPECT_EQ(older.state.version(), MachineVersion{2});
+}
+
+struct Throwing {
+  std::string apply(std::string_view command) {
+    return std::to_string(std::stol(std::string(command)));
+  }
+  std::string save() const { throw std::runtime_error("no"); }
+  void load(std::string_view) {}
+};
+
+TEST(ReplicatedState, AnExceptionNamesItsFunctionEntryAndCommand) {
+  Cluster<Throwing> cluster;
+  EXPECT_THAT(
+      [&] {
+        cluster.apply(CommandBatch{1, 1, 1, 0, {"1", "x\n"}});
+      },
+      testing::ThrowsMessage<std::runtime_error>(testing::StrEq(
+          R"(The state machine's apply() has thrown at entry 1, for the command "x\x0a": stol)")));
+  Stream stream;
+  EXPECT_THAT(
+      [&] { cluster.state.save(stream); },
+      testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr("save() has thrown: no")));
+}
+
+template <class T>
+struct Returning {
+  T result;
+  std::string apply(std::string_view) { return {}; }
+  std::string save() const { return {}; }
+  T load(std::string_view) { return result; }
+  std::uint64_t digest() { return 7; }
+};
+
+template <class T>
+bool loadsWith(T result) {
+  Stream stream;
+  return MachineOf<Returning<T>>([&] { return Returning<T>{result}; }).load(stream);
+}
+
+TEST(MachineOf, EachFormOfARefusedLoadIsAFailure) {
+  EXPECT_TRUE(loadsWith(true) && loadsWith(0) && loadsWith(std::size_t{12}));
+  EXPECT_TRUE(loadsWith(std::errc()) && loadsWith(std::error_code()));
+  EXPECT_TRUE(loadsWith(std::optional(0)) && loadsWith(std::expected<void, int>()));
+  EXPECT_FALSE(loadsWith(false) || loadsWith(-1) || loadsWith(std::string::npos));
+  EXPECT_FALSE(loadsWith(std::errc::bad_message) ||
+               loadsWith(std::make_error_code(std::errc::io_error)));
+  EXPECT_FALSE(loadsWith(std::optional<int>()) || loadsWith(std::optional(false)));
+  EXPECT_FALSE(loadsWith(std::expected<void, int>(std::unexpect, 1)));
+}
+
+TEST(MachineOf, ADigestThatIsNotConstCounts) {
+  EXPECT_EQ(MachineOf<Returning<bool>>().digest(), 7U);
 }
 
 }  // namespace

@@ -9,11 +9,16 @@
 
 namespace raft {
 
+// The log holds commands, so the code that applies them is stored data, and has a version. A
+// cluster begins with version 1. Its leader raises that when all members know a higher one.
+using MachineVersion = Number<struct MachineVersionTag, std::uint32_t>;
+
 // What a command may know of the world. It stands in the log, so every member sees the same.
 struct Context {
-  Index index = 0;         // of the entry; several commands may share one
-  Duration time = {};      // since 1970, by the leader's clock; it never falls
-  std::uint64_t seed = 0;  // for random choices; another one for each command
+  Index index = 0;             // of the entry; several commands may share one
+  Duration time = {};          // since 1970, by the leader's clock; it never falls
+  std::uint64_t seed = 0;      // for random choices; another one for each command
+  MachineVersion version = 1;  // in force at that entry, for ever; it never falls
 };
 
 // Takes the bytes of a snapshot.
@@ -22,6 +27,9 @@ class SnapshotSink {
   virtual ~SnapshotSink() = default;
   // After a failure of the disk, this drops the bytes, and the snapshot is not used.
   virtual void write(std::string_view bytes) = 0;
+
+  // The version in force. A program that knows no higher one must be able to load the bytes.
+  MachineVersion version = 1;
 };
 
 // Gives the bytes that a SnapshotSink took. They have passed their checksums.
@@ -32,23 +40,32 @@ class SnapshotSource {
   virtual std::string_view read(std::uint64_t size) = 0;
   // How many bytes are left.
   virtual std::uint64_t left() const = 0;
+
+  MachineVersion version = 1;  // as the sink had it
 };
 
 // `std::string save() const`, or `void save(SnapshotSink&) const` for a state that is too large to
-// copy.
+// copy. The first form may take the sink's version.
 template <class T>
 concept Saves = requires(const T& state) {
   { state.save() } -> std::convertible_to<std::string>;
 }
-|| requires(const T& state, SnapshotSink& sink) { state.save(sink); };
+|| requires(const T& state, SnapshotSink& sink) { state.save(sink); }
+|| requires(const T& state, MachineVersion version) {
+  { state.save(version) } -> std::convertible_to<std::string>;
+};
 
-// `load(std::string_view)` or `load(SnapshotSource&)`. It is called on a new object, and may return
-// false for bytes that it does not know.
+// `load(std::string_view)`, which may take the snapshot's version last, or `load(SnapshotSource&)`.
+// It is called on a new object. It refuses bytes that it does not know by an exception, or by its
+// result: false, a negative integer, an error code, or an optional or expected without a value.
 template <class T>
 concept Loads = requires(T& state, std::string_view bytes) {
   state.load(bytes);
 }
-|| requires(T& state, SnapshotSource& source) { state.load(source); };
+|| requires(T& state, SnapshotSource& source) { state.load(source); }
+|| requires(T& state, std::string_view bytes, MachineVersion version) {
+  state.load(bytes, version);
+};
 
 // `apply(command)` or `apply(context, command)`, which returns the reply. A command can be any
 // bytes.
@@ -61,12 +78,14 @@ concept Replies = requires(T& state, std::string_view command) {
 };
 
 // Its state and its replies must follow from the commands and their contexts alone. One thread at a
-// time calls it. A copyable class with the first form of each function also runs in the simulator.
-// Two more functions are optional:
+// time calls it. A copyable class also runs in the simulator. Three more members are optional:
 //
 //   freeze()   quickly returns an object that Saves the present state. Another thread saves that,
 //              while commands continue. Without it, commands and reads wait for each snapshot.
-//   std::uint64_t digest() const   is quick, and equal for equal states. Members compare it.
+//   std::uint64_t digest() const   is quick, and equal for equal states, in all programs that know
+//              the version in force. A member whose digest differs from a majority's stops serving.
+//   static constexpr std::uint32_t machineVersion   is the highest version that the class knows; 1
+//              without it. Under each lower Context::version, it must do what that version did.
 template <class T>
 concept StateMachine = Replies<T> && Saves<T> && Loads<T>;
 

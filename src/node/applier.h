@@ -25,6 +25,7 @@ class Applier {
         applied;  // with the replies
     std::function<void()> loaded;
     std::function<void(const Error&)> loadFailed;
+    std::function<void(const wal::Error&)> saveFailed;
   };
 
   // `state` was loaded from the snapshot up to `index`, whose size is `snapshotBytes`.
@@ -35,9 +36,18 @@ class Applier {
   // Drops the queued entries, and loads the snapshot file of that index.
   void restore(Index index);
 
-  // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due.
+  // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an
+  // Unreadable entry, the caller must add no more.
   void turn();
   bool hasWork() const { return isMachineAvailable() && !queue_.empty(); }
+
+  // Has a snapshot saved that includes this entry, which is applied. A failure ends the request.
+  void requestSnapshot(Index index);
+  bool isSnapshotRequested() const { return requested_ > newestSnapshot_; }
+  // Starts a snapshot if one is due or requested, and applies nothing.
+  void saveIfDue();
+  // The last entry with commands that it has applied since it was given a snapshot, or 0.
+  Index lastCommands() const { return lastCommands_; }
 
   // Whether state() may be read.
   bool isMachineAvailable() const { return !isMachineOnWorker_ && pendingRestore_ == Index{0}; }
@@ -47,7 +57,15 @@ class Applier {
   Index lastSaved() const { return lastSaved_; }
 
  private:
+  // What a start would do again.
+  struct Backlog {
+    std::uint64_t bytes = 0;
+    Duration time = {};
+  };
+
   void applyNext();
+  void onSaved(Index index, std::uint64_t size, const Backlog& covered);
+  void onSaveFailed(const wal::Error& error);
   void save();
   void load();
   void scheduleSnapshot(std::uint64_t lastSize);
@@ -62,12 +80,16 @@ class Applier {
   std::vector<std::string> replies_ = {};
   Index lastApplied_;
   Index lastSaved_ = 0;
+  Index lastCommands_ = 0;
+  Index newestSnapshot_;  // saved or loaded
+  Index requested_ = 0;
   Index pendingRestore_ = 0;  // the snapshot to load next
   bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
   bool hasFailedToSave_ = false;  // at the last attempt
-  std::uint64_t bytesSinceSnapshot_ = 0;
-  std::uint64_t snapshotThreshold_ = 0;
+  Backlog backlog_ = {};
+  Backlog threshold_ = {};  // a snapshot is due when either part is passed
+  Duration lastSaveTook_ = {};
   Time saveNotBefore_ = {};
 };
 

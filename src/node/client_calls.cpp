@@ -4,6 +4,7 @@
 
 #include "node/limits.h"
 #include "node/running_node.h"
+#include "node/versions.h"
 
 namespace raft::node {
 
@@ -19,6 +20,7 @@ std::unexpected<Error> overloaded() {
 
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
   if (command.size() > maxCommandBytes) {
     return done(
         notDone(Error::Code::TooLarge, words("The command has ", command.size(),
@@ -31,6 +33,7 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
 
 void RunningNode::read(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
   if (reads_.size() >= maxPendingReads) return done(overloaded());
   reads_.add(deadline, std::move(done));
 }
@@ -60,11 +63,37 @@ void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<S
   tickAt_ = retryMembershipAt_ = {};
 }
 
+void RunningNode::snapshot(Time deadline, Callback<Index> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
+  if (snapshotRequests_.size() >= maxSnapshotRequests) return done(overloaded());
+  applier_.requestSnapshot(applier_.lastApplied());
+  snapshotRequests_.add(applier_.lastApplied(), deadline, std::move(done));
+}
+
+// A member whose state has diverged gives no reply that comes from it, and does not lead.
+void RunningNode::withdraw() {
+  if (!proposals_.empty()) proposals_.expire(Time::max(), reporter_.whyDiverged());
+  if (reads_.size() != 0) reads_.expire(Time::max(), reporter_.whyDiverged());
+  if (server_.isLeader()) inbox_.transferLeadership(0);
+}
+
+// It precedes a new leader's first commands, so that a new cluster applies none by version 1.
+void RunningNode::proposeRaise() {
+  if (!server_.isLeader() || roster_.version >= links_.ownVersions().allowed) return;
+  if (host_.now() < retryRaiseAt_) return;
+  const std::optional<machine::RaiseVersion> raise = nextRaise(roster_, server_, links_);
+  if (!raise) return;
+  forwarder_.submit(*raise);
+  retryRaiseAt_ = host_.now() + timeoutsUntilRaiseRetry * settings_.electionTimeout;
+}
+
 // Calls are resent only when the route changes, because nothing is lost on one route.
 void RunningNode::forwardCalls() {
   const bool resend = forwarder_.updateRoute();
   if (!forwarder_.route().exists() || !isActive()) return;
-  if (resend) retryMembershipAt_ = {};
+  if (resend) retryMembershipAt_ = retryRaiseAt_ = {};
+  proposeRaise();
   proposals_.send(server_.id, roster_.starts, resend,
                   [this](const machine::Payload& batch) { forwarder_.submit(batch); });
   const std::optional<std::uint64_t> requestId = reads_.nextRequestId(resend);
@@ -76,8 +105,8 @@ void RunningNode::forwardCalls() {
 }
 
 Time RunningNode::nextExpiry() const {
-  const Time first =
-      std::min({proposals_.nextDeadline(), reads_.nextDeadline(), adminRequests_.nextDeadline()});
+  const Time first = std::min({proposals_.nextDeadline(), reads_.nextDeadline(),
+                               adminRequests_.nextDeadline(), snapshotRequests_.nextDeadline()});
   return std::max(first, lastExpiryAt_ + expiryInterval);
 }
 
@@ -86,6 +115,7 @@ void RunningNode::expireCalls(Time now, const Reason& why) {
   proposals_.expire(now, why);
   reads_.expire(now, why);
   adminRequests_.expire(now, why, settings_.names);
+  snapshotRequests_.expire(now, why);
 }
 
 }  // namespace raft::node

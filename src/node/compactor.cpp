@@ -34,8 +34,10 @@ void Compactor::removeOldSnapshots(Index durable) {
   }
   if (oldest <= removedBefore_) return;
   removedBefore_ = oldest;
+  ++pendingRemovals_;
   const auto result = std::make_shared<wal::Result<>>();
   const auto then = [this, result] {
+    --pendingRemovals_;
     if (*result) return;
     reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
   };

@@ -1,5 +1,7 @@
 // Decides when the log is compacted, and removes the snapshot files that nobody needs.
 #pragma once
+#include <cstdint>
+
 #include "node/host.h"
 #include "node/settings.h"
 #include "wal/folder.h"
@@ -17,6 +19,7 @@ class Compactor {
   // `durable` is the snapshot that the log on the disk names. Removes the older files, except those
   // that a follower is fetching.
   void removeOldSnapshots(Index durable);
+  bool isRemoving() const { return pendingRemovals_ != 0; }
   // Whether a follower is fetching that snapshot from this member.
   bool isBeingSent(Index snapshot) const;
 
@@ -27,6 +30,7 @@ class Compactor {
   const Server& server_;
   Time compactAt_ = Time::max();  // even if followers still lag
   Index removedBefore_ = 0;
+  std::uint32_t pendingRemovals_ = 0;
 };
 
 }  // namespace raft::node

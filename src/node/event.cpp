@@ -35,6 +35,8 @@ constexpr auto labels = std::to_array<Label>({
     {"acceptFailed", "connection"},
     {"stateDiverged", "state"},
     {"entrySkipped", "state"},
+    {"statesAgree", "state"},
+    {"versionRaised", "state"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -101,10 +103,27 @@ std::string say(const AcceptFailed& it) {
   return words("This member cannot accept connections: ", it.cause, ". It keeps trying.");
 }
 std::string say(const StateDiverged& it) {
-  return words("The state of this member differs from that of member ", it.member, " after entry ",
-               it.index,
-               ". The state machine must depend on its commands alone, and be the same on all "
-               "members.");
+  using enum StateDiverged::Verdict;
+  const ServerSet named = it.members.empty() ? ServerSet{it.member} : it.members;
+  const std::string others = words(named.size() == 1 ? "member " : "members ", listOf(named));
+  const std::string difference =
+      words(it.isOfReplies ? "The replies of " : "The state of ",
+            it.verdict == OthersWrong ? others : "this member",
+            it.isOfReplies ? " differ from those of " : " differs from that of ",
+            it.verdict == NoMajority ? others : "a majority", " after entry ", it.index, ". ");
+  if (it.isOfReplies || it.verdict == NoMajority) {
+    return words(difference, it.verdict == NoMajority ? "No majority agrees, so no" : "No",
+                 " member is stopped for that. The state machine must depend on its commands "
+                 "alone, and be the same on all members.");
+  }
+  return words(difference, "Such a member serves no client, and does not lead. Check that it runs ",
+               "the right program. Then remove it, and let it join with an empty folder (",
+               it.manual, ", \"Replace a member\").");
+}
+std::string say(const StatesAgree&) { return "No connected member differs from this one now."; }
+std::string say(const VersionRaised& it) {
+  return words("Version ", it.version, " is in force after entry ", it.index,
+               ". A program that does not know it can no longer be a member.");
 }
 std::string say(const EntrySkipped& it) {
   return words("Entry ", it.index, " is of no known kind, and is skipped.");

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <variant>
 
+#include "machine/state_machine.h"
 #include "node/result.h"
 #include "raft/server_set.h"
 #include "raft/types.h"
@@ -79,24 +80,37 @@ struct AcceptFailed {
   std::string cause = {};
 };
 
-struct StateDiverged {  // the digests of the two members differ after that entry
-  ServerId member = 0;
+struct StateDiverged {  // the digests of members differ after that entry
+  enum class Verdict : std::uint8_t {
+    NoMajority,   // no majority of the voters has one digest
+    OthersWrong,  // `members` differ from a majority
+    SelfWrong,    // this member does, and `members` are the other voters
+  };
+  ServerId member = 0;  // the first of `members`
+  Index index = 0;
+  ServerSet members = {};  // the others that differ
+  Verdict verdict = Verdict::NoMajority;
+  bool isOfReplies = false;  // the class has no digest(), so all members continue to serve
+  std::string manual = {};   // as OptionNames::manual
+};
+struct StatesAgree {};  // no connected member differs any longer
+struct EntrySkipped {   // no member reports this: it stops at an entry that it cannot read
   Index index = 0;
 };
-struct EntrySkipped {  // this release cannot read it
+struct VersionRaised {  // by that entry, or by the snapshot up to it
+  MachineVersion version = 1;
   Index index = 0;
 };
 
 }  // namespace event
 
 // A later release may add types at the end, so give a visitor a case for all others.
-using Event =
-    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
-                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
-                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
-                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
-                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped>;
+using Event = std::variant<
+    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
+    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
+    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
+    event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

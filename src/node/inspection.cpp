@@ -39,6 +39,8 @@ wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspec
   if (!file) return std::unexpected(file.error());
   found.member = *file;
   if (!found.member) return {};
+  const wal::Result<> known = checkVersion(folder, found.member->roster, machine.knownVersion());
+  if (!known) return known;
   const auto log = readLog(folder, found.member->roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error());
   found.log = LogSummary::of(log->state());
@@ -56,6 +58,10 @@ LogSummary LogSummary::of(const Persistent& state) {
 }
 
 Inspection::Verdict Inspection::verdict() const {
+  const auto isTooNew = [](const wal::Damage& each) {
+    return !each.isHarmless && each.code == wal::Error::Code::TooNew;
+  };
+  if (std::ranges::any_of(survey.damage, isTooNew)) return Verdict::NeedsUpgrade;
   if (!std::ranges::all_of(survey.damage, &wal::Damage::isHarmless)) return Verdict::Damaged;
   if (!member) return Verdict::Empty;
   if (member->unfinished != Unfinished::Nothing) return Verdict::Unfinished;
@@ -82,7 +88,10 @@ wal::Result<Inspection> confirmDamage(wal::Folder& folder, machine::Machine& mac
   wal::Result<Inspection> second = inspect(folder, machine);
   if (!second) return second;
   std::erase_if(second->survey.damage, [&](const wal::Damage& each) {
-    return std::ranges::count(first.survey.damage, each.sentence, &wal::Damage::sentence) == 0;
+    return std::ranges::none_of(first.survey.damage, [&](const wal::Damage& earlier) {
+      return earlier.file == each.file && earlier.offset == each.offset &&
+             earlier.code == each.code;
+    });
   });
   if (!second->log) second->log = first.log;
   return second;

@@ -23,9 +23,10 @@ struct Inspection {
   enum class Verdict : std::uint8_t {
     Whole,    // a start accepts the folder
     Empty,    // it has no member, so a start makes a new one
-    Damaged,  // a start refuses this and the next two
+    Damaged,  // a start refuses this and all below
     Unfinished,
     Removed,
+    NeedsUpgrade,  // it has a version or a format that only a later program knows
   };
 
   std::optional<RosterFile> member = {};  // nothing if its file cannot be read

@@ -43,11 +43,15 @@ void LeaderInbox::answerReads(const Effects& effects) {
   }
 }
 
+std::optional<ServerId> LeaderInbox::successor() const {
+  return bestSuccessor(server_, links_.connected() - diverged_);
+}
+
 void LeaderInbox::transferLeadership(ServerId to) {
   if (server_.as<Leader>()->beyond.transfer) return;
-  const std::optional<ServerId> next = to == ServerId{0} ? bestSuccessor(server_, links_) : to;
+  const std::optional<ServerId> next = to == ServerId{0} ? successor() : to;
   // A transfer to a member that is down would only block all commands for a while.
-  if (!next || links_.to(*next) == 0) return;
+  if (!next || links_.to(*next) == 0 || diverged_.contains(*next)) return;
   proposeQueued();
   callbacks_.step(TransferLeadership{*next});
 }

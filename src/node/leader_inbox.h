@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -18,14 +19,16 @@ class LeaderInbox {
     std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
   };
 
-  LeaderInbox(Host& host, const Server& server, Links& links, Random& random, Callbacks callbacks)
+  LeaderInbox(Host& host, const Server& server, Links& links, const ServerSet& diverged,
+              Random& random, Callbacks callbacks)
       : host_(host),
         server_(server),
         links_(links),
+        diverged_(diverged),
         random_(random),
         callbacks_(std::move(callbacks)) {}
 
-  // Whether this member leads that term. The next three functions require it.
+  // Whether this member leads that term. The next four functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
   // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
@@ -34,7 +37,9 @@ class LeaderInbox {
   // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns
   // false, and drops the request, if too many are pending.
   bool requestReadIndex(LinkId link, std::uint64_t requestId);
-  // `to` is 0 for the best successor. Does nothing during a transfer, or without a connection.
+  // The connected voter that should lead next.
+  std::optional<ServerId> successor() const;
+  // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
   void transferLeadership(ServerId to);
 
   // Proposes all queued payloads in one step, or drops them if this member no longer leads. They
@@ -53,6 +58,7 @@ class LeaderInbox {
   Host& host_;
   const Server& server_;
   Links& links_;
+  const ServerSet& diverged_;
   Random& random_;
   Callbacks callbacks_;
   std::vector<Command> queued_ = {};

@@ -20,6 +20,7 @@ constexpr std::uint64_t maxSnapshotAfterBytes = std::uint64_t{1} << 40;
 constexpr std::uint64_t callOverheadBytes = 100;  // the memory of one call, besides its command
 constexpr std::uint64_t maxPendingReads = maxWaitingBytes / callOverheadBytes;
 constexpr std::uint64_t maxPendingReadIndexes = 100'000;  // at a leader
+constexpr std::uint64_t maxSnapshotRequests = 1000;
 // A larger command is a batch of its own.
 constexpr std::uint64_t maxBatchBytes = std::uint64_t{256} << 10;
 constexpr std::uint64_t maxPayloadBytes = maxCommandBytes + 1024;  // a batch with its header
@@ -46,7 +47,7 @@ constexpr std::uint64_t maxUnsentBytes = std::uint64_t{96} << 20;  // then the h
 // For operators.
 constexpr std::uint64_t maxRememberedEvents = 64;  // about connections, so that none is repeated
 constexpr std::uint64_t maxProblemBytes = 1000;    // in another member's report; the rest is cut
-constexpr std::uint64_t maxKeptDigests = 16;
+constexpr std::uint64_t maxKeptDigests = 16;       // of each member
 
 // Times, as multiples of the election timeout.
 constexpr int heartbeatsPerTimeout = 6;
@@ -58,6 +59,8 @@ constexpr int timeoutsUntilRefetch = 10;  // after a fetch of a snapshot has sta
 constexpr int timeoutsUntilSaveRetry = 10;
 constexpr int timeoutsUntilCompaction = 10;  // a leader waits so long for lagging followers
 constexpr int timeoutsBetweenDigests = 10;
+constexpr int timeoutsToGatherDigests = 2;  // then a difference without a majority is reported
+constexpr int timeoutsUntilRaiseRetry = 3;
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;
@@ -86,6 +89,8 @@ static_assert(maxAppendBytesInFlight + maxForwardedBytesInFlight + 2 * maxFrameB
               "full windows do not close a connection");
 static_assert(1 < timeoutsUntilUnresponsive && timeoutsUntilUnresponsive < timeoutsUntilDisconnect,
               "an idle peer, which pings once in a timeout, stays responsive and connected");
+static_assert(timeoutsToGatherDigests < timeoutsBetweenDigests,
+              "one comparison can raise an alarm");
 static_assert(minElectionTimeout / heartbeatsPerTimeout > Duration::zero(),
               "heartbeats have a pause");
 

@@ -64,6 +64,10 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
     return nullptr;
   }
   if (link.peer.identity == 0) return malformed;
+  if (const auto* versions = std::get_if<VersionReport>(&*packet)) {
+    link.versions = *versions;
+    return nullptr;
+  }
   if (link.kind != Kind::Peer || std::holds_alternative<Ping>(*packet)) return nullptr;
   return deliver(id, link.peer.id, *packet) ? nullptr : malformed;
 }
@@ -71,19 +75,24 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
 // A refused connection stays open until it times out, so that the other side can read this member's
 // Hello and learn the reason.
 void Links::onHello(LinkId id, Link& link, const Hello& hello) {
+  const bool isFirst = link.peer.identity == 0;
   const bool wasPeer = link.kind == Kind::Peer;
   const bool wasAdmitted = roster_.self.id != ServerId{0};
   const Handshake handshake = processHello(roster_, hello);
   link.kind = handshake.kind == Kind::Replaced ? Kind::Refused : handshake.kind;
   link.peer = hello.from;
   if (link.kind == Kind::Peer) link.advertised = hello.members;
+  link.cluster = hello.cluster;
   link.version = hello.version;
+  if (link.version < versionedProtocol) link.versions = VersionReport{};
   link.codec = static_cast<std::uint8_t>(std::min<std::uint32_t>(hello.codec, codecVersion));
   link.lastReceivedAt = host_.now();
   if (!link.hasSentHello || (!wasAdmitted && link.kind == Kind::Peer)) {
     Hello own = helloOf(roster_);
     if (hello.cluster != 0 && hello.cluster != own.cluster) own.members.clear();
     sendHello(link, own);
+  } else if (isFirst) {
+    sendVersions(link);
   }
   if (!handshake.why.empty()) {
     const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
@@ -106,6 +115,32 @@ void Links::onHello(LinkId id, Link& link, const Hello& hello) {
 void Links::sendHello(Link& link, const Hello& hello) {
   appendPacket(hello, link.out);
   link.hasSentHello = true;
+  sendVersions(link);
+}
+
+void Links::sendVersions(Link& link) const {
+  if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
+}
+
+VersionReport Links::ownVersions() const {
+  const MachineVersion allowed =
+      std::min(knownVersion_, settings_.maxVersion.value_or(knownVersion_));
+  return {knownVersion_, allowed, roster_.version};
+}
+
+std::optional<VersionReport> Links::versionsOf(ServerId member) const {
+  if (member == roster_.self.id) return ownVersions();
+  const auto found = links_.find(to(member));
+  return found == links_.end() ? std::nullopt : found->second.versions;
+}
+
+MachineVersion Links::versionToJoin() const {
+  MachineVersion highest = 1;
+  for (const auto& [id, link] : links_) {
+    if (link.kind != Kind::Waiting || link.cluster != roster_.cluster || !link.versions) continue;
+    highest = std::max(highest, link.versions->inForce);
+  }
+  return highest;
 }
 
 void Links::broadcastHello() {
@@ -115,7 +150,8 @@ void Links::broadcastHello() {
     const MemberRecord* member = machine::find(roster_.members, link.peer.id);
     const bool isGone = member && (member->state == MemberRecord::State::Removed ||
                                    member->identity != link.peer.identity);
-    if (link.kind == Kind::Peer && isGone) link.kind = Kind::Refused;
+    const bool isTooOld = link.version < hello.oldestVersion;
+    if (link.kind == Kind::Peer && (isGone || isTooOld)) link.kind = Kind::Refused;
   }
   selectSendLinks();
 }
@@ -187,7 +223,9 @@ ServerSet Links::answering() const {
 std::vector<MemberRecord> Links::newcomers() const {
   std::vector<MemberRecord> all;
   for (const auto& [id, link] : links_) {
-    if (link.kind == Kind::Newcomer) all.push_back(link.peer);
+    const bool isAble = link.version >= oldestProtocolOf(roster_) && link.versions &&
+                        link.versions->known >= roster_.version;
+    if (link.kind == Kind::Newcomer && isAble) all.push_back(link.peer);
   }
   return all;
 }
@@ -206,12 +244,17 @@ void Links::send(const Envelope& envelope) {
   appendPacket(Rpc{encodeBuffer_}, found->second.out);
 }
 
-ServerSet Links::peersWithReports() const {
-  return those(connected(), [&](ServerId peer) { return links_.at(to(peer)).version >= 2; });
+bool Links::isOpen(LinkId id) const {
+  const auto found = links_.find(id);
+  return found != links_.end() && found->second.kind == Kind::Peer;
+}
+
+ServerSet Links::speaking(std::uint32_t protocol) const {
+  return those(connected(), [&](ServerId peer) { return links_.at(to(peer)).version >= protocol; });
 }
 
 void Links::broadcast(const StatusReport& report) {
-  for (const ServerId peer : peersWithReports()) send(to(peer), report);
+  for (const ServerId peer : speaking(2)) send(to(peer), report);
 }
 
 void Links::flush() {

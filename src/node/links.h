@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,8 +23,13 @@ class Links {
   // Handles a packet from a member. Returns false if it is invalid, which closes the connection.
   using Deliver = std::function<bool(LinkId, ServerId from, const Packet&)>;
 
-  Links(Host& host, const Settings& settings, Roster& roster, std::uint64_t seed)
-      : host_(host), settings_(settings), roster_(roster), random_{.seed = seed} {}
+  Links(Host& host, const Settings& settings, Roster& roster, MachineVersion knownVersion,
+        std::uint64_t seed)
+      : host_(host),
+        settings_(settings),
+        roster_(roster),
+        knownVersion_(knownVersion),
+        random_{.seed = seed} {}
 
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
@@ -35,7 +41,16 @@ class Links {
   ServerSet connected() const;
   // The connected members from which something has arrived recently.
   ServerSet answering() const;
-  // The connected peers that ask to be admitted.
+  // Whether that connection is open, and leads to a member.
+  bool isOpen(LinkId id) const;
+  // The connected members that speak this version of the protocol.
+  ServerSet speaking(std::uint32_t protocol) const;
+  // What this member, or a connected one, has announced. Nothing for all others.
+  std::optional<VersionReport> versionsOf(ServerId member) const;
+  VersionReport ownVersions() const;
+  // The version of the cluster that this member asks to join, as far as it has heard.
+  MachineVersion versionToJoin() const;
+  // The connected peers that ask to be admitted, and know the version in force.
   std::vector<MemberRecord> newcomers() const;
   // Why a peer has rejected this member's data folder. Empty if none has.
   const std::string& rejectionReason() const { return rejectionReason_; }
@@ -43,12 +58,11 @@ class Links {
   // These drop the message if there is no such connection.
   void send(LinkId id, const Packet& packet);
   void send(const Envelope& envelope);
-  // The connected members whose protocol version has StatusReport. broadcast() sends to these.
-  ServerSet peersWithReports() const;
+  // Sends it to the connected members whose protocol has StatusReport.
   void broadcast(const StatusReport& report);
   // Passes the buffered packets to the host.
   void flush();
-  // Sends the changed roster to all peers, and stops talking to removed members.
+  // Sends the changed roster to all peers, and stops talking to those that it now excludes.
   void broadcastHello();
   // Sends pings, closes silent connections, and dials missing members and `joiningAddresses`.
   void tick(const std::vector<std::string>& joiningAddresses);
@@ -60,8 +74,10 @@ class Links {
     Handshake::Kind kind = Handshake::Kind::Waiting;
     MemberRecord peer = {};                     // identity 0: no Hello has come
     std::vector<MemberRecord> advertised = {};  // the members in its last Hello
+    std::uint64_t cluster = 0;
     std::uint32_t version = oldestProtocolVersion;
     std::uint8_t codec = oldestCodecVersion;
+    std::optional<VersionReport> versions = {};
     bool hasSentHello = false;
     std::string in = {};  // an incomplete frame
     std::string out = {};
@@ -76,6 +92,7 @@ class Links {
   const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
   void onHello(LinkId id, Link& link, const Hello& hello);
   void sendHello(Link& link, const Hello& hello);
+  void sendVersions(Link& link) const;
   std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
   void dial(const std::string& address);
   void close(LinkId id, const std::string& why);
@@ -85,6 +102,7 @@ class Links {
   Host& host_;
   const Settings& settings_;
   Roster& roster_;
+  MachineVersion knownVersion_;
   Random random_;
   LinkId lastId_ = 0;
   std::map<LinkId, Link> links_ = {};

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/limits.h"
-#include "wal/member_file.h"
+#include "node/stored.h"
 
 namespace raft::node {
 
@@ -53,7 +53,7 @@ void LogQueue::turn(bool closing) {
 
 // Runs on the worker.
 void LogQueue::perform(Job& job) {
-  if (job.memberFile) job.result = wal::writeMemberFile(folder_, *job.memberFile);
+  if (job.memberFile) job.result = writeRosterFile(folder_, {*job.memberFile});
   if (job.result) job.result = job.writes.empty() ? log_.seal() : log_.append(job.writes);
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "node/host.h"
+#include "node/roster.h"
 #include "wal/log.h"
 
 namespace raft::node {
@@ -22,7 +23,7 @@ class LogQueue {
 
   void add(Write write) { queued_.push_back(std::move(write)); }
   // Writes the member file, before the writes that are added later.
-  void addMemberFile(std::string contents) { memberFile_ = std::move(contents); }
+  void addMemberFile(Roster roster) { memberFile_ = std::move(roster); }
 
   // Holds the message back, and returns true, if the write that it depends on is not durable yet.
   // takeReleased() returns it once that write is.
@@ -39,7 +40,7 @@ class LogQueue {
 
  private:
   struct Job {
-    std::optional<std::string> memberFile;
+    std::optional<Roster> memberFile;
     std::vector<Write> writes;
     wal::Result<> result = {};
   };
@@ -53,7 +54,7 @@ class LogQueue {
   Duration delay_;
   Step step_;
   std::vector<Write> queued_ = {};
-  std::optional<std::string> memberFile_ = {};
+  std::optional<Roster> memberFile_ = {};
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;
   Index durableSnapshot_;

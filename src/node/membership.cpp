@@ -20,8 +20,9 @@ const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std
   return found == members.end() ? nullptr : &*found;
 }
 
+// A member that has diverged does not count: it never leads, and its log may keep others from that.
 ServerSet reachable(const ClusterView& view) {
-  return view.links.answering() | ServerSet{view.server.id};
+  return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
 }
 
 // Whether this member leads, has no change or transfer in progress, and has applied its
@@ -41,6 +42,12 @@ bool isCatchingUpByLog(const Server& server, ServerId learner) {
          !server.needsSnapshot(progress);
 }
 
+// Another learner would stop at the first entry of that version, and leave a dead voter.
+bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
+  const std::optional<VersionReport> versions = view.links.versionsOf(learner);
+  return versions && versions->known >= view.roster.version;
+}
+
 // Returns why the cluster would lose its quorum without that member. Empty if it would not.
 std::string whyIndispensable(const ClusterView& view, ServerId id) {
   const ServerSet left = view.server.configuration.allVoters() - ServerSet{id};
@@ -48,7 +55,8 @@ std::string whyIndispensable(const ClusterView& view, ServerId id) {
   const std::uint32_t reached = (left & reachable(view)).size();
   if (reached >= majority(left.size())) return {};
   return words("Without member ", id, ", this member would reach ", reached, " of ", left.size(),
-               " voters, and a majority is ", majority(left.size()), ".");
+               " voters, and a majority is ", majority(left.size()), ".",
+               (left & view.diverged).empty() ? "" : " A member that has diverged does not count.");
 }
 
 }  // namespace
@@ -83,7 +91,7 @@ std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& vi
       if (mayLeave) return ChangeConfiguration{.removed = one};
     } else if (!configuration.contains(member.id)) {
       return ChangeConfiguration{.learners = one};
-    } else if (!configuration.isVoter(member.id) && view.links.to(member.id) != 0 &&
+    } else if (!configuration.isVoter(member.id) && knowsVersionInForce(view, member.id) &&
                isCatchingUpByLog(view.server, member.id)) {
       return ChangeConfiguration{.voters = one};
     }
@@ -100,13 +108,13 @@ std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& vie
   return std::nullopt;
 }
 
-std::optional<ServerId> bestSuccessor(const Server& server, const Links& links) {
+std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& candidates) {
   const Leader& leader = *server.as<Leader>();
   const auto rank = [&](ServerId id) {
     return std::pair(leader.of(id).matchIndex.value, leader.of(id).beyond.heardAt);
   };
   std::optional<ServerId> best;
-  for (const ServerId id : server.configuration.allVoters() & links.connected()) {
+  for (const ServerId id : server.configuration.allVoters() & candidates) {
     if (!best || rank(id) > rank(*best)) best = id;
   }
   return best;
@@ -184,6 +192,10 @@ AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
   }
   if (!request.hasBegun && !isToAny && !others.contains(request.id)) {
     return notDone(Error::Code::ChangeRefused, words("Member ", request.id, " is no voter."));
+  }
+  if (!isToAny && view.diverged.contains(request.id)) {
+    return notDone(Error::Code::ChangeRefused,
+                   words("The state of member ", request.id, " has diverged."));
   }
   // This member may just have started, so it waits for them until the deadline.
   request.isTargetSilent = ((isToAny ? others : ServerSet{request.id}) & reachable(view)).empty();

@@ -23,6 +23,7 @@ struct ClusterView {
   Index lastApplied;
   const Server& server;
   const Links& links;
+  const ServerSet& diverged;  // the members that must not lead
 };
 
 // The next change of the table that this member must propose: the founders, its own address, or a
@@ -31,8 +32,8 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view);
 // A leader's next steps to make the configuration match the table.
 std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view);
-// The connected voter with the most complete log. Requires a leader.
-std::optional<ServerId> bestSuccessor(const Server& server, const Links& links);
+// The voter among `candidates` with the most complete log. Requires a leader.
+std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& candidates);
 
 // The calls add(), remove() and transfer() that wait at this member.
 class AdminRequests {

@@ -4,6 +4,7 @@
 
 #include "node/limits.h"
 #include "node/running_node.h"
+#include "node/versions.h"
 #include "raft/wire.h"
 
 namespace raft::node {
@@ -31,6 +32,18 @@ raft::Settings serverSettings(const Settings& settings) {
                      .announceCommits = true}};
 }
 
+bool asksForVote(const Message& message) {
+  return std::holds_alternative<PreVote::Request>(message) ||
+         std::holds_alternative<RequestVote::Request>(message);
+}
+
+// Only the leader itself may raise the version.
+bool mayBeForwarded(std::string_view payload) {
+  if (payload.size() > maxPayloadBytes) return false;
+  const std::optional<machine::Payload> read = wire::valueOf<machine::Payload>(payload);
+  return read && !std::holds_alternative<machine::RaiseVersion>(*read);
+}
+
 }  // namespace
 
 RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal::Folder& folder,
@@ -42,29 +55,35 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       savedRoster_(roster_),
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
-      links_(host, settings_, roster_, random_.next()),
-      applier_(host, folder, settings_, std::move(recovered.state),
-               durable_.snapshot.lastIncludedIndex, recovered.snapshotBytes, random_.next(),
-               {.applied = std::bind_front(&RunningNode::onApplied, this),
-                .loaded = [this] { onSnapshotLoaded(); },
-                .loadFailed =
-                    [this](const Error& error) { close(withRemedy(error, settings_.names)); }}),
+      links_(host, settings_, roster_, recovered.state.machine().knownVersion(), random_.next()),
+      applier_(
+          host, folder, settings_, std::move(recovered.state), durable_.snapshot.lastIncludedIndex,
+          recovered.snapshotBytes, random_.next(),
+          {.applied = std::bind_front(&RunningNode::onApplied, this),
+           .loaded = [this] { onSnapshotLoaded(); },
+           .loadFailed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
+           .saveFailed = [this](const wal::Error& error) { snapshotRequests_.fail(error); }}),
       log_(host, folder, std::move(recovered.log), settings_.electionTimeout,
            [this](const Input& input) { step(input); }),
       transfers_(
           host, folder, settings_, links_,
-          {.fetched = [this](const Envelope& install) { step(install); },
+          {.fetched =
+               [this](const Envelope& install) {
+                 if (isActive()) step(install);
+               },
            .unreadable =
                [this](Index index, const wal::Error& error) {
                  if (!compactor_.isBeingSent(index)) return;
                  close({codeOf(error), words(error.message, " ", howToReplace(settings_.names))});
                }}),
       compactor_(host, folder, settings_, server_),
-      inbox_(host, server_, links_, random_,
+      detector_(host, settings_, roster_, server_, links_, applier_),
+      inbox_(host, server_, links_, detector_.diverged(), random_,
              {.step = std::bind_front(&RunningNode::step, this),
               .ownReadConfirmed = [this](std::uint64_t requestId,
                                          Index index) { reads_.onResponse(requestId, index); }}),
       proposals_(settings_.commandsPerEntry) {
+  onVersionInForce(applier_.lastApplied());
   if (roster_.self.id != ServerId{0}) {
     startServer();
   } else {
@@ -82,7 +101,7 @@ void RunningNode::startServer() {
 }
 
 const Effects& RunningNode::step(const Input& input) {
-  if (!isActive()) return effects_;
+  if (phase_ >= Phase::Closing) return effects_;
   server_.step(host_.now(), input, effects_);
   host_.stepped(input, effects_, server_);
   dispatchEffects();
@@ -91,9 +110,15 @@ const Effects& RunningNode::step(const Input& input) {
 
 // It only fills queues, so steps never nest.
 void RunningNode::dispatchEffects() {
+  // The mark comes first: no release that would skip that entry may find it, on disk or in a packet.
+  if (effects_.write && !roster_.hasRaise && holdsRaise(effects_.write->entries)) {
+    roster_.hasRaise = true;
+    saveRosterIfChanged();
+  }
   if (effects_.write) log_.add(std::move(*effects_.write));
   while (const std::optional<Envelope> held = log_.takeReleased()) links_.send(*held);
   for (const Send& send : effects_.send) {
+    if (detector_.hasDiverged() && asksForVote(send.envelope.message)) continue;
     if (!log_.holdUntilDurable(send)) links_.send(send.envelope);
   }
   if (const std::optional<Snapshot>& snapshot = effects_.more->restore) {
@@ -116,21 +141,21 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     if constexpr (std::same_as<Kind, Rpc>) {
       return handleRpc(link, from, it);
     } else if constexpr (std::same_as<Kind, ProposeRequest>) {
-      const bool isValid =
-          it.payload.size() <= maxPayloadBytes && wire::valueOf<machine::Payload>(it.payload);
-      return isValid && (!inbox_.leads(it.term) || inbox_.enqueue(it.payload));
+      return mayBeForwarded(it.payload) && (!inbox_.leads(it.term) || inbox_.enqueue(it.payload));
     } else if constexpr (std::same_as<Kind, ReadIndexRequest>) {
       return !inbox_.leads(it.term) || inbox_.requestReadIndex(link, it.requestId);
     } else if constexpr (std::same_as<Kind, TransferRequest>) {
       if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       reads_.onResponse(it.requestId, it.index);
-    } else if constexpr (std::same_as<Kind, BlockRequest> || std::same_as<Kind, BlockResponse>) {
+    } else if constexpr (std::same_as<Kind, BlockRequest>) {
+      if (!detector_.hasDiverged()) transfers_.receive(link, it);  // a wrong state must not spread
+    } else if constexpr (std::same_as<Kind, BlockResponse>) {
       transfers_.receive(link, it);
-    } else if constexpr (std::same_as<Kind, Digest>) {
-      detector_.onPeerDigest(from, it);
+    } else if constexpr (std::same_as<Kind, Digest> || std::same_as<Kind, ReplyHash>) {
+      detector_.receive(from, it);
     } else if constexpr (std::same_as<Kind, StatusReport>) {
-      reporter_.onPeerReport(from, it);
+      reporter_.onPeerReport(link, from, it);
     }
     return true;
   };
@@ -140,6 +165,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
 bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
+  const bool asksToStand = std::holds_alternative<TimeoutNow::Request>(envelope->message);
+  if (asksToStand && detector_.hasDiverged()) return true;
   if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {
     if (install->offset != 0 || !install->done || !install->data.bytes().empty()) return false;
     const Index index = install->lastIncludedIndex;
@@ -157,21 +184,35 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
 void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied& applied,
                             std::vector<std::string>& replies) {
   if (applied.effect == Effect::Commands) {
-    detector_.onCommandsApplied();
+    detector_.onCommandsApplied(replies);
     const bool isOwn =
         applied.batch.origin == server_.id && applied.batch.incarnation == roster_.starts;
     if (isOwn) proposals_.onApplied(applied.batch.sequence, replies);
   } else if (applied.effect == Effect::Members) {
     onTableChanged();
   } else if (applied.effect == Effect::Unreadable) {
-    host_.report(event::EntrySkipped{index});
+    close(
+        {Error::Code::NeedsUpgrade, cannotApply(index, applied.needs, links_.ownVersions().known)});
   } else if (applied.effect == Effect::Compare) {
-    detector_.onOwnDigest({index, applier_.state().machine().digest().value_or(0)});
+    detector_.onComparisonApplied(index);
+  } else if (applied.effect == Effect::Raised) {
+    onVersionInForce(index);
   }
+}
+
+// A member that applies its log again sees old versions, so the roster's never falls.
+void RunningNode::onVersionInForce(Index index) {
+  const MachineVersion version = applier_.state().version();
+  if (version <= roster_.version) return;
+  roster_.version = version;
+  roster_.hasRaise = true;
+  host_.report(event::VersionRaised{version, index});
 }
 
 void RunningNode::onSnapshotLoaded() {
   onTableChanged();
+  onVersionInForce(applier_.lastApplied());
+  detector_.onSnapshotLoaded();
   const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
   if (own.incarnation == roster_.starts) proposals_.onReplacedBySnapshot(own.sequence);
 }
@@ -187,7 +228,7 @@ void RunningNode::onTableChanged() {
 void RunningNode::saveRosterIfChanged() {
   if (roster_ == savedRoster_) return;
   savedRoster_ = roster_;
-  log_.addMemberFile(wire::bytesOf(roster_));
+  log_.addMemberFile(roster_);
   links_.broadcastHello();
   if (server_.id != roster_.self.id) startServer();
 }
@@ -195,7 +236,8 @@ void RunningNode::saveRosterIfChanged() {
 void RunningNode::turn() {
   if (isActive()) advance();
   links_.flush();
-  log_.turn(!isActive());
+  if (phase_ == Phase::Saving) continueSaving();
+  log_.turn(phase_ >= Phase::Closing);
   if (phase_ != Phase::Closing || log_.isBusy()) return;
   links_.closeAll();
   phase_ = Phase::Stopped;
@@ -207,8 +249,12 @@ void RunningNode::advance() {
   if (server_.id != ServerId{0}) {
     if (now >= server_.deadline()) step(Timeout{});
     applier_.turn();
+    if (!isActive()) return;
+    detector_.update(now);
+    if (detector_.hasDiverged()) withdraw();
     saveRosterIfChanged();
     if (applier_.isMachineAvailable()) reads_.serve(applier_.lastApplied());
+    snapshotRequests_.complete(log_.durableSnapshot());
     if (!adminRequests_.empty()) adminRequests_.advance(view(), nullptr);
     reporter_.reportChanges();
   }
@@ -216,15 +262,8 @@ void RunningNode::advance() {
   forwardCalls();
   if (now >= tickAt_) tick();
   inbox_.proposeQueued();
-  if (roster_.self.state == MemberRecord::State::Removed) {
-    close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
-  } else if (!links_.rejectionReason().empty() && server_.log.lastIndex() == Index{0}) {
-    close({Error::Code::Replaced,
-           words("This member has an empty log, and ", links_.rejectionReason(), ". ",
-                 howToReplace(settings_.names))});
-  } else if (phase_ == Phase::Stopping) {
-    continueShutdown();
-  }
+  closeIfExcluded();
+  if (phase_ == Phase::Stopping) continueShutdown();
 }
 
 // The periodic work, once in each heartbeat interval.
@@ -239,9 +278,9 @@ void RunningNode::tick() {
   if (compactor_.shouldCompact(saved, links_.connected())) step(Compact{saved});
   compactor_.removeOldSnapshots(log_.durableSnapshot());
   reconcileMembers();
-  if (server_.isLeader() && applier_.isMachineAvailable() && detector_.takeDueCheck(now)) {
-    if (applier_.state().machine().digest()) forwarder_.submit(machine::CompareDigests{});
-  }
+  detector_.followConnections();
+  if (server_.isLeader() && detector_.takeDueCheck(now))
+    forwarder_.submit(machine::CompareDigests{});
 }
 
 void RunningNode::reconcileMembers() {
@@ -272,31 +311,6 @@ Time RunningNode::deadline() const {
   if (applier_.hasWork() || canForward) return host_.now();
   const Time server = server_.id == ServerId{0} ? Time::max() : server_.deadline();
   return std::min({server, tickAt_, nextExpiry(), stopAt_});
-}
-
-void RunningNode::stop() {
-  if (phase_ != Phase::Running) return;
-  phase_ = Phase::Stopping;
-  stopAt_ = host_.now() + timeoutsToStop * settings_.electionTimeout;
-}
-
-// A stopping leader transfers its leadership, or the cluster would have none for an election
-// timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
-void RunningNode::continueShutdown() {
-  const bool hasCalls = !proposals_.empty() || reads_.size() != 0;
-  const bool hasSuccessor = server_.isLeader() && bestSuccessor(server_, links_);
-  const bool awaitsLeader = reporter_.awaitsSuccessor();
-  if (hasSuccessor) inbox_.transferLeadership(0);
-  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
-  if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
-}
-
-// `why` has no text after stop().
-void RunningNode::close(const Reason& why) {
-  if (!isActive()) return;
-  phase_ = Phase::Closing;
-  reporter_.onStopped(why);
-  expireCalls(Time::max(), reporter_.whyStopped());
 }
 
 }  // namespace raft::node

@@ -53,11 +53,15 @@ class Node {
   virtual void remove(ServerId id, Time deadline, Callback<> done) = 0;
   // Transfers the leadership to that voter, or to any other one. Returns the new leader.
   virtual void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) = 0;
+  // Saves this member's state, and returns the last entry that it includes, once a start would load
+  // it. It needs no leader.
+  virtual void snapshot(Time deadline, Callback<Index> done) = 0;
   virtual Status status() const = 0;
   // Whether the machine may be read, because no worker saves or loads it. Its state may be stale.
   virtual bool hasMachine() const = 0;
 
-  // Refuses new calls, transfers the leadership if it leads, and fails the remaining calls.
+  // Refuses new calls, transfers the leadership if it leads, and fails the remaining calls. Then it
+  // saves a snapshot, if it has applied a command since the last one.
   virtual void stop() = 0;
   // Whether all calls have ended and the log is closed: after stop(), after its removal from the
   // cluster, or after damage. Calls are then refused at once.

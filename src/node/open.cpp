@@ -14,8 +14,9 @@ namespace raft::node {
 namespace {
 
 std::unexpected<Error> cannotRead(const wal::Error& error, const OptionNames& names) {
-  return notDone(codeOf(error),
-                 words(error.message, " Nothing was changed. ", howToReplace(names)));
+  const Reason why = withRemedy(
+      {.message = error.message + " Nothing was changed.", .code = codeOf(error)}, names);
+  return notDone(why.code, why.text);
 }
 
 Result<> checkSettings(const Settings& settings) {
@@ -33,6 +34,9 @@ Result<> checkSettings(const Settings& settings) {
   }
   if (settings.snapshotAfterBytes > maxSnapshotAfterBytes) {
     return notDone(Error::Code::BadOption, "snapshotAfterBytes must be at most 2^40.");
+  }
+  if (settings.maxVersion == MachineVersion{0}) {
+    return notDone(Error::Code::BadOption, words(settings.names.maxVersion, " must be 1 or more."));
   }
   return {};
 }
@@ -60,6 +64,9 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
                           machine::Machine& machine) {
   Result<Roster> roster = readRoster(settings, seed, folder);
   if (!roster) return std::unexpected(roster.error());
+  if (const wal::Result<> known = checkVersion(folder, *roster, machine.knownVersion()); !known) {
+    return cannotRead(known.error(), settings.names);
+  }
   wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
   if (!log) return cannotRead(log.error(), settings.names);
   Recovered recovered{std::move(*roster), std::move(*log), machine::ReplicatedState(machine), 0};

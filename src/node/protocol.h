@@ -17,8 +17,10 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 2;
+constexpr std::uint32_t protocolVersion = 3;
 constexpr std::uint32_t oldestProtocolVersion = 1;
+// From this one on, a member knows the versions of state machines, and stops at an unknown entry.
+constexpr std::uint32_t versionedProtocol = 3;
 
 // The first packet of each side. It is repeated when its contents change.
 struct Hello {
@@ -81,7 +83,18 @@ struct StatusReport {
   std::vector<Lag> lags = {};  // only a leader knows them
 };
 
+// From version 3 on.
+struct VersionReport {  // follows each Hello, once the other side's protocol is known
+  MachineVersion known = 1;
+  MachineVersion allowed = 1;  // by Settings::maxVersion
+  MachineVersion inForce = 1;
+};
+struct ReplyHash {        // in place of a Digest, for a class without one
+  Digest ofReplies = {};  // since the previous comparison
+};
+
 using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport>;
+                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                            VersionReport, ReplyHash>;
 
 }  // namespace raft::node

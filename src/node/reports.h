@@ -5,38 +5,44 @@
 #include <optional>
 
 #include "node/limits.h"
-#include "node/protocol.h"
+#include "node/links.h"
 
 namespace raft::node {
 
 class Reports {
  public:
-  void record(ServerId from, StatusReport report) {
-    report.own.problem.resize(std::min<std::uint64_t>(report.own.problem.size(), maxProblemBytes));
-    reports_[from] = std::move(report);
+  struct Received {
+    LinkId link;
+    StatusReport report;
+    std::optional<std::uint64_t> unapplied;  // committed entries, when the report arrived
+  };
+
+  explicit Reports(const Links& links) : links_(links) {}
+
+  void record(ServerId from, Received received) {
+    std::string& problem = received.report.own.problem;
+    problem.resize(std::min<std::uint64_t>(problem.size(), maxProblemBytes));
+    reports_.insert_or_assign(from, std::move(received));
   }
 
-  // Drops the reports of all others. A member may restart with a release that sends none, and its
-  // last report would stay for ever.
-  void keepOnly(const ServerSet& members) {
-    std::erase_if(reports_, [&](const auto& each) { return !members.contains(each.first); });
-  }
-
-  std::optional<MemberReport> of(ServerId member) const {
+  // Null if its connection has closed, since the member may have restarted.
+  const Received* of(ServerId member) const {
     const auto found = reports_.find(member);
-    return found == reports_.end() ? std::nullopt : std::optional(found->second.own);
+    return found != reports_.end() && links_.isOpen(found->second.link) ? &found->second : nullptr;
   }
 
   // Returns the lag from that leader's report.
   std::optional<std::uint64_t> lagOf(ServerId member, ServerId leader) const {
-    const auto found = reports_.find(leader);
-    if (found == reports_.end()) return std::nullopt;
-    const auto lag = std::ranges::find(found->second.lags, member, &Lag::member);
-    return lag == found->second.lags.end() ? std::nullopt : std::optional(lag->entries);
+    const Received* received = of(leader);
+    if (received == nullptr) return std::nullopt;
+    const std::vector<Lag>& lags = received->report.lags;
+    const auto lag = std::ranges::find(lags, member, &Lag::member);
+    return lag == lags.end() ? std::nullopt : std::optional(lag->entries);
   }
 
  private:
-  std::map<ServerId, StatusReport> reports_ = {};
+  const Links& links_;
+  std::map<ServerId, Received> reports_ = {};
 };
 
 }  // namespace raft::node

@@ -12,12 +12,17 @@ namespace raft::node {
 
 namespace {
 
-Roster singleMemberRoster(const Roster& before, std::uint64_t seed) {
+Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uint64_t seed) {
   MemberRecord self = before.self;
   self.state = MemberRecord::State::Present;
   const std::uint64_t cluster =
       2 * (Random::stream(seed, 0, 1).next() | 1);  // see isRecoveredCluster()
-  return {.cluster = cluster, .starts = before.starts + 1, .self = self, .members = {self}};
+  return {.cluster = cluster,
+          .starts = before.starts + 1,
+          .self = self,
+          .members = {self},
+          .hasRaise = version != MachineVersion{1},
+          .version = version};
 }
 
 // The log and the member file cannot change atomically. So a marker prevents a start while the log
@@ -25,7 +30,7 @@ Roster singleMemberRoster(const Roster& before, std::uint64_t seed) {
 // so a full disk leaves the old folder intact.
 wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
                                           std::uint64_t seed) {
-  const Roster roster = singleMemberRoster(survivor.roster, seed);
+  const Roster roster = singleMemberRoster(survivor.roster, survivor.state.version(), seed);
   const Index index = survivor.log.state().log.lastIndex() + 1;
   const Term term = survivor.log.state().currentTerm + 1;
   survivor.state.keepOnly(roster.self);
@@ -60,8 +65,15 @@ wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder) {
 }
 
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
-  const wal::Result<bool> isLoaded =
-      loadBlocks(restore.backup, [&](SnapshotSource& source) { return machine.load(source); });
+  if (restore.version > machine.knownVersion()) {
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew,
+                   needsVersion(restore.backupPath, restore.version, machine.knownVersion())));
+  }
+  const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
+    machine.version = source.version = restore.version;
+    return machine.load(source);
+  });
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
   if (*isLoaded) return {};
@@ -79,6 +91,9 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (stored->unfinished == Unfinished::Restore) {
     return std::unexpected(whyNoStart(folder, *stored));
   }
+  const MachineVersion known = machine.knownVersion();
+  if (auto fits = checkVersion(folder, stored->roster, known); !fits)
+    return std::unexpected(fits.error());
   wal::Result<wal::Log> read = readLog(folder, stored->roster, Settings().segmentBytes);
   if (!read) return std::unexpected(read.error());
   Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
@@ -93,7 +108,11 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   std::vector<std::string> replies;
   for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
     if (log[index].type != EntryType::Command) continue;
-    survivor.state.apply(index, log[index].command.bytes(), replies);
+    const auto applied = survivor.state.apply(index, log[index].command.bytes(), replies);
+    if (applied.effect != machine::ReplicatedState::Effect::Unreadable) continue;
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew,
+                   words(folder.pathOf(""), ": ", cannotApply(index, applied.needs, known))));
   }
   return survivor;
 }

@@ -18,7 +18,7 @@ struct Survivor {
   machine::ReplicatedState state;  // after the last entry of the log, committed or not
 };
 
-// Changes nothing in the folder. Refuses damage, and a member without entries. `machine` must be
+// Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a later program can apply. `machine` must be
 // new, and outlive the result.
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine);
 
@@ -28,10 +28,11 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor, std::uint64_t seed);
 
 struct Restore {
-  wal::BlockReader& backup;  // what a Machine has saved
-  std::string backupPath;    // for messages
-  std::string address;       // of the member
-  std::uint64_t seed;        // must differ at each call
+  wal::BlockReader& backup;    // what a Machine has saved
+  std::string backupPath;      // for messages
+  std::string address;         // of the member
+  std::uint64_t seed;          // must differ at each call
+  MachineVersion version = 1;  // in force when the backup was taken
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

@@ -45,6 +45,7 @@ struct Error {
     Damaged,          // a file of the data folder
     SnapshotRefused,  // by the state machine's load()
     Unfinished,       // a recovery or a restore of the data folder
+    NeedsUpgrade,     // it has met a version, an entry or a snapshot that only later programs know
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -39,7 +39,10 @@ std::string whyIncompatible(const Roster& roster, const Hello& hello) {
                  " of the protocol, and this member ", oldestProtocolVersion, " to ",
                  protocolVersion);
   }
-  if (hello.cluster == 0 || roster.cluster == 0 || hello.cluster == roster.cluster) return {};
+  if (hello.cluster == 0 || roster.cluster == 0 || hello.cluster == roster.cluster) {
+    if (hello.version >= oldestProtocolOf(roster)) return {};
+    return "its release knows only version 1, and this cluster has left that. Upgrade it";
+  }
   if (isRecoveredCluster(roster.cluster)) {
     return "it belongs to another cluster. This one comes from a recovery or a backup, and takes "
            "only members that join it with an empty folder";
@@ -150,8 +153,15 @@ std::expected<Roster, std::string> initialRoster(const Settings& settings, std::
   return roster;
 }
 
+std::uint32_t oldestProtocolOf(const Roster& roster) {
+  return roster.hasRaise ? versionedProtocol : oldestProtocolVersion;
+}
+
 Hello helloOf(const Roster& roster) {
-  return {.cluster = roster.cluster, .from = roster.self, .members = roster.members};
+  return {.oldestVersion = oldestProtocolOf(roster),
+          .cluster = roster.cluster,
+          .from = roster.self,
+          .members = roster.members};
 }
 
 Handshake processHello(Roster& roster, const Hello& hello) {

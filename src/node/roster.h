@@ -11,6 +11,7 @@
 
 #include "node/protocol.h"
 #include "node/settings.h"
+#include "raft/codec_versions.h"
 
 namespace raft::node {
 
@@ -34,6 +35,11 @@ struct Roster {
   std::uint64_t starts = 0;    // the count of successful starts
   MemberRecord self = {};
   std::vector<MemberRecord> members = {};  // includes this one, once it has an id
+
+  // The file has these, and format 2, only if one of them differs from its default.
+  bool hasRaise = false;       // the folder holds a RaiseVersion, even one that is not committed
+  MachineVersion version = 1;  // the highest that this member has seen in force
+  Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
 };
 
 // Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even
@@ -44,6 +50,9 @@ constexpr bool isRecoveredCluster(std::uint64_t cluster) {
 
 // Returns the roster for an empty folder, or what is wrong with the settings.
 std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity);
+// The oldest protocol that this member accepts. A release before versionedProtocol would skip a
+// RaiseVersion, and apply all later entries by the wrong version.
+std::uint32_t oldestProtocolOf(const Roster& roster);
 Hello helloOf(const Roster& roster);
 // Classifies the sender. Unless it is refused, merges its members into the roster.
 Handshake processHello(Roster& roster, const Hello& hello);
@@ -53,3 +62,6 @@ void mergeTable(Roster& roster, const std::vector<MemberRecord>& table, const Se
 bool isPrintableAddress(std::string_view address);
 
 }  // namespace raft::node
+
+template <>
+inline constexpr auto raft::addedIn<raft::node::Roster> = std::array{2, 2, 2};

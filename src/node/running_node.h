@@ -14,6 +14,7 @@
 #include "node/membership.h"
 #include "node/node.h"
 #include "node/pending_calls.h"
+#include "node/snapshot_requests.h"
 #include "node/snapshot_transfer.h"
 #include "node/status_reporter.h"
 
@@ -36,12 +37,14 @@ class RunningNode final : public Node {
   LinkId accepted() override { return links_.accept(); }
   void received(LinkId link, std::string_view bytes) override;
   void closed(LinkId link, const std::string& why) override { links_.onClosed(link, why); }
-  void stop() override;
   bool isStopped() const override { return phase_ == Phase::Stopped; }
   bool hasMachine() const override { return applier_.isMachineAvailable(); }
   Status status() const override;
   void turn() override;
   Time deadline() const override;
+
+  // shutdown.cpp
+  void stop() override;
 
   // client_calls.cpp
   void propose(std::string command, Time deadline, Callback<std::string> done) override;
@@ -49,18 +52,22 @@ class RunningNode final : public Node {
   void add(std::string address, Time deadline, Callback<ServerId> done) override;
   void remove(ServerId id, Time deadline, Callback<> done) override;
   void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) override;
+  void snapshot(Time deadline, Callback<Index> done) override;
 
  private:
   enum class Phase : std::uint8_t {
     Running,
     Stopping,  // it refuses new calls, and transfers the leadership
+    Saving,    // it takes no more part in the cluster, and saves a last snapshot
     Closing,   // it only waits for the log's last jobs
     Stopped,
   };
 
   // node.cpp
-  bool isActive() const { return phase_ < Phase::Closing; }
-  ClusterView view() const { return {roster_, table_, applier_.lastApplied(), server_, links_}; }
+  bool isActive() const { return phase_ < Phase::Saving; }
+  ClusterView view() const {
+    return {roster_, table_, applier_.lastApplied(), server_, links_, detector_.diverged()};
+  }
   void startServer();
   const Effects& step(const Input& input);
   void dispatchEffects();
@@ -70,15 +77,22 @@ class RunningNode final : public Node {
                  std::vector<std::string>& replies);
   void onSnapshotLoaded();
   void onTableChanged();
+  void onVersionInForce(Index index);
   void saveRosterIfChanged();
   void advance();
   void tick();
   void reconcileMembers();
+
+  // shutdown.cpp
+  void closeIfExcluded();
   void continueShutdown();
   void close(const Reason& why);
+  void continueSaving();
 
   // client_calls.cpp
+  void withdraw();
   void forwardCalls();
+  void proposeRaise();
   Time nextExpiry() const;
   void expireCalls(Time now, const Reason& why);
 
@@ -97,19 +111,21 @@ class RunningNode final : public Node {
   LogQueue log_;
   SnapshotTransfers transfers_;
   Compactor compactor_;
+  DivergenceDetector detector_;
   LeaderInbox inbox_;
   Forwarder forwarder_{server_, links_, inbox_};
-  DivergenceDetector detector_{host_, settings_, links_};
   StatusReporter reporter_{host_, settings_, roster_, server_, links_, applier_, log_, detector_};
 
   PendingProposals proposals_;
   PendingReads reads_ = {};
   AdminRequests adminRequests_ = {};
+  SnapshotRequests snapshotRequests_ = {};
 
   Phase phase_ = Phase::Running;
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
   Time retryMembershipAt_ = {};
+  Time retryRaiseAt_ = {};
   Time lastExpiryAt_ = {};
 };
 

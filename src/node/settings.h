@@ -2,9 +2,11 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "machine/state_machine.h"
 #include "raft/types.h"
 
 namespace raft::node {
@@ -32,6 +34,7 @@ struct OptionNames {
   std::string waitForAdd =
       "without `cluster`";                 // "... with an empty folder, and without `cluster`"
   std::string manual = "docs/runtime.md";  // it has the section "Replace a member"
+  std::string maxVersion = "`maxVersion`";
 };
 
 struct Settings {
@@ -54,6 +57,12 @@ struct Settings {
   std::uint32_t commandsPerEntry = 256;
 
   OptionNames names = {};
+
+  // While a member has this, the cluster's version rises no higher. It never lowers the version.
+  std::optional<MachineVersion> maxVersion = {};
+  // A snapshot also follows after applying for so long, or for four times as long as the last one
+  // took to save if that is more. So a restart has little to apply again.
+  Duration snapshotAfterApplying = std::chrono::seconds(2);
 };
 
 }  // namespace raft::node

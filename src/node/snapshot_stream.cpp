@@ -80,6 +80,11 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
       loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
   if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
+  if (const MachineVersion known = state.machine().knownVersion(); state.version() > known) {
+    const std::string what = words(folder.pathOf(""), ": the snapshot up to entry ", index);
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew, needsVersion(what, state.version(), known)));
+  }
   return std::unexpected(
       wal::Error(wal::Error::Code::Refused,
                  words(folder.pathOf(""), ": the state machine refuses the snapshot up to entry ",

@@ -16,7 +16,7 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
 // Loads the state. An error has a path, unless the state machine refuses the bytes.
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
                                         machine::ReplicatedState& state);
-// The same for a member. The error is Damaged, FolderUnusable or SnapshotRefused.
+// The same for a member. The error is Damaged, FolderUnusable, SnapshotRefused or NeedsUpgrade.
 Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
                                    machine::ReplicatedState& state);
 // Checks all blocks, and then gives their bytes to `load`. Returns what that returns.

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "machine/state_machine.h"
 #include "node/result.h"
 #include "raft/fact.h"
 #include "raft/types.h"
@@ -32,8 +33,15 @@ struct MemberStatus {
   bool answers = false;
   // Empty if the member does not answer, or its release sends no reports.
   std::optional<MemberReport> report = {};
-  // How many committed entries it lacks, as the leader last knew. Nothing without a leader.
+  // How many committed entries it has not applied, as of its last report. Nothing if that is
+  // unknown: there is no leader, or the member does not answer.
   std::optional<std::uint64_t> lag = {};
+  // The highest version that its program knows, and the highest that its options allow, which is no
+  // higher. Nothing while it is not connected.
+  std::optional<MachineVersion> knownVersion = {};
+  std::optional<MachineVersion> allowedVersion = {};
+  // Whether its digest differs from that of a majority. It then serves nobody, and does not lead.
+  bool hasDiverged = false;
 };
 
 namespace node {
@@ -65,6 +73,16 @@ struct Status {
   std::uint64_t cluster = 0;                     // its id; 0: it has none yet
   Error::Code problemCode = Error::Code::Other;  // of `problem`, unless that is empty
   std::optional<node::NoQuorum> noQuorum = {};   // if that is the problem
+  MachineVersion version = 1;                    // in force, as far as this member has learnt
+  MachineVersion knownVersion = 1;               // the highest that this program knows
 };
+
+namespace node {
+
+// Returns a sentence that names the members which keep the cluster from that version. Empty if the
+// version is in force, or if no member is known to be in its way: then it rises before the next command.
+std::string whyNotRaised(const Status& status, MachineVersion wanted);
+
+}  // namespace node
 
 }  // namespace raft

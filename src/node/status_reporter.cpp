@@ -17,45 +17,62 @@ std::string sentenceOf(const NoQuorum& count) {
 Status StatusReporter::status() const {
   Reason why = problem();
   Status status{.id = server_.id,
-                .role = roleOf(server_),
+                .role = stopped_ ? RoleName::Follower : roleOf(server_),
                 .term = server_.currentTerm,
-                .leader = server_.leader(),
+                .leader = stopped_ ? std::nullopt : server_.leader(),
                 .commitIndex = server_.commitIndex,
                 .lastApplied = applier_.lastApplied(),
                 .snapshotIndex = server_.snapshot.lastIncludedIndex,
                 .problem = std::move(why.text),
                 .cluster = roster_.cluster,
-                .problemCode = why.code};
+                .problemCode = why.code,
+                .version = roster_.version,
+                .knownVersion = links_.ownVersions().known};
   const ServerSet answering = links_.answering();
   if (why.code == Error::Code::NoLeader) status.noQuorum = noQuorum(answering);
   status.members.reserve(roster_.members.size());
-  const Leader* leader = server_.as<Leader>();
   for (const MemberRecord& member : roster_.members) {
     if (member.state == MemberRecord::State::Removed) continue;
-    const bool isTracked = leader && server_.configuration.contains(member.id);
-    const bool isOwn = member.id == server_.id;
-    const bool answers = isOwn || answering.contains(member.id);
-    status.members.push_back({.id = member.id,
-                              .address = member.address,
-                              .isVoter = server_.configuration.isVoter(member.id),
-                              .isConnected = isOwn || links_.to(member.id) != 0,
-                              .matchIndex = isTracked ? leader->of(member.id).matchIndex : 0,
-                              .answers = answers,
-                              .lag = lagOf(member.id)});
-    if (answers) status.members.back().report = isOwn ? ownReport() : reports_.of(member.id);
+    status.members.push_back(statusOf(member, answering));
   }
   std::ranges::sort(status.members,
                     [](const auto& one, const auto& other) { return one.id < other.id; });
   return status;
 }
 
+MemberStatus StatusReporter::statusOf(const MemberRecord& member,
+                                      const ServerSet& answering) const {
+  const Leader* leader = server_.as<Leader>();
+  const bool isTracked = leader && server_.configuration.contains(member.id);
+  const bool isOwn = member.id == server_.id;
+  MemberStatus status{.id = member.id,
+                      .address = member.address,
+                      .isVoter = server_.configuration.isVoter(member.id),
+                      .isConnected = isOwn || links_.to(member.id) != 0,
+                      .matchIndex = isTracked ? leader->of(member.id).matchIndex : 0,
+                      .answers = isOwn || answering.contains(member.id),
+                      .lag = lagOf(member.id, answering),
+                      .hasDiverged = detector_.diverged().contains(member.id)};
+  const Reports::Received* received = reports_.of(member.id);
+  if (isOwn) status.report = ownReport();
+  if (status.answers && received != nullptr) status.report = received->report.own;
+  if (const std::optional<VersionReport> versions = links_.versionsOf(member.id)) {
+    status.knownVersion = versions->known;
+    status.allowedVersion = versions->allowed;
+  }
+  return status;
+}
+
 Reason StatusReporter::problem() const {
   if (stopped_) return *stopped_;
   if (!log_.problem().empty()) return whyNotWriting();
-  if (const auto& diverged = detector_.divergence()) {
-    return {Error::Code::Diverged, sentenceOf(*diverged)};
-  }
-  return routeToLeader(server_, links_).exists() ? Reason() : whyNoLeader();
+  if (detector_.hasDiverged()) return whyDiverged();
+  if (!routeToLeader(server_, links_).exists()) return whyNoLeader();
+  return detector_.alarm() ? whyDiverged() : Reason();
+}
+
+Reason StatusReporter::whyDiverged() const {
+  return {Error::Code::Diverged, sentenceOf(detector_.alarm().value_or(event::StateDiverged()))};
 }
 
 Reason StatusReporter::whyNotWriting() const {
@@ -69,24 +86,41 @@ MemberReport StatusReporter::ownReport() const {
           disk.bytes,      disk.freeBytes,      problem().text};
 }
 
-std::optional<std::uint64_t> StatusReporter::lagOf(ServerId member) const {
-  const Leader* leader = server_.as<Leader>();
-  if (!leader) return reports_.lagOf(member, server_.leader().value_or(0));
-  if (member == server_.id) return 0;
-  const Index match = server_.configuration.contains(member) ? leader->of(member).matchIndex : 0;
-  return server_.commitIndex.value - std::min(match, server_.commitIndex).value;
+// The commit index may be far too low until an entry of the present term is committed.
+std::optional<std::uint64_t> StatusReporter::unappliedAfter(Index lastApplied) const {
+  const Index commit = server_.commitIndex;
+  if (!server_.leader() || server_.log.term(commit) != server_.currentTerm) return std::nullopt;
+  return commit.value - std::min(lastApplied, commit).value;
+}
+
+void StatusReporter::onPeerReport(LinkId link, ServerId from, const StatusReport& report) {
+  reports_.record(from, {link, report, unappliedAfter(report.own.lastApplied)});
+}
+
+// Under load, a report is soon stale. So it is compared with the commit index at its arrival. A
+// follower's commit index may lag, too, so it also takes the leader's figure.
+std::optional<std::uint64_t> StatusReporter::lagOf(ServerId member,
+                                                   const ServerSet& answering) const {
+  const bool isOwn = member == server_.id;
+  const Reports::Received* received = answering.contains(member) ? reports_.of(member) : nullptr;
+  if (stopped_ || (!isOwn && received == nullptr)) return std::nullopt;
+  const std::optional<std::uint64_t> seen =
+      isOwn ? unappliedAfter(applier_.lastApplied()) : received->unapplied;
+  if (server_.isLeader()) return seen;
+  const std::optional<std::uint64_t> told = reports_.lagOf(member, server_.leader().value_or(0));
+  return seen && told ? std::max(seen, told) : std::nullopt;
 }
 
 void StatusReporter::tick(Time now) {
   if (now < nextReportAt_) return;
   nextReportAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
   StatusReport report{.own = ownReport()};
+  const ServerSet answering = links_.answering();
   for (const MemberRecord& member : roster_.members) {
     if (!server_.isLeader() || member.state == MemberRecord::State::Removed) continue;
-    report.lags.push_back({member.id, lagOf(member.id).value_or(0)});
+    if (const auto lag = lagOf(member.id, answering)) report.lags.push_back({member.id, *lag});
   }
   links_.broadcast(report);
-  reports_.keepOnly(links_.peersWithReports());
 }
 
 std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) const {

@@ -32,6 +32,8 @@ class StatusReporter {
   Reason whyLate() const;
   // Requires that the last write of the log has failed.
   Reason whyNotWriting() const;
+  // Requires an alarm of the DivergenceDetector.
+  Reason whyDiverged() const;
   // Why a member that is stopping or has stopped refuses a call.
   Reason whyStopped() const;
 
@@ -44,14 +46,16 @@ class StatusReporter {
 
   // Sends this member's report to its peers, if that is due.
   void tick(Time now);
-  void onPeerReport(ServerId from, const StatusReport& report) { reports_.record(from, report); }
+  void onPeerReport(LinkId link, ServerId from, const StatusReport& report);
 
  private:
   Reason problem() const;
   Reason whyNoLeader() const;
   std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
   MemberReport ownReport() const;
-  std::optional<std::uint64_t> lagOf(ServerId member) const;
+  MemberStatus statusOf(const MemberRecord& member, const ServerSet& answering) const;
+  std::optional<std::uint64_t> unappliedAfter(Index lastApplied) const;
+  std::optional<std::uint64_t> lagOf(ServerId member, const ServerSet& answering) const;
 
   Host& host_;
   const Settings& settings_;
@@ -61,7 +65,7 @@ class StatusReporter {
   const Applier& applier_;
   const LogQueue& log_;
   const DivergenceDetector& detector_;
-  Reports reports_ = {};
+  Reports reports_{links_};
   Time nextReportAt_ = {};
   std::optional<Reason> stopped_ = {};
   std::pair<Term, ServerId> reportedLeader_ = {};

@@ -22,6 +22,21 @@ std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string
       wal::Error(wal::Error::Code::Damaged, words(folder.pathOf(""), ": ", what, ".")));
 }
 
+// Format 1 as long as it holds all, so that a member can return to a release that knows no other.
+std::uint8_t formatOf(const Roster& roster) {
+  return roster.hasRaise || roster.version != MachineVersion{1} || roster.divergedAt != Index{0}
+             ? 2
+             : 1;
+}
+
+std::optional<Roster> rosterIn(std::string_view bytes, std::uint8_t format) {
+  wire::Reader reader{.rest = bytes, .version = format};
+  Roster roster;
+  reader.take(roster);
+  if (reader.problem != nullptr || !reader.rest.empty()) return std::nullopt;
+  return roster;
+}
+
 }  // namespace
 
 wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
@@ -34,14 +49,19 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
     const std::string_view mark = unfinishedMarks.at(std::to_underlying(kind));
     if (!bytes.ends_with(mark)) continue;
     bytes.remove_suffix(mark.size());
-    if (auto roster = wire::valueOf<Roster>(bytes)) return RosterFile{std::move(*roster), kind};
+    for (const std::uint8_t format : {1, 2}) {
+      if (auto roster = rosterIn(bytes, format)) return RosterFile{std::move(*roster), kind};
+    }
   }
   return damagedFolder(folder, "the member file cannot be read");
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
   const std::string_view mark = unfinishedMarks.at(std::to_underlying(file.unfinished));
-  return wal::writeMemberFile(folder, wire::bytesOf(file.roster).append(mark));
+  const std::uint8_t format = formatOf(file.roster);
+  std::string bytes;
+  wire::Writer{bytes, format}.put(file.roster);
+  return wal::writeMemberFile(folder, bytes.append(mark), format);
 }
 
 std::string whyNoStart(const wal::Folder& folder, const RosterFile& file) {
@@ -55,6 +75,12 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file) {
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   return words(path, ": member ", file.roster.self.id,
                " was removed from its cluster. To return, let it join with an empty folder.");
+}
+
+wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known) {
+  if (roster.version <= known) return {};
+  return std::unexpected(
+      wal::Error(wal::Error::Code::TooNew, needsVersion(folder.pathOf(""), roster.version, known)));
 }
 
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,

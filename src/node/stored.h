@@ -24,6 +24,9 @@ wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
 // Returns why a member must not start with this undamaged file, and what to do. Empty if it may.
 std::string whyNoStart(const wal::Folder& folder, const RosterFile& file);
 
+// Refuses a folder that has seen a version in force which the program does not know.
+wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known);
+
 // Refuses a log with which the member's server cannot start.
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
                               std::uint64_t segmentBytes);

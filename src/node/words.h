@@ -36,19 +36,38 @@ inline std::string howToReplace(const OptionNames& names) {
                "join with an empty folder (", names.manual, ", \"Replace a member\").");
 }
 
+inline std::string needsVersion(std::string_view what, MachineVersion needed,
+                                MachineVersion known) {
+  return words(what, " has version ", needed, ", and this program knows only version ", known,
+               known == MachineVersion{1} ? "" : " and lower",
+               ". Upgrade to a release that knows version ", needed, ".");
+}
+
+// `needed` is 0 for an entry of an unknown kind.
+inline std::string cannotApply(Index entry, MachineVersion needed, MachineVersion known) {
+  if (needed != MachineVersion{0}) {
+    return needsVersion(words("From entry ", entry, " on, the cluster"), needed, known);
+  }
+  return words("Entry ", entry, " is of a kind that this release does not know. Upgrade to the ",
+               "release of the member that wrote it.");
+}
+
 // Only a folder that was read and found wrong counts as Damaged: its owner may then delete it.
 inline Error::Code codeOf(const wal::Error& error) {
   switch (error.code) {
     case wal::Error::Code::DiskFull: return Error::Code::DiskFull;
     case wal::Error::Code::Damaged: return Error::Code::Damaged;
     case wal::Error::Code::Refused: return Error::Code::SnapshotRefused;
+    case wal::Error::Code::TooNew: return Error::Code::NeedsUpgrade;
     default: return Error::Code::FolderUnusable;
   }
 }
 
 // Adds to an error of loadSnapshot() how to replace the member, if that would help.
 inline Reason withRemedy(const Error& error, const OptionNames& names) {
-  if (error.code == Error::Code::SnapshotRefused) return {error.code, error.message};
+  if (error.code == Error::Code::SnapshotRefused || error.code == Error::Code::NeedsUpgrade) {
+    return {error.code, error.message};
+  }
   return {error.code, words(error.message, " ", howToReplace(names))};
 }
 

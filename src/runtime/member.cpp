@@ -98,7 +98,8 @@ class EventLoop final : public Member,
                                      .join = options.join,
                                      .electionTimeout = options.electionTimeout,
                                      .snapshotAfterBytes = options.snapshotAfterBytes,
-                                     .names = names_};
+                                     .names = names_,
+                                     .maxVersion = options.maxVersion};
     auto node = node::Node::open(settings, freshSeed(), *this, *folder_, *machine_);
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);

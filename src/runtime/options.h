@@ -68,6 +68,9 @@ struct Options {
   std::function<void(const node::Event&)> onEvent = {};
   // How errors and events name these options.
   node::OptionNames names = {};
+  // While a member has this, the cluster's version rises no higher, so that each member can return
+  // to a program of that version. It never lowers the version.
+  std::optional<MachineVersion> maxVersion = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

@@ -17,6 +17,7 @@ struct BackupHeader {
   std::uint64_t keys = 0;          // how many it had then
   std::uint64_t blockBytes = 0;    // of a full block; from 1 to maxBackupBlockBytes
   std::uint64_t size = 0;          // of all blocks together
+  std::uint32_t version = 1;       // of the state machine, in force when it was taken
 
   std::uint64_t fileBytes() const;
 };
@@ -28,10 +29,12 @@ class BackupEncoder {
 
   // Emits the header. Each later piece is one block with its checksum.
   BackupEncoder(const BackupHeader& header, Emit emit);
-  // All calls together must write exactly header.size bytes, which must be more than 0.
+  // All calls together must write exactly header.size bytes.
   void write(std::string_view bytes);
 
  private:
+  void emitBlock();
+
   BackupHeader header_;
   Emit emit_;
   std::string block_;

@@ -17,6 +17,7 @@ struct Error {
     DiskFull,
     Damaged,  // the folder was read, and its contents are wrong or incomplete
     Refused,  // the contents are whole, and their reader does not accept them
+    TooNew,   // the contents are whole, and only a later program can read them
   };
 
   // Implicit, so that an error about no particular file is std::unexpected("A sentence.").

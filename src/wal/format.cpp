@@ -66,16 +66,25 @@ std::string encodePreamble(std::string_view magic, std::uint64_t version) {
   return withChecksum(encodeWords({loadLittleEndian(magic), version}), 0);
 }
 
-Result<> checkPreamble(std::string_view file, std::string_view magic, const std::string& path) {
+Result<std::uint64_t> readPreamble(std::string_view file, std::string_view magic,
+                                   const std::string& path, std::uint64_t latest) {
   const auto words = checkedWords<2>(file, 0, 0);
   if (!words) return damage(path, 0, "its first bytes are missing or have a wrong checksum");
   const auto [found, version] = *words;
   if (found != loadLittleEndian(magic)) return damage(path, 0, "it is a file of another kind");
-  if (version == formatVersion) return {};
+  if (formatVersion <= version && version <= latest) return version;
   return fileError(path, wordBytes,
                    path + " has format version " + std::to_string(version) + " at offset " +
-                       std::to_string(wordBytes) + ", and this program reads version " +
-                       std::to_string(formatVersion) + ". Use the release that wrote it.");
+                       std::to_string(wordBytes) + ", and this program reads " +
+                       (latest == formatVersion ? "version " : "up to version ") +
+                       std::to_string(latest) + ". Use the release that wrote it.",
+                   version > latest ? Error::Code::TooNew : Error::Code::Other);
+}
+
+Result<> checkPreamble(std::string_view file, std::string_view magic, const std::string& path) {
+  const Result<std::uint64_t> version = readPreamble(file, magic, path, formatVersion);
+  if (!version) return std::unexpected(version.error());
+  return {};
 }
 
 std::unexpected<Error> damage(const std::string& path, std::uint64_t offset,

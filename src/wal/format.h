@@ -54,7 +54,10 @@ std::optional<std::array<std::uint64_t, count>> checkedWords(std::string_view by
 constexpr std::uint64_t formatVersion = 1;
 constexpr std::uint64_t preambleBytes = 3 * wordBytes;
 std::string encodePreamble(std::string_view magic, std::uint64_t version = formatVersion);
-// Refuses a file that begins in another way.
+// Refuses a file that begins in another way. Returns its format version, from 1 to `latest`.
+Result<std::uint64_t> readPreamble(std::string_view file, std::string_view magic,
+                                   const std::string& path, std::uint64_t latest);
+// The same for a kind of file that has one format.
 Result<> checkPreamble(std::string_view file, std::string_view magic, const std::string& path);
 
 // Returns the error for a damaged file. `what` says what is wrong at that offset.

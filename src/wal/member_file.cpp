@@ -34,7 +34,7 @@ Result<std::optional<std::string>> readMemberFile(Folder& folder) {
   const std::string path = folder.pathOf(memberFileName);
   const auto bytes = readFile(folder, memberFileName);
   if (!bytes) return std::unexpected(bytes.error());
-  if (Result<> known = checkPreamble(*bytes, memberMagic, path); !known) {
+  if (const auto known = readPreamble(*bytes, memberMagic, path, latestMemberFormat); !known) {
     return std::unexpected(known.error());
   }
   const std::string rest = bytes->substr(preambleBytes);
@@ -49,10 +49,11 @@ Result<std::optional<std::string>> readMemberFile(Folder& folder) {
 //    0  24   the preamble
 //   24   n   the contents
 //        8   their checksum
-Result<> writeMemberFile(Folder& folder, std::string_view contents) {
+Result<> writeMemberFile(Folder& folder, std::string_view contents, std::uint64_t format) {
   const auto created = NewFile::create(folder, memberFileName);
   if (!created) return std::unexpected(created.error());
-  const std::string bytes = encodePreamble(memberMagic) + withChecksum(std::string(contents), 0);
+  const std::string bytes =
+      encodePreamble(memberMagic, format) + withChecksum(std::string(contents), 0);
   if (Result<> written = (*created)->file().write(0, bytes); !written) return written;
   return (*created)->publish(memberFileName);
 }

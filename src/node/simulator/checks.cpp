@@ -1,5 +1,8 @@
 #include "node/simulator/checks.h"
 
+#include "machine/entry.h"
+#include "raft/wire.h"
+
 namespace raft::node::simulator {
 
 namespace {
@@ -11,7 +14,8 @@ linear::ClientHistory::Bytes unlessEmpty(const std::string& value) {
 
 }  // namespace
 
-void Checks::started(const Server& server, bool again) {
+void Checks::started(const Server& server, bool again, MachineVersion allowed) {
+  everAllowed_[server.id] = std::max(everAllowed_[server.id], allowed);
   vitals_.insert_or_assign(server.id, Vitals::of(server));
   safety_.started(timeline_.now(), server, again);
   membership_.started(timeline_.now(), server, again);
@@ -33,7 +37,28 @@ void Checks::stepped(const Input& input, const Effects& effects, const Server& s
   if (effects.more->restore) ++timeline_.counters["snapshots fetched"];
   if (std::holds_alternative<Compact>(input)) ++timeline_.counters["snapshots taken"];
   if (std::holds_alternative<WriteFailed>(input)) ++timeline_.counters["failed writes of the log"];
-  if (const auto* propose = std::get_if<Propose>(&input)) countRepetitions(*propose);
+  if (const auto* propose = std::get_if<Propose>(&input)) {
+    countRepetitions(*propose);
+    checkRaises(*propose, server);
+  }
+}
+
+// A member that was added after the leader asked is missing from `agreed`, which voids the raise.
+void Checks::checkRaises(const Propose& propose, const Server& leader) {
+  for (const Command& entry : propose.commands) {
+    const auto stamp = wire::valueOf<machine::StampedPayload>(entry.bytes());
+    const auto payload = stamp ? wire::valueOf<machine::Payload>(stamp->payload) : std::nullopt;
+    const auto* raise = payload ? std::get_if<machine::RaiseVersion>(&*payload) : nullptr;
+    if (raise == nullptr) continue;
+    for (const ServerId member : leader.configuration.members() & raise->agreed) {
+      if (everAllowed_[member] >= raise->version) continue;
+      timeline_.fail(words("member ", leader.id, " raises to version ", raise->version,
+                           " before member ", member, " knows it"));
+    }
+    if (raise->version <= highestRaise_) continue;
+    highestRaise_ = raise->version;
+    onRaise();
+  }
 }
 
 void Checks::countRepetitions(const Propose& propose) {
@@ -69,6 +94,8 @@ void Checks::appliedFirst(const Applied& applied) {
     const Context& before = order_.back().context;
     if (applied.context.time < before.time) fail(applied.call, "sees the time fall");
     if (applied.context.index < before.index) fail(applied.call, "sees the index fall");
+    if (applied.context.version < before.version) fail(applied.call, "sees the version fall");
+    if (applied.context.version > before.version) ++timeline_.counters["versions raised in use"];
     if (applied.context.seed == before.seed) fail(applied.call, "has the seed of the one before");
   }
   last = applied.call;

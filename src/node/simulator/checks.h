@@ -2,6 +2,7 @@
 // violation fails the timeline.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,7 +22,8 @@ class Checks {
  public:
   explicit Checks(Timeline& timeline) : timeline_(timeline) {}
 
-  void started(const Server& server, bool again);
+  // `allowed` is the highest version that this process of the member knows and allows.
+  void started(const Server& server, bool again, MachineVersion allowed);
   void stepped(const Input& input, const Effects& effects, const Server& server);
   void applied(const Applied& applied);
 
@@ -33,6 +35,11 @@ class Checks {
   void read(std::uint64_t call, std::uint64_t commands);
   // Checks that the history is linearizable. Call it once, at the end.
   void finish();
+
+  // The highest version to which a leader has proposed to raise.
+  MachineVersion highestRaise() const { return highestRaise_; }
+  // Runs within the step of a leader that proposes a higher version than any before.
+  std::function<void()> onRaise = [] {};
 
  private:
   struct CallRecord {
@@ -47,6 +54,7 @@ class Checks {
 
   void appliedFirst(const Applied& applied);
   void countRepetitions(const Propose& propose);
+  void checkRaises(const Propose& propose, const Server& leader);
   void record(std::uint64_t call, const std::string& reply);
   void failIfViolated(const check::Checker& checker);
   void fail(std::uint64_t call, const std::string& what);
@@ -55,6 +63,8 @@ class Checks {
   check::Safety safety_ = {};
   check::Membership membership_ = {};
   std::map<ServerId, Vitals> vitals_ = {};
+  std::map<ServerId, MachineVersion> everAllowed_ = {};
+  MachineVersion highestRaise_ = 1;
   linear::ClientHistory history_{linear::ObjectKind::KeyValue};
   std::uint64_t observedCommands_ = 0;  // the most applied commands that a reply has revealed
   std::vector<CallRecord> calls_ = {};  // as the history's operations

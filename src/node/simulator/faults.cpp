@@ -15,17 +15,29 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
       timeline_(cluster.timeline),
       end_(end),
       burst_(std::move(burst)),
-      maxGap_(timeline_.random.between(300ms, 1500ms)) {
+      maxGap_(timeline_.random.between(300ms, 1500ms)),
+      newestVersion_(1 + timeline_.random.below(3)),
+      hasDigest_(!timeline_.oneIn(5)) {
   // Each run leaves out some kinds, so that the others meet more often.
-  for (const Fault kind :
-       {&Faults::crashOne, &Faults::crashSeveral, &Faults::crashInJob, &Faults::crashAllInJobs,
-        &Faults::crashTwice, &Faults::stopOne, &Faults::moveAll, &Faults::pause, &Faults::isolate,
-        &Faults::partition, &Faults::breakConnections, &Faults::failDisk, &Faults::fillDisk,
-        &Faults::slowDisk, &Faults::jumpClock, &Faults::addMember, &Faults::removeMember,
-        &Faults::transfer}) {
+  for (const Fault kind : {&Faults::crashOne,         &Faults::crashSeveral,
+                           &Faults::crashInJob,       &Faults::crashAllInJobs,
+                           &Faults::crashTwice,       &Faults::stopOne,
+                           &Faults::moveAll,          &Faults::pause,
+                           &Faults::isolate,          &Faults::partition,
+                           &Faults::breakConnections, &Faults::failDisk,
+                           &Faults::fillDisk,         &Faults::slowDisk,
+                           &Faults::jumpClock,        &Faults::addMember,
+                           &Faults::removeMember,     &Faults::transfer,
+                           &Faults::requestSnapshot,  &Faults::upgradeOne,
+                           &Faults::upgradeAll,       &Faults::rollBackOne,
+                           &Faults::corruptOne}) {
     if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
   }
   for (SimulatedMember& member : cluster_.members) manage(member);
+  // The worst moment for a return to an older program.
+  cluster_.checks.onRaise = [this] {
+    if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
+  };
   timeline_.at(end_, [this] { endFaults(); });
   if (!kinds_.empty()) next();
 }
@@ -51,6 +63,9 @@ void Faults::endFaults() {
     // ones.
     const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};
     if (asks && !freeAddresses_.empty()) member.crash(Crash::Kill);
+    const bool isHeld = std::exchange(member.settings.maxVersion, {}).has_value();
+    member.knownVersion = newestVersion_;
+    if (isHeld || member.status().knownVersion != newestVersion_) member.crash(Crash::Kill);
   }
 }
 
@@ -63,6 +78,7 @@ void Faults::manage(SimulatedMember& member) {
   member.jobTime = timeline_.oneOf(jobTimes);
   member.folder.setSectorBytes(timeline_.oneOf(sectors));
   member.hasLongTurns = timeline_.oneIn(6);
+  drawProgram(member);
   member.onDown = [this, &member] { restartLater(member); };
   timeline_.after(timeline_.upTo(100ms), [this, &member] { start(member); });
 }
@@ -83,11 +99,15 @@ void Faults::start(SimulatedMember& member) {
   } else if (state.hasOpened && !freeAddresses_.empty() && member.status().id != ServerId{0}) {
     member.settings.cluster = cluster_.addresses();
   }
+  if (member.status().problemCode == Error::Code::NeedsUpgrade) upgrade(member);
   const bool crashes = !isOver() && timeline_.oneIn(8);
   if (crashes) member.crashAfter(1 + timeline_.random.below(40), anyCrash());
   const Result<> started = member.start();
   if (started) state.hasOpened = true;
-  if (started || state.hasDiskFault) return;
+  if (started) return;
+  const bool isTooOld = member.knownVersion < cluster_.checks.highestRaise();
+  if (started.error().code == Error::Code::NeedsUpgrade && isTooOld) return upgrade(member);
+  if (state.hasDiskFault) return;
   if (started.error().code == Error::Code::Stopped) return;
   if (member.mayStop && started.error().code == Error::Code::Removed) return;
   timeline_.fail(member.name() + " refuses an undamaged folder: " + started.error().message);
@@ -136,7 +156,7 @@ void Faults::removeMember() {
   const auto othersStay = std::ranges::any_of(cluster_.members, [&](const SimulatedMember& other) {
     return &other != &member && !other.mayStop && other.status().id != ServerId{0};
   });
-  if (!contact || id == ServerId{0} || !othersStay) return;
+  if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_) return;
   member.mayStop = true;
   contact->remove(id, timeline_.upTo(4s));
 }
@@ -145,6 +165,10 @@ void Faults::transfer() {
   std::optional<ServerId> to;
   if (timeline_.oneIn(2)) to = timeline_.oneOf(cluster_.members).status().id;
   if (SimulatedMember* contact = awakeMember()) contact->transfer(to, timeline_.upTo(2s));
+}
+
+void Faults::requestSnapshot() {
+  if (SimulatedMember* member = awakeMember()) member->snapshot(timeline_.upTo(4s));
 }
 
 void Faults::stopOne() {

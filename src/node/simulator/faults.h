@@ -1,4 +1,4 @@
-// The faults of a seeded run, and the operator who restarts, moves, adds and removes members.
+// The faults of a seeded run, and the operator who restarts, upgrades, moves, adds and removes members.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -17,6 +17,8 @@ class Faults {
   Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)> burst);
   Faults(const Faults&) = delete;
 
+  // After the faults, all members know this version and allow it.
+  MachineVersion newestVersion() const { return newestVersion_; }
   void endRestarts() { restarts_ = false; }
   // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has
   // tried to remove it.
@@ -54,6 +56,16 @@ class Faults {
   void addMember();
   void removeMember();
   void transfer();
+  void requestSnapshot();
+
+  // faults_of_programs.cpp
+  void drawProgram(SimulatedMember& member);
+  void upgradeOne();
+  void upgradeAll();
+  void rollBackOne();
+  void corruptOne();
+  void upgrade(SimulatedMember& member);
+  void restart(SimulatedMember& member);
 
   // Picks a member, with a bias towards the leader.
   SimulatedMember& victim();
@@ -72,6 +84,9 @@ class Faults {
   std::function<void(SimulatedMember&)> burst_;
   std::vector<Fault> kinds_ = {};
   Duration maxGap_;  // between faults, at most
+  MachineVersion newestVersion_;
+  bool hasDigest_;
+  bool hasCorrupted_ = false;
   bool restarts_ = true;
   std::map<std::uint32_t, MemberState> states_ = {};  // by member
   std::vector<std::string> freeAddresses_ = {};

@@ -23,9 +23,11 @@ SimulatedMember::SimulatedMember(std::uint32_t number, Settings settings, Timeli
 // Processes.
 
 Result<> SimulatedMember::start() {
-  timeline_.note(name() + " starts at " + settings.address);
+  timeline_.note(
+      words(name(), " starts at ", settings.address, ", and knows version ", knownVersion));
   process_ = std::make_unique<Process>();
   process_->machine = newMachine();
+  process_->maxVersion = settings.maxVersion;
   auto node = Node::open(settings, timeline_.random.next(), *this, folder, *process_->machine);
   if (node) process_->node = std::move(*node);
   if (folder.isPowerCut()) {
@@ -43,16 +45,20 @@ Result<> SimulatedMember::start() {
   return {};
 }
 
-std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
-  const Store::ApplyObserver observer = [this](const Applied& applied) {
+template <class M>
+std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
+  const Store::ApplyObserver observer = [this, known = knownVersion](const Applied& applied) {
+    if (applied.context.version > known) timeline_.fail(name() + " applies an unknown version");
     if (isChecked) checks_.applied(applied);
+    timeline_.skip(applyTime);
   };
-  if (timeline_.oneIn(2)) {
-    return std::make_unique<machine::MachineOf<Store>>(
-        [this, observer] { return Store(contents, observer); });
-  }
-  return std::make_unique<machine::MachineOf<FreezingStore>>(
-      [this, observer] { return FreezingStore(contents, observer); });
+  return std::make_unique<machine::MachineOf<M>>(
+      [this, observer, known = knownVersion] { return M(known, contents, observer); });
+}
+
+std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
+  if (!hasDigest) return newMachineOf<StoreWithoutDigest>();
+  return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
 }
 
 void SimulatedMember::crash(Crash crash) {
@@ -101,8 +107,12 @@ void SimulatedMember::stop() {
 
 void SimulatedMember::exitAfterStop() {
   timeline_.note(name() + " has stopped");
-  if (!process_->isStopping && !mayStop) {
-    timeline_.fail(name() + " stops without cause: " + status().problem);
+  const Status last = status();
+  const bool isTooOld =
+      last.problemCode == Error::Code::NeedsUpgrade && last.knownVersion < checks_.highestRaise();
+  if (isTooOld) ++timeline_.counters["stops at an unknown version"];
+  if (!process_->isStopping && !mayStop && !isTooOld) {
+    timeline_.fail(name() + " stops without cause: " + last.problem);
   }
   if (!process_->calls.empty()) timeline_.fail(name() + " stops without ending all calls");
   end(false);
@@ -227,13 +237,20 @@ void SimulatedMember::report(const node::Event& event) {
   timeline_.note(name() + " reports: " + sentence);
   reports_ += sentence + "\n";
   events_.push_back(event);
-  if (!mayDiffer && std::holds_alternative<event::StateDiverged>(event)) {
-    timeline_.fail(name() + " reports: " + sentence);
-  }
+  if (std::holds_alternative<event::StatesAgree>(event)) process_->knowsItIsWrong = false;
+  const auto* diverged = std::get_if<event::StateDiverged>(&event);
+  if (diverged == nullptr) return;
+  if (!mayDiffer) timeline_.fail(name() + " reports: " + sentence);
+  process_->knowsItIsWrong =
+      diverged->verdict == event::StateDiverged::Verdict::SelfWrong && !diverged->isOfReplies;
+  if (process_->knowsItIsWrong) ++timeline_.counters["members found wrong"];
 }
 
 void SimulatedMember::started(const Server& server) {
-  if (isChecked) checks_.started(server, std::exchange(hasStartedServer_, true));
+  const MachineVersion known = process_->machine->knownVersion();
+  if (isChecked)
+    checks_.started(server, std::exchange(hasStartedServer_, true),
+                    std::min(known, process_->maxVersion.value_or(known)));
 }
 
 void SimulatedMember::stepped(const Input& input, const Effects& effects, const Server& server) {
@@ -280,6 +297,7 @@ FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Du
   auto answer = std::make_shared<std::optional<Result<std::string>>>();
   auto done =
       trackCall<std::string>(deadline, [this, call, answer, then](Result<std::string> reply) {
+        if (reply && knowsItIsWrong()) timeline_.fail(name() + " serves, although it is wrong");
         checks_.answered(call, reply);
         *answer = std::move(reply);
         if (then) then();
@@ -316,6 +334,13 @@ FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Dur
   const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
   FutureResult<ServerId> answer;
   process_->node->transfer(to, deadline, storeResultIn(answer, deadline, what));
+  return answer;
+}
+
+FutureResult<Index> SimulatedMember::snapshot(Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<Index> answer;
+  process_->node->snapshot(deadline, storeResultIn(answer, deadline, "save a snapshot"));
   return answer;
 }
 

@@ -51,6 +51,7 @@ class SimulatedMember final : private Host, private Endpoint {
   FutureResult<ServerId> add(const std::string& address, Duration timeout);
   FutureResult<void> remove(ServerId id, Duration timeout);
   FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
+  FutureResult<Index> snapshot(Duration timeout);
 
   bool isUp() const { return process_ != nullptr; }
   bool isAwake() const { return isUp() && pausedUntil_ <= timeline_.now(); }
@@ -60,12 +61,17 @@ class SimulatedMember final : private Host, private Endpoint {
   std::uint32_t number() const override { return number_; }
   std::string name() const { return "m" + std::to_string(number_); }
   bool hasReported(std::string_view words) const { return reports_.contains(words); }
+  // Whether its process has reported that it differs from a majority, and not taken that back.
+  bool knowsItIsWrong() const { return isUp() && process_->knowsItIsWrong; }
   const std::vector<Event>& events() const { return events_; }
 
-  Settings settings;  // of its next start
+  Settings settings;                // of its next start
+  MachineVersion knownVersion = 1;  // of its next start
+  bool hasDigest = true;            // from its next start on
   wal::MemoryFolder folder;
   Contents contents = {};
   Duration jobTime = 1ms;     // most jobs wait at most so long
+  Duration applyTime = {};    // that each command takes
   Duration wallOffset = {};   // its wall clock is ahead by this
   bool hasLongTurns = false;  // whether time passes within a turn
   bool isChecked = true;      // false: it is no part of the cluster that the checks judge
@@ -94,11 +100,13 @@ class SimulatedMember final : private Host, private Endpoint {
   struct Process {
     std::unique_ptr<machine::Machine> machine = {};
     std::unique_ptr<Node> node = {};
+    std::optional<MachineVersion> maxVersion = {};
     std::array<Jobs, 3> workers = {};
     std::map<std::uint64_t, CallDeadline> calls = {};  // without a callback so far
     Time nextTurn = Time::max();
     std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
     bool isStopping = false;
+    bool knowsItIsWrong = false;
   };
   struct PlannedCrash {
     std::uint64_t operations;
@@ -121,6 +129,8 @@ class SimulatedMember final : private Host, private Endpoint {
   void closed(LinkId link, const std::string& why) override;
 
   std::unique_ptr<machine::Machine> newMachine();
+  template <class M>
+  std::unique_ptr<machine::Machine> newMachineOf();
   // Schedules an event for the current process. A pause delays it, and a crash drops it.
   void post(Time time, std::function<void()> event);
   void postWork(Worker worker);

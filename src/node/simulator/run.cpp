@@ -18,7 +18,8 @@ Settings drawSettings(Random random) {
   return {.snapshotAfterBytes = std::uint64_t{300} << random.below(6),
           .segmentBytes = std::uint64_t{512} << random.below(5),
           .blockBytes = std::uint32_t{32} << random.below(4),
-          .commandsPerEntry = std::uint32_t{1} << random.below(5)};
+          .commandsPerEntry = std::uint32_t{1} << random.below(5),
+          .snapshotAfterApplying = 1ms * (1 << random.below(12))};
 }
 
 std::uint32_t drawFounders(Random random) {
@@ -41,6 +42,7 @@ class Run {
     Faults faults(cluster_, endOfFaults, [this](SimulatedMember& member) { burst(member); });
     keepCalling();
     timeline_.run(endOfFaults.sinceOrigin());
+    newestVersion_ = faults.newestVersion();
     recover();
     const std::vector<SimulatedMember*> members = listedMembers();
     for (SimulatedMember& member : cluster_.members) {
@@ -113,7 +115,35 @@ class Run {
     timeline_.fail("long after the faults, " + problem);
   }
 
-  // Empty if every member serves, and all have one state.
+  // Empty if each member whose state differs from a majority's knows it, and none other does. Without
+  // a majority, all must report a difference.
+  static std::string whyMisjudged(const std::vector<SimulatedMember*>& members) {
+    for (const SimulatedMember* member : members) {
+      const auto sameAs = [&](const SimulatedMember* one) {
+        return std::ranges::count_if(members, [&](const SimulatedMember* other) {
+          return other->contents.flaw == one->contents.flaw;
+        });
+      };
+      const auto isInMajority = [&](const SimulatedMember* one) {
+        return 2 * sameAs(one) > std::ssize(members);
+      };
+      const Status status = member->status();
+      const bool allAgree = sameAs(member) == std::ssize(members);
+      if (allAgree == (status.problemCode == Error::Code::Diverged)) {
+        return member->name() + (allAgree ? " keeps its alarm" : " reports no difference");
+      }
+      if (std::ranges::any_of(members, isInMajority) &&
+          isInMajority(member) == member->knowsItIsWrong()) {
+        return member->name() + " misjudges whether it is wrong";
+      }
+      if (member->knowsItIsWrong() && status.role == RoleName::Leader) {
+        return member->name() + " leads, although it is wrong";
+      }
+    }
+    return {};
+  }
+
+  // Empty if every member that is not wrong serves, and all have one state and the newest version.
   std::string whyUnhealthy() {
     const std::vector<SimulatedMember*> members = listedMembers();
     if (members.empty()) return "there is no leader";
@@ -128,11 +158,15 @@ class Run {
         const FutureResult<std::string> answer = member->call({.kind = kind}, 1s);
         timeline_.runUntil([&] { return answer->has_value() || !member->isUp(); }, 2s);
         const Result<std::string> reply = answer->value_or(unknown("It has ended."));
-        if (!reply) return member->name() + " does not serve: " + reply.error().message;
+        if (reply || member->knowsItIsWrong()) continue;
+        return member->name() + " does not serve: " + reply.error().message;
       }
+      if (member->status().version != newestVersion_) return member->name() + " has an old version";
     }
+    if (std::string why = whyMisjudged(members); !why.empty()) return why;
     const auto isEqual = [&](const SimulatedMember* one) {
-      return one->contents == members[0]->contents;
+      return one->contents.commands == members[0]->contents.commands &&
+             one->contents.values == members[0]->contents.values;
     };
     const auto allEqual = [&] { return std::ranges::all_of(members, isEqual); };
     return timeline_.runUntil(allEqual, 1s) ? "" : "the states differ";
@@ -165,6 +199,7 @@ class Run {
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
   std::uint64_t values_ = 0;
+  MachineVersion newestVersion_ = 1;
 };
 
 const Run* running = nullptr;

@@ -48,6 +48,9 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "crashes in a job of the log",
                                    "crashes in a job of the machine",
                                    "crashes in a transfer",
+                                   "versions raised in use",
+                                   "stops at an unknown version",
+                                   "members found wrong",
                                    "calls not done",
                                    "calls unknown"};
   for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
@@ -123,18 +126,6 @@ TEST_F(Simulated, AFullDiskRefusesWritesWithASentenceAndRecovers) {
   timeline.run(5s);
   EXPECT_TRUE(write(member));
   EXPECT_EQ(member.status().problem, "");
-}
-
-TEST_F(Simulated, MachinesThatDifferAreReported) {
-  for (SimulatedMember& member : cluster.members) member.mayDiffer = true;
-  SimulatedMember& odd = follower();
-  odd.contents.values[1] = "odd";
-  writeUntilSnapshotAt(odd);
-  timeline.run(10s);
-  EXPECT_TRUE(odd.hasReported("differs"));
-  EXPECT_GT(std::ranges::count(odd.events(), "state", kindOf), 0);
-  EXPECT_EQ(odd.status().problemCode, Error::Code::Diverged);
-  EXPECT_THAT(odd.status().problem, HasSubstr("differs"));
 }
 
 TEST_F(Simulated, WithoutALeaderACommandIsNotDone) {

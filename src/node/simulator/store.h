@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "machine/state_machine.h"
+#include "node/words.h"
 #include "raft/random.h"
 
 namespace raft::node::simulator {
@@ -57,14 +58,17 @@ struct Contents {
 
   std::uint64_t commands = 0;
   std::array<std::string, keys> values = {};  // empty: the key has none
+  // A corruption. It is in the digest and the snapshots, but in no reply, so that the clients'
+  // history can still be checked.
+  std::uint64_t flaw = 0;
 
-  std::string text() const {
-    std::string all = std::to_string(commands);
+  std::string text(MachineVersion version) const {
+    std::string all = words(version, " ", commands, " ", flaw);
     for (const std::string& value : values) all += " " + value;
     return all;
   }
   void save(SnapshotSink& sink) const {
-    const std::string all = text();
+    const std::string all = text(sink.version);
     sink.write(std::string_view(all).substr(0, all.size() / 2));
     sink.write(std::string_view(all).substr(all.size() / 2));
   }
@@ -77,8 +81,8 @@ class Store {
  public:
   using ApplyObserver = std::function<void(const Applied&)>;
 
-  Store(Contents& contents, ApplyObserver observer)
-      : contents_(contents), observer_(std::move(observer)) {
+  Store(MachineVersion known, Contents& contents, ApplyObserver observer)
+      : machineVersion(known), contents_(contents), observer_(std::move(observer)) {
     contents_ = {};
   }
 
@@ -98,16 +102,21 @@ class Store {
     observer_(applied);
     return applied.reply;
   }
-  std::string save() const { return contents_.text(); }
-  void load(std::string_view bytes) {
+  std::string save(MachineVersion version) const { return contents_.text(version); }
+  bool load(std::string_view bytes, MachineVersion version) {
+    if (takeNumber(bytes) != version.value) return false;
     contents_.commands = takeNumber(bytes);
+    contents_.flaw = takeNumber(bytes);
     for (std::string& value : contents_.values) value = takeWord(bytes);
+    return true;
   }
   std::uint64_t digest() const {
-    std::uint64_t hash = contents_.commands;
+    std::uint64_t hash = hashWith(contents_.commands, contents_.flaw);
     for (const std::string& value : contents_.values) hash = hashWith(hash, hashOf(value));
     return hash;
   }
+
+  MachineVersion machineVersion;
 
  protected:
   const Contents& contents() const { return contents_; }
@@ -123,11 +132,19 @@ class FreezingStore : public Store {
   using Store::Store;
 
   Contents freeze() const { return contents(); }
-  void load(SnapshotSource& source) {
+  bool load(SnapshotSource& source) {
     std::string all;
     while (source.left() > 0) all += source.read(100);
-    Store::load(all);
+    return Store::load(all, source.version);
   }
+};
+
+// The same, without a digest.
+class StoreWithoutDigest : public Store {
+ public:
+  using Store::Store;
+
+  std::uint64_t digest() const = delete;
 };
 
 }  // namespace raft::node::simulator

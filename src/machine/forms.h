@@ -1,0 +1,113 @@
+// Calls the members of a StateMachine, in whichever form its class has them.
+#pragma once
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <type_traits>
+
+#include "machine/state_machine.h"
+
+namespace raft::machine {
+
+// A class that derives from this and from a class with that member has the name twice.
+struct WithMachineVersion {
+  int machineVersion;
+};
+template <class M>
+struct MachineVersionProbe : M, WithMachineVersion {};
+
+// The highest version that the class knows.
+template <class M>
+MachineVersion knownVersionOf([[maybe_unused]] const M& state) {
+  if constexpr (requires { MachineVersion(state.machineVersion); }) {
+    const MachineVersion named(state.machineVersion);
+    return named.value == 0 ? 1 : named;
+  } else {
+    if constexpr (!std::is_final_v<M>) {
+      static_assert(
+          requires { &MachineVersionProbe<M>::machineVersion; },
+          "machineVersion must be a public number: static constexpr std::uint32_t machineVersion");
+    }
+    return 1;
+  }
+}
+
+template <Replies M>
+std::string applyTo(M& state, const Context& context, std::string_view command) {
+  if constexpr (requires { state.apply(context, command); }) {
+    return state.apply(context, command);
+  } else {
+    return state.apply(command);
+  }
+}
+
+template <Saves State>
+void saveTo(SnapshotSink& sink, const State& state) {
+  if constexpr (requires { state.save(sink); }) {
+    state.save(sink);
+  } else if constexpr (requires { state.save(sink.version); }) {
+    sink.write(std::string(state.save(sink.version)));
+  } else {
+    sink.write(std::string(state.save()));
+  }
+}
+
+// Runs `load`, and returns whether its result means success. A refusal that counted as success
+// would lose data: the next snapshot replaces the good one.
+template <class M, class Load>
+bool loadSucceeds(const Load& load) {
+  using Returned = std::remove_cvref_t<decltype(load())>;
+  if constexpr (std::is_void_v<Returned> || std::derived_from<M, Returned>) {
+    load();
+    return true;
+  } else if constexpr (std::same_as<Returned, bool>) {
+    return load();
+  } else if constexpr (std::integral<Returned>) {
+    return static_cast<std::make_signed_t<Returned>>(load()) >= 0;
+  } else if constexpr (std::same_as<Returned, std::errc> ||
+                       std::same_as<Returned, std::error_code>) {
+    return load() == Returned();
+  } else if constexpr (requires {
+                         bool{load().value()};
+                         requires std::same_as<typename Returned::value_type, bool>;
+                       }) {
+    return load().value_or(false);
+  } else if constexpr (requires { load().has_value(); }) {
+    return load().has_value();
+  } else {
+    static_assert(std::convertible_to<Returned, bool> && std::is_class_v<Returned>,
+                  "The result of load() could be misread. Return void, or true for success.");
+    return load();
+  }
+}
+
+// Requires a new object. Returns false if it refuses the bytes.
+template <Loads M>
+bool loadFrom(SnapshotSource& source, M& state) {
+  return loadSucceeds<M>([&]() -> decltype(auto) {
+    if constexpr (requires { state.load(source); }) {
+      return state.load(source);
+    } else if constexpr (requires { state.load(std::string_view(), source.version); }) {
+      return state.load(source.read(source.left()), source.version);
+    } else {
+      return state.load(source.read(source.left()));
+    }
+  });
+}
+
+// Nothing if the class has no digest(). That need not be const, so that it is never overlooked.
+template <class M>
+std::optional<std::uint64_t> digestOf([[maybe_unused]] M& state) {
+  if constexpr (requires(const M& constant) { constant.digest(); }) {
+    return static_cast<const M&>(state).digest();
+  } else if constexpr (requires { static_cast<std::uint64_t>(state.digest()); }) {
+    return static_cast<std::uint64_t>(state.digest());
+  } else {
+    return std::nullopt;
+  }
+}
+
+}  // namespace raft::machine

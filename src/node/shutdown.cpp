@@ -1,0 +1,59 @@
+// The end of a member: when it is asked to stop, or cannot continue.
+#include "node/limits.h"
+#include "node/running_node.h"
+
+namespace raft::node {
+
+void RunningNode::stop() {
+  if (phase_ != Phase::Running) return;
+  phase_ = Phase::Stopping;
+  stopAt_ = host_.now() + timeoutsToStop * settings_.electionTimeout;
+}
+
+void RunningNode::closeIfExcluded() {
+  const MachineVersion known = links_.ownVersions().known;
+  if (roster_.self.state == MemberRecord::State::Removed) {
+    close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
+  } else if (!links_.rejectionReason().empty() && server_.log.lastIndex() == Index{0}) {
+    close({Error::Code::Replaced,
+           words("This member has an empty log, and ", links_.rejectionReason(), ". ",
+                 howToReplace(settings_.names))});
+  } else if (server_.id == ServerId{0} && links_.versionToJoin() > known) {
+    close({Error::Code::NeedsUpgrade, needsVersion("The cluster", links_.versionToJoin(), known)});
+  }
+}
+
+// A stopping leader transfers its leadership, or the cluster would have none for an election
+// timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
+void RunningNode::continueShutdown() {
+  const bool hasCalls = !proposals_.empty() || reads_.size() != 0;
+  const bool hasSuccessor = server_.isLeader() && inbox_.successor();
+  const bool awaitsLeader = reporter_.awaitsSuccessor();
+  if (hasSuccessor) inbox_.transferLeadership(0);
+  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
+  if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
+}
+
+// `why` has no text after stop(). A diverged state is not saved: the right program may get the
+// right one from the log.
+void RunningNode::close(const Reason& why) {
+  if (!isActive()) return;
+  const bool saves =
+      why.code == Error::Code::Stopped && log_.problem().empty() && !detector_.hasDiverged();
+  phase_ = saves ? Phase::Saving : Phase::Closing;
+  if (saves) applier_.requestSnapshot(applier_.lastCommands());
+  reporter_.onStopped(why);
+  expireCalls(Time::max(), reporter_.whyStopped());
+}
+
+// Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.
+void RunningNode::continueSaving() {
+  applier_.saveIfDue();
+  if (applier_.isSnapshotRequested()) return;
+  if (applier_.lastSaved() > server_.log.baseIndex()) step(Compact{applier_.lastSaved()});
+  if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return;
+  compactor_.removeOldSnapshots(log_.durableSnapshot());
+  if (!compactor_.isRemoving()) phase_ = Phase::Closing;
+}
+
+}  // namespace raft::node

@@ -1,0 +1,133 @@
+// Members whose states differ, on the simulator.
+#include <algorithm>
+
+#include "node/simulator/fixture.h"
+
+namespace raft::node::simulator::divergence_test {
+namespace {
+
+using testing::HasSubstr;
+
+class Divergence : public Simulated {
+ protected:
+  void SetUp() override {
+    Simulated::SetUp();
+    for (SimulatedMember& member : cluster.members) member.mayDiffer = true;
+  }
+  void corrupt(SimulatedMember& member) {
+    member.contents.flaw = member.number();
+    ASSERT_TRUE(write(leader()));
+    ASSERT_TRUE(eventually([&] { return member.knowsItIsWrong(); }));
+    timeline.run(1s);
+  }
+  SimulatedMember& besides(const SimulatedMember& member) {
+    return cluster.members[member.number() % 3];
+  }
+  void expectRefusals(SimulatedMember& member) {
+    for (const Result<std::string>& reply : {read(member), write(member)}) {
+      ASSERT_FALSE(reply);
+      EXPECT_EQ(reply.error().kind, Error::Kind::NotDone);
+      EXPECT_EQ(reply.error().code, Error::Code::Diverged);
+      EXPECT_THAT(reply.error().message, HasSubstr("Replace a member"));
+    }
+  }
+};
+
+TEST_F(Divergence, AWrongLeaderServesNobodyAndGivesUpTheLead) {
+  SimulatedMember& wrong = leader();
+  corrupt(wrong);
+  expectRefusals(wrong);
+  EXPECT_NE(&leader(), &wrong);
+  EXPECT_TRUE(write(besides(wrong)));
+  const Status healthy = besides(wrong).status();
+  EXPECT_EQ(healthy.problemCode, Error::Code::Diverged);
+  EXPECT_THAT(healthy.problem, HasSubstr(words("state of member ", wrong.status().id, " differs")));
+  for (const MemberStatus& each : healthy.members) {
+    EXPECT_EQ(each.hasDiverged, each.id == wrong.status().id);
+  }
+  EXPECT_FALSE(cluster.await(besides(wrong).transfer(wrong.status().id, 5s)));
+}
+
+TEST_F(Divergence, AWrongMemberVotesButNeverStands) {
+  SimulatedMember& wrong = follower();
+  corrupt(wrong);
+  for (int round = 0; round < 10; ++round) {
+    SimulatedMember& old = leader();
+    ASSERT_NE(&old, &wrong);
+    old.crash(Crash::Kill);
+    ASSERT_NE(&leader(), &wrong);
+    EXPECT_TRUE(write(leader()));
+    ASSERT_TRUE(old.start());
+    EXPECT_TRUE(write(old));
+  }
+}
+
+TEST_F(Divergence, ARestartFromAWrongSnapshotServesNobody) {
+  SimulatedMember& wrong = follower();
+  corrupt(wrong);
+  ASSERT_TRUE(cluster.await(wrong.snapshot(5s)));
+  wrong.crash(Crash::PowerCut);
+  ASSERT_TRUE(wrong.start());
+  expectRefusals(wrong);
+  timeline.run(10s);
+  expectRefusals(wrong);
+}
+
+TEST_F(Divergence, ARestartThatGetsTheRightStateServesAgain) {
+  SimulatedMember& wrong = follower();
+  corrupt(wrong);
+  wrong.stop();
+  ASSERT_TRUE(stops(wrong));
+  ASSERT_TRUE(wrong.start());
+  ASSERT_TRUE(eventually([&] { return wrong.status().problem.empty(); }));
+  EXPECT_TRUE(read(wrong));
+  timeline.run(1s);
+  EXPECT_EQ(leader().status().problem, "");
+}
+
+TEST_F(Divergence, TheAlarmEndsWhenTheWrongMemberIsRemoved) {
+  SimulatedMember& wrong = follower();
+  corrupt(wrong);
+  const Result<> refused = cluster.await(leader().remove(leader().status().id, 5s));
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Error::Code::ChangeRefused);
+  wrong.mayStop = true;
+  ASSERT_TRUE(cluster.await(leader().remove(wrong.status().id, 5s)));
+  timeline.run(1s);
+  EXPECT_EQ(besides(wrong).status().problem, "");
+  EXPECT_EQ(besides(besides(wrong)).status().problem, "");
+}
+
+TEST_F(Divergence, WithoutAMajorityAllReportItAndServe) {
+  for (SimulatedMember& member : cluster.members) member.contents.flaw = member.number();
+  ASSERT_TRUE(write(leader()));
+  timeline.run(5s);
+  for (SimulatedMember& member : cluster.members) {
+    EXPECT_THAT(member.status().problem, HasSubstr("No majority agrees"));
+    EXPECT_TRUE(write(member));
+  }
+}
+
+TEST_F(Divergence, WithoutADigestDifferentRepliesAreReported) {
+  for (SimulatedMember& member : cluster.members) {
+    member.crash(Crash::Kill);
+    member.hasDigest = false;
+    ASSERT_TRUE(member.start());
+  }
+  ASSERT_TRUE(write(leader()));
+  timeline.run(5s);
+  SimulatedMember& odd = follower();
+  EXPECT_EQ(odd.status().problem, "");
+  odd.isChecked = false;
+  odd.contents.values[1] = "odd";
+  ASSERT_TRUE(cluster.await(leader().call({.kind = ClientRequest::Kind::Append, .key = 1}, 5s)));
+  for (int round = 0; round < 3; ++round) {  // later replies agree, and the report stays
+    timeline.run(5s);
+    EXPECT_THAT(odd.status().problem, HasSubstr("The replies of this member differ"));
+    EXPECT_THAT(leader().status().problem, HasSubstr(words("of member ", odd.status().id)));
+    EXPECT_TRUE(write(odd));
+  }
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::divergence_test

@@ -1,0 +1,62 @@
+// The programs that members run: upgrades, returns to older ones, and a state that goes wrong.
+#include <algorithm>
+
+#include "node/simulator/faults.h"
+
+namespace raft::node::simulator {
+
+void Faults::drawProgram(SimulatedMember& member) {
+  member.hasDigest = hasDigest_;
+  member.mayDiffer = hasCorrupted_;
+  member.knownVersion = 1 + timeline_.random.below(newestVersion_.value);
+  if (timeline_.oneIn(10)) member.settings.maxVersion = 1;
+}
+
+void Faults::upgrade(SimulatedMember& member) {
+  member.knownVersion = std::min(member.knownVersion + 1, newestVersion_);
+}
+
+// The operator starts it again.
+void Faults::restart(SimulatedMember& member) {
+  member.isAwake() && timeline_.oneIn(2) ? member.stop() : member.crash(anyCrash());
+}
+
+void Faults::upgradeOne() {
+  SimulatedMember& member = victim();
+  if (member.knownVersion == newestVersion_) return;
+  upgrade(member);
+  restart(member);
+}
+
+void Faults::upgradeAll() {
+  for (SimulatedMember& member : cluster_.members) {
+    if (member.knownVersion == newestVersion_) continue;
+    timeline_.after(timeline_.upTo(1s), [this, &member] {
+      if (isOver()) return;
+      upgrade(member);
+      restart(member);
+    });
+  }
+}
+
+void Faults::rollBackOne() {
+  SimulatedMember& member = timeline_.oneOf(cluster_.members);
+  if (isOver() || member.knownVersion == MachineVersion{1}) return;
+  timeline_.note(member.name() + " returns to an older program");
+  member.knownVersion = member.knownVersion - 1;
+  member.crash(anyCrash());
+}
+
+// It lasts until the member loads a snapshot that lacks it. No member is removed in the same run:
+// the cluster that is left might need the wrong member to lead.
+void Faults::corruptOne() {
+  SimulatedMember& member = victim();
+  const bool isRemoving = std::ranges::any_of(cluster_.members, &SimulatedMember::mayStop);
+  if (!hasDigest_ || hasCorrupted_ || isRemoving || !member.isAwake()) return;
+  timeline_.note("the state of " + member.name() + " is corrupted");
+  hasCorrupted_ = true;
+  for (SimulatedMember& each : cluster_.members) each.mayDiffer = true;
+  member.contents.flaw = 1;
+}
+
+}  // namespace raft::node::simulator
