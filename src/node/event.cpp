@@ -104,8 +104,8 @@ std::string say(const AcceptFailed& it) {
 }
 std::string say(const StateDiverged& it) {
   using enum StateDiverged::Verdict;
-  const ServerSet named = it.members.empty() ? ServerSet{it.member} : it.members;
-  const std::string others = words(named.size() == 1 ? "member " : "members ", listOf(named));
+  const std::string others =
+      it.members.size() > 1 ? "members " + listOf(it.members) : words("member ", it.member);
   const std::string difference =
       words(it.isOfReplies ? "The replies of " : "The state of ",
             it.verdict == OthersWrong ? others : "this member",
