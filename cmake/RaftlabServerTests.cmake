@@ -17,6 +17,7 @@ endfunction()
 raftlab_server_test(sockets_and_limits tests/server_test.py THREADS)
 raftlab_server_test(serve_and_cluster tests/server_program_test.py)
 raftlab_server_test(http tests/server_http_test.py THREADS)
+raftlab_server_test(deepest_script tests/server_stack_test.py)
 raftlab_server_test(log tests/server_log_test.py)
 raftlab_server_test(python_client tests/server_clients_test.py THREADS ARGS Python)
 # Under sanitizers, these would say no more than the one above.

@@ -191,7 +191,7 @@ class Folders(Runtime):
         [member] = self.found(1)
         for account in ("alice", "bob", "carol"):
             self.deposit(member, 5, account)
-        self.end([member])
+        member.kill()  # a clean stop would move the commands into a snapshot
         folder = self.folder / "0"
         [(name, whole)] = [each for each in contents(folder).items() if b"5 bob" in each[1]]
         place = whole.index(b"5 bob")

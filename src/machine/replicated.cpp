@@ -44,9 +44,9 @@ std::string quote(std::string_view command) {
   try {
     throw;
   } catch (const std::exception& exception) {
-    throw std::runtime_error(what + ": " + exception.what());
+    throw MachineException(what + ": " + exception.what());
   } catch (...) {
-    throw std::runtime_error(what + ": an exception that is no std::exception");
+    throw MachineException(what + ": an exception that is no std::exception");
   }
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,8 +19,13 @@ MemberRecord* find(std::vector<MemberRecord>& members, ServerId id);
 // Whether the command of an entry is a RaiseVersion. It reads only the first bytes.
 bool isRaise(std::string_view stamped);
 
+// Its text is a sentence that names the machine's function, and the entry and the command if any.
+struct MachineException : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 // The state depends on the entries alone, and any bytes are a safe entry. An exception from the
-// machine becomes a std::runtime_error, whose sentence names the function, the entry and the command.
+// machine becomes a MachineException.
 class ReplicatedState {
  public:
   // Identifies a CommandBatch. A member's session is the id of its last applied batch.

@@ -50,7 +50,7 @@ Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Fol
     const auto first = initialRoster(settings, identity);
     return first ? Result<Roster>(*first) : notDone(Error::Code::BadOption, first.error());
   }
-  if (std::string why = whyNoStart(folder, *stored); !why.empty()) {
+  if (std::string why = whyNoStart(folder, *stored, settings.names); !why.empty()) {
     const bool isUnfinished = stored->unfinished != Unfinished::Nothing;
     return notDone(isUnfinished ? Error::Code::Unfinished : Error::Code::Removed, why);
   }

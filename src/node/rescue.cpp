@@ -50,7 +50,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
 }
 
 // The roster of a restore that has begun in this folder, or nothing if the folder is empty.
-wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder) {
+wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder, const OptionNames& options) {
   auto names = folder.list();
   if (!names) return std::unexpected(names.error());
   std::erase(*names, "lost+found");  // the folder may be a disk of its own
@@ -61,7 +61,8 @@ wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder) {
   const std::string refusal =
       words(folder.pathOf(""), " is not empty: it has ", std::ranges::min(*names),
             ". Nothing was changed. Restore into a new folder");
-  return std::unexpected(refusal + (file ? ", or start its member without --restore." : "."));
+  return std::unexpected(
+      words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
 }
 
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
@@ -77,19 +78,22 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
   if (*isLoaded) return {};
-  return std::unexpected(words(restore.backupPath, " is whole, but this program cannot read its ",
-                               "data. Use the release that wrote it."));
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Refused,
+                 words(restore.backupPath, " is whole, but this program cannot read its ",
+                       "data. Use the release that wrote it.")));
 }
 
 }  // namespace
 
-wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine) {
+wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                   const OptionNames& names) {
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
   if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data folder."));
   if (stored->unfinished == Unfinished::Restore) {
-    return std::unexpected(whyNoStart(folder, *stored));
+    return std::unexpected(whyNoStart(folder, *stored, names));
   }
   const MachineVersion known = machine.knownVersion();
   if (auto fits = checkVersion(folder, stored->roster, known); !fits)
@@ -126,7 +130,7 @@ wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
 // member.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
                                         const Restore& restore) {
-  const auto found = earlierRestore(folder);
+  const auto found = earlierRestore(folder, restore.names);
   if (!found) return std::unexpected(found.error());
   const std::uint64_t identity = Random::stream(restore.seed, 0, 0).next() | 1;
   Roster roster = found->value_or(Roster{.self = {.id = 1, .identity = identity}});

@@ -20,7 +20,8 @@ struct Survivor {
 
 // Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a later program can apply. `machine` must be
 // new, and outlive the result.
-wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine);
+wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                   const OptionNames& names = {});
 
 // Makes the survivor the only member of a new cluster, and returns its id. After a failure or a
 // crash, the folder is the old one, or the new one, or one with which no member starts until
@@ -33,6 +34,7 @@ struct Restore {
   std::string address;         // of the member
   std::uint64_t seed;          // must differ at each call
   MachineVersion version = 1;  // in force when the backup was taken
+  OptionNames names = {};
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

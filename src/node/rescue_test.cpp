@@ -118,7 +118,7 @@ TEST(Recovery, ACrashAtAnyPointLeavesTheOldFolderTheNewOneOrOneThatDoesNotStart)
       folder.crash();
       const std::string refusal = refusalOfStart(folder);
       if (!refusal.empty()) {
-        EXPECT_THAT(refusal, HasSubstr("Run `raftlab recover` again"));
+        EXPECT_THAT(refusal, HasSubstr("Run recover() again"));
         EXPECT_EQ(inspected(folder).verdict(), Outcome::Unfinished);
         ++seen["unfinished"];
       } else if (rosterOf(folder).cluster == oldRoster().cluster) {

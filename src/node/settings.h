@@ -35,6 +35,9 @@ struct OptionNames {
       "without `cluster`";                 // "... with an empty folder, and without `cluster`"
   std::string manual = "docs/runtime.md";  // it has the section "Replace a member"
   std::string maxVersion = "`maxVersion`";
+  std::string recover = "recover()";  // "Run recover() again."
+  std::string restore = "restore()";
+  std::string withoutRestore = "with open() alone";  // "... or start its member with open() alone"
 };
 
 struct Settings {

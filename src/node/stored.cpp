@@ -64,13 +64,14 @@ wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
   return wal::writeMemberFile(folder, bytes.append(mark), format);
 }
 
-std::string whyNoStart(const wal::Folder& folder, const RosterFile& file) {
+std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
+                       const OptionNames& names) {
   const std::string path = folder.pathOf("");
   if (file.unfinished == Unfinished::Recovery) {
-    return words(path, ": a recovery has begun and not ended. Run `raftlab recover` again.");
+    return words(path, ": a recovery has begun and not ended. Run ", names.recover, " again.");
   }
   if (file.unfinished == Unfinished::Restore) {
-    return words(path, ": a restore has begun and not ended. Run `raftlab serve --restore` again.");
+    return words(path, ": a restore has begun and not ended. Run ", names.restore, " again.");
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   return words(path, ": member ", file.roster.self.id,

@@ -22,7 +22,7 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder);
 // Writes it durably and atomically.
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
 // Returns why a member must not start with this undamaged file, and what to do. Empty if it may.
-std::string whyNoStart(const wal::Folder& folder, const RosterFile& file);
+std::string whyNoStart(const wal::Folder& folder, const RosterFile& file, const OptionNames& names);
 
 // Refuses a folder that has seen a version in force which the program does not know.
 wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known);

@@ -3,22 +3,22 @@
 // The program's callbacks run after the node's turn, not within it. So they see a fresh status, and
 // their exceptions do not pass through the node.
 #pragma once
-#include <cstdint>
+#include <algorithm>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
 #include "node/node.h"
+#include "runtime/waiting.h"
 
 namespace raft::runtime {
 
-// Any thread may call submit(). Only the loop calls the other functions.
+// Any thread may call submit() and withdrawLast(). Only the loop calls the other functions.
 class CallQueue {
  public:
-  enum class Effect : std::uint8_t { Reads, Changes };
-
   // Queues a call, which `begin(node, complete)` later makes at the node. Returns true if the queue
   // was empty, so that the loop may need waking. After close(), `done` runs at once.
   template <class T, class Begin>
@@ -33,6 +33,20 @@ class CallQueue {
     lock.unlock();
     call->finish();
     return false;
+  }
+
+  // Drops the last call of this thread if it is still queued, and returns whether it was. begin()
+  // takes all calls at once, so it never leaves an earlier call of the thread in its place.
+  bool withdrawLast() {
+    std::unique_ptr<QueuedCall> withdrawn;  // destroyed after the lock is released
+    const std::lock_guard lock(mutex_);
+    const auto last = std::find_if(incoming_.rbegin(), incoming_.rend(), [](const auto& call) {
+      return call->caller == std::this_thread::get_id();
+    });
+    if (last == incoming_.rend()) return false;
+    withdrawn = std::move(*last);
+    incoming_.erase(std::next(last).base());
+    return true;
   }
 
   bool hasIncoming() const {
@@ -91,6 +105,7 @@ class CallQueue {
     virtual void finish() = 0;
 
     Effect effect;
+    std::thread::id caller = std::this_thread::get_id();
     std::size_t position = 0;  // in inFlight_
   };
 

@@ -2,6 +2,7 @@
 #pragma once
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "node/limits.h"
 
@@ -16,6 +17,15 @@ constexpr Duration maxWait = std::chrono::hours(1);
 // After an error such as EMFILE the connection still waits, so an immediate accept would fail too.
 constexpr Duration acceptRetryDelay = std::chrono::milliseconds(100);
 constexpr Duration diskUsageInterval = std::chrono::seconds(1);
+
+// The stack of each thread. The server's deepest script nests 200 calls of gsub(), and then 8000
+// arrays in cjson.decode(). That takes 2.6 MiB on x86-64. The rest is for sanitizers and other
+// processors, and costs nothing: only the pages that a thread touches take memory.
+constexpr std::size_t threadStackBytes = std::size_t{32} << 20;
+
+constexpr std::uint64_t backupBlockBytes = std::uint64_t{1} << 20;
+// Each backup that waits for the disk holds a frozen state, or a copy.
+constexpr std::size_t maxBackups = 4;
 
 static_assert(socketBufferBytes <= node::maxUnsentBytes,
               "a joined write does not close its connection");

@@ -5,60 +5,25 @@
 #include <atomic>
 #include <chrono>
 #include <mutex>
-#include <random>
-#include <thread>
 #include <utility>
+#include <variant>
 
 #include "node/node.h"
 #include "runtime/address.h"
+#include "runtime/backups.h"
 #include "runtime/call_queue.h"
 #include "runtime/limits.h"
 #include "runtime/loop_service.h"
 #include "runtime/network.h"
+#include "runtime/observers.h"
+#include "runtime/option_checks.h"
 #include "runtime/posix_folder.h"
-#include "runtime/threads.h"
+#include "runtime/status_board.h"
+#include "runtime/system.h"
+#include "runtime/workers.h"
 
 namespace raft::runtime {
 namespace {
-
-// Call it in a catch block.
-std::string currentExceptionText() {
-  try {
-    throw;
-  } catch (const std::exception& exception) {
-    return exception.what();
-  } catch (...) {
-    return "an exception that is no std::exception";
-  }
-}
-
-template <class Clock>
-Duration sinceEpochOf() {
-  return std::chrono::duration_cast<Duration>(Clock::now().time_since_epoch());
-}
-
-std::uint64_t freshSeed() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>()(device);
-}
-
-Result<> checkAddresses(const std::string& option, const std::vector<std::string>& addresses,
-                        const node::OptionNames& names) {
-  for (const std::string& text : addresses) {
-    const Result<Address> address = parseMemberAddress(text, names);
-    if (!address) return inOption(names, option, address.error());
-  }
-  return {};
-}
-
-Result<> checkOptions(const Options& options) {
-  if (options.data.empty()) {
-    return notDone(Error::Code::BadOption, "The option `data` is empty. Name a folder.");
-  }
-  const node::OptionNames& names = options.names;
-  const Result<> cluster = checkAddresses(names.cluster, options.cluster, names);
-  return cluster ? checkAddresses(names.join, options.join, names) : cluster;
-}
 
 class EventLoop final : public Member,
                         public std::enable_shared_from_this<EventLoop>,
@@ -66,13 +31,11 @@ class EventLoop final : public Member,
                         private Network::Events {
  public:
   explicit EventLoop(const Options& options)
-      : log_(options.log),
-        onEvent_(options.onEvent),
+      : observers_(options, [this] { stopForCallback(); }),
         names_(options.names),
-        listener_(options.listener),
         timeout_(TimeLimit(options.timeout).valueOr({})) {}
   ~EventLoop() override {
-    if (thread_.joinable()) thread_.detach();  // a callback has destroyed the replica
+    thread_.detach();  // a callback has destroyed the replica
     detachService();
   }
 
@@ -100,18 +63,18 @@ class EventLoop final : public Member,
                                      .snapshotAfterBytes = options.snapshotAfterBytes,
                                      .names = names_,
                                      .maxVersion = options.maxVersion};
-    auto node = node::Node::open(settings, freshSeed(), *this, *folder_, *machine_);
+    auto node = node::Node::open(settings, randomSeed(), *this, *folder_, *machine_);
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);
     diskUsage_ = folder_->usage();
-    status_ = node_->status();
-    workers_.start(this);
+    board_.publish(node_->status());
+    workers_.start(this, {"raft log", "raft machine", "raft transfer"});  // as in node::Worker
     thread_ = startThread("raft loop", this, [self = shared_from_this()] { self->runLoop(); });
     return {};
   }
 
   void propose(std::string command, Callback<std::string> done, TimeLimit timeout) override {
-    submit(CallQueue::Effect::Changes, std::move(done),
+    submit(Effect::Changes, std::move(done),
            [command = std::move(command), deadline = deadlineAfter(timeout)](
                auto& node, auto complete) mutable {
              node.propose(std::move(command), deadline, std::move(complete));
@@ -119,7 +82,7 @@ class EventLoop final : public Member,
   }
 
   void read(Reader reader, Callback<> done, TimeLimit timeout) override {
-    submit(CallQueue::Effect::Reads, std::move(done),
+    submit(Effect::Reads, std::move(done),
            [this, reader = std::move(reader), deadline = deadlineAfter(timeout)](auto& node,
                                                                                  auto complete) {
              node.read(deadline, [this, &reader, complete = std::move(complete)](Result<> ready) {
@@ -129,7 +92,7 @@ class EventLoop final : public Member,
   }
 
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
-    submit(CallQueue::Effect::Changes, std::move(done),
+    submit(Effect::Changes, std::move(done),
            [this, address = std::move(address), deadline = deadlineAfter(timeout)](auto& node,
                                                                                    auto complete) {
              const Result<Address> parsed = parseMemberAddress(address, names_);
@@ -139,29 +102,45 @@ class EventLoop final : public Member,
   }
 
   void remove(ServerId id, Callback<> done, TimeLimit timeout) override {
-    submit(CallQueue::Effect::Changes, std::move(done),
+    submit(Effect::Changes, std::move(done),
            [id, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
              node.remove(id, deadline, std::move(complete));
            });
   }
 
   void transfer(std::optional<ServerId> to, Callback<ServerId> done, TimeLimit timeout) override {
-    submit(CallQueue::Effect::Changes, std::move(done),
+    submit(Effect::Changes, std::move(done),
            [to, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
              node.transfer(to, deadline, std::move(complete));
            });
   }
 
-  Status status() const override {
-    const std::lock_guard lock(statusMutex_);
-    return status_;
+  void snapshot(Callback<Index> done, TimeLimit timeout) override {
+    submit(Effect::Changes, std::move(done),
+           [deadline = deadlineAfter(timeout)](auto& node, auto complete) {
+             node.snapshot(deadline, std::move(complete));
+           });
   }
+
+  // The read makes it linearizable. From then on, `backups_` says whether it may still happen.
+  void backup(const std::string& path, Callback<> done, TimeLimit timeout) override {
+    submit(Effect::Reads, std::move(done),
+           [this, path, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
+             node.read(deadline, [=, this, complete = std::move(complete)](Result<> ready) {
+               if (!ready) return complete(std::move(ready));
+               backups_.begin(*machine_, status().cluster, path, deadline, complete);
+             });
+           });
+  }
+
+  bool withdrawLastCall() override { return calls_.withdrawLast(); }
+  Status status() const override { return board_.status(); }
 
   void stop() override {
     if (!isStopRequested_.exchange(true)) network_->wake();
     if (ownsThisThread()) return;
     const std::lock_guard lock(joinMutex_);
-    if (thread_.joinable()) thread_.join();
+    thread_.join();
   }
 
   bool ownsThisThread() const override { return ownerOfThisThread == this; }
@@ -175,8 +154,9 @@ class EventLoop final : public Member,
   }
   void close(node::LinkId link) override { network_->close(link); }
   void run(node::Worker worker, std::function<void()> work, std::function<void()> then) override {
-    if (worker != node::Worker::Log || !listener_) {
-      return workers_.run(worker, std::move(work), std::move(then));
+    const std::size_t number = std::to_underlying(worker);
+    if (worker != node::Worker::Log || !observers_.hasListener()) {
+      return workers_.run(number, std::move(work), std::move(then));
     }
     // That worker has one job at a time.
     const auto timed = [this, work = std::move(work)] {
@@ -184,26 +164,26 @@ class EventLoop final : public Member,
       work();
       lastSync_ = now() - began;
     };
-    workers_.run(worker, timed, [this, then = std::move(then)] {
-      listener_->synced(lastSync_);
+    workers_.run(number, timed, [this, then = std::move(then)] {
+      observers_.tellListener([&](StepListener& it) { it.synced(lastSync_); });
       then();
     });
   }
   void report(const node::Event& event) override {
-    try {
-      if (log_) log_(node::sentenceOf(event));
-      if (onEvent_) onEvent_(event);
-    } catch (...) {
-      stopForCallback();
+    if (const auto* stopped = std::get_if<node::event::Stopped>(&event)) {
+      whyStopped_ = *stopped;
+      board_.noteClosing();
+      if (stopped->code == Error::Code::Stopped) return;  // shutDown() reports it
     }
+    observers_.report(event);
   }
   node::DiskUsage diskUsage() override { return diskUsage_; }
-  bool wantsFacts() const override { return listener_ != nullptr; }
+  bool wantsFacts() const override { return observers_.hasListener(); }
   void started(const Server& server) override {
-    if (listener_) listener_->started(now(), server);
+    observers_.tellListener([&](StepListener& it) { it.started(now(), server); });
   }
   void stepped(const Input& input, const Effects& effects, const Server& after) override {
-    if (listener_) listener_->stepped(now(), input, effects, after);
+    observers_.tellListener([&](StepListener& it) { it.stepped(now(), input, effects, after); });
   }
 
   node::LinkId accepted() override { return node_->accepted(); }
@@ -215,7 +195,7 @@ class EventLoop final : public Member,
   Time deadlineAfter(TimeLimit timeout) { return now() + timeout.valueOr(timeout_); }
 
   template <class T, class Begin>
-  void submit(CallQueue::Effect effect, Callback<T> done, Begin begin) {
+  void submit(Effect effect, Callback<T> done, Begin begin) {
     const bool isFirst = calls_.submit(effect, std::move(begin), std::move(done));
     if (isFirst && !ownsThisThread()) network_->wake();
   }
@@ -225,8 +205,7 @@ class EventLoop final : public Member,
       reader(*machine_);
       return {};
     } catch (...) {
-      return notDone(Error::Code::Exception,
-                     "The function of the read has thrown: " + currentExceptionText());
+      return notDone(Error::Code::Exception, exceptionSentence("The function of the read"));
     }
   }
 
@@ -238,13 +217,14 @@ class EventLoop final : public Member,
         if (calls_.hasIncoming()) turn();
         if (node_->isStopped()) break;
         const Time present = now();
-        const Time until = calls_.hasIncoming() ? present : std::max(node_->deadline(), present);
+        const Time due = std::min(node_->deadline(), backups_.deadline());
+        const Time until = calls_.hasIncoming() ? present : std::max(due, present);
         network_->wait(until - present);
         workers_.finish();
       }
     } catch (...) {
       // The exception has interrupted a step of the node, so the node is not called again.
-      problem_ = "The state machine or the runtime has thrown: " + currentExceptionText();
+      board_.noteException(exceptionSentence("The runtime"));
     }
     shutDown();
   }
@@ -256,9 +236,9 @@ class EventLoop final : public Member,
     if (isStopRequested && !std::exchange(isStopping_, true)) node_->stop();
     node_->turn();
     if (now() >= measureAt_) measureDisk();
-    Status status = node_->status();
-    status.isStopped = false;  // until the port and the folder are free
-    publish(std::move(status));
+    backups_.turn();
+    board_.publish(node_->status());
+    observers_.reportLeadership(board_.role(), board_.term());
     finishCalls();
   }
 
@@ -270,38 +250,37 @@ class EventLoop final : public Member,
       diskUsage_ = *usage;
       measureAt_ = now() + diskUsageInterval;
     };
-    workers_.run(
+    run(
         node::Worker::Transfer, [this, usage] { *usage = folder_->usage(); }, then);
   }
 
   void shutDown() {
+    board_.noteClosing();
+    observers_.reportLeadership(board_.role(), board_.term());  // first: a job may take long
     network_->shutDown();
     folder_->abandon();
+    backups_.stop();
     workers_.stop();
     node_.reset();
     folder_.reset();
-    if (!problem_.empty()) report(node::event::Stopped{Error::Code::Exception, problem_});
-    Status last = status();
-    last.isStopped = true;
-    last.role = RoleName::Follower;
-    publish(std::move(last));
+    reportStop();
+    board_.noteStopped();
     calls_.close(node::sentenceOf(node::event::Stopped{.cause = status().problem}));
     finishCalls();
     detachService();
   }
 
-  void detachService() {
-    if (LoopService* service = std::exchange(service_, nullptr)) service->detach();
+  // The event of a requested stop comes last, after that of its snapshot. A callback's exception
+  // requests a stop, too, and the node does not know that cause.
+  void reportStop() {
+    const bool hasThrown = !board_.exception().empty();
+    if (hasThrown) whyStopped_ = {Error::Code::Exception, board_.exception()};
+    if (hasThrown || whyStopped_.code == Error::Code::Stopped) observers_.report(whyStopped_);
+    observers_.tellListener([&](StepListener& it) { it.stopped(now(), whyStopped_); });
   }
 
-  void publish(Status status) {
-    if (!problem_.empty()) {
-      status.problem = problem_;
-      status.problemCode = Error::Code::Exception;
-      status.noQuorum.reset();
-    }
-    const std::lock_guard lock(statusMutex_);
-    std::swap(status_, status);
+  void detachService() {
+    if (LoopService* service = std::exchange(service_, nullptr)) service->detach();
   }
 
   void finishCalls() {
@@ -310,17 +289,13 @@ class EventLoop final : public Member,
 
   // Call it in the catch block for a callback's exception. The node is intact, so it stops cleanly.
   void stopForCallback() {
-    if (!problem_.empty()) return;
-    problem_ = "A callback has thrown: " + currentExceptionText();
-    publish(status());
+    board_.noteException(exceptionSentence("A callback"));
     isStopRequested_ = true;
     network_->wake();
   }
 
-  const std::function<void(const std::string&)> log_;
-  const std::function<void(const node::Event&)> onEvent_;
+  Observers observers_;
   const node::OptionNames names_;
-  const std::shared_ptr<StepListener> listener_;
   const Duration timeout_;
   std::unique_ptr<Network> network_;
   LoopService* service_ = nullptr;
@@ -329,23 +304,31 @@ class EventLoop final : public Member,
   CallQueue calls_;
   std::unique_ptr<node::Node> node_;
   Workers workers_{[this] { network_->wake(); }};
-  std::string problem_;  // the first exception
+  Backups backups_{this, [this] { network_->wake(); }};
+  StatusBoard board_;
+  node::event::Stopped whyStopped_ = {};
   bool isStopping_ = false;
   node::DiskUsage diskUsage_ = {};
   Time measureAt_ = {};
   Duration lastSync_ = {};
 
   std::atomic<bool> isStopRequested_ = false;
-  mutable std::mutex statusMutex_;
-  Status status_;
   std::mutex joinMutex_;
-  std::thread thread_;
+  Thread thread_;
 };
 
 }  // namespace
 
 Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeMachine& make) {
   return openWithService(options, make, nullptr);
+}
+
+void Member::snapshot(Callback<Index> done, TimeLimit) {
+  if (done) done(notDone("This kind of member saves no snapshot on request."));
+}
+
+void Member::backup(const std::string&, Callback<> done, TimeLimit) {
+  if (done) done(notDone("This kind of member writes no backup."));
 }
 
 Result<std::shared_ptr<Member>> openWithService(const Options& options,
@@ -360,7 +343,8 @@ Result<std::shared_ptr<Member>> openWithService(const Options& options,
     return loop;
   } catch (...) {
     return notDone(Error::Code::Exception,
-                   "The member of '" + options.data + "' cannot start: " + currentExceptionText());
+                   "The member of '" + options.data + "' cannot start. " +
+                       exceptionSentence("The state machine or the runtime"));
   }
 }
 

@@ -25,6 +25,8 @@ class Member {
   using Reader = std::function<void(const machine::Machine&)>;
 
   static Result<std::shared_ptr<Member>> open(const Options& options, const MakeMachine& make);
+  static Result<> restore(const Options& options, const std::string& path, const MakeMachine& make);
+  static Result<> recover(const std::string& folder, const MakeMachine& make);
   virtual ~Member() = default;
 
   virtual void propose(std::string command, Callback<std::string> done, TimeLimit timeout) = 0;
@@ -37,6 +39,13 @@ class Member {
   virtual void stop() = 0;
   // Whether the calling thread is one of this member's, which must not wait for it.
   virtual bool ownsThisThread() const = 0;
+
+  // The defaults of these are for a program's own subclass. They do nothing.
+  virtual void snapshot(Callback<Index> done, TimeLimit timeout);
+  virtual void backup(const std::string& path, Callback<> done, TimeLimit timeout);
+  // Drops the last call that this thread has made, unless the loop has taken it. Returns true if it
+  // did: that call never happens, and its callback never runs.
+  virtual bool withdrawLastCall() { return false; }
 };
 
 }  // namespace runtime

@@ -37,6 +37,14 @@ class StepListener {
                        const Server& after) = 0;
   // A write of the log has ended. It took that long with its sync, whether it succeeded or not.
   virtual void synced(Duration /*took*/) {}
+  // The member has stopped, for whatever cause. This is the last call.
+  virtual void stopped(Time /*now*/, const node::event::Stopped& /*why*/) {}
+};
+
+// This member has gained or lost the lead.
+struct Leadership {
+  bool leads = false;
+  Term term = 0;  // in which it leads, or has led
 };
 
 struct Options {
@@ -71,6 +79,11 @@ struct Options {
   // While a member has this, the cluster's version rises no higher, so that each member can return
   // to a program of that version. It never lowers the version.
   std::optional<MachineVersion> maxVersion = {};
+  // Learns on the loop's thread when this member gains or loses the lead, perhaps before open()
+  // returns. Gains and losses alternate: leading again in a new term is a loss and a gain, and a
+  // stop of any kind is a loss. It is no lock. A member that is paused or cut off learns of its
+  // loss late, so two may act at once. A new leader may not have applied all commands yet.
+  std::function<void(Leadership)> onLeadership = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

@@ -2,7 +2,6 @@
 #pragma once
 #include <concepts>
 #include <functional>
-#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,13 +14,21 @@
 #include "node/status.h"
 #include "runtime/member.h"
 #include "runtime/options.h"
+#include "runtime/waiting.h"
 
 namespace raft {
+
+// A callback that owns something, such as a unique_ptr. A Callback<T> cannot hold all of these,
+// since it must be copyable.
+template <class Done, class T = void>
+concept OwningCallback = !std::is_trivially_copy_constructible_v<Done> &&
+                         !std::same_as<Done, Callback<T>> && std::invocable<Done&, Result<T>>;
 
 // One member of a cluster, with its copy of the state. Any thread may call it, at any member.
 //
 // Each call has a form that waits and a form with a callback. It ends by its timeout, and an error
-// says whether it was NotDone or its outcome is Unknown.
+// says whether it was NotDone or its outcome is Unknown. While something holds up the loop, a
+// callback is late, but a call that waits still ends, runtime::timeoutGrace after its timeout.
 //
 // One thread, the loop, applies commands, reads, and runs callbacks. All else waits for these, so
 // they must be quick. A callback runs exactly once: on the loop, or within the call if the member
@@ -38,16 +45,38 @@ class Replica {
 
   // Listens, locks and reads the folder, and loads the state. It does not wait for other members.
   // `make` returns the state before the first command. It is kept, and called again on another
-  // thread before a snapshot is loaded. Wrong options and a port in use found no cluster.
+  // thread before a snapshot is loaded. Wrong options and a port in use found no cluster. The first
+  // `make` and load() run on the caller's thread, with its stack.
   static Result<Replica> open(const Options& options, std::function<M()> make) {
-    auto member = runtime::Member::open(
-        options, [&] { return std::make_unique<machine::MachineOf<M>>(std::move(make)); });
+    auto member = runtime::Member::open(options, machineFrom(make));
     if (!member) return std::unexpected(std::move(member.error()));
-    return Replica(std::move(*member));
+    return Replica(std::move(*member), options.timeout);
   }
   // The state before the first command is M().
   static Result<Replica> open(const Options& options) {
     return open(options, [] { return M(); });
+  }
+
+  // Makes the empty or missing folder `options.data` a new cluster of one, with the state of the
+  // backup at `path`. Then open() it with these options, and let the others join. After a failure,
+  // open() may refuse the folder as Unfinished until another restore() has succeeded.
+  static Result<> restore(const Options& options, const std::string& path,
+                          std::function<M()> make) {
+    return runtime::Member::restore(options, path, machineFrom(make));
+  }
+  static Result<> restore(const Options& options, const std::string& path) {
+    return restore(options, path, [] { return M(); });
+  }
+
+  // Makes the folder of a stopped member a new cluster of one, after a majority is lost for good.
+  // It cannot be undone. Commands that only the others had are lost, even acknowledged ones, and
+  // all in this log take effect. Then open() the folder, and let the others join with empty ones.
+  // After an Unknown, call it again.
+  static Result<> recover(const std::string& folder, std::function<M()> make) {
+    return runtime::Member::recover(folder, machineFrom(make));
+  }
+  static Result<> recover(const std::string& folder) {
+    return recover(folder, [] { return M(); });
   }
 
   // The member runs on. The object that it leaves may only be assigned to or destroyed.
@@ -57,6 +86,7 @@ class Replica {
     if (this == &other) return *this;
     if (member_) stop();
     member_ = std::move(other.member_);
+    timeout_ = other.timeout_;
     return *this;
   }
   // Stops the member.
@@ -68,8 +98,9 @@ class Replica {
   // thread's commands at one member are applied in the order of its calls, if at all. A command
   // has at most node::maxCommandBytes.
   Result<std::string> propose(std::string command, TimeLimit timeout = {}) {
-    return wait<std::string>(
-        [&](auto done) { member_->propose(std::move(command), std::move(done), timeout); });
+    return wait<std::string>(timeout, [&](auto done) {
+      member_->propose(std::move(command), std::move(done), timeout);
+    });
   }
   void propose(std::string command, Callback<std::string> done, TimeLimit timeout = {}) {
     member_->propose(std::move(command), std::move(done), timeout);
@@ -78,10 +109,21 @@ class Replica {
   // Calls `function` on the loop, with a state that has every command that was complete at any
   // member before this call. Its value, which may be void, must not point into the state. If it
   // throws, the read is NotDone with the exception's text, and the member runs on.
+  //
+  // After the form that waits has returned, `function` does not run, so it may refer to the
+  // caller's stack. If it has begun by the timeout, the call waits for its end.
   template <std::invocable<const M&> Function>
   Result<ValueOf<Function>> read(Function function, TimeLimit timeout = {}) const {
-    return wait<ValueOf<Function>>(
-        [&](auto done) { this->read(std::move(function), std::move(done), timeout); });
+    Reading<Function> reading(std::move(function));
+    const auto gate = std::make_shared<runtime::Gate>();
+    const auto reader = [gate, &reading](const machine::Machine& machine) {
+      gate->runIfOpen([&] { reading.run(machine); });
+    };
+    const auto begin = [&](auto done) { member_->read(reader, std::move(done), timeout); };
+    Result<> ran = wait<void>(timeout, begin, runtime::Effect::Reads);
+    gate->close();
+    if (reading.result) return std::move(*reading.result);
+    return std::unexpected(std::move(ran.error()));
   }
   template <std::invocable<const M&> Function>
   void read(Function function, Callback<ValueOf<Function>> done, TimeLimit timeout = {}) const {
@@ -98,7 +140,7 @@ class Replica {
   // has caught up and votes.
   Result<ServerId> add(std::string address, TimeLimit timeout = {}) {
     return wait<ServerId>(
-        [&](auto done) { member_->add(std::move(address), std::move(done), timeout); });
+        timeout, [&](auto done) { member_->add(std::move(address), std::move(done), timeout); });
   }
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout = {}) {
     member_->add(std::move(address), std::move(done), timeout);
@@ -106,7 +148,7 @@ class Replica {
 
   // Takes a member out of the cluster for good. That member stops.
   Result<> remove(ServerId id, TimeLimit timeout = {}) {
-    return wait<void>([&](auto done) { member_->remove(id, std::move(done), timeout); });
+    return wait<void>(timeout, [&](auto done) { member_->remove(id, std::move(done), timeout); });
   }
   void remove(ServerId id, Callback<> done, TimeLimit timeout = {}) {
     member_->remove(id, std::move(done), timeout);
@@ -114,24 +156,75 @@ class Replica {
 
   // Has any voter but the present leader lead, and gives its number.
   Result<ServerId> transfer(TimeLimit timeout = {}) {
-    return wait<ServerId>([&](auto done) { member_->transfer({}, std::move(done), timeout); });
+    return wait<ServerId>(timeout,
+                          [&](auto done) { member_->transfer({}, std::move(done), timeout); });
   }
   void transfer(Callback<ServerId> done, TimeLimit timeout = {}) {
     member_->transfer({}, std::move(done), timeout);
   }
   // Has that voter lead.
   Result<ServerId> transfer(ServerId to, TimeLimit timeout = {}) {
-    return wait<ServerId>([&](auto done) { member_->transfer(to, std::move(done), timeout); });
+    return wait<ServerId>(timeout,
+                          [&](auto done) { member_->transfer(to, std::move(done), timeout); });
   }
   void transfer(ServerId to, Callback<ServerId> done, TimeLimit timeout = {}) {
     member_->transfer(to, std::move(done), timeout);
   }
 
-  // What this member knows. It never waits, so it also answers in a callback and after a stop.
+  // Saves a snapshot at this member, so that its next start applies no earlier command again. Gives
+  // the index of the last entry in it, once that is durable.
+  Result<Index> snapshot(TimeLimit timeout = {}) {
+    return wait<Index>(timeout, [&](auto done) { member_->snapshot(std::move(done), timeout); });
+  }
+  void snapshot(Callback<Index> done, TimeLimit timeout = {}) {
+    member_->snapshot(std::move(done), timeout);
+  }
+
+  // Writes a file for restore(), with every command that was complete at any member before this
+  // call. The file gets its name only when it is whole and durable, so a failure leaves an older
+  // one. Another thread writes it. A class without freeze() is first saved into memory, on the
+  // loop. If the class throws, the backup is NotDone, and the member runs on.
+  Result<> backup(const std::string& path, TimeLimit timeout = {}) const {
+    return wait<void>(timeout, [&](auto done) { member_->backup(path, std::move(done), timeout); });
+  }
+  void backup(const std::string& path, Callback<> done, TimeLimit timeout = {}) const {
+    member_->backup(path, std::move(done), timeout);
+  }
+
+  // The same calls, with a callback that need not be copyable.
+  void propose(std::string command, OwningCallback<std::string> auto done, TimeLimit timeout = {}) {
+    propose(std::move(command), shared<std::string>(std::move(done)), timeout);
+  }
+  template <std::invocable<const M&> Function, OwningCallback<ValueOf<Function>> Done>
+  void read(Function function, Done done, TimeLimit timeout = {}) const {
+    read(std::move(function), shared<ValueOf<Function>>(std::move(done)), timeout);
+  }
+  void add(std::string address, OwningCallback<ServerId> auto done, TimeLimit timeout = {}) {
+    add(std::move(address), shared<ServerId>(std::move(done)), timeout);
+  }
+  void remove(ServerId id, OwningCallback auto done, TimeLimit timeout = {}) {
+    remove(id, shared<void>(std::move(done)), timeout);
+  }
+  void transfer(OwningCallback<ServerId> auto done, TimeLimit timeout = {}) {
+    transfer(shared<ServerId>(std::move(done)), timeout);
+  }
+  void transfer(ServerId to, OwningCallback<ServerId> auto done, TimeLimit timeout = {}) {
+    transfer(to, shared<ServerId>(std::move(done)), timeout);
+  }
+  void snapshot(OwningCallback<Index> auto done, TimeLimit timeout = {}) {
+    snapshot(shared<Index>(std::move(done)), timeout);
+  }
+  void backup(const std::string& path, OwningCallback auto done, TimeLimit timeout = {}) const {
+    backup(path, shared<void>(std::move(done)), timeout);
+  }
+
+  // What this member knows. It never waits, so it also answers in a callback and after a stop. A
+  // stopped member is a follower that names no leader.
   Status status() const { return member_->status(); }
 
-  // Hands the leadership over, ends all open calls, and frees the port and the folder. Later calls
-  // are NotDone. On the loop it only begins all that; elsewhere it returns when all is done.
+  // Hands the leadership over, ends all open calls, saves a snapshot if it has applied commands
+  // since the last, and frees the port and the folder. Later calls are NotDone. On the loop it only
+  // begins all that; elsewhere it returns when all is done.
   void stop() { member_->stop(); }
 
  private:
@@ -152,24 +245,33 @@ class Replica {
     std::optional<Result<ValueOf<Function>>> result;
   };
 
-  explicit Replica(std::shared_ptr<runtime::Member> member) : member_(std::move(member)) {}
+  Replica(std::shared_ptr<runtime::Member> member, TimeLimit timeout)
+      : member_(std::move(member)), timeout_(timeout.valueOr({})) {}
+
+  // The result takes `make` when it is called.
+  static runtime::Member::MakeMachine machineFrom(std::function<M()>& make) {
+    return [&make] { return std::make_unique<machine::MachineOf<M>>(std::move(make)); };
+  }
+
+  template <class T, class Done>
+  static Callback<T> shared(Done done) {
+    if constexpr (requires { done.operator bool(), done = nullptr; }) {
+      if (!done) return nullptr;  // an empty std::function or std::move_only_function
+    }
+    return [one = std::make_shared<Done>(std::move(done))](Result<T> result) {
+      static_cast<void>(std::invoke(*one, std::move(result)));
+    };
+  }
 
   template <class T>
-  Result<T> wait(const auto& begin) const {
-    if (member_->ownsThisThread()) {
-      return notDone(Error::Code::WouldDeadlock,
-                     "A call cannot wait on the member's own thread. Give it a callback.");
-    }
-    std::promise<Result<T>> promise;
-    std::future<Result<T>> future = promise.get_future();
-    begin(Callback<T>([&promise](Result<T> result) {
-      auto own = std::move(promise);  // the caller may return before set_value() does
-      own.set_value(std::move(result));
-    }));
-    return future.get();
+  Result<T> wait(TimeLimit timeout, const auto& begin,
+                 runtime::Effect effect = runtime::Effect::Changes) const {
+    const std::shared_ptr<runtime::Member> member = member_;  // a callback may destroy this object
+    return runtime::waitFor<T>(*member, effect, timeout.valueOr(timeout_), begin);
   }
 
   std::shared_ptr<runtime::Member> member_;
+  Duration timeout_;  // of a call that is given none
 };
 
 }  // namespace raft

@@ -158,6 +158,18 @@ void expectStopped(const auto& replica, const std::string& why) {
   EXPECT_THAT(shown(replica.read(lengthOf)), StartsWith("NotDone"));
 }
 
+TEST(Replica, ASnapshotOnRequestHasAllThatWasApplied) {
+  Cluster cluster(1);
+  ASSERT_TRUE(cluster.start(0).propose("x"));
+  const Index applied = cluster[0].status().lastApplied;
+  const Result saved = cluster[0].snapshot();
+  ASSERT_EQ(shown(saved), "ok");
+  EXPECT_GE(*saved, applied);
+  EXPECT_EQ(cluster[0].status().snapshotIndex, *saved);
+  cluster[0].stop();
+  EXPECT_EQ(cluster[0].snapshot().error().code, Error::Code::Stopped);
+}
+
 TEST(Replica, AnExceptionOfTheMachineStopsTheMember) {
   Cluster cluster(1);
   EXPECT_THAT(shown(cluster.start(0).propose("throw")),
@@ -228,8 +240,14 @@ TEST(Replica, MembersAreAddedJoinAndAreRemoved) {
 }
 
 TEST(Replica, LeadershipIsTransferredOnRequestAndByAStop) {
+  std::array<ServerId, 3> lastLeaders = {};
   Cluster cluster(3);
-  for (Options& options : cluster.options) options.electionTimeout = 500ms;
+  for (std::size_t i = 0; i < 3; ++i) {
+    cluster.options[i].electionTimeout = 500ms;
+    cluster.options[i].onEvent = [&leader = lastLeaders[i]](const node::Event& event) {
+      if (const auto* it = std::get_if<node::event::LeaderElected>(&event)) leader = it->leader;
+    };
+  }
   const std::size_t next = (cluster.startFounders().leader() + 1) % 3;
   const std::size_t third = (next + 1) % 3;
   const ServerId id = cluster[next].status().id;
@@ -237,7 +255,7 @@ TEST(Replica, LeadershipIsTransferredOnRequestAndByAStop) {
   EXPECT_NE(cluster[next].transfer().value(), id);
   EXPECT_EQ(cluster[next].transfer(id).value(), id);
   cluster[next].stop();
-  EXPECT_NE(cluster[next].status().leader.value_or(id), id);  // it has seen its successor
+  EXPECT_NE(lastLeaders[next], id);  // it has seen its successor
   EXPECT_EQ(shown(cluster[third].propose("x")), "1");
 }
 

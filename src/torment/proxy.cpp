@@ -230,7 +230,7 @@ class PollingProxy final : public Proxy {
   std::map<std::uint64_t, Port> members_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, ProxyConnection::Faults> faults_;
   std::list<Link> links_;
-  std::thread thread_;
+  runtime::Thread thread_;
 };
 
 }  // namespace

@@ -7,13 +7,14 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include "runtime/backup_path.h"
 #include "serve/admin/admin.h"
-#include "serve/admin/backup_on_disk.h"
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "text/text.h"
+#include "wal/backup_file.h"
 #include "wal/format.h"
 
 namespace raft::serve {
@@ -102,9 +103,9 @@ int backupVerb(const AdminContext& admin) {
     admin.fail({.message = why});
     return exitBadInput;
   };
-  const wal::Result<BackupPath> place = BackupPath::of(path);
+  const auto place = runtime::BackupPath::of(path);
   if (!place) return refuse(place.error().message);
-  const std::string stem = fmt::format("raftlab-backup-{:016x}", randomSeed());
+  const std::string stem = runtime::unfinishedBackupStem();
   const std::string unfinished = stem + std::string(wal::unfinishedSuffix);
   removeOnSignal(place->folder->pathOf(unfinished));
   const auto file = wal::NewFile::create(*place->folder, stem);

@@ -7,8 +7,9 @@
 #include <fmt/core.h>
 
 #include "node/snapshot_stream.h"
+#include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
-#include "serve/admin/backup_on_disk.h"
+#include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
 #include "serve/flags/subcommand.h"
@@ -157,7 +158,7 @@ void addVerdict(InspectionReport& out, const node::Inspection& found, const wal:
     out.conclude("whole", exitSuccess, "Whole: a start accepts this folder.");
   } else {
     out.conclude(verdict == FolderVerdict::Removed ? "removed" : "unfinished", exitFailure,
-                 "A start refuses " + node::whyNoStart(folder, *found.member));
+                 "A start refuses " + node::whyNoStart(folder, *found.member, flagNames()));
   }
 }
 
@@ -203,7 +204,7 @@ std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std:
 }
 
 InspectionReport inspectBackup(const std::string& path) {
-  const wal::Result<BackupPath> place = BackupPath::of(path);
+  const auto place = runtime::BackupPath::of(path);
   if (!place) return unreadable(place.error().message);
   const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
   if (!isBackup) return unreadable(isBackup.error().message);
@@ -251,7 +252,8 @@ struct InspectFlags {
 int runInspect(const InspectFlags& flags) {
   if (flags.paths.size() != 1)
     return reportBadInput("`inspect` takes one data folder or backup file");
-  const InspectionReport found = inspectPath(flags.paths[0]);
+  const InspectionReport found =
+      runtime::callWithFullStack([&] { return inspectPath(flags.paths[0]); });
   if (!flags.json && found.code == exitBadInput) return reportBadInput(found.lines);
   const std::string output = flags.json ? toAsciiJson(found.json) + "\n" : found.lines;
   return writeOutput(output) ? found.code : exitBadInput;

@@ -1,17 +1,16 @@
 // The subcommand `recover`: it makes the folder of a survivor a new cluster of one.
 #include <array>
 #include <cstdio>
-#include <filesystem>
 #include <utility>
 
 #include <fmt/core.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "node/rescue.h"
 #include "redis/protocol/words.h"
-#include "runtime/posix_folder.h"
-#include "serve/admin/backup_on_disk.h"
+#include "runtime/rescue.h"
+#include "runtime/system.h"
+#include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
 #include "serve/flags/subcommand.h"
 #include "serve/member/checked_store.h"
@@ -49,27 +48,6 @@ struct RecoverFlags {
   bool yes = false;
 };
 
-// Locks the folder, and creates none.
-wal::Result<std::unique_ptr<runtime::PosixFolder>> openSurvivor(const std::string& path) {
-  auto folder = runtime::PosixFolder::openUnlocked(path);
-  if (!folder) return folder;
-  if ((*folder)->isLockedByAnother()) {
-    return std::unexpected(path + " is in use. Stop its member first. Nothing was changed.");
-  }
-  if ((*folder)->isReadOnly())
-    return std::unexpected(path + " is read-only. Recover a copy of it.");
-  // The new files are for their owner alone, so the member could not read those of another user.
-  struct stat member = {};
-  if (::stat((*folder)->pathOf("member").c_str(), &member) == 0 && member.st_uid != ::geteuid()) {
-    return std::unexpected(fmt::format(
-        "{0} belongs to user {1}. Run this as that user, or chown it (docs/operating.md).", path,
-        member.st_uid));
-  }
-  auto locked = runtime::PosixFolder::open(path);
-  if (!locked) return std::unexpected(locked.error().message);
-  return std::move(*locked);
-}
-
 bool askForConfirmation() {
   if (!writeOutput("Type yes to recover from this folder: ")) return false;
   std::array<char, 256> line = {};
@@ -97,7 +75,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
         "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
-  const auto cluster = node::recoverAlone(folder, std::move(survivor), randomSeed());
+  const auto cluster = node::recoverAlone(folder, std::move(survivor), runtime::randomSeed());
   if (!cluster) return failToRecover(cluster.error().message + " Run `raftlab recover` again.");
   writeOutput(
       fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
@@ -109,14 +87,14 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
 
 int runRecover(const RecoverFlags& flags) {
   if (flags.data.empty()) return reportBadInput("`recover` needs --data, the folder of a survivor");
-  const auto folder = openSurvivor(flags.data);
+  const auto folder = runtime::openSurvivor(flags.data);
   if (!folder) return reportBadInput(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {
     return reportBadInput(flags.data +
                           " is no data folder: it has no member file, log or snapshot.");
   }
   CheckedStore store;
-  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store);
+  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store, flagNames());
   if (!survivor) {
     return failToRecover(survivor.error().message +
                          " Nothing was changed. Recover another survivor, or restore a backup.");
@@ -132,12 +110,13 @@ int runRecover(const RecoverFlags& flags) {
 
 Subcommand recoverSubcommand() {
   const auto flags = std::make_shared<RecoverFlags>();
-  return {.name = "recover",
-          .summary = "After a lost majority, make a survivor's folder a new cluster",
-          .footer = recoverFooter,
-          .flags = {pathFlag("data", "DIR", flags->data, "The folder of a stopped member"),
-                    switchFlag("yes", flags->yes, "Do not ask")},
-          .run = [flags] { return runRecover(*flags); }};
+  return {
+      .name = "recover",
+      .summary = "After a lost majority, make a survivor's folder a new cluster",
+      .footer = recoverFooter,
+      .flags = {pathFlag("data", "DIR", flags->data, "The folder of a stopped member"),
+                switchFlag("yes", flags->yes, "Do not ask")},
+      .run = [flags] { return runtime::callWithFullStack([&] { return runRecover(*flags); }); }};
 }
 
 }  // namespace raft::serve

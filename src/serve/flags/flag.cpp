@@ -175,7 +175,10 @@ node::OptionNames flagNames() {
           .founders = "--cluster",
           .ownAddress = "--peer",
           .waitForAdd = "--wait-for-add",
-          .manual = "docs/operating.md"};
+          .manual = "docs/operating.md",
+          .recover = "`raftlab recover`",
+          .restore = "`raftlab serve --restore`",
+          .withoutRestore = "without --restore"};
 }
 
 }  // namespace raft::serve

@@ -164,6 +164,10 @@ void StepMeter::synced(Duration took) {
   counts_.syncs.observe(took);
 }
 
+void StepMeter::stopped(Time now, const node::event::Stopped& why) {
+  if (next_) next_->stopped(now, why);
+}
+
 std::string metricsText(const Status& status, const MetricsSample& sample) {
   MetricsWriter out;
   writeRaftMetrics(out, status, sample.steps);

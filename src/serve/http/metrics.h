@@ -62,6 +62,7 @@ class StepMeter final : public StepListener {
   void stepped(Time now, const Input& input, const Effects& effects,
                const raft::Server& after) override;
   void synced(Duration took) override;
+  void stopped(Time now, const node::event::Stopped& why) override;
 
   const StepCounts& counts() const { return counts_; }
 

@@ -105,7 +105,7 @@ class RunningHttpServer final : public HttpServer {
   std::map<std::uint64_t, Exchange> exchanges_;
   std::uint64_t lastId_ = 0;
   Handler handler_;
-  std::thread thread_;
+  runtime::Thread thread_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "redis/protocol/words.h"
+#include "runtime/callback_sink.h"
 #include "runtime/threads.h"
 #include "serve/limits.h"
 #include "serve/member/client.h"
@@ -16,15 +17,7 @@
 namespace raft::serve {
 namespace {
 
-class CallbackSink final : public SnapshotSink {
- public:
-  explicit CallbackSink(std::function<void(std::string_view)> callback)
-      : callback_(std::move(callback)) {}
-  void write(std::string_view bytes) override { callback_(bytes); }
-
- private:
-  std::function<void(std::string_view)> callback_;
-};
+using runtime::CallbackSink;
 
 AdminOperation::Write backupError(const std::string& sentence) {
   return [sentence](redis::Reply& reply) { reply.error("ERR " + sentence); };
@@ -124,7 +117,7 @@ class BackupStreams::Stream {
   AdminOperation::Write finalReply_;  // the reply to each request after the thread has ended
   std::atomic<bool> isCancelled_ = false;
   std::atomic<bool> hasEnded_ = false;
-  std::thread thread_;
+  runtime::Thread thread_;
 };
 
 BackupStreams::BackupStreams(Post post) : post_(std::move(post)) {}

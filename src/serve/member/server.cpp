@@ -6,7 +6,9 @@
 
 #include "runtime/listener.h"
 #include "runtime/loop_service.h"
-#include "serve/admin/backup_on_disk.h"
+#include "runtime/rescue.h"
+#include "runtime/threads.h"
+#include "serve/admin/folder_text.h"
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
@@ -121,9 +123,12 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   // It runs after the ports are bound, so that a port in use leaves no new cluster behind.
   Result<> restore() const {
     if (settings_.restore.empty()) return {};
-    const Result<std::string> restored = restoreBackup(settings_.restore, settings_.member);
+    machine::MachineOf<redis::Store> store;
+    const auto restored = runtime::restoreBackup(settings_.restore, settings_.member, store);
     if (!restored) return std::unexpected(restored.error());
-    writeLog({"other", "backupRestored", *restored});
+    writeLog({"other", "backupRestored",
+              "Restored " + backupSummary(restored->backup) + ", as the new cluster " +
+                  clusterIdText(restored->cluster) + ". Start it without --restore from now on."});
     return {};
   }
 
@@ -231,7 +236,8 @@ Result<std::unique_ptr<StoreServer>> StoreServer::open(const ServerSettings& set
   if (!tls) return std::unexpected(tls.error());
   auto server =
       std::make_unique<RunningStoreServer>(settings, std::move(*endpoints), std::move(*tls));
-  if (Result<> started = server->start(); !started) return std::unexpected(started.error());
+  const Result<> started = runtime::callWithFullStack([&] { return server->start(); });
+  if (!started) return std::unexpected(started.error());
   return server;
 }
 

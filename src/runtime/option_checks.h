@@ -1,0 +1,30 @@
+// Checks the options that the network and the node leave unchecked.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "node/result.h"
+#include "runtime/address.h"
+#include "runtime/options.h"
+
+namespace raft::runtime {
+
+inline Result<> checkAddresses(const std::string& option, const std::vector<std::string>& addresses,
+                               const node::OptionNames& names) {
+  for (const std::string& text : addresses) {
+    const Result<Address> address = parseMemberAddress(text, names);
+    if (!address) return inOption(names, option, address.error());
+  }
+  return {};
+}
+
+inline Result<> checkOptions(const Options& options) {
+  if (options.data.empty()) {
+    return notDone(Error::Code::BadOption, "The option `data` is empty. Name a folder.");
+  }
+  const node::OptionNames& names = options.names;
+  const Result<> cluster = checkAddresses(names.cluster, options.cluster, names);
+  return cluster ? checkAddresses(names.join, options.join, names) : cluster;
+}
+
+}  // namespace raft::runtime

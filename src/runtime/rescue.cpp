@@ -1,0 +1,119 @@
+#include "runtime/rescue.h"
+
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "node/rescue.h"
+#include "node/words.h"
+#include "runtime/backup_path.h"
+#include "runtime/member.h"
+#include "runtime/option_checks.h"
+#include "runtime/system.h"
+#include "runtime/threads.h"
+
+namespace raft::runtime {
+namespace {
+
+// The folder and its parents, as far as they do not exist.
+std::vector<std::filesystem::path> missingFolders(std::filesystem::path path) {
+  std::vector<std::filesystem::path> missing;
+  for (; path.has_relative_path() && ::access(path.c_str(), F_OK) != 0; path = path.parent_path()) {
+    missing.push_back(path);
+  }
+  return missing;
+}
+
+std::unexpected<Error> refusedBy(const wal::Error& error) {
+  return notDone(node::codeOf(error), error.message);
+}
+
+bool hasFinishedMember(wal::Folder& folder) {
+  const auto file = node::readRosterFile(folder).value_or(std::nullopt);
+  return file && file->unfinished == node::Unfinished::Nothing;
+}
+
+Result<> recoverFolder(const std::string& path, machine::Machine& machine) {
+  const auto folder = openSurvivor(path);
+  if (!folder) return std::unexpected(folder.error());
+  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, machine);
+  if (!survivor) return refusedBy(survivor.error().followedBy("Nothing was changed."));
+  const auto cluster = node::recoverAlone(**folder, std::move(*survivor), randomSeed());
+  if (cluster) return {};
+  return unknown(node::codeOf(cluster.error()), cluster.error().message + " Run recover() again.");
+}
+
+// Runs a rescue with a new machine, and with the stack that the machine has in a member.
+Result<> withNewMachine(const Member::MakeMachine& make, const std::string& failure,
+                        const std::function<Result<>(machine::Machine&)>& rescue) {
+  try {
+    return callWithFullStack([&] { return rescue(*make()); });
+  } catch (...) {
+    return notDone(Error::Code::Exception, failure + " " + exceptionSentence("The state machine"));
+  }
+}
+
+}  // namespace
+
+Result<Restored> restoreBackup(const std::string& path, const Options& member,
+                               machine::Machine& machine) {
+  const wal::Result<BackupPath> place = BackupPath::of(path);
+  if (!place) return refusedBy(place.error());
+  const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
+  if (!backup) return refusedBy(backup.error().followedBy("Nothing was restored."));
+  const std::vector<std::filesystem::path> made = missingFolders(member.data);
+  const auto folder = PosixFolder::open(member.data);
+  if (!folder) return std::unexpected(folder.error());
+  const bool hadMember = hasFinishedMember(**folder);
+  const wal::Result<std::uint64_t> cluster = node::restoreAlone(
+      **folder, machine,
+      {*backup->blocks, path, member.address, randomSeed(), backup->header.version, member.names});
+  if (cluster) return Restored{backup->header, *cluster};
+  if (!hadMember && hasFinishedMember(**folder)) {  // only its last step has failed
+    return unknown(node::codeOf(cluster.error()), cluster.error().message);
+  }
+  for (const std::filesystem::path& each : made) ::rmdir(each.c_str());  // only if it is empty
+  return refusedBy(cluster.error());
+}
+
+Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
+  using enum Error::Code;
+  if (path.empty()) return notDone(FolderUnusable, "The path of the data folder is empty.");
+  const auto folder = PosixFolder::openUnlocked(path);
+  if (!folder) return refusedBy(folder.error());
+  if ((*folder)->isLockedByAnother()) {
+    return notDone(FolderInUse, path + " is in use. Stop its member first. Nothing was changed.");
+  }
+  if ((*folder)->isReadOnly()) {
+    return notDone(FolderUnusable, path + " is read-only. Recover a copy of it.");
+  }
+  // The new files are for their owner alone, so the member could not read those of another user.
+  struct stat member = {};
+  if (::stat((*folder)->pathOf("member").c_str(), &member) == 0 && member.st_uid != ::geteuid()) {
+    return notDone(FolderUnusable, node::words(path, " belongs to user ", member.st_uid,
+                                               ". Run this as that user, or chown it."));
+  }
+  return PosixFolder::open(path);
+}
+
+Result<> Member::restore(const Options& options, const std::string& path, const MakeMachine& make) {
+  Result<> checked = checkOptions(options);
+  if (checked) checked = checkAddresses(options.names.address, {options.address}, options.names);
+  if (!checked) return checked;
+  const auto rescue = [&](machine::Machine& machine) -> Result<> {
+    const Result<Restored> restored = restoreBackup(path, options, machine);
+    if (!restored) return std::unexpected(restored.error());
+    return {};
+  };
+  return withNewMachine(make, path + " was not restored.", rescue);
+}
+
+Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
+  return withNewMachine(make, folder + " was not recovered.",
+                        [&](machine::Machine& machine) { return recoverFolder(folder, machine); });
+}
+
+}  // namespace raft::runtime

@@ -1,0 +1,28 @@
+// Restores and recoveries (node/rescue.h) in real folders, for Replica<M> and for the server.
+#pragma once
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "machine/machine.h"
+#include "node/result.h"
+#include "runtime/options.h"
+#include "runtime/posix_folder.h"
+#include "wal/backup_file.h"
+
+namespace raft::runtime {
+
+struct Restored {
+  wal::BackupHeader backup = {};
+  std::uint64_t cluster = 0;  // the id of the new one
+};
+
+// Founds a cluster of one in the folder of `member`, which is made if it is missing. A refusal
+// leaves no new file or folder. `machine` must be new. It runs on the caller's thread.
+Result<Restored> restoreBackup(const std::string& path, const Options& member,
+                               machine::Machine& machine);
+
+// Locks the folder of a stopped member for a recovery, and creates none.
+Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);
+
+}  // namespace raft::runtime
