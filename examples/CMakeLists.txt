@@ -3,10 +3,13 @@ set_property(DIRECTORY PROPERTY INCLUDE_DIRECTORIES "")
 
 # The bank of docs/runtime.md. `./dev runtime` builds it, also without the tests.
 if(TARGET raftlab_runtime)
-  add_executable(bank bank.cpp)
-  target_link_libraries(bank PRIVATE raftlab::runtime)
-  raftlab_warnings(bank)
-  raftlab_cold(bank -O1 -O0)
+  foreach(program IN ITEMS bank bank2)
+    add_executable(${program} ${program}.cpp)
+    target_link_libraries(${program} PRIVATE raftlab::runtime)
+    raftlab_warnings(${program})
+    raftlab_cold(${program} -O1 -O0)
+  endforeach()
+  add_dependencies(bank bank2)  # whoever follows the page needs both versions
   raftlab_script_test(NAME examples/bank_processes THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/runtime_test.py $<TARGET_FILE:bank>)
   raftlab_script_test(NAME examples/bank_document THREADS

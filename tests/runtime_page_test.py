@@ -1,10 +1,11 @@
 """Does what docs/runtime.md tells its reader, on free ports in place of those of the page.
 
-usage: runtime_page_test.py BANK               the bank's commands, and those of TLS
+usage: runtime_page_test.py BANK               the commands of both banks, and those of TLS
        runtime_page_test.py COUNTER Counter    the page's own program (tools/install_test.sh)
 
 A block right below <!-- terminal: N --> happens in that terminal. `$ ` starts a bank, `> ` is typed
 to it, and the next line is its answer, as tools/readme_test.py compares it. `^C` and `^D` are keys.
+A line `bank: ...` after a start is its refusal.
 """
 
 import pathlib
@@ -44,22 +45,27 @@ class Bank(Page):
     def type(self, bank, line, expected):
         # A reader is slower than an election, and than the news that a status shows.
         bank.balances()
-        if line == "status":
+        if line in ("status", "version"):
             until(lambda: readme_test.fits([expected], [bank.ask(line)]), expected)
         else:
             answer = bank.ask(line)
             self.assertTrue(readme_test.fits([expected], [answer]), f"{line}: {answer}")
 
-    def test_the_reader_starts_three_kills_one_and_adds_a_fourth(self):
-        (self.folder / "bank").symlink_to(PROGRAM)
+    def follow(self, heading, terminals):
+        for name in ("bank", "bank2"):
+            (self.folder / name).symlink_to(PROGRAM.with_name(name))
         blocks = re.findall(r"^<!-- terminal: (\d) -->\n```console\n(.*?)^```",
-                            self.section("Run a cluster"), re.M | re.S)
+                            self.section(heading), re.M | re.S)
         banks = {}
         for terminal, block in blocks:
             lines = iter(block.splitlines())
             for line in lines:
                 if line.startswith("$ "):
                     banks[terminal] = self.launch(*shlex.split(line[2:]))
+                elif line.startswith("bank: "):
+                    self.assertEqual(banks[terminal].end(), 1)
+                    told = banks.pop(terminal).log.read_text("utf-8").splitlines()[-1:]
+                    self.assertTrue(readme_test.fits([line], told), told)
                 elif line.startswith("> "):
                     self.type(banks[terminal], line[2:], next(lines))
                 elif line == "^C":
@@ -68,8 +74,14 @@ class Bank(Page):
                 else:
                     self.assertEqual(line, "^D")
                     self.assertEqual(banks.pop(terminal).end(), 0)
-        self.assertEqual({terminal for terminal, _ in blocks}, set("1234"))
+        self.assertEqual({terminal for terminal, _ in blocks}, set(terminals))
         self.assertEqual([bank.end() for bank in banks.values()], [0] * len(banks))
+
+    def test_the_reader_starts_three_kills_one_and_adds_a_fourth(self):
+        self.follow("Run a cluster", "1234")
+
+    def test_the_reader_upgrades_goes_back_and_raises_the_version(self):
+        self.follow("Upgrade your class", "123")
 
     def test_members_accept_the_certificates_of_the_page(self):
         self.run_commands("TLS")
