@@ -55,7 +55,7 @@ function(raftlab_warnings target)
 endfunction()
 
 # Compiles a target with `release` in place of -O3, and under sanitizers with `sanitizers` in place
-# of -O1: faster to build, slower to run.
+# of -O1: faster to build, slower to run. An empty level changes nothing.
 function(raftlab_cold target release sanitizers)
   target_compile_options(
     ${target} PRIVATE $<$<CONFIG:Release>:${release}> $<$<CONFIG:Sanitizers>:${sanitizers}>)

@@ -15,6 +15,9 @@ raftlab_script_test(NAME grade/the_lines_are_those_of_the_manual
 set(verdicts ${RAFTLAB_PYTHON} tests/grade_verdicts_test.py $<TARGET_FILE:raftlab>)
 raftlab_script_test(NAME grade/one_pass_and_one_failure COMMAND ${verdicts} Quick)
 
+# These take long, and CI keeps another mistake for each of their rules.
+set(thorough_cases "^Mistakes\\.(7|10|15|16|23|25|26|31|32b|34b)_")
+
 # raftlab_grade_cases(<script> [THREADS]): a slow test for each test that the script lists, such as
 # grade/Mistakes.7_fails_by_its_rule_and_replays. So none can be forgotten here.
 function(raftlab_grade_cases script)
@@ -28,7 +31,11 @@ function(raftlab_grade_cases script)
   list(FILTER cases EXCLUDE REGEX "^Quick\\.")  # it is registered above
   foreach(case IN LISTS cases)
     string(REPLACE ".test_" "." name ${case})
-    raftlab_script_test(NAME grade/${name} SLOW ${ARGN}
+    set(tier SLOW)
+    if(name MATCHES "${thorough_cases}")
+      set(tier THOROUGH)
+    endif()
+    raftlab_script_test(NAME grade/${name} ${tier} ${ARGN}
                         COMMAND ${RAFTLAB_PYTHON} ${script} $<TARGET_FILE:raftlab> ${case})
   endforeach()
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})

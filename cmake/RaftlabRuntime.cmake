@@ -65,5 +65,6 @@ foreach(target IN ITEMS raftlab_wal_test_support_code raftlab_node_test_support_
   endif()
 endforeach()
 if(TARGET raftlab_runtime)
+  raftlab_cold(raftlab_runtime "" -O0)
   target_link_libraries(raftlab_runtime PRIVATE OpenSSL::SSL PUBLIC Threads::Threads)
 endif()

@@ -47,12 +47,13 @@ raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
 raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
 raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
-raftlab_script_test(
-  NAME house/lint SLOW
-  COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+set(lint tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+raftlab_script_test(NAME house/lint SLOW COMMAND ${lint} --no-analyzer)
+raftlab_script_test(NAME house/lint_with_the_analyzer THOROUGH COMMAND ${lint})
 if(TEST house/lint)
-  # It keeps all processors busy for minutes: beside it, other tests would run out of time.
-  set_tests_properties(house/lint PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
+  # They keep all processors busy for minutes: beside them, other tests would run out of time.
+  set_tests_properties(
+    house/lint house/lint_with_the_analyzer PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
 endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
@@ -63,21 +64,23 @@ raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
   NAME house/install SLOW NEEDS ${product}
   COMMAND tools/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
+raftlab_script_test(NAME house/fetch_content THOROUGH
+                    COMMAND tools/fetch_content_test.sh "${CMAKE_CXX_COMPILER}")
 
 # The lower floors build without exceptions, as the browser needs them, and the benchmarks build at
-# all, under both compilers. (clang builds the lower floors so for the lab, and everything else for
-# the tests under sanitizers.)
+# all, under both compilers. (clang builds the lower floors so for the lab, and the server for the
+# tests under sanitizers.)
 raftlab_script_test(NAME house/compiles_g++_lower THOROUGH COMMAND tools/compile_test.sh g++ lower)
 raftlab_script_test(NAME house/compiles_g++_bench SLOW COMMAND tools/compile_test.sh g++ bench)
 raftlab_script_test(NAME house/compiles_clang++-19_bench THOROUGH
                     COMMAND tools/compile_test.sh clang++-19 bench)
 
 raftlab_script_test(
-  NAME house/compiles_headers_alone SLOW
+  NAME house/compiles_headers_alone THOROUGH
   COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers "${PROJECT_BINARY_DIR}/include")
 
-# One seed gives one run, to the byte, whoever compiles it. Without another build,
-# determinism/the_program_says_one_thing and lab/core compare clang's programs with that of g++.
+# One seed gives one run, to the byte, whoever compiles it. In CI, lab/core compares clang's
+# program with that of g++.
 if(TARGET raftlab_sim)
   add_executable(digests tests/determinism/main.cpp)
   target_link_libraries(digests PRIVATE raftlab_sim_test_support)
@@ -102,7 +105,7 @@ raftlab_script_test(NAME trace/json_fits_its_schema
                             ${writers_of_facts})
 if(TARGET raftlab)
   raftlab_script_test(
-    NAME determinism/the_program_says_one_thing SLOW
+    NAME determinism/the_program_says_one_thing THOROUGH
     COMMAND ${RAFTLAB_PYTHON} tests/determinism/program_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME scenario/tells_the_same_facts
                       COMMAND ${RAFTLAB_PYTHON} tests/facts_test.py $<TARGET_FILE:raftlab>)
@@ -134,7 +137,7 @@ if(TARGET raftlab)
     COMMAND ${RAFTLAB_PYTHON} tests/history_recorders_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/measure_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/measures_the_curves_of_the_paper SLOW
+  raftlab_script_test(NAME cli/measures_the_curves_of_the_paper THOROUGH
                       COMMAND ${RAFTLAB_PYTHON} tests/curves_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/hunts_at_scale SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/scale_test.py $<TARGET_FILE:raftlab>)
@@ -161,7 +164,7 @@ if(TARGET raftlab)
   raftlab_script_test(
     NAME house/package SLOW NEEDS ${product}
     COMMAND ${RAFTLAB_PYTHON} tests/package_test.py "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
-  raftlab_script_test(NAME house/package_on_a_bare_debian SLOW NEEDS ${product}
+  raftlab_script_test(NAME house/package_on_a_bare_debian THOROUGH NEEDS ${product}
                       COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
 endif()
 

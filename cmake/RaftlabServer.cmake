@@ -46,12 +46,7 @@ if(lacks OR NOT RAFTLAB_BUILD_RUNTIME)
   return()
 endif()
 
-# Only the store's hunt needs these floors, and it starts no thread.
-set(hunter hunt scenario sim check history linear explain trace kv)
-if(RAFTLAB_THREADED_TESTS)
-  set(hunter "")
-endif()
-raftlab_floor(redis UNITS 3 LINKS machine raft TEST_LINKS ${hunter} text)
+raftlab_floor(redis UNITS 3 LINKS machine raft TEST_LINKS text)
 raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
 raftlab_floor(torment LINKS serve runtime node linear text raft posix PACKAGES fmt nlohmann_json)
@@ -60,6 +55,10 @@ add_executable(raftlab-server src/server_cli/main.cpp)
 target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
 raftlab_link_package(raftlab-server CLI11)
 raftlab_warnings(raftlab-server)
+# These take long to compile, and their tests mostly wait.
+foreach(target IN ITEMS raftlab_serve raftlab_torment raftlab-server)
+  raftlab_cold(${target} "" -O0)
+endforeach()
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(

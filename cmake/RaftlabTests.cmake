@@ -4,6 +4,13 @@
 # With RAFTLAB_THREADED_TESTS, as in the preset `threads`, only tests that start threads exist: the
 # GoogleTests of each source that has the word "thread", and the script tests marked THREADS.
 
+# Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
+# manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
+set(RAFTLAB_SANITIZED_IN_CI
+    "^(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
+    "^raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
+list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
+
 # Compiles a target of the tests, at this level in a release. __FILE__ is a path from the root, so a
 # compiler cache serves the same object in any checkout.
 function(raftlab_test_code target level)
@@ -47,9 +54,73 @@ if(RAFTLAB_BUILD_TESTS)
   target_compile_definitions(raftlab_test_folder PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()
 
+# raftlab_link_first(<program> <floor>...): the libraries and the support of these floors stand
+# before the program's own objects. Of an inline function or a template, the linker keeps the first
+# copy. With the tests' copies at -O0, seeded tests would take two or three times as long.
+function(raftlab_link_first program)
+  list(REVERSE ARGN)  # the lower floors are optimised most
+  list(TRANSFORM ARGN REPLACE ".+" "raftlab_\\0" OUTPUT_VARIABLE libraries)
+  list(TRANSFORM libraries APPEND _test_support_code OUTPUT_VARIABLE supports)
+  set(files "")
+  foreach(library IN LISTS libraries supports)
+    if(TARGET ${library})
+      list(APPEND files $<TARGET_FILE:${library}>)
+    endif()
+  endforeach()
+  if(LINUX)
+    target_link_options(
+      ${program} PRIVATE LINKER:--whole-archive ${files} LINKER:--no-whole-archive)
+  endif()
+endfunction()
+
+# raftlab_test_program(<program> <floor> [THOROUGH] LINKS <floor>... SOURCES <source>...)
+function(raftlab_test_program program floor)
+  cmake_parse_arguments(PARSE_ARGV 2 test THOROUGH "" "LINKS;SOURCES")
+  add_executable(${program} ${test_SOURCES})
+  raftlab_link_first(${program} ${floor} ${test_LINKS})
+  # raftlab_raft, for the headers that were compiled once contain some of it.
+  target_link_libraries(
+    ${program} PRIVATE raftlab_${floor}_test_support GTest::gtest_main raftlab_raft)
+  foreach(source IN LISTS test_SOURCES)
+    file(STRINGS "${source}" uses REGEX "RAFTLAB_(SOURCE|SCENARIOS)_DIR" LIMIT_COUNT 1)
+    if(uses)
+      # For the whole program, since a source with definitions of its own is compiled alone.
+      target_compile_definitions(
+        ${program} PRIVATE RAFTLAB_SOURCE_DIR="." RAFTLAB_SCENARIOS_DIR="./scenarios")
+      target_link_libraries(${program} PRIVATE raftlab_test_folder)
+    endif()
+    if(source MATCHES "_hunt_test\\.cpp$")
+      target_link_libraries(${program} PRIVATE raftlab_hunt_test_support)
+    endif()
+  endforeach()
+  # Most of a test's compile time goes into headers, so eight are compiled as one. That is why
+  # each has a namespace of its own name.
+  set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
+  if(floor MATCHES "^(linear|spec)$")
+    # These tests search in their own code. The precompiled headers fit -O0 alone.
+    raftlab_test_code(${program} -Og)
+  else()
+    raftlab_test_code(${program} -O0)
+    target_precompile_headers(${program} REUSE_FROM raftlab_test_headers)
+  endif()
+  # By the text of the sources, so that the tests are known before they are built.
+  gtest_add_tests(
+    TARGET ${program}
+    SOURCES ${test_SOURCES}
+    TEST_PREFIX "${floor}/"
+    EXTRA_ARGS --gtest_brief=1
+    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
+    TEST_LIST found)
+  set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}>)
+  if(test_THOROUGH)
+    set_tests_properties(${found} PROPERTIES LABELS thorough)
+  endif()
+endfunction()
+
 # raftlab_floor_tests(<floor> LINKS <floor>... SUPPORT <source>... TESTS <source>...)
 #
 # Called by raftlab_floor(). Each TEST of a floor becomes a test <floor>/<Suite>.<Name> of ctest.
+# A source *_hunt_test.cpp also gets the hunter.
 function(raftlab_floor_tests name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "" "" "LINKS;SUPPORT;TESTS")
   # The support of a floor stands on that of the floors below: tests of sim/ may use that of raft/.
@@ -78,41 +149,23 @@ function(raftlab_floor_tests name)
       endif()
     endforeach()
   endif()
-  if(floor_TESTS)
-    add_executable(${name}_test ${floor_TESTS})
-    # raftlab_raft, for the headers that were compiled once contain some of it.
-    target_link_libraries(${name}_test PRIVATE ${support} GTest::gtest_main raftlab_raft)
+  set(thorough "")
+  if(CMAKE_BUILD_TYPE STREQUAL Sanitizers)
     foreach(source IN LISTS floor_TESTS)
-      file(STRINGS "${source}" uses REGEX "RAFTLAB_(SOURCE|SCENARIOS)_DIR" LIMIT_COUNT 1)
-      if(uses)
-        set_property(SOURCE "${source}" APPEND PROPERTY COMPILE_DEFINITIONS RAFTLAB_SOURCE_DIR="."
-                                                        RAFTLAB_SCENARIOS_DIR="./scenarios")
-        target_link_libraries(${name}_test PRIVATE raftlab_test_folder)
+      file(RELATIVE_PATH path "${PROJECT_SOURCE_DIR}/src" "${source}")
+      if(NOT path MATCHES "${RAFTLAB_SANITIZED_IN_CI}" OR path MATCHES "_hunt_test\\.cpp$")
+        list(REMOVE_ITEM floor_TESTS "${source}")
+        list(APPEND thorough "${source}")
       endif()
     endforeach()
-    # Most of a test's compile time goes into headers, so eight are compiled as one. That is why
-    # each has a namespace of its own name.
-    set_target_properties(${name}_test PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
-    if(name MATCHES "^(linear|spec)$")
-      # These tests search in their own code. The precompiled headers fit -O0 alone.
-      raftlab_test_code(${name}_test -Og)
-    else()
-      raftlab_test_code(${name}_test -O0)
-      target_precompile_headers(${name}_test REUSE_FROM raftlab_test_headers)
-    endif()
-    # By the text of the sources, so that the tests are known before they are built.
-    gtest_add_tests(
-      TARGET ${name}_test
-      SOURCES ${floor_TESTS}
-      TEST_PREFIX "${name}/"
-      EXTRA_ARGS --gtest_brief=1
-      WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
-      TEST_LIST found)
-    set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${name}_test>)
-    # These floors would bring most of the program raftlab into a third build.
-    if(RAFTLAB_THREADED_TESTS AND name MATCHES "^(hunt|measure|grade)$")
-      set_tests_properties(${found} PROPERTIES LABELS thorough)
-    endif()
+  endif()
+  set(program ${name}_test)
+  if(floor_TESTS)
+    raftlab_test_program(${program} ${name} LINKS ${floor_LINKS} SOURCES ${floor_TESTS})
+    set(program ${name}_thorough_test)
+  endif()
+  if(thorough)
+    raftlab_test_program(${program} ${name} THOROUGH LINKS ${floor_LINKS} SOURCES ${thorough})
   endif()
 endfunction()
 
@@ -122,8 +175,8 @@ endfunction()
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
 # (the command says why), all else is failed. `./dev test` builds the programs that the command
 # names, and the files of NEEDS.
-# SLOW: it opens a browser, compiles or takes long. THOROUGH: it repeats other tests in another
-# build. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
+# SLOW: it opens a browser, compiles or takes long. THOROUGH: it takes too long for what it adds
+# to CI. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
 function(raftlab_script_test)
   cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS" "NAME" "NEEDS;COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
@@ -141,14 +194,10 @@ function(raftlab_script_test)
   set_tests_properties(
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
 
-  if(RAFTLAB_THREADED_TESTS)
-    # The threads of the program raftlab only share out independent runs.
-    set(repeats "^(cli|grade)/|^examples/own_rules")
-  else()
-    # These show a sanitizer no code of the product that other tests do not.
-    set(repeats "^cli/(the_small_program|hunts_at_scale)|^grade/the_module_")
-  endif()
-  if(test_THOROUGH OR (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${repeats}"))
+  # See RAFTLAB_SANITIZED_IN_CI.
+  set(laboratory "^grade/|<TARGET_FILE:(raftlab|raftlab-demo|own_rules|bank_hunt)>")
+  if(test_THOROUGH OR
+     (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${laboratory}"))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)
   elseif(test_SLOW)
     set_tests_properties(${test_NAME} PROPERTIES LABELS slow)

@@ -43,6 +43,7 @@ def line_of(text, position):
 
 
 CONTAINER = re.compile(r'\b(namespace|class|struct|union|enum)\b[^()=]*$|\bextern\s*"\s*"\s*$')
+LABEL = re.compile(r"\b(public|private|protected)\s*:(?!:)")
 TYPE = re.compile(r"\b(class|struct|union)\b[^()=]*$")
 # `Log::Log() : store_{1}, size_` before another `{`: still the initialisers, not the body.
 INITIALISER = re.compile(r"\)\s*(noexcept\s*)?:(?!:).*[\w>]\s*$", re.DOTALL)
@@ -90,7 +91,7 @@ def outline(text):
     while position < len(code):
         character = code[position]
         parentheses += (character == "(") - (character == ")")
-        label = re.compile(r"\b(public|private|protected)\s*:(?!:)").match(code, position)
+        label = character == "p" and LABEL.match(code, position)
         if label and not code[start:position].strip():
             position = start = label.end()
             continue

@@ -4,25 +4,10 @@
 set -eu
 build=$1
 compiler=${2:-g++}
-# GNU install folders differ (lib, lib64, lib/x86_64-linux-gnu): CMake finds any under the prefix.
-place=$(mktemp -d)
-trap 'rm -rf "$place"' EXIT
-quietly() { "$@" >"$place/log" 2>&1 || { cat "$place/log"; exit 1; }; }
-# fails_with <text> <command>...
-fails_with() {
-  text=$1
-  shift
-  if ! "$@" >"$place/log" 2>&1 && tr -s '\n ' ' ' <"$place/log" | grep -qF "$text"; then return; fi
-  cat "$place/log"
-  echo "expected that \`$*\` fails with: $text"
-  exit 1
-}
-# With a compiler cache, a later run finds what this one compiles in another folder.
-CMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)
-export CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR="$place"
-cp -R --parents tests/consumer examples "$place"
-consumer=$place/tests/consumer
+# shellcheck source=tools/consumer.sh
+. tools/consumer.sh
 
+# GNU install folders differ (lib, lib64, lib/x86_64-linux-gnu): CMake finds any under the prefix.
 quietly cmake --install "$build" --prefix "$place/installed"
 quietly cmake -G Ninja -S "$consumer" -B "$place/build" -DCMAKE_CXX_COMPILER="$compiler" \
   -DCMAKE_PREFIX_PATH="$place/installed" -DCMAKE_CXX_FLAGS="${CXXFLAGS:-}"
@@ -76,29 +61,3 @@ if command -v pkg-config >/dev/null; then
   quietly "$compiler" "$place"/counter/build/CMakeFiles/counter.dir/counter.cpp.o \
     $(pkg-config --libs raftlab-runtime) -o "$place/by_pkg_config"
 fi
-
-# From a git repository with today's sources, in place of the installation. At first without
-# OpenSSL, which only the runtime needs.
-mkdir "$place/repository"
-cp -R CMakeLists.txt LICENSE NOTICE cmake src "$place/repository"
-git -C "$place/repository" init --quiet --initial-branch main
-git -C "$place/repository" add .
-git -C "$place/repository" -c user.name=a -c user.email=a@b.invalid commit --quiet --message a
-sed -n '/^include(FetchContent)/,/^FetchContent_MakeAvailable/p' docs/runtime.md |
-  sed "s|/path/to/raftlab|$place/repository|" >"$place/fetch.cmake"
-quietly cmake -G Ninja -S "$consumer" -B "$place/sources" -DCMAKE_CXX_COMPILER="$compiler" \
-  -DCMAKE_CXX_FLAGS="${CXXFLAGS:-}" -DFETCH="$place/fetch.cmake" \
-  -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON
-quietly cmake --build "$place/sources"
-"$place/sources/consumer"
-# That project builds only the library that it links, and installs only its own program.
-quietly cmake --install "$place/sources" --prefix "$place/own"
-made=$(find "$place/sources" "$place/own" -name 'libraftlab_*' -printf '%f ')
-if [ "$made" != "libraftlab_raft.a " ]; then
-  echo "expected libraftlab_raft.a alone, found: $made"
-  exit 1
-fi
-fails_with "apt-get install libssl-dev" cmake --build "$place/sources" --target bank
-quietly cmake "$place/sources" -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=OFF
-quietly cmake --build "$place/sources" --target bank
-quietly python3 tests/runtime_test.py "$place/sources/bank" Example

@@ -1,9 +1,10 @@
 """Lints new files: clang-tidy for C++, flake8 for Python, and mypy for Python that is no test.
 
-usage: lint.py INCLUDE [COMMIT]
+usage: lint.py INCLUDE [COMMIT] [--no-analyzer]
 
 INCLUDE is the folder `include` of a configured build. A file is new unless lint_exempt.txt names
-it. With COMMIT, only the new files that differ from it are checked.
+it. With COMMIT, only the new files that differ from it are checked. --no-analyzer leaves out
+the checks of clang's static analyzer.
 """
 
 from __future__ import annotations
@@ -60,7 +61,7 @@ def python_commands(paths: list[str]) -> list[Command]:
     return found
 
 
-def main(include: str, commit: str | None = None) -> int:
+def main(include: str, commit: str | None = None, *, with_analyzer: bool) -> int:
     os.environ["CPLUS_INCLUDE_PATH"] = LUA_HEADERS
     paths = new_files(commit)
     which = f" that differ from {commit}" if commit else ""
@@ -69,7 +70,7 @@ def main(include: str, commit: str | None = None) -> int:
     cpp = [path for path in paths if path.endswith(CPP)]
     failed = False
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        of_cpp = Linter(os.path.abspath(include), headers).lint(cpp, pool)
+        of_cpp = Linter(os.path.abspath(include), headers).lint(cpp, pool, with_analyzer)
         for said in itertools.chain(of_cpp, pool.map(findings, python_commands(paths))):
             print(said, end="", flush=True)
             failed = failed or said != ""
@@ -78,4 +79,5 @@ def main(include: str, commit: str | None = None) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    words = [word for word in sys.argv[1:] if word != "--no-analyzer"]
+    sys.exit(main(*words, with_analyzer="--no-analyzer" not in sys.argv))

@@ -3,7 +3,7 @@
 The checks spend much of their time in the standard library and GoogleTest. So they read many files
 as one translation unit. The static analyzer begins at no function of an included header, so it
 also reads each header alone. It runs in its shallow mode, which follows only small calls: the deep
-one takes about 20 s a file, more than CI has.
+one takes about 20 s a file. Even so it takes half of the time, and CI leaves it out.
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
 # A result depends on these, besides the file and what it includes.
 SETTINGS = (".clang-tidy", "tools/lint_cpp.py", "tools/lint_exempt.txt")
 ALL_CHECKS = ""  # clang-tidy appends this to the checks of .clang-tidy
+NO_ANALYZER = "-clang-analyzer-*"
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=25000"]
 UNIT_PREFIX = "UnifiedSource"  # by this name, the analyzer looks into included sources
 SOURCES_OF_A_UNIT = 24  # more would take gigabytes of memory
@@ -144,11 +145,14 @@ class Linter:
                 self.remember(path, checks)
         return said
 
-    def lint(self, paths: list[str], pool: concurrent.futures.Executor) -> Iterator[str]:
+    def lint(self, paths: list[str], pool: concurrent.futures.Executor,
+             with_analyzer: bool) -> Iterator[str]:
         """What each run of clang-tidy finds. The long runs begin first."""
         self.inputs = dict(zip(paths, pool.map(self.inputs_of, paths)))
-        analyzer = analyzer_checks()
-        headers = [path for path in paths if path.endswith(".h")]
-        runs = [(unit, ALL_CHECKS) for unit in units(self.unchecked(paths, ALL_CHECKS))]
-        runs += [([path], analyzer) for path in self.unchecked(headers, analyzer)]
+        checks = ALL_CHECKS if with_analyzer else NO_ANALYZER
+        runs = [(unit, checks) for unit in units(self.unchecked(paths, checks))]
+        if with_analyzer:
+            analyzer = analyzer_checks()
+            headers = [path for path in paths if path.endswith(".h")]
+            runs += [([path], analyzer) for path in self.unchecked(headers, analyzer)]
         return pool.map(lambda each: self.check(*each), runs)

@@ -54,8 +54,8 @@ class Findings(unittest.TestCase):
         self.git("add", ".")
         self.git("commit", "-m", "Add files")
 
-    def expect(self, code, words, *commit):
-        done = subprocess.run([sys.executable, self.root / "tools/lint.py", "include", *commit],
+    def expect(self, code, words, *more):
+        done = subprocess.run([sys.executable, self.root / "tools/lint.py", "include", *more],
                               capture_output=True, text=True, check=False,
                               env={**os.environ, "XDG_CACHE_HOME": str(self.root / "build")})
         self.assertRegex(done.stdout + done.stderr, words)
@@ -82,6 +82,14 @@ class Findings(unittest.TestCase):
                 self.expect(1, f"(?s)^(?=.*{name}:5:27: [^\n]*cert-err33-c)"
                                f"(?=.*{name}:2:21: [^\n]*DivideZero)")
                 (self.root / name).unlink()
+
+    def test_without_the_analyzer_all_else_is_found_and_its_result_does_not_count_for_it(self):
+        self.write("src/a.cpp", "int one() { return 1; }\n")
+        self.write("src/new.h", DIVISION + UNCHECKED_RESULT)
+        self.expect(1, "src/new.h:5:.*cert-err33-c", "--no-analyzer")
+        self.write("src/new.h", DIVISION)
+        self.expect(0, "no findings", "--no-analyzer")
+        self.expect(1, "src/new.h:2:.*DivideZero")
 
     def test_two_files_may_define_one_name(self):
         for name in ("src/a.cpp", "src/b.cpp"):

@@ -1,5 +1,5 @@
 # Somebody else's project that uses an installed Raftlab, or its sources. tools/install_test.sh
-# builds and runs it.
+# and tools/fetch_content_test.sh build and run it.
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
 if(LINEAR_ALONE)

@@ -5,7 +5,7 @@ usage: program_test.py PROGRAM
 
 Compares what PROGRAM says with what the program does that clang built for the sanitizers: of each
 scenario that ships, of histories, and of the worlds that a hunt went through. Skipped (exit 77) if
-that one has not been built of these sources: `./dev test --all` and `./dev sanitize` build it.
+that one is not of these sources: `./dev test --thorough` and `./dev sanitize` build it.
 """
 
 import pathlib
@@ -56,7 +56,7 @@ def same(program, saying, expected):
 
 def main(program):
     if not is_of_these_sources(OTHER):
-        print("clang has built no program of these sources: `./dev test --all` does")
+        print("clang has built no program of these sources: `./dev sanitize` does")
         return 77
     good = [same(program, *saying) for saying in SAYINGS]
     print(f"{sum(good)} of {len(good)} said alike")
