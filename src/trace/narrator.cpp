@@ -17,7 +17,7 @@ void Narrator::tell(Time time, ServerId server, What what, const Texts& more) {
   std::string reason;
   const std::string_view words = wordsFor(what).reason;
   if (!words.empty() && sink_->readsReasons()) {
-    reason = Phrase(names_).of(words, {more, fieldsOf(what), moment});
+    reason = Phrase(names_).citing(words, {more, fieldsOf(what), moment}).text;
   }
   sink_->told({.time = time,
                .step = ++step_,

@@ -45,6 +45,18 @@ TEST(Notation, ShowsAnyCommandInOneLine) {
   EXPECT_EQ(commandText(""), "empty command");
 }
 
+TEST(Notation, ACitationIsKnownWhereverItStands) {
+  const Names names;
+  const Phrase say(names);
+  const Texts texts = {{"isJoint", "yes"}, {"command", "<x> (y)"}};
+  const Phrase::Cited cited = say.citing("by <{isJoint?§4.3|§5.2}>, it is $command", {texts});
+  EXPECT_EQ(cited.text, "by (§4.3), it is <x> (y)");
+  EXPECT_EQ(cited.sections, "§4.3");
+  EXPECT_EQ(say.citing("it is $command", {texts}).sections, "");
+  EXPECT_EQ(say.citing("late <§5.1>, and more<>", {texts}).sections, "");
+  EXPECT_EQ(say.of("1 <2> 3", {texts}), "1 <2> 3");
+}
+
 TEST(Notation, WritesAServerAsALine) {
   Server server =
       Server::startUnchecked(2, ServerSet{1, 2, 3}, {}, 1, Time(0),

@@ -11,7 +11,7 @@ namespace {
 // For each character, whether it can be a sign of a pattern. Most cannot.
 constexpr auto mayBeSign = [] {
   std::array<bool, 256> all{};
-  for (const char sign : {'%', '$', '[', ']', '{', '}', '|', '?'}) {
+  for (const char sign : {'%', '$', '[', ']', '{', '}', '|', '?', '<', '>'}) {
     all[static_cast<unsigned char>(sign)] = true;
   }
   return all;
@@ -76,11 +76,24 @@ std::string_view Phrase::chosen(std::string_view alternatives, bool many,
   return {};
 }
 
+Phrase::Cited Phrase::citing(std::string_view pattern, const std::vector<Fields>& fields) const {
+  Cited out;
+  out.text = fill(pattern, {.fields = &fields}, &out.sections);
+  return out;
+}
+
 std::string Phrase::fill(std::string_view pattern, Source source) const {
+  return fill(pattern, source, nullptr);
+}
+
+std::string Phrase::fill(std::string_view pattern, Source source, std::string* sections) const {
   std::string out;
+  const auto isSign = [&](char c) {
+    return c == '%' || c == '$' || c == '[' || c == '{' || (c == '<' && sections != nullptr);
+  };
   const auto append = [&](const auto& again, std::string_view rest, bool many) -> void {
     while (true) {
-      out += taken(rest, [](char c) { return c == '%' || c == '$' || c == '[' || c == '{'; });
+      out += taken(rest, isSign);
       if (rest.empty()) return;
       const char sign = rest.front();
       rest.remove_prefix(1);
@@ -92,6 +105,10 @@ std::string Phrase::fill(std::string_view pattern, Source source) const {
         RAFT_ASSERT(gap, "a sentence names fields that exist");
         many = gap->many;
         out += gap->text;
+      } else if (sign == '<') {
+        *sections = fill(taken(rest, [](char c) { return c == '>'; }), source);
+        rest.remove_prefix(1);
+        if (!sections->empty()) out += "(" + *sections + ")";
       } else {
         const std::string_view alternatives =
             taken(rest, [](char c) { return c == ']' || c == '}'; });

@@ -130,6 +130,13 @@ class Phrase {
   std::string of(std::string_view pattern, const std::vector<Fields>& fields) const {
     return fill(pattern, {.fields = &fields});
   }
+  struct Cited {
+    std::string text;
+    std::string sections = {};  // of its last citation
+  };
+  // As of(), for a pattern with citations: "it is late <§5.1>" reads "it is late (§5.1)". An empty
+  // citation prints nothing, and cancels the one before.
+  Cited citing(std::string_view pattern, const std::vector<Fields>& fields) const;
 
  private:
   struct Source {  // the values for the gaps
@@ -157,6 +164,8 @@ class Phrase {
   std::optional<Gap> field(std::string_view name, const Source& source) const;
   std::string_view chosen(std::string_view alternatives, bool many, const Source& source) const;
   std::string fill(std::string_view pattern, Source source) const;
+  // Without `sections`, a < is plain text.
+  std::string fill(std::string_view pattern, Source source, std::string* sections) const;
 
   const Names& names_;
   bool many_;

@@ -205,7 +205,7 @@ struct ForReason {
 
 }  // namespace
 
-std::string reasonFor(const What& what, const Circumstances& at) {
+Phrase::Cited reasonFor(const What& what, const Circumstances& at) {
   const std::string_view words = wordsFor(what).reason;
   if (words.empty()) return {};
   const Texts texts = what.visit(ForReason{at});
@@ -228,7 +228,7 @@ std::string reasonFor(const What& what, const Circumstances& at) {
   if (leader && leader->beyond.transfer) moment.transferee = leader->beyond.transfer->to;
   const Texts none;
   const auto* envelope = std::get_if<Envelope>(&at.step.input);
-  return Phrase(at.names).of(
+  return Phrase(at.names).citing(
       words, {texts, fieldsOf(what), at.givenUp ? Phrase::Fields(*at.givenUp) : none, moment,
               envelope ? Phrase::Fields(*envelope) : none,
               envelope ? fieldsOf(envelope->message) : none, its.settings});

@@ -8,13 +8,6 @@ namespace raft::trace {
 
 namespace {
 
-// "§5.2, §5.4.1", at the end of a reason.
-std::string sectionsIn(std::string_view reason) {
-  if (!reason.ends_with(')')) return {};
-  const std::size_t begin = reason.rfind('(') + 1;
-  return std::string(reason.substr(begin, reason.size() - 1 - begin));
-}
-
 // Whether a removed leader begins to leave.
 bool isLeaving(const raft::Fact& fact) {
   const ToldToStand* told = fact.as<ToldToStand>();
@@ -104,8 +97,9 @@ struct StepFacts {
     Fact& fact = told->emplace_back(Fact{
         .time = step.time, .server = its.id, .term = its.currentTerm, .what = std::move(what)});
     if (!reasons) return;
-    fact.reason = reasonFor(fact.what, at);
-    fact.rule = sectionsIn(fact.reason);
+    Phrase::Cited reason = reasonFor(fact.what, at);
+    fact.reason = std::move(reason.text);
+    fact.rule = std::move(reason.sections);
   }
   template <class Kind>
   const Kind* find() const {

@@ -7,6 +7,7 @@
 #include "trace/fact.h"
 #include "trace/notation.h"
 #include "trace/observer.h"
+#include "trace/phrase.h"
 
 namespace raft::trace {
 
@@ -42,6 +43,6 @@ struct Circumstances {
 };
 
 // The reason: "C has already voted for B in term 2 (§5.2)". Empty if the fact needs none.
-std::string reasonFor(const What& what, const Circumstances& at);
+Phrase::Cited reasonFor(const What& what, const Circumstances& at);
 
 }  // namespace raft::trace

@@ -13,173 +13,173 @@ constexpr Row rows[] = {
     // Elections (§5.2).
     is<ElectionTimedOut>(
         "'s election timeout[|s]{waited? ($waited)} elapse[s]",
-        "{preVoted?no majority would vote for it in term $nextTerm (thesis §9.6)|role=follower?it "
-        "has not heard from {leaderId?leader $leaderId|a leader}{waited? for $waited} (§5.2)|it "
-        "has no majority of the votes in term $currentTerm (§5.2)}"),
+        "{preVoted?no majority would vote for it in term $nextTerm <thesis §9.6>|role=follower?it "
+        "has not heard from {leaderId?leader $leaderId|a leader}{waited? for $waited} <§5.2>|it "
+        "has no majority of the votes in term $currentTerm <§5.2>}"),
     is<BecameCandidate>(
         "become[s] [a candidate|candidates] in term $currentTerm",
-        "{leadershipTransfer?leader $from told it to start an election (thesis "
-        "§3.10)|preVotes?$preVotes would vote for it: $share, a majority{isJoint? of each} (thesis "
-        "§9.6)|it has not heard from a leader (§5.2)}{standsIn?; it is set not to lead, but has "
-        "entries that other candidates lack}{isVoter?|; its removal is not committed yet, "
-        "so the others may need it (thesis §4.2.2)}"),
+        "{leadershipTransfer?leader $from told it to start an election <thesis "
+        "§3.10>|preVotes?$preVotes would vote for it: $share, a majority{isJoint? of each} <thesis "
+        "§9.6>|it has not heard from a leader <§5.2>}{standsIn?; it is set not to lead, but has "
+        "entries that other candidates lack<>}{isVoter?|; its removal is not committed yet, "
+        "so the others may need it <thesis §4.2.2>}"),
     is<VotesRequested>("ask[s] $from{again? again} for {its vote|their votes}",
-                       "{again?$from {has|have} not answered (§5.1)|a candidate needs the votes of "
-                       "a majority (§5.2)}"),
+                       "{again?$from {has|have} not answered <§5.1>|a candidate needs the votes of "
+                       "a majority <§5.2>}"),
     is<VoteGranted>("vote[s] for $candidate{again? again} in term $currentTerm",
                     "$server has {again?already done so|not voted} in term $currentTerm, and $logs "
-                    "(§5.2, §5.4.1)"),
+                    "<§5.2, §5.4.1>"),
     is<VoteRefused>("refuse[s] to vote for $candidate",
                     "{why=oldTerm?term $term is older than the current term $currentTerm "
-                    "(§5.1)|why=alreadyVoted?$server has already voted for $vote in term "
-                    "$currentTerm (§5.2)|why=oldLog?$logs (§5.4.1)|why=hearsLeader?$heard (thesis "
-                    "§4.2.3)|the request names $candidateId, but $from sent it}"),
+                    "<§5.1>|why=alreadyVoted?$server has already voted for $vote in term "
+                    "$currentTerm <§5.2>|why=oldLog?$logs <§5.4.1>|why=hearsLeader?$heard <thesis "
+                    "§4.2.3>|the request names $candidateId, but $from sent it}"),
     is<VoteCounted>(
         "receive[s] {granted?$voter's vote|a refusal from $voter}",
         "{granted?that makes $share, and $server|it has $share votes and} needs {isJoint?a "
-        "majority of each|$need} ({joint?thesis §4.3|§5.2})"),
+        "majority of each|$need} <{joint?thesis §4.3|§5.2}>"),
     is<BecameLeader>("become[s] leader of term $currentTerm",
                      "$votes {has|have} voted for it: $share, a majority{isJoint? of each} "
-                     "({joint?thesis §4.3|§5.2})"),
+                     "<{joint?thesis §4.3|§5.2}>"),
     is<TermAdopted>("advance[s] from term $termBefore to term $currentTerm",
-                    "$from's $message is from the newer term $term (§5.1)"),
+                    "$from's $message is from the newer term $term <§5.1>"),
     is<BecameFollower>(
         "{was=candidate?return[s] from candidate to follower|step[s] down from leader to follower}",
-        "$from is {newerTerm?in the newer term $currentTerm (§5.1)|the leader of term $currentTerm "
-        "(§5.2)}"),
+        "$from is {newerTerm?in the newer term $currentTerm <§5.1>|the leader of term $currentTerm "
+        "<§5.2>}"),
     is<SteppedDown>(
         "{was=follower?start[s] no election|was=candidate?return[s] from candidate to "
         "follower|step[s] down from leader to follower}",
         "{why=writeFailed?its disk has failed a write, and a server whose disk works can "
         "lead|why=removed?the configuration $configuration is committed, and $server has no vote "
-        "in it (thesis §4.2.2)|why=diskStalls?its write $write is not durable after $waited; the "
-        "write timeout is $writeTimeout{was=leader?| (§5.2)}|in the last $electionTimeoutMin it "
+        "in it <thesis §4.2.2>|why=diskStalls?its write $write is not durable after $waited; the "
+        "write timeout is $writeTimeout{was=leader?| <§5.2>}|in the last $electionTimeoutMin it "
         "has heard from {others?$others alone|nobody}; with itself that is $share, {isJoint?not a "
-        "majority of each|no majority} (thesis §6.2)}"),
+        "majority of each|no majority} <thesis §6.2>}"),
     is<LeaderHeard>("accept[s] $leader as the leader of term $currentTerm",
                     "$leader sends it {message=InstallSnapshot?InstallSnapshot|AppendEntries} in "
-                    "that term (§5.2)"),
+                    "that term <§5.2>"),
 
     // Pre-votes (thesis §9.6) and leadership transfer (thesis §3.10).
     is<PreVotesRequested>(
         "ask[s] $from{again? again} whether {it|they} would vote for [it|them] in term $standing",
-        "{forLeader?its leader wants to know whether it could win (thesis §3.10)|again?$from "
-        "{has|have} not answered (§5.1)|it starts an election only if a majority would vote for it "
-        "(thesis §9.6)}"),
+        "{forLeader?its leader wants to know whether it could win <thesis §3.10>|again?$from "
+        "{has|have} not answered <§5.1>|it starts an election only if a majority would vote for it "
+        "<thesis §9.6>}"),
     is<PreVoteGranted>("tell[s] $candidate that [it|they] would vote for it in term $standing",
                        "{leadershipTransfer?the leader wants to transfer leadership to $candidate "
-                       "and will complete its log first (thesis §3.10)|$server has not heard from "
-                       "a leader lately, and $logs (thesis §9.6)}"),
+                       "and will complete its log first <thesis §3.10>|$server has not heard from "
+                       "a leader lately, and $logs <thesis §9.6>}"),
     is<PreVoteRefused>("tell[s] $candidate that [it|they] would not vote for it",
-                       "{why=hearsLeader?$heard (thesis §9.6)|why=oldTerm?term $term is older than "
-                       "the current term $currentTerm (§5.1)|why=oldLog?$logs (§5.4.1)|the request "
+                       "{why=hearsLeader?$heard <thesis §9.6>|why=oldTerm?term $term is older than "
+                       "the current term $currentTerm <§5.1>|why=oldLog?$logs <§5.4.1>|the request "
                        "names $candidateId, but $from sent it}"),
     is<PreVoteCounted>("learn[s] that $voter would{granted?| not} vote for [it|them]",
                        "it has {isJoint?the pre-votes of $share and needs a majority of "
-                       "each|$share pre-votes and needs $need} (thesis §9.6)"),
+                       "each|$share pre-votes and needs $need} <thesis §9.6>"),
     is<TransferBegun>("stop[s] accepting commands and start[s] to transfer leadership to $to",
                       "{forPriority?{standsIn?$server is set not to lead, $to is not|$to's "
                       "priority is higher, $priority > $ownPriority}, and a "
-                      "majority would vote for it|an operator asked for it (thesis §3.10)}"),
+                      "majority would vote for it|an operator asked for it <thesis §3.10>}"),
     is<TransferRefused>("refuse[s] to transfer leadership to $to",
-                        "{why=notLeader?it is not the leader (thesis §3.10)|why=toItself?it is the "
+                        "{why=notLeader?it is not the leader <thesis §3.10>|why=toItself?it is the "
                         "leader already|why=notAVoter?$to has no vote and cannot be "
                         "elected|why=cannotLead?$to is set not to lead|it is "
-                        "transferring leadership to $transferee already (thesis §3.10)}"),
+                        "transferring leadership to $transferee already <thesis §3.10>}"),
     is<TransferGivenUp>("abort[s] the transfer to $to and accept[s] commands again",
-                        "$to did not become leader in time (thesis §3.10)"),
+                        "$to did not become leader in time <thesis §3.10>"),
     is<ToldToStand>(
         "{askFirst?ask[s] $to to find out whether it could win an election|tell[s] $to "
         "to start an election at once}",
         "{askFirst?{standsIn?$server is set not to lead, and only stands in|$to's priority is "
         "higher, $priority > $ownPriority}|leaves?$server "
-        "leaves the cluster, and no voter that may lead has a longer log than $to (thesis "
-        "§3.10)|$to's log matches its own up to the end (thesis §3.10)}"),
+        "leaves the cluster, and no voter that may lead has a longer log than $to <thesis "
+        "§3.10>|$to's log matches its own up to the end <thesis §3.10>}"),
     is<HeardToStand>(
         "receive[s] $leader's {askFirst?question whether it could win an election|request to start "
         "an election at once}",
-        "leader $leader {askFirst?wants to transfer|transfers} leadership to it (thesis §3.10)"),
+        "leader $leader {askFirst?wants to transfer|transfers} leadership to it <thesis §3.10>"),
 
     // The log (§5.3).
     is<ProposalAccepted>("accept[s] $count command{count=1?|s} for $indexes",
-                         "it leads term $currentTerm (§5.3)"),
+                         "it leads term $currentTerm <§5.3>"),
     is<ProposalRefused>(
         "refuse[s] {commands=1?a command|$commands commands}{uncommittedBytes? for now|handsOver? "
         "and name[s] $leader as the next leader|leader? and name[s] $leader as the leader| and "
         "know[s] of no leader}",
-        "{handsOver?it transfers leadership to $leader (thesis "
-        "§3.10)|uncommittedBytes?$uncommittedBytes bytes are not committed yet; with $more more "
-        "they would exceed the limit of $maxUncommittedBytes|it is not the leader (§5.3)}"),
+        "{handsOver?it transfers leadership to $leader <thesis "
+        "§3.10>|uncommittedBytes?$uncommittedBytes bytes are not committed yet; with $more more "
+        "they would exceed the limit of $maxUncommittedBytes|it is not the leader <§5.3>}"),
     is<EntriesAppended>(
         "append[s] $entries",
-        "{source=change?{isJoint?the joint configuration is committed (thesis "
-        "§4.3)|newcomers?$newcomers {areLearners?must show by acknowledging it that {it is|they "
-        "are} there|{has|have} no vote until {it has|they have} caught up} (thesis "
-        "§4.2.1)|single?only $differ's vote changes, so each majority before shares a server with "
-        "each after (thesis §4.1)|differ?the votes of $differ change, so the old and the new "
-        "voters must agree (thesis §4.3)|the voters stay the same (thesis §4.2.1)}|source=client?a "
-        "client has sent it (§5.3)|source=election?with it, the new leader can commit the entries "
-        "before it (§8)|first=1?{one?it is the first entry|they are the first entries} (§5.3)|both "
-        "logs hold $before before {one?it|them} (§5.3)}"),
+        "{source=change?{isJoint?the joint configuration is committed <thesis "
+        "§4.3>|newcomers?$newcomers {areLearners?must show by acknowledging it that {it is|they "
+        "are} there|{has|have} no vote until {it has|they have} caught up} <thesis "
+        "§4.2.1>|single?only $differ's vote changes, so each majority before shares a server with "
+        "each after <thesis §4.1>|differ?the votes of $differ change, so the old and the new "
+        "voters must agree <thesis §4.3>|the voters stay the same <thesis §4.2.1>}|source=client?a "
+        "client has sent it <§5.3>|source=election?with it, the new leader can commit the entries "
+        "before it <§8>|first=1?{one?it is the first entry|they are the first entries} <§5.3>|both "
+        "logs hold $before before {one?it|them} <§5.3>}"),
     is<EntriesTruncated>("delete[s] {count=1?$first^$ours|$entries} from [its log|their logs]",
-                         "$first^$ours conflicts with $leader's $first^$theirs (§5.3)"),
+                         "$first^$ours conflicts with $leader's $first^$theirs <§5.3>"),
     is<HeartbeatsSent>("send[s] {first?its first |count=1?a }heartbeat{count=1?|s} to $to",
-                       "{leads=no?the others learn from them what is committed (thesis "
-                       "§4.2.2)|first?the others learn that it leads, and start no election "
-                       "(§5.2)|they keep the others from starting an election (§5.2)}"),
+                       "{leads=no?the others learn from them what is committed <thesis "
+                       "§4.2.2>|first?the others learn that it leads, and start no election "
+                       "<§5.2>|they keep the others from starting an election <§5.2>}"),
     is<EntriesSent>(
         "send[s] $entries{again? again} to $to",
         "{again?$to {has|have} not acknowledged it|the nextIndex of $to is $first}{bound=entries?; "
         "a message carries at most $maxEntriesPerMessage entr{y|ies}|bound=bytes?; a message "
         "carries at most $maxBytesPerMessage bytes|bound=window?; at most $maxBytesInFlight bytes "
-        "to a server may be unanswered} (§5.3)"),
+        "to a server may be unanswered} <§5.3>"),
     is<EntriesHeld>(
         "do[es] not send $entries to $to yet",
-        "{why=probing?it sends $to one message at a time until the logs match (thesis "
-        "§10.2.2)|why=messages?at most $maxMessagesInFlight message{|s} to a server may be "
+        "{why=probing?it sends $to one message at a time until the logs match <thesis "
+        "§10.2.2>|why=messages?at most $maxMessagesInFlight message{|s} to a server may be "
         "unanswered|at most $maxBytesInFlight bytes to a server may be unanswered}"),
     is<PipeliningBegun>("start[s] to send to $follower without waiting for each answer",
-                        "$follower's log matches its own up to index $matchIndex (thesis §10.2.2)"),
+                        "$follower's log matches its own up to index $matchIndex <thesis §10.2.2>"),
     is<AppendAccepted>("{entries?acknowledge[s] all entries up to index $matchIndex to "
                        "$leader|answer[s] $leader's heartbeat}",
                        "{entries=0?it has heard from its leader and restarts its election timeout "
-                       "(§5.2)|prevLogIndex=0?the entries begin where the log begins (§5.3)|both "
-                       "logs hold $prevLogIndex^$prevLogTerm before them (§5.3)}"),
+                       "<§5.2>|prevLogIndex=0?the entries begin where the log begins <§5.3>|both "
+                       "logs hold $prevLogIndex^$prevLogTerm before them <§5.3>}"),
     is<AppendRefused>(
         "refuse[s] $leader's AppendEntries",
-        "{why=oldTerm?term $oldTerm is older than the current term $currentTerm (§5.1)|it requires "
+        "{why=oldTerm?term $oldTerm is older than the current term $currentTerm <§5.1>|it requires "
         "$prevLogIndex^$prevLogTerm, and $server{ours? has $prevLogIndex^$ours "
-        "there|lastIndex?'s log ends in $lastIndex^$lastTerm|'s log is empty} (§5.3)}"),
+        "there|lastIndex?'s log ends in $lastIndex^$lastTerm|'s log is empty} <§5.3>}"),
     is<MatchIndexRaised>("learn[s] from $follower that their logs match up to index $after",
                          "{lastIncludedIndex?$follower has all that the snapshot covers "
-                         "(§7)|$follower has acknowledged index $after (§5.3)}"),
+                         "<§7>|$follower has acknowledged index $after <§5.3>}"),
     is<NextIndexLowered>(
         "lower[s] $follower's nextIndex to $after",
         "{pipelined?$follower refuses what follows index $prevLogIndex, because a message before "
-        "it was lost or is late (thesis §10.2.2)|$follower does not have $lacking$hint (§5.3)}"),
+        "it was lost or is late <thesis §10.2.2>|$follower does not have $lacking$hint <§5.3>}"),
     is<CommitAdvanced>(
         "{byCounting?commit[s] $indexes|learn[s] that $indexes {count=1?is|are} committed}",
         "{byCounting?$holders {holds|hold} {one?it|them}, $share, a majority{isJoint? of each}, "
         "{isOld?although|and} {one?it|the last} is {isOld?older than|from} its current term "
-        "$currentTerm (§5.3, §5.4.2)|message=InstallSnapshot?a snapshot covers only committed "
-        "entries (§7)|leader $from has told it (§5.3)}"),
+        "$currentTerm <§5.3, §5.4.2>|message=InstallSnapshot?a snapshot covers only committed "
+        "entries <§7>|leader $from has told it <§5.3>}"),
     is<CommitHeldBack>(
         "do[es] not treat $index^$term as committed yet, although $holders {holds|hold} it",
         "a leader counts copies only of entries from its current term, here $currentTerm, not "
-        "$term (§5.4.2)"),
-    is<Applied>("appl[ies|y] $entries", "{one?it is|they are} committed (§5.3)"),
+        "$term <§5.4.2>"),
+    is<Applied>("appl[ies|y] $entries", "{one?it is|they are} committed <§5.3>"),
     is<FateTold>(
         "{outcome=unknown?do[es] not know the outcome of|know[s] that} $first^$term{count=1?| to "
         "$last^$term}{outcome=unknown?| {count=1?is|are} $outcome}",
-        "{outcome=committed?it is applied, with this index and term (§5.3)|outcome=lost?the log is "
+        "{outcome=committed?it is applied, with this index and term <§5.3>|outcome=lost?the log is "
         "committed up to $committed, with no entry of term $term from index $first on "
-        "(§5.4)|isCovered?the leader's snapshot covers that index (§5)|it no longer leads, and a "
-        "later leader may commit or overwrite {one?it|them} (§5.3)}"),
+        "<§5.4>|isCovered?the leader's snapshot covers that index <§5>|it no longer leads, and a "
+        "later leader may commit or overwrite {one?it|them} <§5.3>}"),
 
     // The disk.
     is<WriteAsked>("start[s] write $id: $parts",
                    "{again?it repeats all that may not have reached the disk|it sends what depends "
-                   "on this write once it is durable (thesis §3.8)}"),
+                   "on this write once it is durable <thesis §3.8>}"),
     is<WriteDurable>("[has|have] write $id on disk{durableIndex?, and [its log|their logs] up to "
                      "index $durableIndex}"),
     is<WriteFailure>("'s write $id fails",
@@ -189,61 +189,61 @@ constexpr Row rows[] = {
     is<ReadTaken>(
         "accept[s] read $id",
         "{isCurrent?it answers once it is certain that it still leads|it answers after its first "
-        "commit in term $currentTerm, which shows what is committed} (thesis §6.4)"),
+        "commit in term $currentTerm, which shows what is committed} <thesis §6.4>"),
     is<ReadRefused>(
         "refuse[s] a read{leader? and name[s] $leader as the leader| and know[s] of no leader}",
-        "it is not the leader (thesis §6.4)"),
+        "it is not the leader <thesis §6.4>"),
     is<ReadRoundBegan>("send[s] heartbeats to $to for $reads",
                        "answers from a majority prove that no later leader existed when $server "
-                       "sent them (thesis §6.4)"),
+                       "sent them <thesis §6.4>"),
     is<ReadsConfirmed>("may answer $reads",
                        "{byLease?it has a lease until $until, and no majority votes for another "
-                       "server before (thesis §6.4.1)|$by, a majority, took it for the leader "
-                       "after the read had arrived (thesis §6.4)}"),
-    is<ReadsLost>("can no longer answer $reads", "it no longer leads (thesis §6.4)"),
+                       "server before <thesis §6.4.1>|$by, a majority, took it for the leader "
+                       "after the read had arrived <thesis §6.4>}"),
+    is<ReadsLost>("can no longer answer $reads", "it no longer leads <thesis §6.4>"),
     is<LeaseExtended>("[has|have] a lease until $until",
-                      "$by, a majority, have answered its heartbeats of $begin (thesis §6.4.1)"),
+                      "$by, a majority, have answered its heartbeats of $begin <thesis §6.4.1>"),
 
     // Snapshots (§7).
     is<SnapshotWanted>(
         "ask[s] [its host|their hosts] for a snapshot up to index $lastIncludedIndex",
-        "it takes one after each $compactAfter applied entr{y|ies} (§7)"),
+        "it takes one after each $compactAfter applied entr{y|ies} <§7>"),
     is<SnapshotTaken>(
         "take[s] a snapshot up to $lastIncludedIndex^$lastIncludedTerm ($bytes byte{|s}){entries? "
         "and discard[s] $entries entr{y|ies} from [its log|their logs]}",
-        "the snapshot contains their effect on the state machine (§7)"),
+        "the snapshot contains their effect on the state machine <§7>"),
     is<SnapshotRefused>(
         "refuse[s] a snapshot up to index $lastIncludedIndex",
         "{lastIncludedIndex=0?the log is empty|applied?it has a snapshot up to index $baseIndex "
-        "already|it has applied entries only up to index $lastApplied} (§7)"),
+        "already|it has applied entries only up to index $lastApplied} <§7>"),
     is<SnapshotSent>("send[s] {isWhole?|bytes $offset to $end{done?, the last, of | of }}its "
                      "snapshot up to $lastIncludedIndex^$lastIncludedTerm{again? again} to $to",
-                     "{again?$to has not answered (§5.1)|$to needs entry $nextIndex, which "
-                     "$server's log no longer has (§7)}"),
+                     "{again?$to has not answered <§5.1>|$to needs entry $nextIndex, which "
+                     "$server's log no longer has <§7>}"),
     is<ChunkReceived>("{fate=stored?[has|have] $stored byte{|s} of|do[es] not use the bytes from "
                       "$offset on of} $leader's snapshot up to index $lastIncludedIndex",
-                      "{fate=stored?more will follow (§7)|fate=doubled?it has them already "
-                      "(§7)|fate=tooEarly?the bytes before them are missing (§7)|term $term is "
-                      "older than the current term $currentTerm (§5.1)}"),
+                      "{fate=stored?more will follow <§7>|fate=doubled?it has them already "
+                      "<§7>|fate=tooEarly?the bytes before them are missing <§7>|term $term is "
+                      "older than the current term $currentTerm <§5.1>}"),
     is<SnapshotInstalled>(
         "install[s] $leader's snapshot up to $lastIncludedIndex^$lastIncludedTerm ($bytes "
         "byte{|s}){lastIndex? and discard[s] [its log|their logs]}",
         "{lastIndex=0?its log was empty|isShorter?its log ended before "
         "$lastIncludedIndex^$lastIncludedTerm|its log held another entry in place of "
-        "$lastIncludedIndex^$lastIncludedTerm} (§7)"),
+        "$lastIncludedIndex^$lastIncludedTerm} <§7>"),
     is<SnapshotNotNeeded>(
         "do[es] not need $leader's snapshot up to index $lastIncludedIndex",
         "{committed?$server knows already that all is committed up to index $matchIndex|its log "
-        "has $lastIncludedIndex^$lastIncludedTerm and keeps what follows} (§7)"),
+        "has $lastIncludedIndex^$lastIncludedTerm and keeps what follows} <§7>"),
     is<ChunkAcknowledged>("learn[s] that $follower has $after byte{|s} of the snapshot up to index "
                           "$lastIncludedIndex",
-                          "it sends the chunks in order, one after another (§7)"),
+                          "it sends the chunks in order, one after another <§7>"),
 
     // Membership (thesis ch. 4).
     is<ConfigurationUsed>(
         "use[s] the {isJoint?joint }configuration $after{back? again}",
-        "{message=InstallSnapshot?the snapshot contains it (§7)|back?the later one was deleted "
-        "from its log (thesis §4.1)|it is the latest in its log, committed or not (thesis §4.1)}"),
+        "{message=InstallSnapshot?the snapshot contains it <§7>|back?the later one was deleted "
+        "from its log <thesis §4.1>|it is the latest in its log, committed or not <thesis §4.1>}"),
     is<MembershipChange>(
         "{outcome=begun?start[s] to $wish"
         "|outcome=complete?complete[s] [its membership change|their membership changes]"
@@ -255,25 +255,25 @@ constexpr Row rows[] = {
         "|refuse[s] to $wish{outcome=notLeader?{leaderId? and name[s] $leaderId as the leader| and "
         "know[s] of no leader}}}",
         "{outcome=begun?{newcomers?$newcomers {has|have} no vote until {it has|they have} caught "
-        "up (thesis §4.2.1)|an operator asked for it (thesis §4.1)}"
+        "up <thesis §4.2.1>|an operator asked for it <thesis §4.1>}"
         "|outcome=contradictory?$servers cannot be both $one and $other"
-        "|outcome=complete?the configuration $configuration is committed (thesis §4.1)"
+        "|outcome=complete?the configuration $configuration is committed <thesis §4.1>"
         "|outcome=tooSlow?{silent?$servers acknowledged nothing new for $took|round $round, the "
-        "last, took $took, more than an election timeout} (thesis §4.2.1)"
-        "|outcome=lost?it no longer leads, and $servers had not caught up (thesis §4.2.1)"
+        "last, took $took, more than an election timeout} <thesis §4.2.1>"
+        "|outcome=lost?it no longer leads, and $servers had not caught up <thesis §4.2.1>"
         "|outcome=unknown?it no longer leads; the next leader completes the change if its log has "
-        "it (thesis §4.3)"
-        "|outcome=notLeader?it is not the leader (thesis §4.1)"
-        "|outcome=inFlight?the previous change is not complete (thesis §4.1)"
+        "it <thesis §4.3>"
+        "|outcome=notLeader?it is not the leader <thesis §4.1>"
+        "|outcome=inFlight?the previous change is not complete <thesis §4.1>"
         "|outcome=handingOver?it transfers leadership to $transferee, whose log must stay complete "
-        "(thesis §3.10)"
+        "<thesis §3.10>"
         "|outcome=tooEarly?until it commits an entry of its term $currentTerm, an earlier leader's "
-        "change may still be committed (thesis §4.1, as corrected in 2015)"
+        "change may still be committed <thesis §4.1, as corrected in 2015>"
         "|outcome=noneCanLead?no voter that may lead would be left, since $servers {is|are} set "
         "not to lead"
         "|outcome=noVoter?no voter would be left|nothing would change}"),
     is<CaughtUp>("find[s] that $servers {has|have} caught up",
-                 "round $round took $took, less than an election timeout (thesis §4.2.1)"),
+                 "round $round took $took, less than an election timeout <thesis §4.2.1>"),
 
     // Messages.
     is<MessageIgnored>(
@@ -282,29 +282,29 @@ constexpr Row rows[] = {
         "server}|it is addressed to $to}"
         "|why=farTerm?no cluster ever reaches such a term"
         "|why=otherSender?it names $leaderId as its sender"
-        "|why=badTerms?terms never fall along a log, and none is above its leader's (§5.3)"
-        "|why=badConfiguration?it carries a configuration that no server would append (thesis §4.1)"
+        "|why=badTerms?terms never fall along a log, and none is above its leader's <§5.3>"
+        "|why=badConfiguration?it carries a configuration that no server would append <thesis §4.1>"
         "|why=badSnapshot?no leader has a snapshot without entries, without voters or from a later "
-        "term (§7)"
+        "term <§7>"
         "|why=beyondLog?it claims to match up to index $matchIndex, beyond the leader's log"
         "|why=secondLeader?$server leads term $currentTerm itself, and a term has at most one "
-        "leader (§5.2)"
+        "leader <§5.2>"
         "|why=contradictsCommit?it would change entries that are committed, up to index "
-        "$commitIndex (§5.4)"
-        "|why=foreign?{requestTerm?$from has no vote in the configuration $configuration (thesis "
-        "§4.1)|$from is not a member of this cluster}"
+        "$commitIndex <§5.4>"
+        "|why=foreign?{requestTerm?$from has no vote in the configuration $configuration <thesis "
+        "§4.1>|$from is not a member of this cluster}"
         "|why=electionOver?{isPreVote?$server no longer asks for pre-votes for term $requestTerm "
-        "(thesis §9.6)|isBehind?$from hears from its leader and stays in term $term (thesis "
-        "§4.2.3)|isOld?it answers an election of the old term $requestTerm (§5.1)|$server is "
-        "{leads?leader|follower} already (§5.2)}"
-        "|why=leadershipOver?{isOld?it answers a leader of the old term $term (§5.1)|$server does "
-        "not lead (§5.3)}"
-        "|why=beforeJoining?it answers a message from before $from was added (thesis §4.1)"
-        "|why=late?{message=InstallSnapshot?$server is receiving a newer snapshot (§7)"
+        "<thesis §9.6>|isBehind?$from hears from its leader and stays in term $term <thesis "
+        "§4.2.3>|isOld?it answers an election of the old term $requestTerm <§5.1>|$server is "
+        "{leads?leader|follower} already <§5.2>}"
+        "|why=leadershipOver?{isOld?it answers a leader of the old term $term <§5.1>|$server does "
+        "not lead <§5.3>}"
+        "|why=beforeJoining?it answers a message from before $from was added <thesis §4.1>"
+        "|why=late?{message=InstallSnapshot?$server is receiving a newer snapshot <§7>"
         "|prevLogIndex?it refuses what follows index $prevLogIndex, and $server has dealt with "
-        "that (§5.3)|lastIncludedIndex?it answers an older chunk (§7)|it refuses a message of an "
-        "earlier term (§5.1)}"
-        "|isOld?term $term is older than the current term $currentTerm (§5.1)|$server does not "
+        "that <§5.3>|lastIncludedIndex?it answers an older chunk <§7>|it refuses a message of an "
+        "earlier term <§5.1>}"
+        "|isOld?term $term is older than the current term $currentTerm <§5.1>|$server does not "
         "follow $from}"),
     is<MessageSent>("send[s] to $to: $envelope"),
     is<MessageDelivered>("receive[s] from $from: $envelope"),

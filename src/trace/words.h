@@ -12,8 +12,8 @@ struct Words {
   // The text after the subject: "refuse[s] to vote for $candidate". If it begins with 's, the
   // subject is a thing of the server. Empty if sentence.cpp has a function for it.
   std::string_view deed = {};
-  // "$to did not become leader in time (thesis §3.10)". Empty if reasons.cpp has a function for it,
-  // or if the fact needs no reason.
+  // "$to did not become leader in time <thesis §3.10>", for Phrase::citing(). Empty if the fact
+  // needs no reason.
   std::string_view reason = {};
 };
 const Words& wordsFor(const What& what);

@@ -11,15 +11,15 @@ constexpr auto worldRows = std::to_array<Row>({
     // Actions on servers and on the network.
     is<Started>("{again?re}start[s] as [a follower|followers] in term $currentTerm{lastIndex?, "
                 "with a log that ends in $lastIndex^$lastTerm|again?, with an empty log}",
-                "{again=no?every server starts as a follower (§5.2)|currentTerm=0?the disk was "
-                "empty|hasSnapshot?term, vote, snapshot and log were on disk (§7, thesis "
-                "§3.8)|term, vote and log were on disk, the state machine was not (thesis "
-                "§3.8)}"),
+                "{again=no?every server starts as a follower <§5.2>|currentTerm=0?the disk was "
+                "empty|hasSnapshot?term, vote, snapshot and log were on disk <§7, thesis "
+                "§3.8>|term, vote and log were on disk, the state machine was not <thesis "
+                "§3.8>}"),
     is<Crashed>("crash[es]{role=leader? as leader}",
                 "{losesDisk?the disk fails for good|losesEntries?the "
                 "log{durableIndex? after index $durableIndex} was not yet on "
                 "disk and is lost|writing?a write was in progress and may be lost|term, vote "
-                "and log are on disk (thesis §3.8)}"),
+                "and log are on disk <thesis §3.8>}"),
     is<Paused>("pause[s]"),
     is<Resumed>("resume[s]", "it handles the messages that arrived meanwhile"),
     is<Partitioned>("The network is partitioned: $groups"),
@@ -40,10 +40,10 @@ constexpr auto worldRows = std::to_array<Row>({
                    "no server notices before reading it"),
     is<StartRefused>("do[es] not start",
                      "the checksum of entry $entry on its disk is wrong; other servers may rely on "
-                     "this entry, which was durable (thesis §3.8)"),
+                     "this entry, which was durable <thesis §3.8>"),
     is<DiskLost>("lose[s] [its disk|their disks] and all that was on [it|them]",
                  "without its disk, a server does not know how it voted or what it acknowledged "
-                 "(thesis §3.8)"),
+                 "<thesis §3.8>"),
     is<ClockDrifts>("[has a clock that runs|have clocks that run] $drift {isFast?fast|slow}"),
 
     // Clients.
@@ -67,9 +67,9 @@ constexpr auto worldRows = std::to_array<Row>({
     is<Replied>("{kind=refused?do[es] not carry out $entry, $reply|answer[s] $entry with "
                 "$reply{kind=repeated?, as before, and do[es] not carry it out again}}",
                 "{kind=repeated?request $sequence of session $session was carried out before "
-                "(thesis §6.3)|kind=refused?it is of {sequence?request $sequence of }session "
-                "$session (thesis §6.3)|expired?it closes session $expired, the one unused for "
-                "longest, to make room (thesis §6.3)}"),
+                "<thesis §6.3>|kind=refused?it is of {sequence?request $sequence of }session "
+                "$session <thesis §6.3>|expired?it closes session $expired, the one unused for "
+                "longest, to make room <thesis §6.3>}"),
 
     // Texts and expectations of the scenario's author, and findings.
     is<Said>("$text"),
