@@ -21,6 +21,14 @@ export function foremost(servers: ServerState[]): number | null {
   return found;
 }
 
+/** Reads the notation "{A B C} and {A D E} learning {F}", a format of the run's data. */
+export function membersOf(configuration = ""): { voters: string[]; learners: string[] } {
+  const namesIn = (sets = ""): string[] =>
+    (sets.match(/\{[^}]*\}/g) ?? []).flatMap((set) => set.slice(1, -1).split(" "));
+  const [voters, learners] = configuration.split(/ learning (?=\{)/);
+  return { voters: namesIn(voters), learners: namesIn(learners) };
+}
+
 export type Standing = "member" | "learner" | "outside";
 
 /** Uses the configuration of the leader, or else of the server with the highest commitIndex. */
@@ -28,11 +36,9 @@ export function standingsIn(servers: ServerState[], names: string[]): Standing[]
   const known = servers.filter(({ configuration }) => (configuration ?? "{}") !== "{}");
   const wisest = known.sort((a, b) => b.commitIndex - a.commitIndex)[0];
   const chosen = servers[leaderOf(servers) ?? -1] ?? wisest;
-  const [members = "", learners = ""] =
-    (chosen?.configuration ?? "").replace(/[{}]/g, " ").split(" learning ");
+  const { voters, learners } = membersOf(chosen?.configuration);
   return names.map((name) =>
-    !wisest || members.includes(` ${name} `) ? "member"
-      : learners.includes(` ${name} `) ? "learner" : "outside");
+    !wisest || voters.includes(name) ? "member" : learners.includes(name) ? "learner" : "outside");
 }
 
 /** The first and last index in its log; last < first if the log is empty. */

@@ -45,6 +45,7 @@ export interface ServerState {
   lastApplied: number;
   /** The log is on the disk up to here. Unknown of a foreign server. */
   durableIndex?: number;
+  /** In the notation that membersOf() of cluster.ts reads, as is the text of such an entry. */
   configuration: string;
   snapshot?: { lastIncludedIndex: number; lastIncludedTerm: number };
   /** When its timer elapses, and when that was set. */

@@ -4,6 +4,7 @@
 //   # Too late: SetX=11 is lost
 //
 // Each rule names only a state that no later click can undo. In doubt it waits.
+import { membersOf } from "./cluster";
 import { flightsOf } from "./flights";
 import { Replay } from "./replay";
 import type { DeadEnd, Entry, Fact, Run, ServerState } from "./run";
@@ -133,8 +134,8 @@ function noWinner(term: number): Rule {
 
 function notAdded(name: string): Rule {
   let hasEnded = false;
-  const addsIt = ({ configures, text = "" }: Entry): boolean =>
-    configures === true && text.split(" learning ")[0]!.split(/[ {}]/).includes(name);
+  const addsIt = ({ configures, text }: Entry): boolean =>
+    configures === true && membersOf(text).voters.includes(name);
   return (facts, cluster) => {
     const change = facts.filter((fact) => fact.kind === "membershipChange").at(-1);
     if (change) hasEnded = change["outcome"] !== "begun";
