@@ -69,9 +69,24 @@ foreach(target IN ITEMS raftlab_redis raftlab_serve raftlab-server)
       ${target} PRIVATE RAFTLAB_VERSION="${PROJECT_VERSION}" XXH_INLINE_ALL=)
   endif()
 endforeach()
-target_link_libraries(
-  raftlab_redis PUBLIC "${RAFTLAB_LUA_CJSON_LIBRARY}" "${RAFTLAB_LUA_BITOP_LIBRARY}"
-                       "${RAFTLAB_LUA_C_LIBRARY}" OpenSSL::Crypto)
+# Lua is linked statically, so that no update of the system changes what a stored script does.
+# The variables may name the shared libraries, beside which the archives stand.
+foreach(part IN ITEMS CJSON BITOP C)
+  set(library "${RAFTLAB_LUA_${part}_LIBRARY}")
+  string(REGEX REPLACE "\\.so[.0-9]*$" ".a" archive "${library}")
+  if(EXISTS "${archive}")
+    set(library "${archive}")
+  else()
+    message(WARNING "${archive} is missing, so raftlab-server loads ${library}, and may refuse to "
+                    "start after an update of it. Set RAFTLAB_LUA_${part}_LIBRARY to an archive.")
+  endif()
+  target_link_libraries(raftlab_redis PUBLIC "${library}")
+endforeach()
+target_link_libraries(raftlab_redis PUBLIC m OpenSSL::Crypto)
+if(TARGET redis_test)
+  find_package(ZLIB REQUIRED) # for the recorded logs
+  target_link_libraries(redis_test PRIVATE ZLIB::ZLIB)
+endif()
 target_include_directories(
   raftlab_serve SYSTEM PUBLIC "${RAFTLAB_ASIO_INCLUDE_DIR}" "${RAFTLAB_HTTP_PARSER_INCLUDE_DIR}")
 target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL "${RAFTLAB_HTTP_PARSER_LIBRARY}")

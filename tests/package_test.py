@@ -102,8 +102,9 @@ class Contents(Package):
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
         for library in ("libc6 (>=", "libstdc++6 (>=", "libyaml-cpp", "libfmt", "zlib1g",
-                        "libssl3", "liblua5.1-0", "lua-cjson", "lua-bitop", "libhttp-parser"):
+                        "libssl3", "libhttp-parser"):
             self.assertIn(library, self.field("Depends"))
+        self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")
         self.assertRegex(self.field("Version"), r"^\d+\.\d+\.\d+-\d+$")
 
     def test_no_file_names_the_place_where_it_was_built(self):

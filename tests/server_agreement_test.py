@@ -29,6 +29,7 @@ SCRIPTS = [
     "return redis.pcall('incrby', KEYS[1], ARGV[1])",
     "redis.call('append', KEYS[1], 1); return redis.call('incr', KEYS[1])",
     "redis.setresp(3); return redis.call('mget', KEYS[1], 'missing')",
+    "return {redis.call('setbit', KEYS[1], 9, 1), redis.call('bitcount', KEYS[1])}",
     "return cjson.encode({#ARGV[1], bit.band(#ARGV[1], 3)})",
     "return redis.error_reply('MINE ' .. #ARGV[1])",
 ]
@@ -44,6 +45,10 @@ WORDS = {
               "1e5000", "1 ", "{no-number}"],
     "place": [0, 1, 2, 5, -1, -2, -5, 100, -100, "{integer}"],
     "offset": [0, 1, 3, 20, 1020, -1, 2**40, "{no-number}"],
+    "bit-offset": [0, 1, 7, 8, 9, 30, 8195, -1, 2**32, MOST, "{no-number}"],
+    "bit": [0, 0, 1, 1, 1, 2, -1, "{no-number}"],
+    "bit-place": [0, 3, 7, 8, 13, 70, -1, -3, -8, -9, -70, "{place}"],
+    "bit-unit": ["BIT", "BIT", "bit", "Byte", "word"],
     "seconds": [10 * DAY, 20 * DAY, 30 * DAY, 0, -5, MOST // 1000, MOST, LEAST, "{no-number}"],
     "millis": [11000 * DAY, 21000 * DAY, 31000 * DAY, 0, -5, MOST, "{no-number}"],
     "at": [FUTURE, FUTURE + 1, FUTURE + 2, 0, -5, MOST, "{no-number}"],
@@ -85,6 +90,8 @@ COMMANDS = """
     TTL {key} | PTTL {key} | EXPIRETIME {key} | PEXPIRETIME {key} | FLUSHDB {flush-option}*
     PING | ECHO {value} | NOSUCH {pair} | WATCH {key} {key}* | UNWATCH | MULTI | EXEC | DISCARD
     EVAL {script} 1 {pair} | EVALSHA {sha} 1 {pair} | EVAL_RO {script} 1 {pair}
+    SETBIT {key} {bit-offset} {bit} | SETBIT {key} {bit-offset} {bit} | GETBIT {key} {bit-offset}
+    BITCOUNT {key} {place}* | BITCOUNT {key} {bit-place} {bit-place} {bit-unit}
     SCRIPT LOAD {script} | SCRIPT EXISTS {sha}
 """
 NEWER_COMMANDS = """
@@ -139,7 +146,7 @@ def unordered(keys):
     return keys.kind, sorted(keys.value, key=repr)
 
 
-def agree(words, ours, theirs):
+def agree(words, ours, theirs, version):
     """Each difference that is allowed has its line here."""
     name = words[0]
     if ours.kind == theirs.kind == "-" and name.startswith("EVAL"):
@@ -152,6 +159,8 @@ def agree(words, ours, theirs):
                                                              unordered(theirs.value[1]))
     if ours.kind == theirs.kind == "$" and name == "RANDOMKEY":  # and its own chance
         return (ours.value is None) == (theirs.value is None)
+    if name == "BITCOUNT" and version >= (7, 4) and (ours, theirs.kind) == (Reply(":", 0), "-"):
+        return True  # a newer Redis checks the range even if it has nothing to count
     if name.endswith("TTL") or (name.endswith("EXPIRETIME") and is_from_now(name, theirs)):
         return is_near(ours, theirs, 1000 if name.startswith("P") else 1)
     return ours == theirs
@@ -189,15 +198,15 @@ class Pair:
         if words[0] == "EXEC" and ours.kind == theirs.kind == "*" and ours.value and theirs.value:
             for each in zip(self.queued, ours.value, theirs.value, strict=True):
                 self.compare(*each)
-        elif not agree(words, ours, theirs):
+        elif not agree(words, ours, theirs, self.test.version):
             self.test.fail(f"{words!r:.300}\n  ours: {ours!r:.300}\n Redis: {theirs!r:.300}")
 
 
 class Agreement(ServerTest):
     def test_random_commands_get_the_replies_of_redis(self):
         servers = [self.single(), self.redis("--databases", 1)]
-        version = tuple(map(int, servers[1].info("server")["redis_version"].split(".")))
-        commands = COMMANDS + (NEWER_COMMANDS if version >= (8, 4) else "")
+        self.version = tuple(map(int, servers[1].info("server")["redis_version"].split(".")))
+        commands = COMMANDS + (NEWER_COMMANDS if self.version >= (8, 4) else "")
         first, last = map(int, os.environ.get("RAFTLAB_SEEDS", "1..12").split(".."))
         ends = set()
         for seed in range(first, last + 1):

@@ -58,6 +58,9 @@ constexpr std::size_t maxFloatBytes = 5119;
 // How much of a client's words an error quotes.
 constexpr std::size_t maxQuotedBytes = 128;
 
+// From version 2 on, an error counts as this many bytes, whatever its words are (versions.h).
+constexpr std::uint64_t fixedErrorBytes = 512;
+
 // The expired keys that one request frees. The requests of an entry share its time, so the first
 // frees many, and the others few.
 constexpr std::uint64_t maxKeysFreedAtNewTime = 1024;
@@ -125,6 +128,7 @@ static_assert(workBudget < maxWork, "A pipeline is cut before it reaches maxWork
 static_assert(lua::maxInstructions <=
                   std::numeric_limits<std::uint64_t>::max() / workPerInstruction,
               "A script's work does not overflow.");
+static_assert(3 * maxQuotedBytes < fixedErrorBytes, "An error with two quotes is counted in full.");
 static_assert(maxKeysFreedAtSameTime <= maxKeysFreedAtNewTime);
 static_assert(maxTombstonesPerClear <= tombstoneBuckets);
 static_assert(maxFloatBytes >= std::numeric_limits<long double>::max_exponent10 + 20,

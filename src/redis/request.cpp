@@ -1,6 +1,6 @@
 // A request, in the encodings of raft/wire.h:
 //
-//   number   the version, 1
+//   number   the format, 1
 //   number   the protocol: 2 or 3
 //   numbers  the five Limits, in their order
 //   bool     isTransaction
@@ -16,7 +16,7 @@ namespace raft::redis {
 
 namespace {
 
-constexpr std::uint64_t requestVersion = 1;
+constexpr std::uint64_t requestFormat = 1;
 using ReplyLength = std::uint64_t;  // in native byte order: an answer never leaves its process
 
 void forEachLimit(auto& limits, const auto& visit) {
@@ -38,7 +38,7 @@ void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
 std::string beginRequest(const RequestHeader& header) {
   std::string request;
   wire::Writer writer{request, UINT8_MAX};
-  writer.put(requestVersion);
+  writer.put(requestFormat);
   writer.put(std::uint64_t{header.protocol == Protocol::Resp3 ? 3U : 2U});
   forEachLimit(header.limits, [&](std::uint64_t limit) { writer.put(limit); });
   writer.put(header.isTransaction);
@@ -52,11 +52,16 @@ void appendCommand(std::string& request, Args args) {
   for (const std::string_view word : args) writer.put(word);
 }
 
+std::optional<std::uint64_t> laterFormatOf(std::string_view request) {
+  const std::uint64_t format = wire::Reader{.rest = request}.number();
+  return format > requestFormat ? std::optional(format) : std::nullopt;
+}
+
 std::optional<RequestReader> RequestReader::open(std::string_view request) {
   RequestReader opened;
   RequestHeader& header = opened.header_;
   wire::Reader reader{.rest = request, .version = UINT8_MAX};
-  if (reader.number() != requestVersion) return std::nullopt;
+  if (reader.number() != requestFormat) return std::nullopt;
   const std::uint64_t protocol = reader.number(3);
   header.protocol = protocol == 3 ? Protocol::Resp3 : Protocol::Resp2;
   forEachLimit(header.limits, [&](std::uint64_t& limit) { limit = reader.number(INT64_MAX); });

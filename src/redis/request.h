@@ -19,7 +19,7 @@ struct Watch {
   bool existed = false;
 };
 
-// A request is stored data, since it is the payload of a log entry. It has a version, this header,
+// A request is stored data, since it is the payload of a log entry. It has a format, this header,
 // and any number of commands. A request without commands only advances the time.
 struct RequestHeader {
   Protocol protocol = Protocol::Resp2;
@@ -31,6 +31,9 @@ struct RequestHeader {
 std::string beginRequest(const RequestHeader& header);
 // Requires that `args` is not empty.
 void appendCommand(std::string& request, Args args);
+
+// Returns the number of the request's format if it is later than this program knows.
+std::optional<std::uint64_t> laterFormatOf(std::string_view request);
 
 // Decodes a request. The bytes must outlive the reader.
 class RequestReader {

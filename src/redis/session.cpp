@@ -9,6 +9,11 @@ bool needsStore(const CommandSpec& command) {
          std::holds_alternative<CommandSpec::WriteHandler>(command.handler);
 }
 
+bool neverReachesStore(const CommandSpec& command) {
+  return std::holds_alternative<CommandSpec::SessionHandler>(command.handler) ||
+         std::holds_alternative<CommandSpec::AdminHandler>(command.handler);
+}
+
 bool runsAtOnceInMulti(const CommandSpec& command) {
   const std::string_view name = command.name;
   return name == "exec" || name == "discard" || name == "multi" || name == "watch" ||
@@ -22,6 +27,17 @@ bool looksLikeHttp(Args args) {
 }
 
 }  // namespace
+
+std::optional<Rejection> ServerContext::checkInForce(const CommandSpec& command) {
+  if (command.since <= seenInForce || neverReachesStore(command)) return std::nullopt;
+  std::string reason = whyNotInForce(command.since);
+  if (!reason.empty()) {
+    return Rejection{RejectionCode::NotInForce, command.name, command.since.value,
+                     std::move(reason)};
+  }
+  seenInForce = command.since;
+  return std::nullopt;
+}
 
 RespSession::RespSession(ServerContext& server, std::uint64_t id, std::string address)
     : server_(server) {
@@ -51,7 +67,7 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
                 : markAnswered(at + parser_.length());
       continue;
     }
-    const auto command = resolve(parser_.words());
+    const auto command = resolve(parser_.words(), latestVersion);
     if (command && addToBatch(**command, request)) {
       pending_.push_back({*command, at + parser_.length()});
     } else if (isWaiting()) {
@@ -105,7 +121,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   } else if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&(*command)->handler)) {
     (*handler)(*this, args, reply);
   } else {
-    std::get<CommandSpec::StatelessHandler>((*command)->handler)(args, reply);
+    std::get<CommandSpec::StatelessHandler>((*command)->handler)({args, reply, latestVersion});
   }
 }
 
@@ -117,11 +133,10 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
   if (transaction && std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) {
     return Rejection{RejectionCode::NotAllowedInTransaction};
   }
-  if (!server_.scripts &&
-      (command.name.starts_with("eval") || command.name.starts_with("script"))) {
+  if (!server_.scripts && groupOf(command) == scriptingGroup) {
     return Rejection{RejectionCode::ScriptsDisabled};
   }
-  return std::nullopt;
+  return server_.checkInForce(command);
 }
 
 void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& reply) const {
@@ -143,7 +158,7 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
 
 // EXEC and the admin commands each need a request of their own. Returns nothing for the others.
 std::optional<PendingRequest> RespSession::makeSingleRequest(const CommandSpec& command) {
-  if (checkAllowed(command)) return std::nullopt;
+  if (const auto rejection = checkAllowed(command)) return makeCatchUpRequest(*rejection);
   if (std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) {
     PendingRequest request = {.adminCommand = {parser_.words().begin(), parser_.words().end()}};
     request.adminCommand[1] = lowerCase(request.adminCommand[1]);
@@ -159,7 +174,17 @@ std::optional<PendingRequest> RespSession::makeSingleRequest(const CommandSpec& 
   return PendingRequest{.bytes = beginRequest(header) + transaction->commands};
 }
 
+// This member may only lag behind the entry that raised the version, as after a start. So before it
+// refuses a command, it sends an empty request through the log. The answer is empty, too, so the
+// session looks at the command again.
+std::optional<PendingRequest> RespSession::makeCatchUpRequest(const Rejection& rejection) {
+  if (rejection.code != RejectionCode::NotInForce || catchUp_ == CatchUp::Done) return std::nullopt;
+  catchUp_ = CatchUp::Pending;
+  return PendingRequest{.bytes = beginRequest({.limits = server_.limits})};
+}
+
 void RespSession::complete(std::string_view answer, std::string& out) {
+  if (catchUp_ == CatchUp::Pending) catchUp_ = CatchUp::Done;
   std::size_t done = 0;
   for (; done < pending_.size() && !answer.empty(); ++done) {
     const std::string_view name = pending_[done].command->name;
@@ -197,13 +222,18 @@ void RespSession::completeExec(std::string_view answer, std::string& out) {
     } else if (out.size() > outputEnd) {
       reply.error("ERR the replies of this transaction are too long (--max-reply)");
     } else {
-      std::get<CommandSpec::SessionHandler>(resolve(args).value()->handler)(*this, args, reply);
+      std::get<CommandSpec::SessionHandler>(resolve(args, latestVersion).value()->handler)(
+          *this, args, reply);
     }
   }
 }
 
 void RespSession::fail(bool mayHappen, std::string_view reason, std::string& out) {
   Reply reply(out, client.protocol);
+  if (catchUp_ == CatchUp::Pending) {
+    mayHappen = false;  // the command was not sent
+    if (transaction) transaction->hasFailed = true;
+  }
   for (const PendingCommand& pending : pending_) {
     const CommandSpec& command = *pending.command;
     const bool isExec = command.name == "exec";
@@ -220,7 +250,7 @@ void RespSession::fail(bool mayHappen, std::string_view reason, std::string& out
 }
 
 void RespSession::markAnswered(std::size_t end) {
-  answered_ = end;
+  if (std::exchange(answered_, end) != end) catchUp_ = CatchUp::NotTried;
   if (answered_ < input_.size()) {
     // Drops the answered bytes, or the buffer of a client that never pauses would grow for ever.
     if (answered_ > std::max(unansweredBytes(), maxIdleInputBytes)) {

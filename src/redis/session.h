@@ -24,7 +24,7 @@ struct InfoSection {
   Fields fields = {};
 };
 
-// What the sessions of one member share. The server sets all fields but the last two.
+// What the sessions of one member share. The server sets all fields but the last three.
 struct ServerContext {
   std::string password = {};  // empty: none
   bool scripts = true;        // whether EVAL and SCRIPT are allowed
@@ -34,9 +34,17 @@ struct ServerContext {
   std::function<std::uint64_t()> majority = {};  // the size of a quorum
   // CLIENT KILL calls this for each other session that it closes. It must not destroy the session.
   std::function<void(std::uint64_t id)> closed = {};
+  // Empty if the version is in force at this member. Otherwise a sentence with the reason, such as
+  // the member that is behind.
+  std::function<std::string(MachineVersion)> whyNotInForce = [](MachineVersion) { return ""; };
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
+  MachineVersion seenInForce = 1;  // the version never falls, so whyNotInForce() is asked seldom
+
+  // Returns nothing if the command can run under the version in force.
+  std::optional<Rejection> checkInForce(const CommandSpec& command);
+  bool offers(const CommandSpec& command) { return !checkInForce(command); }
 };
 
 // The commands that a client has queued between MULTI and EXEC.
@@ -108,11 +116,15 @@ class RespSession {
     std::uint64_t end;  // the offset in `input_` after the command
   };
 
+  // The state of makeCatchUpRequest().
+  enum class CatchUp : std::uint8_t { NotTried, Pending, Done };
+
   bool addToBatch(const CommandSpec& command, PendingRequest& request);
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;
   void queue(const CommandSpec& command, Transaction& multi, Reply& reply) const;
   std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
+  std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);
   void completeExec(std::string_view answer, std::string& out);
   void markAnswered(std::size_t end);
 
@@ -121,6 +133,7 @@ class RespSession {
   std::string input_ = {};
   std::uint64_t answered_ = 0;  // the offset in `input_` of the first unanswered command
   std::vector<PendingCommand> pending_ = {};
+  CatchUp catchUp_ = CatchUp::NotTried;  // for the first unanswered command
   bool needsInput_ = true;
   bool isClosed_ = false;
 };

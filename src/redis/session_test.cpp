@@ -232,7 +232,7 @@ TEST_F(Sessions, CloseAnotherOnRequest) {
   EXPECT_TRUE(session.isClosed());
 }
 
-TEST(Requests, ThatAreCutOrOfAnotherVersionChangeNothing) {
+TEST(Requests, ThatAreCutOrOfNoFormatChangeNothing) {
   std::string request = beginRequest({});
   const std::size_t header = request.size();
   appendCommand(request, std::vector<std::string_view>{"set", "a", "1"});
@@ -241,7 +241,7 @@ TEST(Requests, ThatAreCutOrOfAnotherVersionChangeNothing) {
     if (size == header) continue;
     EXPECT_THAT(store.apply({}, request.substr(0, size)), HasSubstr("cannot read"));
   }
-  EXPECT_THAT(store.apply({}, '\2' + request.substr(1)), HasSubstr("cannot read"));
+  EXPECT_THAT(store.apply({}, '\0' + request.substr(1)), HasSubstr("cannot read"));
   EXPECT_EQ(store.data().keys.size(), 0U);
 }
 

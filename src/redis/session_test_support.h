@@ -19,13 +19,17 @@ inline std::string inResp(std::initializer_list<std::string_view> words) {
 }
 
 struct InProcessServer {
-  ServerContext service = {.configuration = {{"save", ""}, {"appendonly", "yes"}},
-                           .info =
-                               [] {
-                                 return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}};
-                               },
-                           .majority = [] { return 2; },
-                           .closed = [](std::uint64_t) {}};
+  ServerContext service = {
+      .configuration = {{"save", ""}, {"appendonly", "yes"}},
+      .info =
+          [] {
+            return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}};
+          },
+      .majority = [] { return 2; },
+      .closed = [](std::uint64_t) {},
+      .whyNotInForce =
+          [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; }};
+  MachineVersion version = latestVersion;  // in force
   Store store = {};
   Millis clock = 1'000'000;
   std::uint64_t entries = 0;
@@ -34,10 +38,11 @@ struct InProcessServer {
   std::string answer(const PendingRequest& request) {
     if (request.isReadOnly) {
       ++reads;
-      if (auto answer = store.read(request.bytes, clock, entries)) return *answer;
+      if (auto answer = store.read(request.bytes, clock, entries, version)) return *answer;
     }
     ++entries;
-    return store.apply({entries, std::chrono::milliseconds(clock), entries}, request.bytes);
+    return store.apply({entries, std::chrono::milliseconds(clock), entries, version},
+                       request.bytes);
   }
 
   // Returns all replies that these bytes lead to.

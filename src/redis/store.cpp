@@ -1,6 +1,7 @@
 #include "redis/store.h"
 
 #include <chrono>
+#include <stdexcept>
 #include <utility>
 
 #include "redis/request.h"
@@ -14,33 +15,36 @@ constexpr std::string_view snapshotMagic = "RLSTORE1";  // the digit is the form
 // Builds the answer to one request.
 class AnswerBuilder {
  public:
-  explicit AnswerBuilder(const RequestHeader& header)
-      : protocol_(header.protocol), limit_(header.limits.replyBytes) {}
+  AnswerBuilder(const RequestHeader& header, MachineVersion version)
+      : protocol_(header.protocol), limit_(header.limits.replyBytes), version_(version) {}
 
   // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
   void add(const auto& write) {
+    const std::size_t before = bytes_.size();
     const std::size_t offset = beginReply(bytes_);
-    Reply reply(bytes_, protocol_, limit_ - std::min<std::uint64_t>(limit_, offset + dropped_));
+    written_ += offset - before;
+    Reply reply(bytes_, protocol_, limit_ - std::min(limit_, written_), errorSizeIn(version_));
     write(reply);
+    written_ += reply.countedBytes();
     if (reply.isTruncated()) {
-      dropped_ += bytes_.size() - offset;
       bytes_.resize(offset);
-      Reply(bytes_, protocol_)
-          .error("ERR the command has run, but its reply passes the limit of " +
-                 std::to_string(limit_) + " bytes (--max-reply)");
+      Reply instead(bytes_, protocol_, INT64_MAX, errorSizeIn(version_));
+      instead.error("ERR the command has run, but its reply passes the limit of " +
+                    std::to_string(limit_) + " bytes (--max-reply)");
+      written_ += instead.countedBytes();
     }
     endReply(bytes_, offset);
   }
 
   // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
   void add(Args args, const auto& handle) {
-    const auto command = resolve(args);
+    const auto command = resolve(args, version_);
     add([&](Reply& reply) {
       command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
     });
   }
 
-  std::uint64_t written() const { return bytes_.size() + dropped_; }
+  std::uint64_t written() const { return written_; }
   bool isOverBudget() const {
     return written() >= std::min(answerBudgetBytes, limit_ / answerBudgetDivisor);
   }
@@ -49,20 +53,29 @@ class AnswerBuilder {
  private:
   Protocol protocol_;
   std::uint64_t limit_;
+  MachineVersion version_;
   std::string bytes_ = {};
-  std::uint64_t dropped_ = 0;  // bytes of truncated replies, which still count as work
+  std::uint64_t written_ = 0;  // counted bytes, with those of truncated replies: they were work
 };
 
-std::string answerToInvalidRequest() {
-  AnswerBuilder answer(RequestHeader{});
+std::string answerToInvalidRequest(MachineVersion version) {
+  AnswerBuilder answer(RequestHeader{}, version);
   answer.add([](Reply& reply) { reply.error("ERR this member cannot read the request"); });
   return answer.take();
 }
 
-bool mayNeedMemory(RequestReader& reader) {
+void throwIfLaterFormat(std::string_view request) {
+  const std::optional<std::uint64_t> format = laterFormatOf(request);
+  if (!format) return;
+  throw std::runtime_error("The request has format " + std::to_string(*format) +
+                           ", which needs a later release of raftlab-server. Upgrade this member, "
+                           "unless its folder is that of another program.");
+}
+
+bool mayNeedMemory(RequestReader& reader, MachineVersion version) {
   bool needsMemory = false;
   for (Args args = reader.next(); !args.empty() && !needsMemory; args = reader.next()) {
-    const auto command = resolve(args);
+    const auto command = resolve(args, version);
     needsMemory = command && (*command)->has(CommandSpec::DenyOom);
   }
   reader.rewind();
@@ -70,9 +83,10 @@ bool mayNeedMemory(RequestReader& reader) {
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(RequestReader& reader, const Database& data, AnswerBuilder& answer) {
+bool beginTransaction(RequestReader& reader, const Database& data, MachineVersion version,
+                      AnswerBuilder& answer) {
   const bool isOutOfMemory =
-      isOverMemoryLimit(data, reader.header().limits) && mayNeedMemory(reader);
+      isOverMemoryLimit(data, reader.header().limits) && mayNeedMemory(reader, version);
   const bool hasChanged = std::ranges::any_of(reader.header().watches, [&](const Watch& watch) {
     return data.keys.hasChanged(watch.key, watch.revision, watch.existed);
   });
@@ -86,16 +100,21 @@ bool beginTransaction(RequestReader& reader, const Database& data, AnswerBuilder
 }  // namespace
 
 std::string Store::apply(const Context& context, std::string_view bytes) {
+  throwIfLaterFormat(bytes);
+  const MachineVersion version = context.version;
   if (std::exchange(currentEntry_, context.index) != context.index) entryWork_ = 0;
   if (entryWork_ >= entryWorkBudget) return {};
   std::optional<RequestReader> reader = RequestReader::open(bytes);
-  if (!reader) return answerToInvalidRequest();
+  if (!reader) return answerToInvalidRequest(version);
   const RequestHeader& header = reader->header();
-  RequestState request = {.limits = header.limits, .random = {.seed = context.seed}};
+  RequestState request = {
+      .version = version, .limits = header.limits, .random = {.seed = context.seed}};
   data_.keys.advance(std::chrono::floor<std::chrono::milliseconds>(context.time).count(),
                      request.random.next());
-  AnswerBuilder answer(header);
-  if (header.isTransaction && !beginTransaction(*reader, data_, answer)) return answer.take();
+  AnswerBuilder answer(header, version);
+  if (header.isTransaction && !beginTransaction(*reader, data_, version, answer)) {
+    return answer.take();
+  }
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
     answer.add(args, [&](const CommandSpec& command, Reply& reply) {
       execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
@@ -108,12 +127,13 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   return answer.take();
 }
 
-std::optional<std::string> Store::read(std::string_view bytes, Millis clock,
-                                       std::uint64_t seed) const {
+std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std::uint64_t seed,
+                                       MachineVersion version) const {
   std::optional<RequestReader> reader = RequestReader::open(bytes);
-  if (!reader) return answerToInvalidRequest();
-  RequestState request = {.limits = reader->header().limits, .random = {.seed = seed}};
-  AnswerBuilder answer(reader->header());
+  if (!reader) return answerToInvalidRequest(version);
+  RequestState request = {
+      .version = version, .limits = reader->header().limits, .random = {.seed = seed}};
+  AnswerBuilder answer(reader->header(), version);
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
     answer.add(args, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});

@@ -14,14 +14,19 @@ namespace raft::redis {
 // Implements raft::StateMachine. It is copyable.
 class Store {
  public:
-  // Runs a request and returns its answer. An invalid request changes nothing, and gets one error.
+  static constexpr std::uint32_t machineVersion = latestVersion.value;
+
+  // Runs a request by Context::version, and returns its answer. An invalid request changes nothing,
+  // and gets one error. For one of a later format it throws std::runtime_error, which stops the
+  // member: others may have carried that request out.
   std::string apply(const Context& context, std::string_view request);
 
   // Answers a read-only pipeline without a log entry. Returns nothing if the request must go
   // through the log after all: a reply depends on the time, or on a key that has expired by this
   // member's `clock`. Only entries expire keys, so an expired key never reappears, whatever the
-  // clocks do.
-  std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed) const;
+  // clocks do. `version` is the one in force.
+  std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed,
+                                  MachineVersion version) const;
 
   const Database& data() const { return data_; }
 

@@ -15,11 +15,13 @@
 #include "redis/limits.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
+#include "redis/versions.h"
 
 namespace raft::redis {
 
 // The state that the commands of one request share while the store runs it.
 struct RequestState {
+  MachineVersion version = 1;  // in force
   Limits limits = {};
   Random random = {};
   // The keyspace's time advances only with log entries. This is the time from which the replies so
@@ -44,6 +46,13 @@ struct RequestState {
     work += steps;
     return true;
   }
+};
+
+// One call of a command that needs no data.
+struct StatelessCall {
+  Args args;
+  Reply& reply;
+  MachineVersion version;
 };
 
 // One call of a command that only reads. Its arity is already checked.
@@ -91,7 +100,7 @@ class RespSession;
 // A row of the command table.
 struct CommandSpec {
   // The handler's type says where the command runs. Each handler writes exactly one reply.
-  using StatelessHandler = void (*)(Args, Reply&);              // anywhere
+  using StatelessHandler = void (*)(const StatelessCall&);      // anywhere
   using ReadHandler = void (*)(const ReadCall&);                // in the store, after a read index
   using WriteHandler = void (*)(const WriteCall&);              // in the store, from a log entry
   using SessionHandler = void (*)(RespSession&, Args, Reply&);  // in the session, never in a script
@@ -116,7 +125,11 @@ struct CommandSpec {
   std::variant<std::monostate, StatelessHandler, ReadHandler, WriteHandler, SessionHandler,
                AdminHandler>
       handler = {};
-  std::string_view summary = {};  // one sentence, for COMMAND DOCS and the HELP subcommands
+  // One sentence, for COMMAND DOCS. That of a subcommand is stored data: the store answers HELP.
+  std::string_view summary = {};
+  // The version that brought it. The store does not know it under an earlier one. A command with a
+  // SessionHandler or an AdminHandler never goes there, so a session takes it under any version.
+  MachineVersion since = 1;
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
 };
@@ -124,6 +137,7 @@ struct CommandSpec {
 // The parts of the table. A new data type is a new file with such a function. Each stands beside
 // its handlers: scriptCommands() in lua/eval.cpp, and the others in this folder.
 std::span<const CommandSpec> stringCommands();
+std::span<const CommandSpec> bitmapCommands();
 std::span<const CommandSpec> keyCommands();
 std::span<const CommandSpec> expiryCommands();
 std::span<const CommandSpec> scriptCommands();
@@ -138,16 +152,21 @@ struct CommandGroup {
   std::span<const CommandSpec> commands;
 };
 std::span<const CommandGroup> commandGroups();
+// Returns the name of the row's group. It is empty for a HELP subcommand.
+std::string_view groupOf(const CommandSpec& command);
+constexpr std::string_view scriptingGroup = "scripting";
+
+// The next three functions see only the rows that `version` has.
 
 // Looks up a name, ignoring case. Returns null if it is unknown.
-const CommandSpec* findCommand(std::string_view name);
-std::vector<const CommandSpec*> subcommandsOf(const CommandSpec& container);
+const CommandSpec* findCommand(std::string_view name, MachineVersion version);
+std::vector<const CommandSpec*> subcommandsOf(const CommandSpec& container, MachineVersion version);
 
 using ResolvedCommand = std::expected<const CommandSpec*, Rejection>;
 
 // Finds the command or subcommand that these words call, and checks its arity. The result has a
 // handler. Requires that `args` is not empty.
-ResolvedCommand resolve(Args args);
+ResolvedCommand resolve(Args args, MachineVersion version);
 
 // Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
 // while isOverMemoryLimit().

@@ -11,17 +11,17 @@ namespace {
 constexpr std::string_view wrongPassword =
     "WRONGPASS invalid username-password pair or user is disabled.";
 
-void ping(Args args, Reply& reply) {
-  if (args.size() > 2) return reply.error(wrongArityText("ping"));
-  args.size() == 2 ? reply.bulk(args[1]) : reply.status("PONG");
+void ping(const StatelessCall& call) {
+  if (call.args.size() > 2) return call.reply.error(wrongArityText("ping"));
+  call.args.size() == 2 ? call.reply.bulk(call.args[1]) : call.reply.status("PONG");
 }
 
-void echo(Args args, Reply& reply) { reply.bulk(args[1]); }
+void echo(const StatelessCall& call) { call.reply.bulk(call.args[1]); }
 
-void selectDatabase(Args args, Reply& reply) {
-  const std::optional<std::int64_t> database = parseInteger(args[1]);
-  if (!database) return reply.error(notAnInteger);
-  *database == 0 ? reply.ok() : reply.error("ERR DB index is out of range");
+void selectDatabase(const StatelessCall& call) {
+  const std::optional<std::int64_t> database = parseInteger(call.args[1]);
+  if (!database) return call.reply.error(notAnInteger);
+  *database == 0 ? call.reply.ok() : call.reply.error("ERR DB index is out of range");
 }
 
 void quit(RespSession& session, Args, Reply& reply) {

@@ -1,8 +1,8 @@
-// COMMAND: the table of commands, as clients read it.
+// COMMAND: the table of commands, as clients read it. It leaves out those that are not in force.
 #include <array>
 
-#include "redis/commands/command.h"
 #include "redis/commands/glob.h"
+#include "redis/session.h"
 
 namespace raft::redis {
 
@@ -10,29 +10,33 @@ namespace {
 
 using Rows = std::vector<const CommandSpec*>;
 
-Rows allRows(bool withSubcommands) {
+Rows allRows(ServerContext& server, bool withSubcommands) {
   Rows rows;
   for (const CommandGroup& group : commandGroups()) {
     for (const CommandSpec& row : group.commands) {
-      if (withSubcommands || !row.name.contains('|')) rows.push_back(&row);
+      if ((withSubcommands || !row.name.contains('|')) && server.offers(row)) rows.push_back(&row);
     }
   }
   return rows;
 }
 
+const CommandSpec* offeredRow(ServerContext& server, std::string_view name) {
+  const CommandSpec* row = findCommand(name, latestVersion);
+  return row != nullptr && server.offers(*row) ? row : nullptr;
+}
+
 // The rows of these names, with null for an unknown one. Without names, all commands.
-Rows rowsNamed(Args names) {
-  if (names.empty()) return allRows(false);
+Rows rowsNamed(ServerContext& server, Args names) {
+  if (names.empty()) return allRows(server, false);
   Rows rows;
-  for (const std::string_view name : names) rows.push_back(findCommand(name));
+  for (const std::string_view name : names) rows.push_back(offeredRow(server, name));
   return rows;
 }
 
-std::string_view groupOf(const CommandSpec& row) {
-  for (const CommandGroup& group : commandGroups()) {
-    if (std::ranges::count(group.commands, row.name, &CommandSpec::name) != 0) return group.name;
-  }
-  return {};
+Rows offeredSubcommands(ServerContext& server, const CommandSpec& container) {
+  Rows rows = subcommandsOf(container, latestVersion);
+  std::erase_if(rows, [&](const CommandSpec* row) { return !server.offers(*row); });
+  return rows;
 }
 
 void writeFlags(const CommandSpec& row, Reply& reply) {
@@ -46,22 +50,22 @@ void writeFlags(const CommandSpec& row, Reply& reply) {
   for (const std::string_view name : present) reply.status(name);
 }
 
-void writeInfo(const CommandSpec& row, Reply& reply) {
+void writeInfo(ServerContext& server, const CommandSpec& row, Reply& reply) {
   reply.array(10);
   reply.bulk(row.name);
   reply.integer(row.arity);
   writeFlags(row, reply);
   for (const int index : {row.keys.first, row.keys.last, row.keys.step}) reply.integer(index);
   for (int i = 0; i < 3; ++i) reply.set(0);  // no ACL categories, tips or key specifications
-  const Rows subcommands = subcommandsOf(row);
+  const Rows subcommands = offeredSubcommands(server, row);
   reply.array(subcommands.size());
-  for (const CommandSpec* subcommand : subcommands) writeInfo(*subcommand, reply);
+  for (const CommandSpec* subcommand : subcommands) writeInfo(server, *subcommand, reply);
 }
 
-void writeDocs(const Rows& rows, Reply& reply) {
+void writeDocs(ServerContext& server, const Rows& rows, Reply& reply) {
   reply.map(rows.size());
   for (const CommandSpec* row : rows) {
-    const Rows subcommands = subcommandsOf(*row);
+    const Rows subcommands = offeredSubcommands(server, *row);
     reply.bulk(row->name);
     reply.map(subcommands.empty() ? 2 : 3);
     for (const std::string_view word : {{"summary"}, row->summary, {"group"}, groupOf(*row)}) {
@@ -69,7 +73,7 @@ void writeDocs(const Rows& rows, Reply& reply) {
     }
     if (subcommands.empty()) continue;
     reply.bulk("subcommands");
-    writeDocs(subcommands, reply);
+    writeDocs(server, subcommands, reply);
   }
 }
 
@@ -81,24 +85,28 @@ bool rejectTooManyNames(Args args, Reply& reply) {
   return true;
 }
 
-void commandInfo(RespSession&, Args args, Reply& reply) {
+void commandInfo(RespSession& session, Args args, Reply& reply) {
   if (rejectTooManyNames(args, reply)) return;
-  const Rows rows = rowsNamed(args.size() > 2 ? args.subspan(2) : Args());
+  const Rows rows = rowsNamed(session.server(), args.size() > 2 ? args.subspan(2) : Args());
   reply.array(rows.size());
-  for (const CommandSpec* row : rows) row != nullptr ? writeInfo(*row, reply) : reply.null();
+  for (const CommandSpec* row : rows) {
+    row != nullptr ? writeInfo(session.server(), *row, reply) : reply.null();
+  }
 }
 
-void commandDocs(RespSession&, Args args, Reply& reply) {
+void commandDocs(RespSession& session, Args args, Reply& reply) {
   if (rejectTooManyNames(args, reply)) return;
-  Rows rows = rowsNamed(args.subspan(2));
+  Rows rows = rowsNamed(session.server(), args.subspan(2));
   std::erase(rows, nullptr);
-  writeDocs(rows, reply);
+  writeDocs(session.server(), rows, reply);
 }
 
-void commandCount(RespSession&, Args, Reply& reply) { reply.integer(std::ssize(allRows(false))); }
+void commandCount(RespSession& session, Args, Reply& reply) {
+  reply.integer(std::ssize(allRows(session.server(), false)));
+}
 
-void commandList(RespSession&, Args args, Reply& reply) {
-  Rows rows = allRows(true);
+void commandList(RespSession& session, Args args, Reply& reply) {
+  Rows rows = allRows(session.server(), true);
   if (args.size() == 5 && equalsIgnoreCase(args[2], "filterby") &&
       equalsIgnoreCase(args[3], "pattern")) {
     const std::string pattern = lowerCase(args[4]);
@@ -110,10 +118,12 @@ void commandList(RespSession&, Args args, Reply& reply) {
   for (const CommandSpec* row : rows) reply.bulk(row->name);
 }
 
-void commandGetKeys(RespSession&, Args args, Reply& reply) {
+void commandGetKeys(RespSession& session, Args args, Reply& reply) {
   const Args words = args.subspan(2);
-  if (findCommand(words[0]) == nullptr) return reply.error("ERR Invalid command specified");
-  const auto row = resolve(words);
+  if (offeredRow(session.server(), words[0]) == nullptr) {
+    return reply.error("ERR Invalid command specified");
+  }
+  const auto row = resolve(words, latestVersion);
   if (!row) return reply.error("ERR Invalid number of arguments specified for command");
   std::int64_t first = (*row)->keys.first;
   std::int64_t last =

@@ -39,6 +39,10 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case NotAllowedInTransaction: return "Command not allowed inside a transaction";
     case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
+    case NotInForce:
+      return "'" + std::string(rejection.command) + "' needs version " +
+             std::to_string(rejection.version) + " of the store, which is not in force yet. " +
+             rejection.reason;
   }
   std::unreachable();
 }

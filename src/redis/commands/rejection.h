@@ -17,11 +17,14 @@ enum class RejectionCode : std::uint8_t {
   NotAllowedInTransaction,
   ScriptsDisabled,
   OutOfMemory,
+  NotInForce,  // the command is of a later version than the one in force
 };
 
 struct Rejection {
   RejectionCode code;
-  std::string_view command = {};  // for the two codes about arity: the name in the command table
+  std::string_view command = {};  // for arity and NotInForce: the name in the command table
+  std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
+  std::string reason = {};        // and a sentence that says why it is not in force
 };
 
 // Returns the error reply. The two Unknown codes require the command's `args`, which they quote.

@@ -146,6 +146,12 @@ constexpr auto serverRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::NoScript,
      .handler = CommandSpec::AdminHandler{},
      .summary = "Begins a backup; NEXT gives its next piece."},
+    {.name = "raft|snapshot",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Saves this member's state, so that it restarts quickly.",
+     .since = 2},
 });
 
 }  // namespace

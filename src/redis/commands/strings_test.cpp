@@ -24,7 +24,7 @@ class DataCommands : public testing::Test {
     run = {.limits = limits, .work = workSoFar};
     for (const std::string_view command : keyspace_support::partsOf(commands, ';')) {
       const std::vector<std::string_view> args = keyspace_support::partsOf(command);
-      execute(*resolve(args).value(), WriteCall{args, reply, data, run});
+      execute(*resolve(args, latestVersion).value(), WriteCall{args, reply, data, run});
     }
     std::erase(out, '\r');
     std::ranges::replace(out, '\n', ' ');

@@ -136,7 +136,9 @@ void scriptFlush(const WriteCall& call) {
 }
 
 // A member handles commands only between scripts, so there is never one to kill.
-void scriptKill(Args, Reply& reply) { reply.error("NOTBUSY No scripts in execution right now."); }
+void scriptKill(const StatelessCall& call) {
+  call.reply.error("NOTBUSY No scripts in execution right now.");
+}
 
 constexpr auto scriptRows = std::to_array<CommandSpec>({
     {.name = "eval",

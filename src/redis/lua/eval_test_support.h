@@ -42,7 +42,7 @@ class ScriptTest : public testing::Test {
 
   Store store;
   RequestHeader header;
-  Context context = {.time = std::chrono::seconds(1000), .seed = 7};
+  Context context = {.time = std::chrono::seconds(1000), .seed = 7, .version = latestVersion};
 };
 
 }  // namespace raft::redis::eval_support

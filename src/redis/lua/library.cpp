@@ -37,8 +37,9 @@ void meterFunction(lua_State* state, const LibraryFunction& spec) {
 // An error is expensive: to name a variable in the message, Lua scans the whole failed function.
 void chargeCaughtError(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
+  const std::uint64_t bytes = layout::valueAt(state, -1).stringSize();
   sandbox.charge(32 + price::scan(4 * sandbox.script.source.size()) +
-                 price::scan(layout::valueAt(state, -1).stringSize()));
+                 price::scan(countedErrorBytes(bytes, sandbox.errorSize)));
 }
 
 int protectedCall(lua_State* state) {

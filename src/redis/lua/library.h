@@ -22,18 +22,21 @@ struct Sandbox : Meter {
           const WriteCall& from)
       : Meter(state, memory, instructions, from.request.limits.scriptBytes),
         script(toRun),
-        call(from) {}
+        call(from),
+        errorSize(errorSizeIn(from.request.version)) {}
 
   static Sandbox& of(lua_State* state) { return static_cast<Sandbox&>(Meter::of(state)); }
 
   Script script;
   const WriteCall& call;
+  ErrorSize errorSize;
   Random random = {};
   Protocol protocol = Protocol::Resp2;  // of redis.call()
   bool hasCompiled = false;
   int errorLine = 0;
   std::vector<std::string_view> words = {};  // of the command in progress
   std::string text = {};                     // its reply, and in the end the script's
+  std::uint64_t countedBytes = 0;            // of the script's reply
 };
 
 // A function that scripts may call, and how it is metered.
@@ -80,6 +83,8 @@ void pushReply(lua_State* state, std::string_view& bytes);
 void popAsReply(lua_State* state, Reply& reply);
 // Pushes {[name] = text}.
 void pushTagged(lua_State* state, const char* name, std::string_view text);
+// Pushes {err = text} for an error in the store's own words.
+void pushError(lua_State* state, std::string_view text);
 // Pushes table[name] without metamethods, and returns its type. `table` is a negative index.
 int pushField(lua_State* state, int table, const char* name);
 

@@ -123,21 +123,23 @@ int recordErrorLine(lua_State* state) {
 
 // Writes the error on top of the stack.
 void writeError(lua_State* state, Reply& reply) {
-  const Sandbox& sandbox = Sandbox::of(state);
+  constexpr const char* unknownError = "ERR unknown error";
+  Sandbox& sandbox = Sandbox::of(state);
   const bool isReply = lua_istable(state, -1);
   if (!isReply) {
     pushAsString(state, -1);
   } else if (pushField(state, -1, "err") != LUA_TSTRING) {
-    lua_pushstring(state, "ERR unknown error");
+    sandbox.errorSize == ErrorSize::Fixed ? sandbox.pushAtFixedPrice(state, unknownError)
+                                          : lua_pushstring(state, unknownError);
   }
   const std::string_view text = stringAt(state, -1);
-  charge(state, price::scan(2 * text.size()));
+  charge(state, price::scan(2 * countedErrorBytes(text.size(), sandbox.errorSize)));
   std::string error = (isReply ? "" : "ERR ") + std::string(text);
   if (sandbox.errorLine > 0) {
     error.append(" script: ").append(sandbox.script.sha).append(", on @user_script:");
     error.append(std::to_string(sandbox.errorLine)).append(".");
   }
-  reply.error(error);
+  reply.error(error, text.size());
 }
 
 // Leaves the reply in Sandbox::text.
@@ -151,10 +153,13 @@ int compileAndRun(lua_State* state) {
   const bool hasFailed = lua_pcall(state, 0, 1, -2) != 0;
   sandbox.charge(1);
   sandbox.text.clear();
-  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.request.limits.replyBytes);
+  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.request.limits.replyBytes,
+              sandbox.errorSize);
   hasFailed ? writeError(state, reply) : popAsReply(state, reply);
+  sandbox.countedBytes = reply.countedBytes();
   if (reply.isTruncated()) {
     sandbox.text = "-ERR the script's reply is larger than --max-reply: return less\r\n";
+    sandbox.countedBytes = countedErrorBytes(sandbox.text.size(), sandbox.errorSize);
   }
   return 0;
 }
@@ -178,18 +183,26 @@ struct Outcome {
   bool hasCompiled = false;
   std::optional<std::string> error = {};  // of the compiler or of a limit
   std::string reply = {};
+  std::uint64_t countedBytes = 0;  // of the reply
 };
 
-Outcome runInFreshState(lua_CFunction function, const Script& script, const WriteCall& call) {
+// An interpreter keeps no state between scripts, so all stores of a thread can share one.
+Interpreter& interpreterOfThread() {
+  thread_local Interpreter interpreter;
+  return interpreter;
+}
+
+Outcome runInFreshState(Interpreter& interpreter, lua_CFunction function, const Script& script,
+                        const WriteCall& call) {
   const std::uint64_t limit = call.request.limits.scriptInstructions;
   const std::uint64_t before = call.request.scriptInstructions;
   if (before >= limit) return {.error = limitError(Limit::Instructions, call.request)};
-  // The interpreter keeps no state between scripts, so all stores of a thread can share it.
-  thread_local Interpreter interpreter;
   const InterpreterScope scope(interpreter);
   Sandbox sandbox(interpreter.state(), interpreter.heap(), limit - before, script, call);
   const int status = sandbox.protect(function, nullptr);
-  Outcome outcome = {.hasCompiled = sandbox.hasCompiled, .reply = std::move(sandbox.text)};
+  Outcome outcome = {.hasCompiled = sandbox.hasCompiled,
+                     .reply = std::move(sandbox.text),
+                     .countedBytes = sandbox.countedBytes};
   if (sandbox.exceededLimit() != Limit::None) {
     outcome.error = limitError(sandbox.exceededLimit(), call.request);
     if (sandbox.hasCompiled) outcome.error->append(" Its writes so far remain.");
@@ -201,16 +214,26 @@ Outcome runInFreshState(lua_CFunction function, const Script& script, const Writ
   return outcome;
 }
 
+bool runAndReply(Interpreter& interpreter, const Script& script, const WriteCall& call) {
+  const Outcome outcome = runInFreshState(interpreter, compileAndRun, script, call);
+  outcome.error ? call.reply.error(*outcome.error)
+                : call.reply.raw(outcome.reply, outcome.countedBytes);
+  return outcome.hasCompiled;
+}
+
 }  // namespace
 
 std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call) {
-  return runInFreshState(compile, {.source = source}, call).error;
+  return runInFreshState(interpreterOfThread(), compile, {.source = source}, call).error;
 }
 
 bool run(const Script& script, const WriteCall& call) {
-  const Outcome outcome = runInFreshState(compileAndRun, script, call);
-  outcome.error ? call.reply.error(*outcome.error) : call.reply.raw(outcome.reply);
-  return outcome.hasCompiled;
+  return runAndReply(interpreterOfThread(), script, call);
+}
+
+bool runInNewInterpreter(const Script& script, const WriteCall& call) {
+  Interpreter interpreter;
+  return runAndReply(interpreter, script, call);
 }
 
 }  // namespace raft::redis::lua

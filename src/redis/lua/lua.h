@@ -18,12 +18,14 @@ struct Script {
   bool mayOverdraw = false;  // as for execute()
 };
 
-// Both functions add their work to RequestState::scriptInstructions.
+// These functions add their work to RequestState::scriptInstructions.
 
 // Returns the error reply if the source does not compile within the limits.
 std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call);
 
 // Writes one reply. Returns whether the source has compiled.
 bool run(const Script& script, const WriteCall& call);
+// As run(), but it leaves the thread no interpreter, which would reserve much address space.
+bool runInNewInterpreter(const Script& script, const WriteCall& call);
 
 }  // namespace raft::redis::lua

@@ -2,6 +2,7 @@
 
 #include <limits>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "raft/assert.h"
@@ -12,6 +13,10 @@ namespace {
 using layout::Instruction;
 using layout::OpCode;
 using layout::Value;
+
+// The field `keyword` of a string from pushAtFixedPrice(). Only the compiler reads that field, and
+// it has finished by then.
+constexpr std::uint8_t fixedPriceMark = 0xff;
 
 // The node at which the key's collision chain begins, in a hash part of so many nodes.
 std::uint64_t mainPosition(Value key, std::uint64_t nodes) {
@@ -146,6 +151,7 @@ void Meter::stop(Limit limit) {
 void* Meter::allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize) {
   if (newSize <= oldSize) return newSize == 0 ? nullptr : block;
   Meter& self = *static_cast<Meter*>(meter);
+  if (self.reservedBlock_ != nullptr) return std::exchange(self.reservedBlock_, nullptr);
   self.chargeNewString();
   self.requireMemory(newSize);
   // Memory that is touched for the first time is slow.
@@ -180,9 +186,31 @@ void Meter::chargeNewString() {
   const layout::StringTable& strings = *layout::threadOf(state_).strings;
   if (strings.buckets[string->hash & (strings.size - 1)] != string) return;
   std::uint64_t length = 0;
-  for (; string != nullptr; string = string->next) ++length;
+  for (; string != nullptr; string = string->next) length += string->keyword != fixedPriceMark;
   recordChainLength(length);
   spend(length);
+}
+
+void Meter::pushAtFixedPrice(lua_State* state, std::string_view text) {
+  charge(1 + price::copy(fixedErrorBytes));
+  void* block = allocate(this, nullptr, 0, sizeof(layout::String) + fixedErrorBytes + 1);
+  lastBlock_ = nullptr;
+  // Lua allocates nothing for a text that it has already. Either way this counts as one more
+  // string, and only a later one makes the table of strings grow.
+  auto& strings = const_cast<layout::StringTable&>(*layout::threadOf(state).strings);
+  const std::uint32_t count = std::exchange(strings.count, 0);
+  reservedBlock_ = block;
+  lua_pushlstring(state, text.data(), std::min<std::uint64_t>(text.size(), fixedErrorBytes));
+  strings.count = count + 1;
+  if (std::exchange(reservedBlock_, nullptr) != nullptr) return;
+  auto* string = static_cast<layout::String*>(block);
+  string->keyword = fixedPriceMark;
+  // An error may quote a script's words. So a script that makes many errors collide pays for that.
+  std::uint64_t length = 0;
+  for (const layout::String* each = string; each != nullptr; each = each->next) {
+    length += each->keyword == fixedPriceMark;
+  }
+  recordChainLength(length);
 }
 
 std::uint64_t Meter::chargeLookup(const layout::Table& table, Value key) {

@@ -8,6 +8,7 @@
 #include <csetjmp>
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 #include <lua.hpp>
 
@@ -66,6 +67,10 @@ class Meter {
     input_ = input;
   }
 
+  // Pushes an error's text as a string that costs the same work and memory whatever the text is.
+  // The text changes no later address or price either. The string keeps up to fixedErrorBytes.
+  void pushAtFixedPrice(lua_State* state, std::string_view text);
+
   // Charges for `#table`.
   void chargeLength(const layout::Table& table);
   // Charges for finding the key. Returns its slot in the order of next(), or table.slots() if it is
@@ -113,6 +118,7 @@ class Meter {
   std::array<const layout::Table*, maxMetatableChain> growing_ = {};
   std::uint64_t growingCount_ = 0;
   const void* lastBlock_ = nullptr;  // the last allocated block, if it can be a string
+  void* reservedBlock_ = nullptr;    // is paid for, and serves the next allocation
   bool mayJump_ = true;
   std::span<char> input_ = {};
   Limit exceeded_ = Limit::None;

@@ -8,7 +8,7 @@ namespace raft::redis::lua {
 namespace {
 
 int raiseReply(lua_State* state, std::string_view error) {
-  pushTagged(state, "err", error);
+  pushError(state, error);
   return lua_error(state);
 }
 
@@ -37,7 +37,7 @@ std::string_view collectArguments(lua_State* state) {
 
 // Returns the command that Sandbox::words names, or the error reply if a script may not call it.
 std::expected<const CommandSpec*, std::string_view> allowedCommand(const Sandbox& sandbox) {
-  const auto command = resolve(sandbox.words);
+  const auto command = resolve(sandbox.words, sandbox.call.request.version);
   if (!command) {
     const RejectionCode code = command.error().code;
     const bool isUnknown =
@@ -61,12 +61,12 @@ std::expected<const CommandSpec*, std::string_view> allowedCommand(const Sandbox
 void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const WriteCall& call = sandbox.call;
   sandbox.text.clear();
-  Reply reply(sandbox.text, sandbox.protocol, sandbox.memoryLeft());
+  Reply reply(sandbox.text, sandbox.protocol, sandbox.memoryLeft(), sandbox.errorSize);
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
   if (reply.isTruncated()) sandbox.requireMemory(sandbox.memoryLeft() + 1);
-  sandbox.charge(1 + price::copy(call.request.work - workBefore + 2 * sandbox.text.size()));
+  sandbox.charge(1 + price::copy(call.request.work - workBefore + 2 * reply.countedBytes()));
   // A script that has begun to write must not fail halfway for the memory limit.
   if (command.has(CommandSpec::Write) && !call.request.wasOutOfMemory) {
     sandbox.script.mayOverdraw = true;
@@ -87,7 +87,7 @@ int callCommand(lua_State* state) {
     pushReply(state, reply);
   } else {
     sandbox.charge(32);
-    pushTagged(state, "err", command.error());
+    pushError(state, command.error());
   }
   return raises && hasFailed ? lua_error(state) : 1;
 }
@@ -104,7 +104,7 @@ int sha1HexFunction(lua_State* state) {
 
 bool pushErrorUnlessOneString(lua_State* state) {
   if (lua_gettop(state) == 1 && lua_type(state, 1) == LUA_TSTRING) return false;
-  pushTagged(state, "err", "ERR wrong number or type of arguments");
+  pushError(state, "ERR wrong number or type of arguments");
   return true;
 }
 

@@ -76,7 +76,9 @@ class ReplyWriter {
 
   bool writeTagged() {
     if (pushFieldOfType("err", LUA_TSTRING)) {
-      reply_.error(line());
+      const std::string_view text = stringAt(state_, -1);
+      sandbox_.charge(price::scan(2 * countedErrorBytes(text.size(), sandbox_.errorSize)));
+      reply_.error(text, text.size());
     } else if (pushFieldOfType("ok", LUA_TSTRING)) {
       reply_.status(line());
     } else if (pushFieldOfType("double", LUA_TNUMBER)) {
@@ -151,6 +153,13 @@ void pushTagged(lua_State* state, const char* name, std::string_view text) {
   tagTop(state, name);
 }
 
+void pushError(lua_State* state, std::string_view text) {
+  Sandbox& sandbox = Sandbox::of(state);
+  sandbox.errorSize == ErrorSize::Fixed ? sandbox.pushAtFixedPrice(state, text)
+                                        : pushString(state, text);
+  tagTop(state, "err");
+}
+
 int pushField(lua_State* state, int table, const char* name) {
   charge(state, 2);
   lua_pushstring(state, name);
@@ -164,8 +173,10 @@ void pushReply(lua_State* state, std::string_view& bytes) {
   const std::string_view line = bytes.substr(1, bytes.find('\r') - 1);
   bytes.remove_prefix(line.size() + 3);
   const std::int64_t number = parseInteger(line).value_or(0);
-  if (type == '+' || type == '-' || type == '(') {
-    pushTagged(state, type == '+' ? "ok" : type == '-' ? "err" : "big_number", line);
+  if (type == '-') {
+    pushError(state, line);
+  } else if (type == '+' || type == '(') {
+    pushTagged(state, type == '+' ? "ok" : "big_number", line);
   } else if (type == ':') {
     lua_pushnumber(state, static_cast<double>(number));
   } else if (type == ',') {

@@ -5,6 +5,13 @@
 
 namespace raft::redis {
 
+void Reply::error(std::string_view text, std::uint64_t scriptBytes) {
+  if (errorSize_ == ErrorSize::Actual) return line('-', text);
+  std::string encoded;
+  Reply(encoded, protocol_).line('-', text);
+  raw(encoded, countedErrorBytes(scriptBytes, errorSize_));
+}
+
 void Reply::bulk(std::string_view bytes) {
   number('$', std::uint64_t{bytes.size()});
   if (!hasRoom(bytes.size())) return;

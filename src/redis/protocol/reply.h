@@ -1,13 +1,24 @@
 // Encodes replies in RESP2 or RESP3.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <string>
 #include <string_view>
 
+#include "redis/limits.h"
+
 namespace raft::redis {
 
 enum class Protocol : std::uint8_t { Resp2, Resp3 };
+
+// What an error counts as in limits, budgets and prices: its own length, or fixedErrorBytes.
+enum class ErrorSize : std::uint8_t { Actual, Fixed };
+
+// The counted size of an error's text that a script may have written, and so may have any length.
+constexpr std::uint64_t countedErrorBytes(std::uint64_t bytes, ErrorSize errorSize) {
+  return errorSize == ErrorSize::Fixed ? std::max(bytes, fixedErrorBytes) : bytes;
+}
 
 // These two look at the type byte of an encoded reply.
 constexpr bool isStatusReply(std::string_view reply) { return reply.starts_with('+'); }
@@ -16,18 +27,22 @@ constexpr bool isErrorReply(std::string_view reply) { return reply.starts_with('
 // Appends replies to a string. In RESP2, it downgrades the types of RESP3 as Redis does.
 class Reply {
  public:
-  // It appends at most `limit` bytes and one short line. `out` must outlive it.
+  // It appends at most `limit` counted bytes and one short line. `out` must outlive it.
   Reply(std::string& out, Protocol protocol,
-        std::uint64_t limit = std::numeric_limits<std::int64_t>::max())
-      : out_(out), end_(out.size() + limit), protocol_(protocol) {}
+        std::uint64_t limit = std::numeric_limits<std::int64_t>::max(),
+        ErrorSize errorSize = ErrorSize::Actual)
+      : out_(out), origin_(out.size()), limit_(limit), protocol_(protocol), errorSize_(errorSize) {}
 
   Protocol protocol() const { return protocol_; }
   // Whether the limit made it drop bytes. The output is then not a valid reply.
   bool isTruncated() const { return isTruncated_; }
+  // The bytes that it has appended, with each error counted by the ErrorSize.
+  std::uint64_t countedBytes() const { return out_.size() - origin_; }
 
   // These two replace line breaks with spaces. An error begins with its prefix, such as ERR.
+  // `scriptBytes` is the length of the part that a script has chosen, for countedErrorBytes().
   void status(std::string_view text) { line('+', text); }
-  void error(std::string_view text) { line('-', text); }
+  void error(std::string_view text, std::uint64_t scriptBytes = 0);
   void ok() { raw("+OK\r\n"); }
   void integer(std::int64_t value) { number(':', value); }
   void bulk(std::string_view bytes);
@@ -48,11 +63,17 @@ class Reply {
   void raw(std::string_view bytes) {
     if (hasRoom(bytes.size())) out_ += bytes;
   }
+  // Appends what another Reply has written, given its countedBytes().
+  void raw(std::string_view bytes, std::uint64_t counted) {
+    if (!hasRoom(counted)) return;
+    out_ += bytes;
+    origin_ += bytes.size() - counted;
+  }
 
  private:
   bool isResp3() const { return protocol_ == Protocol::Resp3; }
   bool hasRoom(std::uint64_t size) {
-    isTruncated_ = isTruncated_ || out_.size() + size > end_;
+    isTruncated_ = isTruncated_ || countedBytes() + size > limit_;
     return !isTruncated_;
   }
   void line(char type, std::string_view text);
@@ -60,8 +81,10 @@ class Reply {
   void number(char type, std::uint64_t size) { number(type, static_cast<std::int64_t>(size)); }
 
   std::string& out_;
-  std::uint64_t end_;
+  std::uint64_t origin_;  // the size of `out_` less the counted bytes, modulo 2^64
+  std::uint64_t limit_;
   Protocol protocol_;
+  ErrorSize errorSize_;
   bool isTruncated_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "node/rescue.h"
+#include "redis/lua/self_check.h"
 #include "redis/protocol/words.h"
 #include "runtime/rescue.h"
 #include "runtime/system.h"
@@ -87,6 +88,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
 
 int runRecover(const RecoverFlags& flags) {
   if (flags.data.empty()) return reportBadInput("`recover` needs --data, the folder of a survivor");
+  if (const auto problem = redis::checkLua()) return reportBadInput(*problem);
   const auto folder = runtime::openSurvivor(flags.data);
   if (!folder) return reportBadInput(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {

@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 
 #include "node/words.h"
+#include "redis/lua/self_check.h"
 #include "runtime/address.h"
 #include "serve/cluster/ports.h"
 #include "serve/flags/settings_file.h"
@@ -218,6 +219,9 @@ Subcommand serveSubcommand() {
     const Result<ServerSettings> settings = resolveSettings(*flags);
     if (flags->logsJson) logAsJson();
     if (!settings) return refuseToServe(settings.error(), flags->logsJson);
+    if (const auto problem = redis::checkLua()) {
+      return refuseToServe(notDone(*problem).error(), flags->logsJson);
+    }
     return serveUntilStopped(*settings, flags->logsJson);
   };
   return {.name = "serve",

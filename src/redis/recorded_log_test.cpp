@@ -1,0 +1,132 @@
+// Replays the logs that released servers wrote (tests/record_store_log.py). Today's store must give
+// the replies that their clients got, and reach the state that they saved.
+#include <array>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+#include <zlib.h>
+
+#include "machine/replicated.h"
+#include "raft/wire.h"
+#include "redis/keyspace/keyspace_test_support.h"
+#include "redis/request.h"
+#include "redis/store.h"
+
+namespace raft::redis::recorded_log_test {
+namespace {
+
+std::string unzipped(const std::string& path) {
+  gzFile file = gzopen(path.c_str(), "rb");
+  EXPECT_NE(file, nullptr) << path;
+  std::string bytes;
+  std::array<char, 65536> buffer = {};
+  for (int size = 0; (size = gzread(file, buffer.data(), buffer.size())) > 0;) {
+    bytes.append(buffer.data(), static_cast<std::size_t>(size));
+  }
+  EXPECT_EQ(gzclose(file), Z_OK) << path;
+  return bytes;
+}
+
+// What the replay has seen, and the replies as a session passes them on.
+struct Seen {
+  struct Call {
+    std::string command;  // its first words, for the message of a failure
+    std::string reply;
+  };
+  std::vector<Call> calls = {};
+  std::uint64_t cutPipelines = 0;
+  std::uint64_t crowdedOut = 0;  // requests beyond the budget of their entry
+};
+
+void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
+  for (Args args = request.next(); !args.empty(); args = request.next()) {
+    if (answer.empty()) return void(++seen.cutPipelines);
+    const std::string_view reply = takeReply(answer);
+    const bool isWatch = equalsIgnoreCase(args[0], "watch") && isStatusReply(reply);
+    Seen::Call& call = seen.calls.emplace_back("", std::string(isWatch ? "+OK\r\n" : reply));
+    for (const std::string_view word : args.first(std::min<std::size_t>(args.size(), 6))) {
+      call.command.append(word.substr(0, 200)).append(" ");
+    }
+  }
+}
+
+std::string replyToExec(std::string_view answer) {
+  const std::string_view first = takeReply(answer);
+  if (!isStatusReply(first)) return std::string(first);
+  std::string replies;
+  std::uint64_t count = 0;
+  for (; !answer.empty(); ++count) replies += takeReply(answer);
+  return '*' + std::to_string(count) + "\r\n" + replies;
+}
+
+// A store that notes its answers.
+struct ObservedStore : Store {
+  std::string apply(const Context& context, std::string_view bytes) {
+    std::string answer = Store::apply(context, bytes);
+    RequestReader request = RequestReader::open(bytes).value_or(RequestReader());
+    if (answer.empty()) {
+      seen->crowdedOut += request.next().empty() ? 0 : 1;
+    } else if (request.header().isTransaction) {
+      seen->calls.push_back({"EXEC", replyToExec(answer)});
+    } else {
+      notePipeline(request, answer, *seen);
+    }
+    return answer;
+  }
+
+  Seen* seen = nullptr;
+};
+
+void applyAll(std::string_view entries, machine::Machine& store) {
+  machine::ReplicatedState state(store);
+  std::vector<std::string> answers;
+  for (wire::Reader reader{.rest = entries}; !reader.rest.empty();) {
+    const Index index = reader.number();
+    std::string_view entry;
+    reader.take(entry);
+    ASSERT_EQ(reader.problem, nullptr);
+    std::ignore = state.apply(index, entry, answers);
+  }
+}
+
+void expectReplies(std::string_view replies, const Seen& seen) {
+  wire::Reader reader{.rest = replies};
+  for (std::size_t i = 0; i < seen.calls.size(); ++i) {
+    const auto& [command, reply] = seen.calls[i];
+    std::string_view recorded;
+    reader.take(recorded);
+    ASSERT_TRUE(reply == recorded)
+        << "Reply " << i << ", to " << command << "\n  is:  " << reply.substr(0, 2000)
+        << "\n  was: " << recorded.substr(0, 2000)
+        << "\nA released version never changes. Make the change in a new one (redis/versions.h).";
+  }
+  EXPECT_TRUE(reader.rest.empty()) << "The clients got more replies.";
+}
+
+// `digest` is what the release's Store::digest() returns for the recorded snapshot.
+void expectAsRecorded(MachineVersion version, std::uint64_t digest) {
+  const std::string folder =
+      RAFTLAB_SOURCE_DIR "/tests/released/store-log-" + std::to_string(version.value);
+  Seen seen;
+  machine::MachineOf<ObservedStore> store([&] { return ObservedStore{{}, &seen}; });
+  applyAll(unzipped(folder + "/entries.gz"), store);
+  EXPECT_EQ(store.version, version);
+  expectReplies(unzipped(folder + "/replies.gz"), seen);
+  const std::string snapshot = unzipped(folder + "/snapshot.gz");
+  EXPECT_TRUE(keyspace_support::savedBytes(store) == snapshot);
+  EXPECT_EQ(store.digest(), digest);
+  Store loaded;
+  EXPECT_TRUE(keyspace_support::loadBytes(loaded, snapshot));
+  EXPECT_EQ(loaded.digest(), digest);
+  EXPECT_GT(seen.calls.size(), 3000U);
+  EXPECT_GT(seen.cutPipelines, 50U);
+  EXPECT_GT(seen.crowdedOut, 0U);
+}
+
+TEST(RecordedLog, OfVersion1GivesTheRepliesAndTheStateOfItsRelease) {
+  expectAsRecorded(1, 0xf81603e43602c061);
+}
+
+}  // namespace
+}  // namespace raft::redis::recorded_log_test

@@ -1,0 +1,24 @@
+// The versions of the store. An entry is applied by the version in force at its index, for ever.
+//
+//   1   the commands of release 0.5.0
+//   2   adds the rows of the command table that have `.since = 2`, and counts all errors alike
+//
+// A released version never changes: not its commands, options, prices or words. Its recorded log in
+// tests/released/ guards that.
+#pragma once
+#include "machine/state_machine.h"
+#include "redis/protocol/reply.h"
+
+namespace raft::redis {
+
+// The highest version that this program knows.
+constexpr MachineVersion latestVersion = 2;
+
+// From version 2 on, no budget, limit or price depends on the words or the length of an error. What
+// a script itself does with an error's text, such as to store or to search it, cannot be helped.
+// The errors that Lua and its standard libraries raise are such strings of the script's own, too.
+constexpr ErrorSize errorSizeIn(MachineVersion version) {
+  return version.value >= 2 ? ErrorSize::Fixed : ErrorSize::Actual;
+}
+
+}  // namespace raft::redis

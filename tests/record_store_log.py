@@ -1,0 +1,207 @@
+"""Records how a released server applies commands, for src/redis/recorded_log_test.cpp.
+
+usage: record_store_log.py RAFTLAB-SERVER FOLDER
+
+It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-2:
+
+  entries.gz    the entries of the server's log that hold a payload: each one's index and bytes
+  replies.gz    the bytes of each reply that the store gave its clients, in order
+  snapshot.gz   the store's snapshot at the end, from a backup
+
+Numbers and bytes have the encoding of src/raft/wire.h. The commands come from a seed. The times and
+the seeds in the entries are the server's, so no two recordings are equal.
+"""
+
+import gzip
+import hashlib
+import io
+import pathlib
+import signal
+import struct
+import subprocess
+import sys
+
+import store_log_test_support as workloads
+from server_test_support import PATIENT, PROGRAM, ServerTest, encode, main
+
+ONE_READ = 16000  # bytes that the server takes at once, and so as one request
+
+
+def number_bytes(number: int) -> bytes:
+    if number < 128:
+        return bytes([number])
+    return bytes([number & 127 | 128]) + number_bytes(number >> 7)
+
+
+def sized(data: bytes) -> bytes:
+    return number_bytes(len(data)) + data
+
+
+def read_number(source: io.BytesIO) -> int:
+    first = source.read(1)[0]
+    return first if first < 128 else first & 127 | read_number(source) << 7
+
+
+def writes_in(segment: bytes) -> list[bytes]:
+    """The encoded writes of a log's file (src/wal/segment.cpp and log.cpp)."""
+    writes = []
+    offset = 64
+    while segment[offset:offset + 8] == b"RECORD-B":
+        end = offset + 112 + struct.unpack_from("<Q", segment, offset + 8)[0]
+        offset += 112
+        while offset < end:
+            size = struct.unpack_from("<Q", segment, offset)[0]
+            writes.append(segment[offset + 8:offset + 8 + size])
+            offset += 8 + size
+    return writes
+
+
+def entries_in(write: bytes) -> dict[int, tuple[bytes, int]]:
+    """The command and the type of each entry of a raft::Write, by index."""
+    source = io.BytesIO(write[2:])
+    _id, _term, has_vote = (read_number(source) for _ in range(3))
+    if has_vote:
+        read_number(source)
+    first, count = read_number(source), read_number(source)
+    entries = {}
+    for index in range(first, first + count):
+        read_number(source)  # the term
+        entries[index] = source.read(read_number(source)), read_number(source)
+    return entries
+
+
+def state_in(backup: bytes) -> bytes:
+    """The blocks of a backup, without their checksums (src/wal/backup_file.cpp)."""
+    block, size = struct.unpack_from("<QQ", backup, 48)
+    blocks = backup[-(size + 8 * -(-size // block)):]
+    return b"".join(blocks[at:at + block + 8][:-8] for at in range(0, len(blocks), block + 8))
+
+
+class CopyingInput:
+    """Keeps the bytes that a Client reads."""
+
+    def __init__(self, source: io.BufferedReader) -> None:
+        self.source, self.close, self.copy = source, source.close, b""
+
+    def read(self, size: int) -> bytes:
+        self.copy += (data := self.source.read(size))
+        return data
+
+    def readline(self) -> bytes:
+        self.copy += (data := self.source.readline())
+        return data
+
+
+class Connection:
+    """A client whose commands all go through the log. It appends their replies to `replies`."""
+
+    def __init__(self, server: object, replies: list[bytes], protocol: int = 2) -> None:
+        self.client = server.client()
+        self.client.input = CopyingInput(self.client.input)
+        self.replies = replies
+        self.client.call("HELLO", protocol)
+
+    def accepts(self, words: list) -> bool:
+        """Whether the session would pass this command on."""
+        reply = self.client.call("COMMAND", "GETKEYS", *words)
+        return not str(reply).startswith(("-ERR Invalid command", "-ERR Invalid number"))
+
+    def send(self, commands: list[list]) -> None:
+        data = b"".join(encode(*words) for words in commands)
+        assert len(data) <= ONE_READ
+        self.client.send(data)
+
+    def record_reply(self) -> object:
+        self.client.input.copy = b""
+        reply = self.client.read()
+        self.replies.append(self.client.input.copy)
+        return reply.plain()
+
+    def write(self, *words: object) -> object:
+        """Requires a command that may write, since others need no entry."""
+        self.send([words])
+        return self.record_reply()
+
+    def pipeline(self, *commands: list) -> None:
+        """A write goes first and last, so that each part of a cut pipeline needs an entry."""
+        commands = [["INCR", "n"], *commands, ["INCR", "n"]]
+        self.send(commands)
+        for _ in commands:
+            self.record_reply()
+
+    def queue(self, *commands: list) -> None:
+        self.send([["MULTI"], *commands])
+        for expected in ["OK"] + ["QUEUED"] * len(commands):
+            assert self.client.read().plain() == expected, commands
+
+    def transaction(self, *commands: list) -> None:
+        self.queue(*commands)
+        self.write("EXEC")
+
+
+class Recorder(ServerTest):
+    def start(self, *flags: object) -> list[Connection]:
+        """Returns a connection in each protocol."""
+        self.server.start(*flags)
+        connections = [Connection(self.server, self.replies, protocol) for protocol in (2, 3)]
+        connections[0].write("INCR", "starts")
+        return connections
+
+    def kill(self) -> None:
+        """Takes the entries from the files. At a clean stop, a snapshot may replace them."""
+        self.server.kill()
+        for segment in sorted(self.server.data.glob("log-*")):
+            for write in writes_in(segment.read_bytes()):
+                self.entries |= entries_in(write)
+        self.assertEqual(sorted(self.entries), list(range(1, len(self.entries) + 1)))
+
+    def crowd_an_entry(self, commands: list[list]) -> None:
+        """Transactions of many clients arrive at once. Their order must change no reply."""
+        connections = [Connection(self.server, self.replies) for _ in range(12)]
+        for each in connections:
+            each.queue(*commands)
+        self.server.run.child.send_signal(signal.SIGSTOP)
+        for each in connections:
+            each.send([["EXEC"]])
+        self.server.run.child.send_signal(signal.SIGCONT)
+        self.assertEqual(len({str(each.record_reply()) for each in connections}), 1)
+
+    def backup(self) -> bytes:
+        file = self.folder / "backup"
+        subprocess.run([PROGRAM, "admin", "--server", f"127.0.0.1:{self.server.port}", "backup",
+                        file], check=True, stdout=subprocess.DEVNULL)
+        return state_in(file.read_bytes())
+
+    def test_record(self) -> None:
+        self.server, self.replies, self.entries = self.member(*PATIENT), [], {}
+        for flags, work in workloads.PHASES:
+            work(*self.start(*flags))
+            self.kill()
+        connections = self.start()
+        workloads.pass_the_budgets(connections[0], self.crowd_an_entry)
+        workloads.leave_a_state(*connections)
+        snapshot = self.backup()
+        self.kill()
+        entries = [number_bytes(index) + sized(command)
+                   for index, (command, kind) in sorted(self.entries.items()) if kind == 0]
+        save({"entries.gz": b"".join(entries), "replies.gz": b"".join(map(sized, self.replies)),
+              "snapshot.gz": snapshot})
+        print(f"{len(entries)} entries, {len(self.replies)} replies")
+
+
+def save(files: dict[str, bytes]) -> None:
+    FOLDER.mkdir()
+    sums = ""
+    for name, data in files.items():
+        packed = gzip.compress(data, mtime=0)
+        (FOLDER / name).write_bytes(packed)
+        sums += f"{hashlib.sha256(packed).hexdigest()}  {name}\n"
+    (FOLDER / "SHA256SUMS").write_text(sums, "utf-8")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2 or pathlib.Path(sys.argv[1]).exists():
+        sys.exit(f"{__doc__}\nFOLDER must not exist yet.")
+    FOLDER = pathlib.Path(sys.argv.pop())
+    sys.setrecursionlimit(5000)  # for a reply that is nested as deeply as a script may
+    main()
