@@ -111,5 +111,8 @@ ALLOWED = {
 
 
 def allows(floor: str, rule: str) -> bool:
-    """Lua has floating-point numbers, and the store throws if memory runs out."""
+    """Lua has floating-point numbers, and the store throws if memory runs out. machine/ adds the
+    place to an exception of the user's class."""
+    if floor == "machine":
+        return rule == NO_EXCEPTIONS
     return floor == "redis" and rule in (INTEGERS, NO_EXCEPTIONS)

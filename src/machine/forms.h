@@ -19,10 +19,21 @@ struct WithMachineVersion {
 template <class M>
 struct MachineVersionProbe : M, WithMachineVersion {};
 
+// With a default value, such a parameter would never get the version.
+template <class M>
+concept TakesVersionAsNumber =
+    (
+        requires(M & state) { state.save(1U); } &&
+        !requires(M & state) { state.save(MachineVersion()); }) ||
+    (
+        requires(M & state, std::string_view bytes) { state.load(bytes, 1U); } &&
+        !requires(M & state, std::string_view bytes) { state.load(bytes, MachineVersion()); });
+
 // The highest version that the class knows.
 template <class M>
 MachineVersion knownVersionOf([[maybe_unused]] const M& state) {
   if constexpr (requires { MachineVersion(state.machineVersion); }) {
+    static_assert(!TakesVersionAsNumber<M>, "save() and load() take a raft::MachineVersion");
     const MachineVersion named(state.machineVersion);
     return named.value == 0 ? 1 : named;
   } else {
@@ -65,8 +76,10 @@ bool loadSucceeds(const Load& load) {
     return true;
   } else if constexpr (std::same_as<Returned, bool>) {
     return load();
-  } else if constexpr (std::integral<Returned>) {
-    return static_cast<std::make_signed_t<Returned>>(load()) >= 0;
+  } else if constexpr (std::signed_integral<Returned>) {
+    return load() >= 0;
+  } else if constexpr (std::unsigned_integral<Returned>) {
+    return load() != static_cast<Returned>(-1);
   } else if constexpr (std::same_as<Returned, std::errc> ||
                        std::same_as<Returned, std::error_code>) {
     return load() == Returned();
@@ -87,18 +100,19 @@ bool loadSucceeds(const Load& load) {
 // Requires a new object. Returns false if it refuses the bytes.
 template <Loads M>
 bool loadFrom(SnapshotSource& source, M& state) {
-  return loadSucceeds<M>([&]() -> decltype(auto) {
-    if constexpr (requires { state.load(source); }) {
-      return state.load(source);
-    } else if constexpr (requires { state.load(std::string_view(), source.version); }) {
-      return state.load(source.read(source.left()), source.version);
+  if constexpr (requires { state.load(source); }) {
+    return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(source); });
+  } else {
+    std::string_view bytes = source.read(source.left());  // load() may consume it
+    if constexpr (requires { state.load(bytes, source.version); }) {
+      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes, source.version); });
     } else {
-      return state.load(source.read(source.left()));
+      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes); });
     }
-  });
+  }
 }
 
-// Nothing if the class has no digest(). That need not be const, so that it is never overlooked.
+// Nothing unless the class has a digest() that gives a number. It need not be const.
 template <class M>
 std::optional<std::uint64_t> digestOf([[maybe_unused]] M& state) {
   if constexpr (requires(const M& constant) { constant.digest(); }) {

@@ -152,7 +152,7 @@ struct Returning {
   T result;
   std::string apply(std::string_view) { return {}; }
   std::string save() const { return {}; }
-  T load(std::string_view) { return result; }
+  T load(std::string_view&) { return result; }
   std::uint64_t digest() { return 7; }
 };
 
@@ -163,7 +163,7 @@ bool loadsWith(T result) {
 }
 
 TEST(MachineOf, EachFormOfARefusedLoadIsAFailure) {
-  EXPECT_TRUE(loadsWith(true) && loadsWith(0) && loadsWith(std::size_t{12}));
+  EXPECT_TRUE(loadsWith(true) && loadsWith(0) && loadsWith(std::uint16_t{40'000}));
   EXPECT_TRUE(loadsWith(std::errc()) && loadsWith(std::error_code()));
   EXPECT_TRUE(loadsWith(std::optional(0)) && loadsWith(std::expected<void, int>()));
   EXPECT_FALSE(loadsWith(false) || loadsWith(-1) || loadsWith(std::string::npos));

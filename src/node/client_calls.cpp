@@ -78,7 +78,7 @@ void RunningNode::withdraw() {
   if (server_.isLeader()) inbox_.transferLeadership(0);
 }
 
-// It precedes a new leader's first commands, so that a new cluster applies none by version 1.
+// It precedes a new leader's first commands. So if all founders are there, version 1 applies none.
 void RunningNode::proposeRaise() {
   if (!server_.isLeader() || roster_.version >= links_.ownVersions().allowed) return;
   if (host_.now() < retryRaiseAt_) return;

@@ -30,6 +30,7 @@ DivergenceDetector::DivergenceDetector(Host& host, const Settings& settings, Ros
       applier_(applier),
       hasDigest_(applier.state().digest().has_value()) {
   if (applier.lastApplied() == Index{0}) replyHash_ = 0;
+  if (!hasDigest_) roster.divergedAt = 0;  // no comparison could end it
   if (!hasDiverged()) return;
   outvoted_[roster.self.id] = roster.divergedAt;
   diverged_ = {roster.self.id};

@@ -244,9 +244,11 @@ void Links::send(const Envelope& envelope) {
   appendPacket(Rpc{encodeBuffer_}, found->second.out);
 }
 
-bool Links::isOpen(LinkId id) const {
+bool Links::isAnswering(LinkId id) const {
   const auto found = links_.find(id);
-  return found != links_.end() && found->second.kind == Kind::Peer;
+  const Time since = host_.now() - timeoutsUntilUnresponsive * settings_.electionTimeout;
+  return found != links_.end() && found->second.kind == Kind::Peer &&
+         found->second.lastReceivedAt >= since;
 }
 
 ServerSet Links::speaking(std::uint32_t protocol) const {
@@ -254,7 +256,7 @@ ServerSet Links::speaking(std::uint32_t protocol) const {
 }
 
 void Links::broadcast(const StatusReport& report) {
-  for (const ServerId peer : speaking(2)) send(to(peer), report);
+  for (const ServerId peer : speaking(reportingProtocol)) send(to(peer), report);
 }
 
 void Links::flush() {

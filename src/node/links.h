@@ -41,8 +41,8 @@ class Links {
   ServerSet connected() const;
   // The connected members from which something has arrived recently.
   ServerSet answering() const;
-  // Whether that connection is open, and leads to a member.
-  bool isOpen(LinkId id) const;
+  // Whether that connection leads to a member, and something has arrived on it recently.
+  bool isAnswering(LinkId id) const;
   // The connected members that speak this version of the protocol.
   ServerSet speaking(std::uint32_t protocol) const;
   // What this member, or a connected one, has announced. Nothing for all others.

@@ -56,26 +56,12 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
       links_(host, settings_, roster_, recovered.state.machine().knownVersion(), random_.next()),
-      applier_(
-          host, folder, settings_, std::move(recovered.state), durable_.snapshot.lastIncludedIndex,
-          recovered.snapshotBytes, random_.next(),
-          {.applied = std::bind_front(&RunningNode::onApplied, this),
-           .loaded = [this] { onSnapshotLoaded(); },
-           .loadFailed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
-           .saveFailed = [this](const wal::Error& error) { snapshotRequests_.fail(error); }}),
+      applier_(host, folder, settings_, std::move(recovered.state),
+               durable_.snapshot.lastIncludedIndex, recovered.snapshotBytes, random_.next(),
+               applierCallbacks()),
       log_(host, folder, std::move(recovered.log), settings_.electionTimeout,
            [this](const Input& input) { step(input); }),
-      transfers_(
-          host, folder, settings_, links_,
-          {.fetched =
-               [this](const Envelope& install) {
-                 if (isActive()) step(install);
-               },
-           .unreadable =
-               [this](Index index, const wal::Error& error) {
-                 if (!compactor_.isBeingSent(index)) return;
-                 close({codeOf(error), words(error.message, " ", howToReplace(settings_.names))});
-               }}),
+      transfers_(host, folder, settings_, links_, transferCallbacks()),
       compactor_(host, folder, settings_, server_),
       detector_(host, settings_, roster_, server_, links_, applier_),
       inbox_(host, server_, links_, detector_.diverged(), random_,
@@ -89,6 +75,24 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
   } else {
     host_.report(event::AwaitingAdmission{});
   }
+}
+
+Applier::Callbacks RunningNode::applierCallbacks() {
+  return {.applied = std::bind_front(&RunningNode::onApplied, this),
+          .loaded = [this] { onSnapshotLoaded(); },
+          .loadFailed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
+          .saveFailed = [this](const wal::Error& error) { snapshotRequests_.fail(error); }};
+}
+
+SnapshotTransfers::Callbacks RunningNode::transferCallbacks() {
+  const auto fetched = [this](const Envelope& install) {
+    if (isActive()) step(install);
+  };
+  const auto unreadable = [this](Index index, const wal::Error& error) {
+    if (!compactor_.isBeingSent(index)) return;
+    close({codeOf(error), words(error.message, " ", howToReplace(settings_.names))});
+  };
+  return {fetched, unreadable};
 }
 
 void RunningNode::startServer() {
@@ -110,7 +114,7 @@ const Effects& RunningNode::step(const Input& input) {
 
 // It only fills queues, so steps never nest.
 void RunningNode::dispatchEffects() {
-  // The mark comes first: no release that would skip that entry may find it, on disk or in a packet.
+  // The mark comes first: a release that would skip that entry must neither find nor get it.
   if (effects_.write && !roster_.hasRaise && holdsRaise(effects_.write->entries)) {
     roster_.hasRaise = true;
     saveRosterIfChanged();
@@ -234,6 +238,7 @@ void RunningNode::saveRosterIfChanged() {
 }
 
 void RunningNode::turn() {
+  if (phase_ == Phase::Saving) links_.closeAll();  // the others must not count on it meanwhile
   if (isActive()) advance();
   links_.flush();
   if (phase_ == Phase::Saving) continueSaving();

@@ -19,6 +19,7 @@ using raft::operator==;
 
 constexpr std::uint32_t protocolVersion = 3;
 constexpr std::uint32_t oldestProtocolVersion = 1;
+constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
 

@@ -25,10 +25,11 @@ class Reports {
     reports_.insert_or_assign(from, std::move(received));
   }
 
-  // Null if its connection has closed, since the member may have restarted.
+  // Null if its connection is closed or silent, since the member may have restarted.
   const Received* of(ServerId member) const {
     const auto found = reports_.find(member);
-    return found != reports_.end() && links_.isOpen(found->second.link) ? &found->second : nullptr;
+    return found != reports_.end() && links_.isAnswering(found->second.link) ? &found->second
+                                                                             : nullptr;
   }
 
   // Returns the lag from that leader's report.

@@ -68,6 +68,8 @@ class RunningNode final : public Node {
   ClusterView view() const {
     return {roster_, table_, applier_.lastApplied(), server_, links_, detector_.diverged()};
   }
+  Applier::Callbacks applierCallbacks();
+  SnapshotTransfers::Callbacks transferCallbacks();
   void startServer();
   const Effects& step(const Input& input);
   void dispatchEffects();

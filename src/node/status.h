@@ -80,7 +80,8 @@ struct Status {
 namespace node {
 
 // Returns a sentence that names the members which keep the cluster from that version. Empty if the
-// version is in force, or if no member is known to be in its way: then it rises before the next command.
+// version is in force, or if no member is known to be in its way: then it rises before the next
+// command.
 std::string whyNotRaised(const Status& status, MachineVersion wanted);
 
 }  // namespace node

@@ -51,11 +51,11 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
                       .isConnected = isOwn || links_.to(member.id) != 0,
                       .matchIndex = isTracked ? leader->of(member.id).matchIndex : 0,
                       .answers = isOwn || answering.contains(member.id),
-                      .lag = lagOf(member.id, answering),
+                      .lag = lagOf(member.id),
                       .hasDiverged = detector_.diverged().contains(member.id)};
   const Reports::Received* received = reports_.of(member.id);
   if (isOwn) status.report = ownReport();
-  if (status.answers && received != nullptr) status.report = received->report.own;
+  if (received != nullptr) status.report = received->report.own;
   if (const std::optional<VersionReport> versions = links_.versionsOf(member.id)) {
     status.knownVersion = versions->known;
     status.allowedVersion = versions->allowed;
@@ -99,10 +99,9 @@ void StatusReporter::onPeerReport(LinkId link, ServerId from, const StatusReport
 
 // Under load, a report is soon stale. So it is compared with the commit index at its arrival. A
 // follower's commit index may lag, too, so it also takes the leader's figure.
-std::optional<std::uint64_t> StatusReporter::lagOf(ServerId member,
-                                                   const ServerSet& answering) const {
+std::optional<std::uint64_t> StatusReporter::lagOf(ServerId member) const {
   const bool isOwn = member == server_.id;
-  const Reports::Received* received = answering.contains(member) ? reports_.of(member) : nullptr;
+  const Reports::Received* received = reports_.of(member);
   if (stopped_ || (!isOwn && received == nullptr)) return std::nullopt;
   const std::optional<std::uint64_t> seen =
       isOwn ? unappliedAfter(applier_.lastApplied()) : received->unapplied;
@@ -115,10 +114,9 @@ void StatusReporter::tick(Time now) {
   if (now < nextReportAt_) return;
   nextReportAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
   StatusReport report{.own = ownReport()};
-  const ServerSet answering = links_.answering();
   for (const MemberRecord& member : roster_.members) {
     if (!server_.isLeader() || member.state == MemberRecord::State::Removed) continue;
-    if (const auto lag = lagOf(member.id, answering)) report.lags.push_back({member.id, *lag});
+    if (const auto lag = lagOf(member.id)) report.lags.push_back({member.id, *lag});
   }
   links_.broadcast(report);
 }

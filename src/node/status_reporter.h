@@ -55,7 +55,7 @@ class StatusReporter {
   MemberReport ownReport() const;
   MemberStatus statusOf(const MemberRecord& member, const ServerSet& answering) const;
   std::optional<std::uint64_t> unappliedAfter(Index lastApplied) const;
-  std::optional<std::uint64_t> lagOf(ServerId member, const ServerSet& answering) const;
+  std::optional<std::uint64_t> lagOf(ServerId member) const;
 
   Host& host_;
   const Settings& settings_;

@@ -23,10 +23,9 @@ std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string
 }
 
 // Format 1 as long as it holds all, so that a member can return to a release that knows no other.
+// A member that has diverged cannot: such a release would let it serve.
 std::uint8_t formatOf(const Roster& roster) {
-  return roster.hasRaise || roster.version != MachineVersion{1} || roster.divergedAt != Index{0}
-             ? 2
-             : 1;
+  return roster.hasRaise || roster.divergedAt != Index{0} ? 2 : 1;
 }
 
 std::optional<Roster> rosterIn(std::string_view bytes, std::uint8_t format) {

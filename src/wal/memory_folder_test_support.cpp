@@ -47,7 +47,8 @@ class MemoryFolder::OpenFile final : public File {
     }
     const std::uint64_t size = inode_->cached.size();
     const std::uint64_t room = folder_.capacity_ - std::min(folder_.capacity_, folder_.usedBytes());
-    if (end > size && end - size > room) {
+    const bool isFull = end > size && end - size > room;
+    if (isFull) {
       cause = "the disk is full";
       end = size + room;
     }
@@ -56,8 +57,10 @@ class MemoryFolder::OpenFile final : public File {
       overwrite(inode_->cached, offset, bytes);
       inode_->unsynced.push_back({offset, std::string(bytes)});
     }
-    if (cause) return folder_.failure(name_, cause);
-    return {};
+    if (cause == nullptr) return {};
+    std::unexpected<Error> failure = folder_.failure(name_, cause);
+    if (isFull) failure.error().code = Error::Code::DiskFull;
+    return failure;
   }
 
   Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {

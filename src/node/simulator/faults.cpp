@@ -195,11 +195,19 @@ void Faults::crashInJob() {
   const Worker worker = timeline_.oneOf(workers);
   SimulatedMember& member =
       worker == Worker::Transfer ? timeline_.oneOf(cluster_.members) : victim();
+  if (worker == Worker::Transfer) leaveBehind(member);
   timeline_.note(member.name() + " will crash in a job");
   member.crashAfter(1 + timeline_.random.below(timeline_.oneIn(2) ? 4 : 20), anyCrash(), worker);
-  // It falls behind, and needs a snapshot.
-  if (worker == Worker::Transfer)
-    cluster_.isolate(member, drawDuration(member.name() + " is isolated"));
+}
+
+// While the member is down, the leader compacts its log. So the member needs a snapshot.
+void Faults::leaveBehind(SimulatedMember& member) {
+  member.crash(Crash::Kill);
+  if (SimulatedMember* leader = cluster_.leader()) burst_(*leader);
+  timeline_.after(100ms, [this] {
+    SimulatedMember* leader = cluster_.leader();
+    if (leader != nullptr && leader->isAwake()) leader->snapshot(4s);
+  });
 }
 
 // All lose power at about the same write.

@@ -1,4 +1,5 @@
-// The faults of a seeded run, and the operator who restarts, upgrades, moves, adds and removes members.
+// The faults of a seeded run, and the operator who restarts, upgrades, moves, adds and removes
+// members.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -36,6 +37,7 @@ class Faults {
   void restartLater(SimulatedMember& member);
   void start(SimulatedMember& member);
   void move(SimulatedMember& member);
+  void leaveBehind(SimulatedMember& member);
   void endFaults();
 
   void crashOne();

@@ -115,8 +115,8 @@ class Run {
     timeline_.fail("long after the faults, " + problem);
   }
 
-  // Empty if each member whose state differs from a majority's knows it, and none other does. Without
-  // a majority, all must report a difference.
+  // Empty if each member whose state differs from a majority's knows it, and none other does.
+  // Without a majority, all must report a difference.
   static std::string whyMisjudged(const std::vector<SimulatedMember*>& members) {
     for (const SimulatedMember* member : members) {
       const auto sameAs = [&](const SimulatedMember* one) {
