@@ -18,8 +18,8 @@ struct Survivor {
   machine::ReplicatedState state;  // after the last entry of the log, committed or not
 };
 
-// Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a later program can apply. `machine` must be
-// new, and outlive the result.
+// Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
+// later program can apply. `machine` must be new, and outlive the result.
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
                                    const OptionNames& names = {});
 
