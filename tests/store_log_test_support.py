@@ -5,7 +5,7 @@ They leave out what may differ between processors, such as the last bit of math.
 
 import time
 
-from server_agreement_test import COMMANDS, NEWER_COMMANDS, Generator
+from server_agreement_test import COMMANDS, FUTURE, NEWER_COMMANDS, Generator
 
 MORE_COMMANDS = "DELIFEQ {pair} | TIME | FLUSHALL {flush-option} {flush-option} | SCAN 0 COUNT 2"
 NOT_FOR_THE_STORE = {"MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH"}
@@ -158,16 +158,21 @@ def reach_the_errors(connection):
 
 
 def find_prices(connection):
-    """Pads each script until it just passes its limit, so that any other price changes a reply."""
+    """Pads each script until it just passes its limit, so that any other price changes a reply.
+
+    Each turn of the padding costs 1. Their number comes as a key's deadline: a string in ARGV
+    would change the price by its hash.
+    """
     for body in lines(PRICED):
-        script = ("for i = 1, ARGV[1] + 0 do end "
+        script = (f"for i = {FUTURE}, redis.call('expiretime', 'padding') do end "
                   "local s, t = ('a'):rep(700), {3, 1, 2, 9, 8, 7, 5} "
                   f"local function run() {body} end return {{run(), tostring({{}})}}")
         sha = connection.write("SCRIPT", "LOAD", script)
         fits, passes = -1, PRICE_LIMIT
         while fits + 1 < passes:
             turns = (fits + passes) // 2
-            if "--script-instructions" in str(connection.write("EVALSHA", sha, 0, f"{turns:05}")):
+            connection.write("SET", "padding", "", "EXAT", FUTURE + turns)
+            if "--script-instructions" in str(connection.write("EVALSHA", sha, 0)):
                 passes = turns
             else:
                 fits = turns

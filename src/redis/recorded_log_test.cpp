@@ -125,7 +125,7 @@ void expectAsRecorded(MachineVersion version, std::uint64_t digest) {
 }
 
 TEST(RecordedLog, OfVersion1GivesTheRepliesAndTheStateOfItsRelease) {
-  expectAsRecorded(1, 0xf81603e43602c061);
+  expectAsRecorded(1, 0xa70735544e4333e);
 }
 
 }  // namespace
