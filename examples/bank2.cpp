@@ -14,8 +14,8 @@ std::string shown(const raft::Result<std::string>& result) {
 
 std::string version(const raft::Status& status) {
   const std::string inForce = "version " + std::to_string(status.version.value);
-  if (status.version == status.knownVersion) return inForce;
-  return inForce + ". " + raft::node::whyNotRaised(status, status.knownVersion);
+  const std::string why = raft::node::whyNotRaised(status, status.knownVersion);
+  return why.empty() ? inForce : inForce + ". " + why;
 }
 
 std::string answer(raft::Replica<Bank2>& bank, const std::string& line) {

@@ -34,6 +34,9 @@ template <class M>
 MachineVersion knownVersionOf([[maybe_unused]] const M& state) {
   if constexpr (requires { MachineVersion(state.machineVersion); }) {
     static_assert(!TakesVersionAsNumber<M>, "save() and load() take a raft::MachineVersion");
+    static_assert(
+        !requires { state.digest(MachineVersion()); } || requires { state.digest(); },
+        "digest() takes no version");
     const MachineVersion named(state.machineVersion);
     return named.value == 0 ? 1 : named;
   } else {
@@ -71,7 +74,8 @@ void saveTo(SnapshotSink& sink, const State& state) {
 template <class M, class Load>
 bool loadSucceeds(const Load& load) {
   using Returned = std::remove_cvref_t<decltype(load())>;
-  if constexpr (std::is_void_v<Returned> || std::derived_from<M, Returned>) {
+  constexpr bool isItself = std::is_reference_v<decltype(load())> && std::derived_from<M, Returned>;
+  if constexpr (std::is_void_v<Returned> || isItself) {
     load();
     return true;
   } else if constexpr (std::same_as<Returned, bool>) {
@@ -83,16 +87,11 @@ bool loadSucceeds(const Load& load) {
   } else if constexpr (std::same_as<Returned, std::errc> ||
                        std::same_as<Returned, std::error_code>) {
     return load() == Returned();
-  } else if constexpr (requires {
-                         bool{load().value()};
-                         requires std::same_as<typename Returned::value_type, bool>;
-                       }) {
-    return load().value_or(false);
-  } else if constexpr (requires { load().has_value(); }) {
+  } else if constexpr (requires { requires std::is_void_v<decltype(load().value())>; }) {
     return load().has_value();
   } else {
     static_assert(std::convertible_to<Returned, bool> && std::is_class_v<Returned>,
-                  "The result of load() could be misread. Return void, or true for success.");
+                  "The result of load() could be misread. Load into *this, and return a bool.");
     return load();
   }
 }

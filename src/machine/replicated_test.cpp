@@ -165,11 +165,10 @@ bool loadsWith(T result) {
 TEST(MachineOf, EachFormOfARefusedLoadIsAFailure) {
   EXPECT_TRUE(loadsWith(true) && loadsWith(0) && loadsWith(std::uint16_t{40'000}));
   EXPECT_TRUE(loadsWith(std::errc()) && loadsWith(std::error_code()));
-  EXPECT_TRUE(loadsWith(std::optional(0)) && loadsWith(std::expected<void, int>()));
+  EXPECT_TRUE(loadsWith(std::expected<void, int>()));
   EXPECT_FALSE(loadsWith(false) || loadsWith(-1) || loadsWith(std::string::npos));
   EXPECT_FALSE(loadsWith(std::errc::bad_message) ||
                loadsWith(std::make_error_code(std::errc::io_error)));
-  EXPECT_FALSE(loadsWith(std::optional<int>()) || loadsWith(std::optional(false)));
   EXPECT_FALSE(loadsWith(std::expected<void, int>(std::unexpect, 1)));
 }
 

@@ -57,7 +57,7 @@ concept Saves = requires(const T& state) {
 
 // `load(std::string_view)`, which may take the snapshot's version last, or `load(SnapshotSource&)`.
 // It is called on a new object. It refuses bytes that it does not know by an exception, or by its
-// result: false, a negative integer, an error code, or an optional or expected without a value.
+// result: false, a negative integer, a std::error_code or std::errc, or a failed expected<void>.
 template <class T>
 concept Loads = requires(T& state, std::string_view bytes) {
   state.load(bytes);

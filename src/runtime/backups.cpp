@@ -112,6 +112,7 @@ class Backups::Job {
   Result<> encodeTo(wal::File& file) {
     CallbackSink counter([&](std::string_view bytes) { header_.size += bytes.size(); });
     state_(counter);
+    if (isDecided_) return {};
     wal::Result<> written;
     std::uint64_t offset = 0;
     wal::BackupEncoder encoder(header_, [&](const std::string& piece) {

@@ -71,7 +71,7 @@ class Replica {
   // Makes the folder of a stopped member a new cluster of one, after a majority is lost for good.
   // It cannot be undone. Commands that only the others had are lost, even acknowledged ones, and
   // all in this log take effect. Then open() the folder, and let the others join with empty ones.
-  // After an Unknown, call it again.
+  // After an Unknown, call it again. A member that has diverged keeps its wrong state.
   static Result<> recover(const std::string& folder, std::function<M()> make) {
     return runtime::Member::recover(folder, machineFrom(make));
   }
