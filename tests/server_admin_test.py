@@ -42,7 +42,7 @@ class Admin(ServerTest):
         for _ in range(5):
             self.assertEqual(asked.call("SET", "a", 1), "OK")
         until(lambda: not members(asked)[second]["answers"], "the paused member to be missed")
-        until(lambda: (members(asked)[second]["lag"] or 0) >= 5, "its lag")
+        self.assertIsNone(members(asked)[second]["lag"])
         self.expect(admin(asked, "transfer", second), 1, "does not answer")
         self.expect(admin(asked, "remove", number(asked)), 1,
                     "would reach 1 of 2 voters, and a majority is 2")

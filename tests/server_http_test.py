@@ -166,7 +166,7 @@ class Metrics(WatchedTest):
         until(lambda: metrics(other)["raftlab_leader_changes_total"] > before, "a new leader")
         self.assertEqual(other.call("SET", "x", 1), "OK")
         self.shows(other, {f'raftlab_member_up{{member="{gone}"}}': 0, "raftlab_keys": 21})
-        until(lambda: metrics(other).get(f'raftlab_member_lag_entries{{member="{gone}"}}'), "lag")
+        self.assertNotIn(f'raftlab_member_lag_entries{{member="{gone}"}}', metrics(other))
 
     def test_the_manual_lists_them_and_its_alerts_use_no_others(self):
         there = re.findall(r"^# TYPE (\S+) (\w+)$", get(self.single(), "/metrics")[1], re.M)

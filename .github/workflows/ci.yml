@@ -29,7 +29,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0  # a test compares the files with those of a release
+          fetch-depth: 0  # tests compare files with those of a release, and build its server
       - name: Keep the results of ccache and clang-tidy
         uses: actions/cache@v4
         with:

@@ -61,11 +61,14 @@ constexpr std::size_t maxBackups = 4;
 constexpr auto backupIdleTimeout = std::chrono::seconds(60);
 // It is longer than a member's default --timeout, so that the member's own error comes first.
 constexpr auto adminTimeout = std::chrono::seconds(30);
+// How long RAFT SNAPSHOT waits. A save of much data takes longer than the default --timeout.
+constexpr auto snapshotTimeout = std::chrono::seconds(25);
 // The largest reply that RespClient reads, and its deepest nesting.
 constexpr std::size_t maxRespReplyBytes = std::size_t{256} << 20;
 constexpr int maxRespReplyDepth = 8;
 
 static_assert(backupBlockBytes < maxRespReplyBytes);
+static_assert(snapshotTimeout < adminTimeout);
 
 // Settings and `cluster`
 

@@ -97,6 +97,8 @@ test("the page follows a cluster whose leader dies", async (context) => {
   await says(page, /All members answer/);
   const rowOf = ({ peer }) => page.getByRole("row").filter({ hasText: peer });
   await rowOf(other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ }).waitFor();
+  await rowOf(other).getByText("knows version 2").waitFor();
+  await page.locator("#version").getByText("Version 2 is in force.").waitFor();
   await page.locator("#ring .leader").waitFor();
   await page.getByText(markup).waitFor();
   assert.equal(await page.locator("img").count(), 0);
@@ -106,6 +108,7 @@ test("the page follows a cluster whose leader dies", async (context) => {
   const [, term] = await says(page,
     new RegExp(`Member [^${leader.id}] leads term (\\d+)\\. Member ${leader.id} does not answer`));
   await rowOf(leader).getByText("no answer").waitFor();
+  await rowOf(leader).getByText("unknown").waitFor();
   await page.locator("#ring .silent").getByText(`${leader.id}`).waitFor();
   await page.locator("#log li").filter({ hasText: new RegExp(`term ${term}: \\w+`) }).first()
     .waitFor();

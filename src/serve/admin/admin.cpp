@@ -18,11 +18,12 @@ namespace {
 
 constexpr const char* adminFooter = R"(
 Verbs:
-  status            each member's role, term, lag and disk; it needs no majority
+  status            each member's role, term, lag, disk and version; it needs no majority
   add HOST:PORT     admit the member with this --peer, which was started with --wait-for-add
   remove NUMBER     take a member out for good
   transfer [NUMBER] let that member lead, or any other than the leader
   backup FILE       save all data, for `raftlab serve --restore FILE`
+  snapshot          let this member save its state, so that its next start is short
 
 Examples:
   raftlab admin status
@@ -87,6 +88,13 @@ int transferVerb(const AdminContext& admin) {
                        {{"leader", jsonNumber(leader->text)}});
 }
 
+int snapshotVerb(const AdminContext& admin) {
+  const Result<RespReply> index = admin.call({"RAFT", "SNAPSHOT"});
+  if (!index) return admin.fail(index.error());
+  return admin.succeed(fmt::format("This member has a snapshot up to entry {}.", index->text),
+                       {{"snapshot", jsonNumber(index->text)}});
+}
+
 struct Verb {
   std::string_view name;
   std::string_view operand;  // in brackets if it is optional
@@ -99,6 +107,7 @@ constexpr auto adminVerbs = std::to_array<Verb>({
     {"remove", "NUMBER", removeVerb},
     {"transfer", "[NUMBER]", transferVerb},
     {"backup", "FILE", backupVerb},
+    {"snapshot", "", snapshotVerb},
 });
 
 Result<Verb> parseVerb(const std::vector<std::string>& words) {

@@ -29,7 +29,18 @@ std::string rosterLines(const node::Roster& roster) {
     others +=
         fmt::format("{}{} at {}", others.empty() ? "" : ", ", member.id.value, member.address);
   }
-  return lines + fmt::format("Others:      {}\n", others.empty() ? "none" : others);
+  const bool isRising = roster.hasRaise && roster.version == MachineVersion{1};
+  return lines + fmt::format("Others:      {}\nVersion:     {}{}\n",
+                             others.empty() ? "none" : others, roster.version.value,
+                             isRising ? ", and the log has an entry that may raise it" : "");
+}
+
+std::string warningOfWrongMember(const node::Roster& roster) {
+  if (roster.divergedAt == Index{0}) return {};
+  return fmt::format(
+      "This member was found wrong: after entry {}, its data differed from that of a majority. "
+      "Replace it (docs/operating.md). For a recovery, prefer another survivor or a backup.",
+      roster.divergedAt.value);
 }
 
 std::string logLines(const node::LogSummary& log) {

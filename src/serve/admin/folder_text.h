@@ -10,8 +10,10 @@ namespace raft::serve {
 
 // Sixteen hexadecimal digits, as the status has them.
 std::string clusterIdText(std::uint64_t cluster);
-// Lines that say who the member is, and which members it knows.
+// Lines that say who the member is, and which members it knows, and its version.
 std::string rosterLines(const node::Roster& roster);
+// What to say of the folder of a member that was found wrong. Empty for any other.
+std::string warningOfWrongMember(const node::Roster& roster);
 // Lines with the term and the last entry.
 std::string logLines(const node::LogSummary& log);
 // "2030-01-31T23:59:59Z".

@@ -68,11 +68,12 @@ void listDamage(InspectionReport& out, const std::vector<wal::Damage>& all) {
   out.json["damage"] = Json::array();
   if (!all.empty()) out.lines += "\n";
   for (const wal::Damage& each : all) {
+    out.lines += each.sentence + (each.isHarmless ? " A start does not read it.\n" : "\n");
+    if (each.code == wal::Error::Code::TooNew) continue;  // it is whole
     out.json["damage"].push_back({{"file", each.file},
                                   {"offset", numberOrNull(each.offset)},
                                   {"harmless", each.isHarmless},
                                   {"message", each.sentence}});
-    out.lines += each.sentence + (each.isHarmless ? " A start does not read it.\n" : "\n");
   }
 }
 
@@ -102,20 +103,30 @@ std::string contentsOfFile(const SurveyedFile& file) {
   return description;
 }
 
-void listFiles(InspectionReport& out, const std::vector<SurveyedFile>& files) {
+// A clean stop leaves a log without entries. Scripts expect numbers, so it has an empty range.
+std::pair<Index, Index> entriesOf(const SurveyedFile& file, const node::Inspection& found) {
+  const bool isEmptyLog = file.isNeeded && file.hasCheckpoint && file.last == Index{0};
+  if (!isEmptyLog || !found.log || found.log->snapshotIndex == Index{0})
+    return {file.first, file.last};
+  return {found.log->snapshotIndex + 1, found.log->snapshotIndex};
+}
+
+void listFiles(InspectionReport& out, const node::Inspection& found) {
+  const std::vector<SurveyedFile>& files = found.survey.files;
   constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other"};
   std::size_t width = 0;
   for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
   out.lines += fmt::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");
   for (const SurveyedFile& file : files) {
     const bool hasSize = file.kind != SurveyedFile::Kind::Other;
+    const auto [first, last] = entriesOf(file, found);
     out.json["files"].push_back({{"name", file.name},
                                  {"kind", kinds.at(std::to_underlying(file.kind))},
                                  {"bytes", hasSize ? Json(file.bytes) : Json()},
                                  {"needed", file.isNeeded},
                                  {"checkpoint", file.hasCheckpoint},
-                                 {"firstEntry", entryOrNull(file.first)},
-                                 {"lastEntry", entryOrNull(file.last)},
+                                 {"firstEntry", entryOrNull(first)},
+                                 {"lastEntry", entryOrNull(last)},
                                  {"tornAt", numberOrNull(file.tornAt)},
                                  {"repairedAt", numberOrNull(file.repairedAt)}});
     std::string name = file.name;
@@ -127,15 +138,18 @@ void listFiles(InspectionReport& out, const std::vector<SurveyedFile>& files) {
 
 void describeMember(InspectionReport& out, const node::Inspection& found) {
   for (const char* key : {"member", "address", "cluster", "members", "term", "lastEntry",
-                          "lastEntryTerm", "snapshot"}) {
+                          "lastEntryTerm", "snapshot", "version", "divergedAt"}) {
     out.json[key] = nullptr;
   }
+  out.json["knownVersion"] = redis::Store::machineVersion;
   if (found.member) {
     const node::Roster& roster = found.member->roster;
     out.lines += rosterLines(roster);
     out.json["member"] = roster.self.id.value;
     out.json["address"] = roster.self.address;
     out.json["cluster"] = clusterIdText(roster.cluster);
+    out.json["version"] = roster.version.value;
+    out.json["divergedAt"] = entryOrNull(roster.divergedAt);
     out.json["members"] = Json::array();
     for (const node::MemberRecord& each : roster.members) {
       if (each.state == node::MemberRecord::State::Removed) continue;
@@ -150,9 +164,19 @@ void describeMember(InspectionReport& out, const node::Inspection& found) {
   out.json["snapshot"] = entryOrNull(found.log->snapshotIndex);
 }
 
+void concludeNewer(InspectionReport& out, std::string_view refusal) {
+  out.conclude(
+      "newer", exitFailure,
+      fmt::format("Newer: a later release has written this, so {}. This is {}, which knows "
+                  "versions up to {}. Use the later release.",
+                  refusal, programVersion(), redis::Store::machineVersion));
+}
+
 void addVerdict(InspectionReport& out, const node::Inspection& found, const wal::Folder& folder) {
   const FolderVerdict verdict = found.verdict();
-  if (verdict == FolderVerdict::Damaged || !found.member) {
+  if (verdict == FolderVerdict::NeedsUpgrade) {
+    concludeNewer(out, "a start refuses this folder");
+  } else if (verdict == FolderVerdict::Damaged || !found.member) {
     out.conclude("damaged", exitFailure, adviceOnDamage);
   } else if (verdict == FolderVerdict::Whole) {
     out.conclude("whole", exitSuccess, "Whole: a start accepts this folder.");
@@ -181,7 +205,7 @@ InspectionReport inspectFolder(const std::string& path) {
   InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
                           fmt::format("Folder:      {}\n", path)};
   describeMember(out, *found);
-  listFiles(out, found->survey.files);
+  listFiles(out, *found);
   listDamage(out, found->survey.damage);
   if (isInUse) out.addNote("The folder is in use, so its files may have changed since.");
   if ((*folder)->isReadOnly()) out.addNote("The folder is read-only here. A member must write it.");
@@ -189,14 +213,19 @@ InspectionReport inspectFolder(const std::string& path) {
     out.addNote(
         "Its snapshot is that of another program than raftlab-server. Only that can start.");
   }
+  const std::string warning = found->member ? warningOfWrongMember(found->member->roster) : "";
+  if (!warning.empty()) out.addNote(warning);
   addVerdict(out, *found, **folder);
   return out;
 }
 
+// Of a later version, it verifies only the checksums.
 std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std::string& path) {
   machine::MachineOf<redis::Store> store;
-  const wal::Result<bool> isLoaded =
-      node::loadBlocks(*backup.blocks, [&](SnapshotSource& source) { return store.load(source); });
+  const wal::Result<bool> isLoaded = node::loadBlocks(*backup.blocks, [&](SnapshotSource& source) {
+    source.version = backup.header.version;
+    return source.version > store.knownVersion() || store.load(source);
+  });
   if (isLoaded && *isLoaded) return {};
   if (isLoaded) return {path + " has data that this program cannot read."};
   std::vector<wal::Error> all = wal::damagedBlocks(*backup.blocks);
@@ -209,8 +238,9 @@ InspectionReport inspectBackup(const std::string& path) {
   const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
   if (!isBackup) return unreadable(isBackup.error().message);
   if (!*isBackup) return unreadable(path + " is neither a backup nor a data folder.");
-  InspectionReport out = {{{"path", path}, {"kind", "backup"}},
-                          fmt::format("Backup:      {}\n", path)};
+  InspectionReport out = {
+      {{"path", path}, {"kind", "backup"}, {"knownVersion", redis::Store::machineVersion}},
+      fmt::format("Backup:      {}\n", path)};
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (backup) {
     const wal::BackupHeader& header = backup->header;
@@ -218,8 +248,10 @@ InspectionReport inspectBackup(const std::string& path) {
     out.json["taken"] = timeOfBackup(header);
     out.json["keys"] = header.keys;
     out.json["bytes"] = header.fileBytes();
-    out.lines += fmt::format("Contents:    {}\nSize:        {}\n", backupSummary(header),
-                             formatBytes(header.fileBytes()));
+    out.json["version"] = header.version;
+    out.lines +=
+        fmt::format("Contents:    {}\nSize:        {}\nVersion:     {}\n", backupSummary(header),
+                    formatBytes(header.fileBytes()), header.version);
   }
   std::vector<wal::Damage> all;
   for (const wal::Error& each :
@@ -228,7 +260,11 @@ InspectionReport inspectBackup(const std::string& path) {
     all.back().file = place->name;
   }
   listDamage(out, all);
-  if (all.empty()) {
+  const bool isNewer = backup ? all.empty() && backup->header.version > redis::Store::machineVersion
+                              : backup.error().code == wal::Error::Code::TooNew;
+  if (isNewer) {
+    concludeNewer(out, "a restore refuses this file");
+  } else if (all.empty()) {
     out.conclude("whole", exitSuccess, "Whole: `raftlab serve --restore` accepts this file.");
   } else {
     out.conclude("damaged", exitFailure, "Damaged: a restore refuses this file. Use another copy.");

@@ -65,11 +65,12 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
                   std::uint64_t keys) {
   const node::MemberRecord self = survivor.roster.self;
   const bool isRemoved = self.state == node::MemberRecord::State::Removed;
+  const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const std::string summary = fmt::format(
-      "Folder:      {}\n{}{}Keys:        {}\n{}{}", flags.data, rosterLines(survivor.roster),
+      "Folder:      {}\n{}{}Keys:        {}\n{}{}{}", flags.data, rosterLines(survivor.roster),
       logLines(node::LogSummary::of(survivor.log.state())), keys,
       isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
-      recoveryWarning);
+      ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
   if (!flags.yes && ::isatty(STDIN_FILENO) == 0) {
     return reportBadInput(
@@ -98,8 +99,9 @@ int runRecover(const RecoverFlags& flags) {
   CheckedStore store;
   wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store, flagNames());
   if (!survivor) {
-    return failToRecover(survivor.error().message +
-                         " Nothing was changed. Recover another survivor, or restore a backup.");
+    const bool isNewer = survivor.error().code == wal::Error::Code::TooNew;
+    return failToRecover(survivor.error().message + " Nothing was changed." +
+                         (isNewer ? "" : " Recover another survivor, or restore a backup."));
   }
   if (store.isForeign()) {
     return reportBadInput(

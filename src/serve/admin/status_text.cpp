@@ -11,18 +11,34 @@
 namespace raft::serve {
 namespace {
 
-using StatusRow = std::array<std::string, 7>;
+using StatusRow = std::array<std::string, 8>;
 
 std::string clusterName(const Status& status) { return fmt::format("{:016x}", status.cluster); }
+
+// "2", or "2, held at 1".
+std::string knownVersionText(const MemberStatus& member) {
+  if (!member.knownVersion) return "-";
+  const MachineVersion known = *member.knownVersion;
+  const MachineVersion allowed = member.allowedVersion.value_or(known);
+  return allowed < known ? fmt::format("{}, held at {}", known.value, allowed.value)
+                         : std::to_string(known.value);
+}
+
+std::string versionLine(const Status& status) {
+  const std::string why = whyVersionIsLower(status);
+  return fmt::format("Version {} is in force.{}{}\n", status.version.value, why.empty() ? "" : " ",
+                     text::printable(why));
+}
 
 StatusRow statusRowOf(const MemberStatus& member) {
   StatusRow row = {std::to_string(member.id.value),
                    text::printable(member.address),
                    member.answers ? "answers" : "no answer",
                    "-",
-                   member.lag ? std::to_string(*member.lag) : "-",
+                   member.lag ? std::to_string(*member.lag) : "unknown",
                    "-",
-                   "-"};
+                   "-",
+                   knownVersionText(member)};
   if (const std::optional<MemberReport>& report = member.report) {
     row[2] =
         member.isVoter || report->role == RoleName::Leader ? roleName(report->role) : "learner";
@@ -30,11 +46,13 @@ StatusRow statusRowOf(const MemberStatus& member) {
     row[5] = formatBytes(report->diskBytes);
     row[6] = formatBytes(report->freeBytes);
   }
+  if (member.hasDiverged) row[2] = "wrong";
   return row;
 }
 
 std::string tableOfMembers(const std::vector<MemberStatus>& members) {
-  std::vector<StatusRow> rows = {{"member", "address", "role", "term", "lag", "disk", "free"}};
+  std::vector<StatusRow> rows = {
+      {"member", "address", "role", "term", "lag", "disk", "free", "knows"}};
   for (const MemberStatus& member : members) rows.push_back(statusRowOf(member));
   std::array<std::size_t, std::tuple_size_v<StatusRow>> widths = {};
   for (const StatusRow& row : rows) {
@@ -48,6 +66,10 @@ std::string tableOfMembers(const std::vector<MemberStatus>& members) {
     table += row.back() + "\n";
   }
   return table;
+}
+
+Json versionOrNull(std::optional<MachineVersion> version) {
+  return version ? Json(version->value) : Json();
 }
 
 Json jsonOfMember(const MemberStatus& member) {
@@ -67,6 +89,9 @@ Json jsonOfMember(const MemberStatus& member) {
     json["freeBytes"] = report->freeBytes;
     if (!report->problem.empty()) json["problem"] = report->problem;
   }
+  json["knownVersion"] = versionOrNull(member.knownVersion);
+  json["allowedVersion"] = versionOrNull(member.allowedVersion);
+  json["diverged"] = member.hasDiverged;
   return json;
 }
 
@@ -80,7 +105,7 @@ std::string statusAsText(const Status& status) {
     out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
   }
   if (!status.problem.empty()) out += "\n" + text::printable(status.problem);
-  out += "\n\n" + tableOfMembers(status.members);
+  out += "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status);
   for (const MemberStatus& member : status.members) {
     if (!member.report || member.report->problem.empty()) continue;
     if (member.report->problem == status.problem) continue;
@@ -96,11 +121,18 @@ Json statusAsJson(const Status& status) {
                {"term", status.term.value},
                {"leader", nullptr},
                {"problem", nullptr},
-               {"members", Json::array()}};
+               {"members", Json::array()},
+               {"version", status.version.value},
+               {"knownVersion", status.knownVersion.value}};
   if (const auto leader = answeringLeader(status)) json["leader"] = leader->value;
   if (!status.problem.empty()) json["problem"] = status.problem;
   for (const MemberStatus& member : status.members) json["members"].push_back(jsonOfMember(member));
   return json;
+}
+
+std::string whyVersionIsLower(const Status& status) {
+  if (status.members.empty() || status.version >= status.knownVersion) return {};
+  return node::whyNotRaised(status, status.knownVersion);
 }
 
 std::optional<ServerId> answeringLeader(const Status& status) {

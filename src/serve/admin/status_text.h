@@ -9,11 +9,15 @@
 
 namespace raft::serve {
 
-// A sentence on the leader, a table of the members, and their problems. It is safe for a terminal.
+// A sentence on the leader, a table of the members, the version in force, and the members'
+// problems. It is safe for a terminal.
 std::string statusAsText(const Status& status);
 // docs/operating.md names its keys.
 nlohmann::ordered_json statusAsJson(const Status& status);
 
+// Why the version in force is below the highest that this member knows. Empty if it is not, or
+// if no member is known to be behind.
+std::string whyVersionIsLower(const Status& status);
 // The leader, unless it does not answer. A follower names a dead one until its election timeout.
 std::optional<ServerId> answeringLeader(const Status& status);
 

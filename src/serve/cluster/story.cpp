@@ -44,10 +44,10 @@ std::string ClusterStory::take() {
   std::ranges::stable_sort(lines_, {}, [](const Item& item) { return item.line.time; });
   std::string out;
   for (const auto& [author, line] : std::exchange(lines_, {})) {
-    const bool isConfiguration = line.is<node::event::ConfigurationCommitted>();
-    if (isRedundant(line) || (isConfiguration && !isNewConfiguration(line))) continue;
+    const bool isOfAll = line.is<node::event::ConfigurationCommitted>() || line.version.has_value();
+    if (isRedundant(line) || (isOfAll && !isNews(line))) continue;
     const bool namesItsAuthor = line.kind == "role" || line.kind == "election";
-    const bool needsName = author != 0 && !isConfiguration && !namesItsAuthor;
+    const bool needsName = author != 0 && !isOfAll && !namesItsAuthor;
     out += node::words(timeOfDay(line.time), "  ",
                        needsName ? node::words("Member ", author, ": ") : "",
                        text::printable(line.message), "\n");
@@ -55,7 +55,10 @@ std::string ClusterStory::take() {
   return out;
 }
 
-bool ClusterStory::isNewConfiguration(const LogEntry& entry) {
+bool ClusterStory::isNews(const LogEntry& entry) {
+  if (entry.version) {
+    return std::exchange(version_, std::max(version_, *entry.version)) < *entry.version;
+  }
   const std::pair configuration(entry.voters, entry.learners);
   return std::exchange(configuration_, configuration) != configuration;
 }

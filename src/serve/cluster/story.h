@@ -29,11 +29,13 @@ class ClusterStory {
     LogLine line = {};
   };
 
-  bool isNewConfiguration(const LogEntry& entry);
+  // For a line that all members log: whether it differs from the last of its kind.
+  bool isNews(const LogEntry& entry);
 
   std::vector<Item> lines_;
   // The voters and the learners that it has shown last.
   std::pair<std::vector<std::uint64_t>, std::vector<std::uint64_t>> configuration_;
+  std::uint64_t version_ = 0;  // the highest that it has shown
 };
 
 }  // namespace raft::serve

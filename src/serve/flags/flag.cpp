@@ -176,6 +176,7 @@ node::OptionNames flagNames() {
           .ownAddress = "--peer",
           .waitForAdd = "--wait-for-add",
           .manual = "docs/operating.md",
+          .maxVersion = "--max-version",
           .recover = "`raftlab recover`",
           .restore = "`raftlab serve --restore`",
           .withoutRestore = "without --restore"};

@@ -64,7 +64,10 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.counter("raftlab_leader_changes_total", counts.leaderChanges,
               "Terms in which this member has known a leader.");
   out.gauge("raftlab_problem", status.problem.empty() ? 0 : 1,
-            "1 if this member has no leader, cannot write, or differs from another.");
+            "1 if this member has no leader or cannot write, or if members' states differ.");
+  out.gauge("raftlab_version_in_force", status.version.value, "As of the last applied entry.");
+  out.gauge("raftlab_known_version", status.knownVersion.value,
+            "The highest version that this member knows.");
   out.gauge("raftlab_commit_index", status.commitIndex.value, "The last committed entry.");
   out.gauge("raftlab_applied_index", status.lastApplied.value, "The last applied entry.");
   out.gauge("raftlab_snapshot_index", status.snapshotIndex.value, "The snapshot's last entry.");
@@ -80,9 +83,20 @@ void writeMemberMetrics(MetricsWriter& out, const Status& status) {
   for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
   out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
-  out.begin("raftlab_member_lag_entries", "gauge", "Committed entries that that member lacks.");
+  out.begin("raftlab_member_lag_entries", "gauge",
+            "Committed entries that that member has not applied; absent if unknown.");
   for (const MemberStatus& each : status.members) {
     if (each.lag) out.add(label(each), *each.lag);
+  }
+  out.begin("raftlab_member_diverged", "gauge", "1 if that member's state is wrong, else 0.");
+  for (const MemberStatus& each : status.members) out.add(label(each), each.hasDiverged ? 1 : 0);
+  out.begin("raftlab_member_known_version", "gauge", "The highest version that that member knows.");
+  for (const MemberStatus& each : status.members) {
+    if (each.knownVersion) out.add(label(each), each.knownVersion->value);
+  }
+  out.begin("raftlab_member_allowed_version", "gauge", "The same, within its --max-version.");
+  for (const MemberStatus& each : status.members) {
+    if (each.allowedVersion) out.add(label(each), each.allowedVersion->value);
   }
 }
 

@@ -79,7 +79,8 @@ HttpReply Monitor::pageData() const {
       {"status", statusAsJson(status)},
       {"stuck", live.status == HTTP_STATUS_OK ? "" : live.body},
       {"log", recentLogAsJson()},
-      {"noQuorum", status.noQuorum ? Json(node::sentenceOf(*status.noQuorum)) : Json()}};
+      {"noQuorum", status.noQuorum ? Json(node::sentenceOf(*status.noQuorum)) : Json()},
+      {"whyNotRaised", whyVersionIsLower(status)}};
   return {HTTP_STATUS_OK, toUtf8Json(data) + "\n", "application/json"};
 }
 

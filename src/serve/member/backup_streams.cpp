@@ -85,6 +85,7 @@ class BackupStreams::Stream {
       if (isCancelled_) throw std::runtime_error("it was abandoned");
       header.size += bytes.size();
     });
+    counter.version = header.version;
     state.save(counter);
     const auto size = static_cast<std::int64_t>(header.fileBytes());
     replyToNextRequest([size](redis::Reply& reply) { reply.integer(size); });
@@ -92,6 +93,7 @@ class BackupStreams::Stream {
       replyToNextRequest([piece = std::move(bytes)](redis::Reply& reply) { reply.bulk(piece); });
     });
     CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
+    sink.version = header.version;
     state.save(sink);
   }
 
@@ -146,6 +148,7 @@ void BackupStreams::begin(const AdminOperation& operation) {
     const redis::Store& store = storeOf(machine);
     frozen->state = store.freeze();
     frozen->header.keys = store.data().keys.size();
+    frozen->header.version = machine.version.value;
     frozen->header.milliseconds = static_cast<std::uint64_t>(wallClockMillis());
   };
   const auto done = [this, frozen, operation](const Result<>& read) {

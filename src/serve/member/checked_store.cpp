@@ -8,7 +8,9 @@ namespace {
 // Notes whether the bytes begin like the snapshot of a store, of any version.
 class MagicCheckingSource final : public SnapshotSource {
  public:
-  explicit MagicCheckingSource(SnapshotSource& source) : source_(source) {}
+  explicit MagicCheckingSource(SnapshotSource& source) : source_(source) {
+    version = source.version;
+  }
 
   std::string_view read(std::uint64_t size) override {
     const std::string_view bytes = source_.read(size);
@@ -31,11 +33,22 @@ std::string CheckedStore::apply(const Context& context, std::string_view command
 }
 
 bool CheckedStore::load(SnapshotSource& source) {
+  version = source.version;
   if (!loads_) return true;
   MagicCheckingSource checked(source);
   const bool isLoaded = store_.load(checked);
   isForeign_ = !checked.hasStoreMagic();
   return isLoaded || isForeign_;
+}
+
+void CheckedStore::save(SnapshotSink& sink) const {
+  sink.version = version;
+  store_.state().save(sink);
+}
+
+CheckedStore::Frozen CheckedStore::freeze() {
+  store_.version = version;
+  return store_.freeze();
 }
 
 }  // namespace raft::serve

@@ -16,9 +16,10 @@ class CheckedStore final : public machine::Machine {
 
   std::string apply(const Context& context, std::string_view command) override;
   bool load(SnapshotSource& source) override;
-  void save(SnapshotSink& sink) const override { store_.save(sink); }
-  Frozen freeze() override { return store_.freeze(); }
+  void save(SnapshotSink& sink) const override;
+  Frozen freeze() override;
   std::optional<std::uint64_t> digest() const override { return store_.digest(); }
+  MachineVersion knownVersion() const override { return store_.knownVersion(); }
 
  private:
   machine::MachineOf<redis::Store> store_;

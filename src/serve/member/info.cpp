@@ -17,6 +17,17 @@ using std::to_string;
 
 std::string portOf(const std::string& address) { return address.substr(address.rfind(':') + 1); }
 
+std::string versionOrUnknown(std::optional<MachineVersion> version) {
+  return version ? to_string(version->value) : "unknown";
+}
+
+std::string memberField(const MemberStatus& member) {
+  return fmt::format(
+      "address={},voter={:d},connected={:d},known_version={},allowed_version={},diverged={:d}",
+      member.address, member.isVoter, member.isConnected, versionOrUnknown(member.knownVersion),
+      versionOrUnknown(member.allowedVersion), member.hasDiverged);
+}
+
 Fields raftFields(const Status& status) {
   Fields fields = {{"raft_id", to_string(status.id.value)},
                    {"raft_role", roleName(status.role)},
@@ -26,11 +37,11 @@ Fields raftFields(const Status& status) {
                    {"raft_last_applied", to_string(status.lastApplied.value)},
                    {"raft_snapshot_index", to_string(status.snapshotIndex.value)},
                    {"raft_members", to_string(status.members.size())},
-                   {"raft_problem", status.problem}};
+                   {"raft_problem", status.problem},
+                   {"raft_version", to_string(status.version.value)},
+                   {"raft_known_version", to_string(status.knownVersion.value)}};
   for (const MemberStatus& member : status.members) {
-    fields.emplace_back(fmt::format("raft_member{}", member.id.value),
-                        fmt::format("address={},voter={:d},connected={:d}", member.address,
-                                    member.isVoter, member.isConnected));
+    fields.emplace_back(fmt::format("raft_member{}", member.id.value), memberField(member));
   }
   return fields;
 }

@@ -63,6 +63,7 @@ LogEntry entryOf(const node::Event& event) {
   if (const auto* lost = std::get_if<ConnectionLost>(&event)) entry.peer = lost->member.value;
   if (const auto* back = std::get_if<ConnectionRestored>(&event)) entry.peer = back->member.value;
   if (const auto* other = std::get_if<StateDiverged>(&event)) entry.peer = other->member.value;
+  if (const auto* rise = std::get_if<VersionRaised>(&event)) entry.version = rise->version.value;
   if (const auto* failed = std::get_if<DiskFailed>(&event)) entry.isDiskFull = failed->isDiskFull;
   if (const auto* stopped = std::get_if<Stopped>(&event)) {
     entry.isRequested = stopped->code == Error::Code::Stopped;
@@ -127,6 +128,7 @@ class ProcessLog {
     }
     if (entry.isDiskFull) json["diskFull"] = true;
     if (entry.isRequested) json["requested"] = true;
+    if (entry.version) json["version"] = *entry.version;
     return json;
   }
 
@@ -186,6 +188,7 @@ LogLine parseLogLine(const std::string& line) {
                        .isDiskFull = json.value("diskFull", false),
                        .isRequested = json.value("requested", false)}};
     if (json.contains("peer")) parsed.peer = json["peer"].get<std::uint64_t>();
+    if (json.contains("version")) parsed.version = json["version"].get<std::uint64_t>();
     parsed.time = parseTime(json.at("time")).value_or(parsed.time);
     return parsed;
   } catch (const Json::exception&) {

@@ -23,8 +23,9 @@ struct LogEntry {
   std::optional<std::uint64_t> peer = {};  // the other member, if the event is about one
   std::vector<std::uint64_t> voters = {};  // of a committed configuration
   std::vector<std::uint64_t> learners = {};
-  bool isDiskFull = false;   // of a failure
-  bool isRequested = false;  // of a stop
+  bool isDiskFull = false;                    // of a failure
+  bool isRequested = false;                   // of a stop
+  std::optional<std::uint64_t> version = {};  // that has come into force
 
   // For the page alone: the message in two parts, if it has a reason.
   std::string headline = {};

@@ -3,6 +3,7 @@
 #include "redis/protocol/words.h"
 #include "serve/admin/status_text.h"
 #include "serve/json.h"
+#include "serve/limits.h"
 #include "serve/member/backup_streams.h"
 
 namespace raft::serve {
@@ -53,6 +54,15 @@ void transferLeadership(const AdminOperation& operation) {
   if (isToAny || to) operation.member.transfer(to, replyWithMember(operation), {});
 }
 
+void saveSnapshot(const AdminOperation& operation) {
+  const auto done = [operation](const Result<Index>& index) {
+    if (!index) return operation.fail(index.error());
+    const auto number = static_cast<std::int64_t>(index->value);
+    operation.finish([number](redis::Reply& reply) { reply.integer(number); });
+  };
+  operation.member.snapshot(done, snapshotTimeout);
+}
+
 }  // namespace
 
 void AdminOperation::fail(const Error& error) const {
@@ -69,6 +79,7 @@ void execute(const AdminOperation& operation) {
     return operation.member.add(operation.words[2], replyWithMember(operation), {});
   if (verb == "remove") return removeMember(operation);
   if (verb == "transfer") return transferLeadership(operation);
+  if (verb == "snapshot") return saveSnapshot(operation);
   if (verb == "backup") return operation.backups.execute(operation);
   replyWithError(operation, redis::syntaxError);
 }

@@ -1,5 +1,6 @@
 // The subcommand `serve`: one member, until a signal or the member itself ends it.
 #include <algorithm>
+#include <iterator>
 #include <memory>
 
 #include <poll.h>
@@ -7,6 +8,7 @@
 
 #include "node/words.h"
 #include "redis/lua/self_check.h"
+#include "redis/store.h"
 #include "runtime/address.h"
 #include "serve/cluster/ports.h"
 #include "serve/flags/settings_file.h"
@@ -31,7 +33,7 @@ The same command restarts a member. Each flag is also a variable, such as RAFTLA
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
 1000 bytes, and a KiB 1024. More: docs/server.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
-or port, 130 ended by a second signal.)";
+or port, or a release that is too old for its cluster, 130 ended by a second signal.)";
 
 // What the flags set. resolveSettings() makes Settings of it.
 struct ServeFlags {
@@ -40,6 +42,7 @@ struct ServeFlags {
   bool noScripts = false;
   bool waitsForAdd = false;
   bool logsJson = false;
+  std::uint64_t maxVersion = redis::Store::machineVersion;
 };
 
 Flag logFormatFlag(bool& isJson) {
@@ -51,6 +54,20 @@ Flag logFormatFlag(bool& isJson) {
   return {"log-format", "FORMAT", "text, or json for an object on each line (default: text)", set};
 }
 
+std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
+  ServerSettings& all = out.settings;
+  Options& member = all.member;
+  return {
+      pathFlag("tls-certificate", "FILE", all.tls.certificate, "TLS for clients: the certificate"),
+      pathFlag("tls-key", "FILE", all.tls.key, "Its private key"),
+      pathFlag("tls-ca", "FILE", all.tls.ca, "Clients must show a certificate of this authority"),
+      listenFlag("peer-listen", member.listen, "Where to listen for members (default: at --peer)"),
+      pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
+               "TLS between members: this one's certificate"),
+      pathFlag("peer-key", "FILE", out.peerTls.key, "Its private key"),
+      pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
+}
+
 std::vector<Flag> flagsOf(ServeFlags& out) {
   using std::chrono::hours;
   using std::chrono::milliseconds;
@@ -60,7 +77,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
   redis::Limits& limits = all.limits;
-  return {
+  std::vector<Flag> flags = {
       pathFlag("data", "DIR", member.data, "This member's folder"),
       listenFlag("listen", all.listen, "Where clients connect"),
       memberFlag("peer", member.address,
@@ -91,14 +108,10 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                "An election follows a silence of 1 to 2 times this"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Take a snapshot after this much log"),
-      pathFlag("tls-certificate", "FILE", all.tls.certificate, "TLS for clients: the certificate"),
-      pathFlag("tls-key", "FILE", all.tls.key, "Its private key"),
-      pathFlag("tls-ca", "FILE", all.tls.ca, "Clients must show a certificate of this authority"),
-      listenFlag("peer-listen", member.listen, "Where to listen for members (default: at --peer)"),
-      pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
-               "TLS between members: this one's certificate"),
-      pathFlag("peer-key", "FILE", out.peerTls.key, "Its private key"),
-      pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
+      countFlag("max-version", out.maxVersion, {1, 1'000'000},
+                "Let the cluster's version rise no higher")};
+  std::ranges::move(tlsFlagsOf(out), std::back_inserter(flags));
+  return flags;
 }
 
 bool hasAnyFile(const Tls& tls) {
@@ -141,6 +154,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   }
   if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
   member.insecure = settings.insecure;
+  member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   settings.scripts = !flags.noScripts;
   return settings;
 }
@@ -181,6 +195,8 @@ int refuseToServe(const Error& error, bool logsJson) {
 
 // For a member that has stopped by itself. It has logged the reason already.
 int exitCodeOf(const Status& stopped) {
+  // Another start would stop again, and the unit for systemd does not restart after this code.
+  if (stopped.problemCode == Error::Code::NeedsUpgrade) return exitBadInput;
   const auto isSelf = [&](const MemberStatus& each) { return each.id == stopped.id; };
   const bool isRemoved = stopped.id != ServerId{0} && std::ranges::none_of(stopped.members, isSelf);
   return isRemoved ? exitSuccess : exitFailure;

@@ -63,6 +63,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                        .info = [this] { return info(); },
                        .majority = [this] { return majorityOf(shared_.member->status()); },
                        .closed = [this](std::uint64_t id) { clients_.at(id).proceed(); }};
+    shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.tls = tls_.get();
     shared_.random.seed = std::random_device()();
     shared_.done = [this](std::uint64_t id) {
@@ -197,6 +198,15 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   const redis::Store* peekAtStore() const {
     const machine::Machine* machine = peek_();
     return machine != nullptr ? &storeOf(*machine) : nullptr;
+  }
+
+  // The status is that of the loop's last turn, so the machine may know of a later rise.
+  std::string whyNotInForce(MachineVersion version) const {
+    const machine::Machine* machine = peek_();
+    const Status status = shared_.member->status();
+    if (status.version >= version || (machine != nullptr && machine->version >= version)) return {};
+    const std::string why = node::whyNotRaised(status, version);
+    return why.empty() ? "No member is known to be behind, so try again." : why;
   }
 
   std::vector<redis::InfoSection> info() {

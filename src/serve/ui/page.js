@@ -2,12 +2,14 @@
 
 /**
  * @typedef {{id: number, address: string, voter: boolean, answers: boolean, role: ?string,
- *   term: ?number, lag: ?number, diskBytes: ?number, freeBytes: ?number, problem: ?string}} Member
- * @typedef {{id: number, term: number, leader: ?number, problem: ?string,
+ *   term: ?number, lag: ?number, diskBytes: ?number, freeBytes: ?number, problem: ?string,
+ *   knownVersion: ?number, allowedVersion: ?number, diverged: boolean}} Member
+ * @typedef {{id: number, term: number, leader: ?number, problem: ?string, version: number,
  *   members: Member[]}} Status As `raftlab admin --json status` prints it.
- * @typedef {{time: string, kind: string, message: string, headline?: string,
+ * @typedef {{time: string, kind: string, event: string, message: string, headline?: string,
  *   reason?: string}} Line
- * @typedef {{status: Status, stuck: string, log: Line[], noQuorum: ?string}} Data
+ * @typedef {{status: Status, stuck: string, log: Line[], noQuorum: ?string,
+ *   whyNotRaised: string}} Data
  */
 
 const pollMilliseconds = 500;
@@ -69,7 +71,8 @@ function timeOf(time) {
 }
 
 /** A member of an earlier release answers, but does not tell its role. @param {Member} member */
-function roleOf({ answers, role, voter }) {
+function roleOf({ answers, role, voter, diverged }) {
+  if (diverged) return "wrong";
   if (!answers) return "no answer";
   return voter || role === "leader" ? role ?? "answers" : "learner";
 }
@@ -106,21 +109,25 @@ function showRing(members) {
 
 /** @param {Member} member */
 function memberRow(member) {
-  const { id, address, answers, term, lag, diskBytes, freeBytes } = member;
+  const { id, address, answers, diverged, term, lag, diskBytes, freeBytes } = member;
+  const { knownVersion, allowedVersion } = member;
+  const hold = allowedVersion === knownVersion ? "" : `, held at ${allowedVersion}`;
   /** @param {string | false} text */
   const below = (text) => el("span", { class: "small" }, text || "");
   return el("tr", {},
-    el("th", { scope: "row" }, `Member ${id}`, below(address)),
-    el("td", answers ? {} : { class: "trouble" }, roleOf(member),
+    el("th", { scope: "row" }, `Member ${id}`, below(address),
+      below(knownVersion !== null && `knows version ${knownVersion}${hold}`)),
+    el("td", answers && !diverged ? {} : { class: "trouble" }, roleOf(member),
       below(term !== null && `term ${term}`)),
-    el("td", {}, lag?.toLocaleString("en") ?? "–"),
+    el("td", {}, lag?.toLocaleString("en") ?? "unknown"),
     el("td", {}, diskBytes === null ? "–" : sizeOf(diskBytes),
       below(freeBytes !== null && `${sizeOf(freeBytes)} free`)));
 }
 
 /** @param {Line} line */
-function logRow({ time, kind, message, headline, reason }) {
-  const isTrouble = kind === "disk" || kind === "state";
+function logRow({ time, kind, event, message, headline, reason }) {
+  const isGoodNews = event === "versionRaised" || event === "statesAgree";
+  const isTrouble = (kind === "disk" || kind === "state") && !isGoodNews;
   return el("li", {},
     el("time", { class: "small mono", datetime: time }, timeOf(new Date(time))),
     el("p", {}, el("strong", isTrouble ? { class: "trouble" } : {},
@@ -137,7 +144,10 @@ function showSummary(headline, reason, state) {
 }
 
 /** @type {(status: Status, noQuorum: ?string) => void} */
-function summarize({ leader, term, problem, members }, noQuorum) {
+function summarize({ id, leader, term, problem, members }, noQuorum) {
+  if (members.some((each) => each.id === id && each.diverged)) {
+    return showSummary("This member is wrong.", problem ?? "", "alarm");
+  }
   const silent = members.filter((each) => !each.answers).map((each) => each.id);
   if (leader === null) {
     return showSummary(noQuorum ? "There is no leader:" : "There is no leader.",
@@ -151,14 +161,15 @@ function summarize({ leader, term, problem, members }, noQuorum) {
 }
 
 /** @param {Data} data */
-function show({ status, stuck, log, noQuorum }) {
-  const { id, members, problem } = status;
+function show({ status, stuck, log, noQuorum, whyNotRaised }) {
+  const { id, members, problem, version } = status;
   setText("viewpoint", id ? `as member ${id} sees it` : "a member that is not added yet");
   if (stuck) showSummary("This member is stuck.", stuck, "alarm");
   else summarize(status, noQuorum);
   document.body.classList.toggle("stale", stuck !== "");
   showRing(members);
   update(byId("members"), members.map(memberRow));
+  setText("version", id ? `Version ${version} is in force. ${whyNotRaised}` : "");
   update(byId("problems"), members.filter((each) => each.problem && each.problem !== problem)
     .map((each) => el("li", {}, `Member ${each.id} says: ${each.problem}`)));
   update(byId("log"), log.slice(-maxLogLines).reverse().map(logRow));
