@@ -72,7 +72,7 @@ class Load:
                     self.script(client, number)
                     self.pipeline(client, f"count:{number}")
                     self.rounds += 1
-        except AssertionError as mistake:
+        except Exception as mistake:  # stop() raises it
             self.mistake = mistake
 
     @staticmethod

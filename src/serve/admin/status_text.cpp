@@ -26,8 +26,12 @@ std::string knownVersionText(const MemberStatus& member) {
 
 std::string versionLine(const Status& status) {
   const std::string why = whyVersionIsLower(status);
-  return fmt::format("Version {} is in force.{}{}\n", status.version.value, why.empty() ? "" : " ",
-                     text::printable(why));
+  const bool isHoldLate = std::ranges::any_of(status.members, [&](const MemberStatus& each) {
+    return each.allowedVersion < each.knownVersion && each.allowedVersion < status.version;
+  });
+  return fmt::format("Version {} is in force.{}{}{}\n", status.version.value,
+                     why.empty() ? "" : " ", text::printable(why),
+                     isHoldLate ? " A lower --max-version cannot undo that." : "");
 }
 
 StatusRow statusRowOf(const MemberStatus& member) {
