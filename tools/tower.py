@@ -10,7 +10,7 @@ BELOW: dict[str, tuple[str, ...]] = {
     "trace": ("text", "raft"),
     "explain": ("trace", "raft"),
     "spec": (),
-    "sim": ("trace", "raft"),
+    "sim": ("trace", "machine", "raft"),  # of machine/, headers alone
     "check": ("trace", "spec", "raft"),
     "machine": ("raft",),
     "wal": ("raft",),
@@ -105,6 +105,8 @@ ALLOWED = {
     ("src/raft/assert.cpp", "fprintf"),
     ("src/linear/client_history.cpp", "<cstdio>"),
     ("src/linear/client_history.cpp", "fprintf"),
+    # No source of the lab includes it.
+    ("src/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and holds nothing between scripts.
     ("src/redis/lua/lua.cpp", "thread_local"),
 }

@@ -30,7 +30,8 @@ int why(const Options& options) {
   const std::optional<check::Violation> broken =
       scenario::brokenBy(run, [&] { run.finish(nullptr, interrupted); });
   if (broken) {
-    return refuse("the run ends at {}: {}", scenario::durationText(broken->time), broken->sentence);
+    return refuse("the run ends at {}: {}", scenario::durationText(broken->time),
+                  check::tell(*broken, run.names()));
   }
   if (interrupted()) return exitInterrupted;
   if (isRefused(scenarios[0], run.result())) return exitBadInput;

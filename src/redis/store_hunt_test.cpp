@@ -30,44 +30,33 @@ struct Seen {
 
 // Its commands are text: Redis's, between semicolons. WATCH KEY begins a transaction, as if the
 // client had found the key missing a few changes ago.
-class SimulatedStore {
+class SimulatedStore : public Store {
  public:
   // With `hasOwnChance`, a mistake is planted: seeds come from a stream that no snapshot holds.
   SimulatedStore(Seen& seen, bool hasOwnChance) : seen_(&seen), hasOwnChance_(hasOwnChance) {}
 
-  sim::Outcome apply(Index index, const Entry& entry) {
-    if (entry.type != EntryType::Command) return {};
-    const std::string_view text = entry.command.bytes();
-    const Context context = {
-        .index = index,
-        .time = std::chrono::milliseconds(1'000'000 + 10 * index.value),
-        .seed = hasOwnChance_ ? chance_.next() : hashWith(hashOf(text), index.value)};
-    const Keyspace& keys = store_.data().keys;
-    const bool expires = keys.nextLiveDeadline() < context.time / std::chrono::milliseconds(1);
-    const std::string answer = store_.apply(context, requestOf(text));
-    replies_ = hashWith(hashWith(replies_, hashOf(answer)), store_.data().bytes());
+  std::string apply(Context context, std::string_view text) {
+    if (hasOwnChance_) context.seed = chance_.next();
+    const bool expires =
+        data().keys.nextLiveDeadline() < context.time / std::chrono::milliseconds(1);
+    std::string answer = Store::apply(context, requestOf(text));
     if (isLoaded_) note(text, answer, expires);
-    return {.kind = sim::Outcome::Kind::Applied, .reply = std::string_view(answer)};
+    return answer;
   }
 
-  std::string save() const {
-    return std::to_string(replies_) + ' ' + keyspace_support::savedBytes(store_);
+  bool load(SnapshotSource& source) {
+    isLoaded_ = Store::load(source) && source.left() == 0;
+    seen_->snapshots += data().keys.size() > 0 && data().scripts.size() > 0;
+    return isLoaded_;
   }
-  void load(std::string_view bytes) {
-    const std::size_t space = bytes.find(' ');
-    replies_ = std::stoull(std::string(bytes.substr(0, space)));
-    EXPECT_TRUE(keyspace_support::loadBytes(store_, bytes.substr(space + 1)));
-    isLoaded_ = true;
-    seen_->snapshots += store_.data().keys.size() > 0 && store_.data().scripts.size() > 0;
-  }
-  std::uint64_t digest() const { return hashWith(replies_, store_.digest()); }
+  std::uint64_t digest() const { return hashWith(Store::digest(), data().bytes()); }
 
  private:
   std::string requestOf(std::string_view text) const {
     RequestHeader header = {.limits = {.memoryBytes = 1500}};
     std::vector<std::string_view> commands = partsOf(text, ';');
     if (text.starts_with("WATCH ")) {
-      const std::uint64_t revision = std::max<std::uint64_t>(store_.data().keys.revision(), 9) - 9;
+      const std::uint64_t revision = std::max<std::uint64_t>(data().keys.revision(), 9) - 9;
       header.isTransaction = true;
       header.watches = {{std::string(partsOf(commands[0])[1]), revision, false}};
       commands.erase(commands.begin());
@@ -91,8 +80,6 @@ class SimulatedStore {
   bool hasOwnChance_;
   bool isLoaded_ = false;
   Random chance_ = {};
-  Store store_ = {};
-  std::uint64_t replies_ = 0;  // a hash of all so far
 };
 
 // Each % becomes a key, and each # a number.

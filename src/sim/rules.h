@@ -79,7 +79,8 @@ class Rules {
  public:
   virtual ~Rules() = default;
 
-  // The state machine of a server that has applied nothing.
+  // The state machine of a server that has applied nothing. `return {Mine(), Earlier()};` also
+  // compares it with the class of an earlier release.
   virtual AnyStateMachine machine() const = 0;
   // The next command of a client. Take all random numbers from `chance`, so that a seed gives one
   // run. A client without an answer repeats its command, and the cluster may apply both.

@@ -4,36 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/assert.h"
 #include "sim/world.h"
 
 namespace raft::sim {
-
-Outcome AnyStateMachine::apply(Index index, const Entry& entry, std::uint64_t* digest) {
-  RAFT_ASSERT(index == lastApplied_ + 1, "entries are applied in order, each once");
-  lastApplied_ = index;
-  if (!type_) {
-    if (digest) *digest = 0;
-    return {};
-  }
-  if (!now_.has_value()) now_ = *start_;
-  return type_->apply(now_, index, entry, digest);
-}
-
-void AnyStateMachine::reset() {
-  now_.reset();
-  lastApplied_ = 0;
-}
-
-void AnyStateMachine::restore(const Snapshot& snapshot) {
-  reset();
-  if (!snapshot.exists()) return;
-  if (type_) {
-    now_ = *start_;
-    if (!type_->load(now_, snapshot.data.bytes())) return;
-  }
-  lastApplied_ = snapshot.lastIncludedIndex;
-}
 
 // Applies committed entries, and answers the clients that wait for them.
 void World::apply(Host& host, const Apply& apply, Observer& observer) {

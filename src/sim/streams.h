@@ -15,6 +15,7 @@ enum class Purpose : std::uint64_t {
   Client = 4,     // by client
   Operation = 5,  // by client: its operations
   Machine = 6,    // by server: how long its state machine works
+  Context = 7,    // for all servers: the times, seeds and versions of entries
 };
 
 inline Random streamOf(std::uint64_t seed, Purpose purpose, std::uint64_t entity) {

@@ -1,9 +1,12 @@
-// Turns failed assertions of the core into violations. Only programs with exceptions can use it.
+// Turns failed assertions of the core, and exceptions of a state machine, into violations. Only
+// programs with exceptions can use it.
 #pragma once
+#include <exception>
 #include <optional>
 #include <string>
 
 #include "raft/assert.h"
+#include "scenario/run/machine_mistakes.h"
 #include "scenario/run/run.h"
 
 namespace raft::scenario {
@@ -11,14 +14,19 @@ namespace raft::scenario {
 // Whether a failed assertion on this thread throws a BrokenAssertion.
 inline thread_local bool assertionsThrow = false;
 
-// Calls `work`, which continues the run. If an assertion fails there, ends the work and returns a
-// violation.
+// Calls `work`, which continues the run. If an assertion fails there or a state machine throws,
+// ends the work and returns a violation. Other exceptions pass.
 inline std::optional<check::Violation> brokenBy(const Run& run, auto work) {
   setAssertionHandler([](const BrokenAssertion& broken) {
     if (assertionsThrow) throw broken;
   });
   assertionsThrow = true;
   std::optional<check::Violation> out;
+  const auto isOfMachine = [&](std::string_view text) {
+    assertionsThrow = false;
+    out = machineExceptionIn(run.world(), text);
+    return out.has_value();
+  };
   try {
     work();
   } catch (const BrokenAssertion& broken) {
@@ -30,6 +38,10 @@ inline std::optional<check::Violation> brokenBy(const Run& run, auto work) {
            .sentence = std::string("an assertion has failed: ") + broken.meaning + " (" +
                        broken.condition + ")",
            .own = "Assertion at " + place};
+  } catch (const std::exception& exception) {
+    if (!isOfMachine(exception.what())) throw;
+  } catch (...) {
+    if (!isOfMachine("something that is no std::exception")) throw;
   }
   assertionsThrow = false;
   return out;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenario/language/words.h"
+#include "scenario/run/machine_mistakes.h"
 #include "scenario/run/run.h"
 #include "trace/opening.h"
 
@@ -103,7 +104,9 @@ void Run::lookAround() {
   if (!watches_.empty()) lookAtWatches();
   if (followsTask()) lookAtTask();
   if (options_.rules && !further_ && checkers_.judges.properties) {
-    if (std::optional<sim::Broken> broken = options_.rules->broken(world_)) {
+    if (std::optional<check::Violation> mistake = machineMistakeIn(world_)) {
+      further_ = std::move(mistake);
+    } else if (std::optional<sim::Broken> broken = options_.rules->broken(world_)) {
       further_ = {.property = check::Property::Own,
                   .time = world_.now(),
                   .servers = std::move(broken->servers),
@@ -145,6 +148,11 @@ void Run::endWatches(Time now) {
 
 std::vector<check::Violation> Run::violations() const {
   std::vector<check::Violation> all = checkers_.violations();
+  const sim::Contexts& contexts = world_.machine(1).contexts();
+  for (check::Violation& each : all) {
+    if (each.property != check::Property::SameState || contexts.known().value == 1) continue;
+    each.sentence += "; the run has " + contexts.versionsText();
+  }
   if (!further_) return all;
   // The clients' history is judged at the end.
   const auto place =
