@@ -1,4 +1,4 @@
-// The class that bank.cpp replicates, under the hunter.
+// The classes that bank.cpp and bank2.cpp replicate, under the hunter.
 //
 // usage: bank_hunt hunt|run|report …      as raftlab has them (docs/hunting.md)
 #include <optional>
@@ -8,15 +8,18 @@
 #include <raftlab/sim/world.h>
 
 #include "bank.h"
+#include "bank2.h"
 
 class BankRules : public raft::sim::Rules {
  public:
-  raft::sim::AnyStateMachine machine() const override { return Bank{}; }
+  // Until a run rises to version 2, the second bank must do what the first one does. A class
+  // without an earlier release stands alone: `return Bank{};`.
+  raft::sim::AnyStateMachine machine() const override { return {Bank2{}, Bank{}}; }
 
   std::string command(raft::Random& chance) const override {
     const bool isMove = chance.below(3) != 0;
     std::string out = isMove ? "move " : "deposit ";
-    out += std::to_string(chance.below(50));
+    out += std::to_string(chance.below(chance.below(4) == 0 ? 2000 : 50));
     out += " a" + std::to_string(chance.below(3));
     if (isMove) out += " a" + std::to_string(chance.below(3));
     return out;
@@ -24,7 +27,7 @@ class BankRules : public raft::sim::Rules {
 
   std::optional<raft::sim::Broken> broken(const raft::sim::World& world) const override {
     for (std::uint32_t id = 1; id <= world.size(); ++id) {
-      for (const auto& [name, balance] : world.machine(id).as<Bank>()->accounts) {
+      for (const auto& [name, balance] : world.machine(id).as<Bank2>()->bank.accounts) {
         if (balance < 0) return raft::sim::Broken{"{s1} has overdrawn " + name, {id}};
       }
     }
