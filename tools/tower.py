@@ -105,6 +105,9 @@ ALLOWED = {
     ("src/raft/assert.cpp", "fprintf"),
     ("src/linear/client_history.cpp", "<cstdio>"),
     ("src/linear/client_history.cpp", "fprintf"),
+    # These add the place to an exception of the user's class. No source of the lab includes them.
+    ("src/machine/replicated.h", "<stdexcept>"),
+    *(("src/machine/replicated.cpp", word) for word in ("<stdexcept>", "try", "catch", "throw")),
     # No source of the lab includes it.
     ("src/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and holds nothing between scripts.
@@ -113,8 +116,5 @@ ALLOWED = {
 
 
 def allows(floor: str, rule: str) -> bool:
-    """Lua has floating-point numbers, and the store throws if memory runs out. machine/ adds the
-    place to an exception of the user's class."""
-    if floor == "machine":
-        return rule == NO_EXCEPTIONS
+    """Lua has floating-point numbers, and the store throws if memory runs out."""
     return floor == "redis" and rule in (INTEGERS, NO_EXCEPTIONS)
