@@ -324,11 +324,12 @@ Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeM
 }
 
 void Member::snapshot(Callback<Index> done, TimeLimit) {
-  if (done) done(notDone("This kind of member saves no snapshot on request."));
+  if (done)
+    std::exchange(done, nullptr)(notDone("This kind of member saves no snapshot on request."));
 }
 
 void Member::backup(const std::string&, Callback<> done, TimeLimit) {
-  if (done) done(notDone("This kind of member writes no backup."));
+  if (done) std::exchange(done, nullptr)(notDone("This kind of member writes no backup."));
 }
 
 Result<std::shared_ptr<Member>> openWithService(const Options& options,

@@ -258,7 +258,7 @@ class Replica {
     if constexpr (requires { done.operator bool(), done = nullptr; }) {
       if (!done) return nullptr;  // an empty std::function or std::move_only_function
     }
-    return [one = std::make_shared<Done>(std::move(done))](Result<T> result) {
+    return [one = std::make_shared<Done>(std::move(done))](Result<T>&& result) {
       static_cast<void>(std::invoke(*one, std::move(result)));
     };
   }

@@ -200,7 +200,8 @@ void Meter::pushAtFixedPrice(lua_State* state, std::string_view text) {
   auto& strings = const_cast<layout::StringTable&>(*layout::threadOf(state).strings);
   const std::uint32_t count = std::exchange(strings.count, 0);
   reservedBlock_ = block;
-  lua_pushlstring(state, text.data(), std::min<std::uint64_t>(text.size(), fixedErrorBytes));
+  const std::string_view kept = text.substr(0, fixedErrorBytes);
+  lua_pushlstring(state, kept.data(), kept.size());
   strings.count = count + 1;
   if (std::exchange(reservedBlock_, nullptr) != nullptr) return;
   auto* string = static_cast<layout::String*>(block);

@@ -213,7 +213,8 @@ InspectionReport inspectFolder(const std::string& path) {
     out.addNote(
         "Its snapshot is that of another program than raftlab-server. Only that can start.");
   }
-  const std::string warning = found->member ? warningOfWrongMember(found->member->roster) : "";
+  const std::optional<node::RosterFile>& member = found->member;
+  const std::string warning = member ? warningOfWrongMember(member->roster) : "";
   if (!warning.empty()) out.addNote(warning);
   addVerdict(out, *found, **folder);
   return out;
