@@ -100,8 +100,8 @@ Finding whyNoLeaderStays(const Stall& stall, const Elections& seen) {
 
 Finding whyNoCandidateWins(const Stall& stall, Elections seen) {
   const std::string span = spanText(stall.now - stall.begin);
-  const auto say = [&](const ServerSet& servers, std::string sentence, const char* advice) {
-    return findingOf(rule::aLeader, stall.now, servers, std::move(sentence), advice);
+  const auto say = [&](const ServerSet& servers, std::string sentence, Advice advice) {
+    return findingOf(rule::aLeader, stall.now, servers, std::move(sentence), std::move(advice));
   };
   for (const ServerId id : inRole(stall, RoleName::Candidate)) {
     const Duration since = stall.now - std::max(seen.changed[id], stall.begin);
@@ -114,8 +114,8 @@ Finding whyNoCandidateWins(const Stall& stall, Elections seen) {
   if (seen.candidates.empty()) {
     return say({}, fmt::format("Nobody became a candidate in {}.", span),
                stall.cluster.record().messages.empty()
-                   ? "Set an election timer in `on_start` (§5.2)."
-                   : "A follower that hears nothing from a leader starts an election.");
+                   ? Advice("Set an election timer in `on_start` (§5.2).")
+                   : Advice("A follower that hears nothing from a leader starts an election."));
   }
   if (seen.messages == 0) {
     return say({}, fmt::format("The candidates sent no message in {}.", span),

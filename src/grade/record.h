@@ -81,6 +81,7 @@ struct Finding {
   Time time = {};
   ServerSet servers = {};                    // those that the sentence is about; empty: all
   std::vector<std::string> stderrTail = {};  // ProcessError::stderrTail
+  std::string cause = {};                    // tells the causes of one rule apart; never shown
 };
 
 struct Record {

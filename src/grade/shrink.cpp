@@ -19,11 +19,11 @@ std::uint64_t digestOf(const Record& record) {
   return digest;
 }
 
-// What shrinking must preserve. One rule has several causes, which differ in their advice or in the
+// What shrinking must preserve. One rule has several causes, and those of a crash differ in the
 // program's last line of standard error.
 hunt::Finding kindOf(const Finding& finding) {
   const std::string error = finding.stderrTail.empty() ? "" : finding.stderrTail.back();
-  return {finding.rule + finding.section + finding.advice + error, finding.sentence, finding.time};
+  return {finding.rule + finding.section + finding.cause + error, finding.sentence, finding.time};
 }
 
 Script shrinkScript(Program& program, const Traits& traits, const TrialResult& played,

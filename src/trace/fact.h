@@ -240,6 +240,8 @@ struct Fact {
   What what;
   std::string reason = {};  // a clause with its section, without a full stop; may be empty
   std::string rule = {};    // the sections in `reason`, if a server gave it: "§5.2, §5.4.1"
+  // For answers to a candidate: `reason`, as it is said of several servers that answer alike.
+  std::string pluralReason = {};
   bool operator==(const Fact&) const = default;
 
   template <class... Kinds>

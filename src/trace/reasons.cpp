@@ -13,11 +13,12 @@ namespace {
 // server's settings and of Moment.
 struct ForReason {
   const Circumstances& at;
+  bool many;  // it is said of several servers
   const Step& step = at.step;
   const Server& its = step.after;
   const Leader* leader = its.as<Leader>();
   const Configuration& configuration = at.configuration;
-  const Phrase say = Phrase(at.names);
+  const Phrase say = Phrase(at.names, many);
 
   // The received message. Requires that there is one.
   const Envelope& envelope() const { return std::get<Envelope>(step.input); }
@@ -66,10 +67,11 @@ struct ForReason {
                          last == "0^0" ? "are empty" : "end in " + own)}};
   }
   Texts refusal(ServerId candidate) const {
-    return {{"logs", moreUpToDate(at.names.of(its.id), place(its.log.lastIndex()),
-                                  at.names.of(candidate), lastOfCandidate())},
-            {"vote", its.votedFor == its.id ? "itself" : at.names.of(its.votedFor)},
-            {"heard", hearsLeader()}};
+    return {
+        {"logs", moreUpToDate(at.names.of(its.id), place(its.log.lastIndex()),
+                              at.names.of(candidate), lastOfCandidate())},
+        {"vote", its.votedFor == its.id ? say("[itself|themselves]") : at.names.of(its.votedFor)},
+        {"heard", hearsLeader()}};
   }
   std::string lastOfCandidate() const {
     const auto* vote = std::get_if<RequestVote::Request>(&envelope().message);
@@ -81,10 +83,11 @@ struct ForReason {
   std::string hearsLeader() const {
     if (leader) return say("% leads term % itself", its.id, at.term);
     const Duration timeout = its.settings.electionTimeoutMin;
+    const std::string subject = many ? "they have" : say("% has", its.id);
     if (its.leader()) {
-      return say("% has heard from leader % within the last %", its.id, its.leader(), timeout);
+      return say("% heard from leader % within the last %", subject, its.leader(), timeout);
     }
-    return say("% has started within the last % and may have heard from a leader before", its.id,
+    return say("% started within the last % and may have heard from a leader before", subject,
                timeout);
   }
 
@@ -205,10 +208,10 @@ struct ForReason {
 
 }  // namespace
 
-Phrase::Cited reasonFor(const What& what, const Circumstances& at) {
+Phrase::Cited reasonFor(const What& what, const Circumstances& at, bool many) {
   const std::string_view words = wordsFor(what).reason;
   if (words.empty()) return {};
-  const Texts texts = what.visit(ForReason{at});
+  const Texts texts = what.visit(ForReason{at, many});
   const Server& its = at.step.after;
   const Leader* leader = its.as<Leader>();
   Moment moment{.server = its.id,
@@ -228,10 +231,10 @@ Phrase::Cited reasonFor(const What& what, const Circumstances& at) {
   if (leader && leader->beyond.transfer) moment.transferee = leader->beyond.transfer->to;
   const Texts none;
   const auto* envelope = std::get_if<Envelope>(&at.step.input);
-  return Phrase(at.names).citing(
-      words, {texts, fieldsOf(what), at.givenUp ? Phrase::Fields(*at.givenUp) : none, moment,
-              envelope ? Phrase::Fields(*envelope) : none,
-              envelope ? fieldsOf(envelope->message) : none, its.settings});
+  return Phrase(at.names, many)
+      .citing(words, {texts, fieldsOf(what), at.givenUp ? Phrase::Fields(*at.givenUp) : none,
+                      moment, envelope ? Phrase::Fields(*envelope) : none,
+                      envelope ? fieldsOf(envelope->message) : none, its.settings});
 }
 
 }  // namespace raft::trace

@@ -100,6 +100,9 @@ struct StepFacts {
     Phrase::Cited reason = reasonFor(fact.what, at);
     fact.reason = std::move(reason.text);
     fact.rule = std::move(reason.sections);
+    if (fact.is<VoteGranted, VoteRefused, PreVoteGranted, PreVoteRefused>()) {
+      fact.pluralReason = reasonFor(fact.what, at, true).text;
+    }
   }
   template <class Kind>
   const Kind* find() const {

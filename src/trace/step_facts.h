@@ -42,7 +42,8 @@ struct Circumstances {
   std::optional<CatchUpGivenUp> givenUp = {};
 };
 
-// The reason: "C has already voted for B in term 2 (§5.2)". Empty if the fact needs none.
-Phrase::Cited reasonFor(const What& what, const Circumstances& at);
+// The reason: "C has already voted for B in term 2 (§5.2)". Empty if the fact needs none. With
+// `many`, it is said of several servers: "they have already voted for B in term 2 (§5.2)".
+Phrase::Cited reasonFor(const What& what, const Circumstances& at, bool many = false);
 
 }  // namespace raft::trace

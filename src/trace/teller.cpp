@@ -122,19 +122,12 @@ struct Telling {
     fields.emplace_back(kinds);
     return phrase.of(pattern, fields);
   }
-  // Changes "B has not voted" to "they have not voted" for several servers.
-  std::string reason(const std::string& text) const {
-    const std::string own = its.names->of(first.server) + " has ";
-    if (who.size() < 2 || !text.starts_with(own)) return text;
-    std::string out = "they have " + text.substr(own.size());
-    const std::string itself = " itself ";
-    const std::size_t at = out.find(itself);
-    return at == out.npos ? out : out.replace(at, itself.size(), " themselves ");
+  const std::string& reason(const Fact& fact) const {
+    return who.size() > 1 && !fact.pluralReason.empty() ? fact.pluralReason : fact.reason;
   }
   template <class W>
   std::string reasonOf() const {
-    return reason(
-        std::ranges::find_if(group, [](const Fact& fact) { return fact.is<W>(); })->reason);
+    return reason(*std::ranges::find_if(group, [](const Fact& fact) { return fact.is<W>(); }));
   }
 
   std::string all() const;
@@ -253,14 +246,14 @@ std::optional<Clause> Telling::clauseOf(const Fact& fact, const Texts& others) c
   const bool isPlain = words == std::end(clauses) || words->deed.contains("$deed");
   const std::string deed = isPlain ? predicate(fact, *its.names, who.size() > 1) : "";
   if (words == std::end(clauses)) {
-    return Clause{deed, fact.reason.empty() ? "" : ": " + fact.reason, partOf(fact)};
+    return Clause{deed, fact.reason.empty() ? "" : ": " + reason(fact), partOf(fact)};
   }
   const auto* appended = find<EntriesAppended>(group);
   const auto* sent = fact.as<EntriesSent>();
   const bool sendsThem = sent && appended && appended->first == sent->first &&
                          appended->first + appended->entries.size() == sent->last + 1;
   const Texts own = {{"deed", deed},
-                     {"reason", fact.reason},
+                     {"reason", reason(fact)},
                      {"rule", fact.rule},
                      {"sendsThem", yes(sendsThem)},
                      {"who", phrase.gap(who)}};
@@ -300,7 +293,6 @@ std::string Telling::clausesOf() const {
       rest = rest.subspan(1);
     } while (!rest.empty() && rest[0].part == part && part != Part::Lead &&
              verbs.size() < mostClauses);
-    if (end.starts_with(": ")) end = ": " + reason(end.substr(2));
     const std::string they = before.empty() ? "They" : "they";
     const std::string subject = many && !isFirst ? they : its.names->of(who);
     out += std::string(isFirst ? "" : " ").append(before) +

@@ -27,13 +27,13 @@ constexpr Row rows[] = {
                        "{again?$from {has|have} not answered <§5.1>|a candidate needs the votes of "
                        "a majority <§5.2>}"),
     is<VoteGranted>("vote[s] for $candidate{again? again} in term $currentTerm",
-                    "$server has {again?already done so|not voted} in term $currentTerm, and $logs "
-                    "<§5.2, §5.4.1>"),
+                    "[$server has|they have] {again?already done so|not voted} in term "
+                    "$currentTerm, and $logs <§5.2, §5.4.1>"),
     is<VoteRefused>("refuse[s] to vote for $candidate",
                     "{why=oldTerm?term $term is older than the current term $currentTerm "
-                    "<§5.1>|why=alreadyVoted?$server has already voted for $vote in term "
-                    "$currentTerm <§5.2>|why=oldLog?$logs <§5.4.1>|why=hearsLeader?$heard <thesis "
-                    "§4.2.3>|the request names $candidateId, but $from sent it}"),
+                    "<§5.1>|why=alreadyVoted?[$server has|they have] already voted for $vote in "
+                    "term $currentTerm <§5.2>|why=oldLog?$logs <§5.4.1>|why=hearsLeader?$heard "
+                    "<thesis §4.2.3>|the request names $candidateId, but $from sent it}"),
     is<VoteCounted>(
         "receive[s] {granted?$voter's vote|a refusal from $voter}",
         "{granted?that makes $share, and $server|it has $share votes and} needs {isJoint?a "
@@ -68,8 +68,8 @@ constexpr Row rows[] = {
         "<thesis §9.6>}"),
     is<PreVoteGranted>("tell[s] $candidate that [it|they] would vote for it in term $standing",
                        "{leadershipTransfer?the leader wants to transfer leadership to $candidate "
-                       "and will complete its log first <thesis §3.10>|$server has not heard from "
-                       "a leader lately, and $logs <thesis §9.6>}"),
+                       "and will complete its log first <thesis §3.10>|[$server has|they have] "
+                       "not heard from a leader lately, and $logs <thesis §9.6>}"),
     is<PreVoteRefused>("tell[s] $candidate that [it|they] would not vote for it",
                        "{why=hearsLeader?$heard <thesis §9.6>|why=oldTerm?term $term is older than "
                        "the current term $currentTerm <§5.1>|why=oldLog?$logs <§5.4.1>|the request "

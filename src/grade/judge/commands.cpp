@@ -62,7 +62,7 @@ void Judge::checkMajority(ServerId server, const std::string& command, const Pro
   for (const ServerSet& group : groups_) {
     if (group.contains(server)) reached = reached | group;
   }
-  const char* const advice = "Apply only what is committed: what a majority has acknowledged.";
+  const Advice advice = "Apply only what is committed: what a majority has acknowledged.";
   if (!isMajority(reached) && partitionStep_ < proposal.step) {
     const ServerSet others = reached - ServerSet{server};
     return reportViolation(

@@ -129,24 +129,24 @@ void Judge::checkUpToDate(const Step& step, std::uint64_t term, ServerId candida
   const Terms& other = *theirs->second;
   if (!isMoreUpToDate(own, other)) return;
   const ServerId voter = step.server;
-  std::string sentence;
-  std::string advice = "Vote only for a log that is at least as up to date";
+  const auto say = [&](const std::string& sentence, Advice advice) {
+    advice.text.insert(0, "Vote only for a log that is at least as up to date");
+    reportViolation(rule::upToDate, {voter, candidate}, sentence, std::move(advice));
+  };
   if (other.empty()) {
-    sentence = fmt::format("{} has {} and voted for {}, which has none.", voter,
-                           entriesOrNone(own.size()), candidate);
-    advice += ": compare the last terms, and then the lengths.";
+    say(fmt::format("{} has {} and voted for {}, which has none.", voter, entriesOrNone(own.size()),
+                    candidate),
+        ": compare the last terms, and then the lengths.");
   } else if (own.back() != other.back()) {
-    sentence = fmt::format(
-        "The log of {0} ends in term {1}, that of {2} in term {3}, and {0} "
-        "voted for {2}.",
-        voter, own.back(), candidate, other.back());
-    advice += ". Compare the last terms first.";
+    say(fmt::format("The log of {0} ends in term {1}, that of {2} in term {3}, and {0} "
+                    "voted for {2}.",
+                    voter, own.back(), candidate, other.back()),
+        ". Compare the last terms first.");
   } else {
-    sentence = fmt::format("Both logs end in term {}. {} has {} and voted for {}, which has {}.",
-                           own.back(), voter, entriesOrNone(own.size()), candidate, other.size());
-    advice += ". If the last terms are equal, the longer log wins.";
+    say(fmt::format("Both logs end in term {}. {} has {} and voted for {}, which has {}.",
+                    own.back(), voter, entriesOrNone(own.size()), candidate, other.size()),
+        ". If the last terms are equal, the longer log wins.");
   }
-  reportViolation(rule::upToDate, {voter, candidate}, sentence, advice);
 }
 
 void Judge::checkLeader(const Step& step) {

@@ -63,7 +63,7 @@ const Message* Judge::received(const Step& step) const {
 }
 
 void Judge::reportViolation(const Rule& rule, const ServerSet& servers, std::string sentence,
-                            std::string advice) {
+                            Advice advice) {
   if (finding_ || (challenge_ && !rule.appliesToChallenge)) return;
   finding_ = findingOf(rule, record_.events[judged() - 1].time, servers, std::move(sentence),
                        std::move(advice));

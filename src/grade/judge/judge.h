@@ -102,7 +102,7 @@ class Judge {
   // judge.cpp
   void judge(const Step& step);
   void reportViolation(const Rule& rule, const ServerSet& servers, std::string sentence,
-                       std::string advice);
+                       Advice advice);
   bool isMajority(const ServerSet& servers) const { return 2 * servers.size() > record_.servers; }
   ServerSet allServers() const { return ServerSet::firstServers(record_.servers); }
   ServerHistory& historyOf(ServerId server) { return histories_[server.value - 1]; }

@@ -143,7 +143,7 @@ void Judge::checkCommit(const Step& step) {
   const Terms& log = *step.after.log;
   const std::uint64_t count = *step.after.committed;
   if (step.before.committed == count && unchangedBy(step) >= count) return;
-  const char* const advice =
+  const Advice advice =
       "A follower commits only up to the last entry of a request, and only after it has checked "
       "the previous entry and replaced conflicting ones.";
   if (count > log.size()) {

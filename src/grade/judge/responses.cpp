@@ -88,7 +88,7 @@ void Judge::checkSuccess(const Step& step, ServerId leader, const Rpc& request,
   const std::uint64_t claimed = acknowledgedBy(request, response);
   const std::size_t same = commonLength(own, theirs);
   if (claimed <= same || (same == theirs.size() && facts.mayBeLonger)) return;
-  const auto say = [&](const std::string& sentence, const char* advice) {
+  const auto say = [&](const std::string& sentence, const Advice& advice) {
     reportViolation(rule::success, {step.server, leader}, nameOf(step.server) + " " + sentence,
                     advice);
   };
@@ -107,9 +107,10 @@ void Judge::checkSuccess(const Step& step, ServerId leader, const Rpc& request,
     say(fmt::format("{} after entry {}, but {}.",
                     isEmpty ? "said yes to a heartbeat" : "accepted entries", request.logIndex,
                     but),
-        isEmpty ? "Refuse a request unless entry `prevLogIndex` has the term `prevLogTerm`. A "
-                  "heartbeat is checked like any request."
-                : "Refuse a request unless entry `prevLogIndex` has the term `prevLogTerm`.");
+        isEmpty
+            ? Advice("Refuse a request unless entry `prevLogIndex` has the term `prevLogTerm`. "
+                     "A heartbeat is checked like any request.")
+            : Advice("Refuse a request unless entry `prevLogIndex` has the term `prevLogTerm`."));
   } else if (same < std::min(own.size(), theirs.size())) {
     say(fmt::format("kept entry {} of term {}, where its leader sent one of term {}.", same + 1,
                     own[same], theirs[same]),
@@ -191,8 +192,8 @@ void Judge::checkRestored(const Step& step) {
                   durable.acknowledgedInCrashedStep ? "crashed right after that line, " : "",
                   kept == 0 && !after.log->empty() ? "others" : entriesOrNone(kept)),
       durable.acknowledgedInCrashedStep
-          ? "Store first, then answer."
-          : "Store the log whenever it changes, and read it at a start.");
+          ? Advice("Store first, then answer.")
+          : Advice("Store the log whenever it changes, and read it at a start."));
 }
 
 }  // namespace raft::grade

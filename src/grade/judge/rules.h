@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <source_location>
 #include <string>
 #include <string_view>
 
@@ -68,14 +69,27 @@ constexpr Rule evenInChallenge(Rule rule) {
 }
 }  // namespace rule
 
+// What to do about one cause of a violation. Each cause has its own advice, so the place where that
+// is written identifies the cause, whatever the words are.
+struct Advice {
+  Advice(const char* words, std::source_location at = std::source_location::current())
+      : Advice(std::string(words), at) {}
+  Advice(std::string words, std::source_location at = std::source_location::current())
+      : text(std::move(words)), place(at) {}
+
+  std::string text;
+  std::source_location place;
+};
+
 inline Finding findingOf(const Rule& rule, Time time, const ServerSet& servers,
-                         std::string sentence, std::string advice) {
+                         std::string sentence, Advice advice) {
   return {.rule = std::string(rule.name),
           .section = std::string(rule.section),
           .sentence = std::move(sentence),
-          .advice = std::move(advice),
+          .advice = std::move(advice.text),
           .time = time,
-          .servers = servers};
+          .servers = servers,
+          .cause = advice.place.file_name() + std::to_string(advice.place.line())};
 }
 
 }  // namespace raft::grade
