@@ -62,11 +62,17 @@ struct RaiseVersion {
   MachineVersion version = 1;
   ServerSet agreed = {};
 };
+// Sets the cluster's time back from that of its own stamp. Like a RaiseVersion, it shuts out the
+// releases that would skip it.
+struct SetTime {
+  std::uint64_t requestId = 0;  // by which the member that has asked knows it
+  std::uint64_t time = 0;       // as in a stamp
+};
 
 using Payload = std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval,
-                             FinishRemoval, CompareDigests, RaiseVersion>;
+                             FinishRemoval, CompareDigests, RaiseVersion, SetTime>;
 
-// The command of a log entry: an encoded Payload, with the leader's time and random seed.
+// The command of a log entry: an encoded Payload, with the cluster's time and a random seed.
 struct StampedPayload {
   std::uint64_t time = 0;  // in microseconds since 1970
   std::uint64_t seed = 0;

@@ -28,6 +28,8 @@ class Machine {
   virtual std::optional<std::uint64_t> digest() const = 0;
   // The highest version that the type knows. It never changes.
   virtual MachineVersion knownVersion() const { return 1; }
+  // As in state_machine.h.
+  virtual void onTimeSet(Duration /*from*/, Duration /*to*/) {}
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
@@ -68,6 +70,9 @@ class MachineOf final : public Machine {
   }
   std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
   MachineVersion knownVersion() const override { return knownVersion_; }
+  void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
+    if constexpr (requires { state_->onTimeSet(from, to); }) state_->onTimeSet(from, to);
+  }
 
  private:
   std::function<M()> make_;

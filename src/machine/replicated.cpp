@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "raft/little_endian.h"
-#include "raft/one_of.h"
 #include "raft/random.h"
 #include "raft/wire.h"
 
@@ -60,9 +59,10 @@ decltype(auto) callNamed(const char* function, const auto& call) {
 
 }  // namespace
 
-bool isRaise(std::string_view stamped) {
+std::optional<std::uint64_t> payloadKindOf(std::string_view stamped) {
   const std::optional<StampedPayload> stamp = wire::valueOf<StampedPayload>(stamped);
-  return stamp && wire::Reader{stamp->payload}.number() == placeOf<RaiseVersion, Payload>;
+  if (!stamp) return std::nullopt;
+  return wire::Reader{stamp->payload}.number();
 }
 
 const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id) {
@@ -91,6 +91,8 @@ ReplicatedState::Applied ReplicatedState::apply(Index index, std::string_view st
       return {Effect::Compare};
     } else if constexpr (std::same_as<Kind, RaiseVersion>) {
       return raise(kind);
+    } else if constexpr (std::same_as<Kind, SetTime>) {
+      return setTime(kind);
     } else {
       change(kind);
       return {Effect::Members};
@@ -103,10 +105,9 @@ void ReplicatedState::applyCommands(Index index, std::uint64_t seed, const Comma
                                     std::vector<std::string>& replies) {
   replies.clear();
   Random seeds{.seed = seed};
-  const Duration time(static_cast<Duration::rep>(state_.time));
   for (const std::string_view command : batch.commands) {
     try {
-      replies.push_back(machine_->apply({index, time, seeds.next(), version()}, command));
+      replies.push_back(machine_->apply({index, time(), seeds.next(), version()}, command));
     } catch (...) {
       rethrowFrom("apply", " at entry " + std::to_string(index.value) + ", for the command " +
                                quote(command));
@@ -124,6 +125,15 @@ ReplicatedState::Applied ReplicatedState::raise(const RaiseVersion& raise) {
   }
   machine_->version = raise.version;
   return {Effect::Raised};
+}
+
+ReplicatedState::Applied ReplicatedState::setTime(const SetTime& set) {
+  if (set.time < state_.time) {
+    const Duration before = time();
+    state_.time = set.time;
+    callNamed("onTimeSet", [&] { machine_->onTimeSet(before, time()); });
+  }
+  return {.effect = Effect::TimeSet, .requestId = set.requestId};
 }
 
 std::optional<std::uint64_t> ReplicatedState::digest() const {

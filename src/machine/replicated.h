@@ -9,6 +9,7 @@
 
 #include "machine/entry.h"
 #include "machine/machine.h"
+#include "raft/one_of.h"
 
 namespace raft::machine {
 
@@ -16,8 +17,12 @@ namespace raft::machine {
 const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id);
 MemberRecord* find(std::vector<MemberRecord>& members, ServerId id);
 
-// Whether the command of an entry is a RaiseVersion. It reads only the first bytes.
-bool isRaise(std::string_view stamped);
+// The place in Payload of what the command of an entry holds. It reads only the first bytes.
+std::optional<std::uint64_t> payloadKindOf(std::string_view stamped);
+template <class Kind>
+bool holds(std::string_view stamped) {
+  return payloadKindOf(stamped) == placeOf<Kind, Payload>;
+}
 
 // Its text is a sentence that names the machine's function, and the entry and the command if any.
 struct MachineException : std::runtime_error {
@@ -41,12 +46,14 @@ class ReplicatedState {
     Members,
     Compare,
     Raised,
+    TimeSet,
   };
   struct Applied {
     Effect effect = Effect::None;
     BatchId batch = {};  // with Commands
     // With Unreadable: the version to which the entry raises, or 0 for an entry of an unknown kind.
     MachineVersion needs = 0;
+    std::uint64_t requestId = 0;  // with TimeSet
   };
 
   explicit ReplicatedState(Machine& machine) : machine_(&machine) {}
@@ -66,6 +73,7 @@ class ReplicatedState {
   const Machine& machine() const { return *machine_; }
   const std::vector<MemberRecord>& members() const { return state_.members; }
   BatchId lastBatchOf(ServerId origin) const;
+  Duration time() const { return Duration(static_cast<Duration::rep>(state_.time)); }
   MachineVersion version() const { return machine_->version; }
   // Nothing if the machine has no digest().
   std::optional<std::uint64_t> digest() const;
@@ -81,6 +89,7 @@ class ReplicatedState {
   void applyCommands(Index index, std::uint64_t seed, const CommandBatch& batch,
                      std::vector<std::string>& replies);
   Applied raise(const RaiseVersion& raise);
+  Applied setTime(const SetTime& set);
   bool acceptIfNext(const CommandBatch& batch);
   void change(const Bootstrap&);
   void change(const UpdateMember&);

@@ -16,7 +16,7 @@ using MachineVersion = Number<struct MachineVersionTag, std::uint32_t>;
 // What a command may know of the world. It stands in the log, so every member sees the same.
 struct Context {
   Index index = 0;             // of the entry; several commands may share one
-  Duration time = {};          // since 1970, by the leader's clock; it never falls
+  Duration time = {};          // since 1970, by a majority's clocks; only setTime() lowers it
   std::uint64_t seed = 0;      // for random choices; another one for each command
   MachineVersion version = 1;  // in force at that entry, for ever; it never falls
 };
@@ -78,7 +78,7 @@ concept Replies = requires(T& state, std::string_view command) {
 };
 
 // Its state and its replies must follow from the commands and their contexts alone. One thread at a
-// time calls it. A copyable class also runs in the simulator. Three more members are optional:
+// time calls it. A copyable class also runs in the simulator. Four more members are optional:
 //
 //   freeze()   quickly returns an object that Saves the present state. Another thread saves that,
 //              while commands continue. Without it, commands and reads wait for each snapshot.
@@ -86,6 +86,8 @@ concept Replies = requires(T& state, std::string_view command) {
 //              the version in force. A member whose digest differs from a majority's stops serving.
 //   static constexpr std::uint32_t machineVersion   is the highest version that the class knows; 1
 //              without it. Under each lower Context::version, it must do what that version did.
+//   void onTimeSet(Duration from, Duration to)   learns that Context::time goes on from `to`, so
+//              it can move its deadlines. A restore calls it, too, with the present time as both.
 template <class T>
 concept StateMachine = Replies<T> && Saves<T> && Loads<T>;
 

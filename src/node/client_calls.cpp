@@ -71,6 +71,15 @@ void RunningNode::snapshot(Time deadline, Callback<Index> done) {
   snapshotRequests_.add(applier_.lastApplied(), deadline, std::move(done));
 }
 
+void RunningNode::setTime(Time deadline, Callback<> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  if (timeRequests_.size() >= maxTimeRequests) return done(overloaded());
+  if (std::string why = whyTimeStays(links_, server_.id, settings_.names); !why.empty()) {
+    return done(notDone(Error::Code::ChangeRefused, std::move(why)));
+  }
+  timeRequests_.add(deadline, std::move(done));
+}
+
 // A member whose state has diverged gives no reply that comes from it, and does not lead.
 void RunningNode::withdraw() {
   if (!proposals_.empty()) proposals_.expire(Time::max(), reporter_.whyDiverged());
@@ -94,6 +103,7 @@ void RunningNode::forwardCalls() {
   if (!forwarder_.route().exists() || !isActive()) return;
   if (resend) retryMembershipAt_ = retryRaiseAt_ = {};
   proposeRaise();
+  timeRequests_.send(host_.now(), forwarder_);
   proposals_.send(server_.id, roster_.starts, resend,
                   [this](const machine::Payload& batch) { forwarder_.submit(batch); });
   const std::optional<std::uint64_t> requestId = reads_.nextRequestId(resend);
@@ -105,8 +115,9 @@ void RunningNode::forwardCalls() {
 }
 
 Time RunningNode::nextExpiry() const {
-  const Time first = std::min({proposals_.nextDeadline(), reads_.nextDeadline(),
-                               adminRequests_.nextDeadline(), snapshotRequests_.nextDeadline()});
+  const Time first =
+      std::min({proposals_.nextDeadline(), reads_.nextDeadline(), adminRequests_.nextDeadline(),
+                snapshotRequests_.nextDeadline(), timeRequests_.nextDeadline()});
   return std::max(first, lastExpiryAt_ + expiryInterval);
 }
 
@@ -116,6 +127,7 @@ void RunningNode::expireCalls(Time now, const Reason& why) {
   reads_.expire(now, why);
   adminRequests_.expire(now, why, settings_.names);
   snapshotRequests_.expire(now, why);
+  timeRequests_.expire(now, why);
 }
 
 }  // namespace raft::node

@@ -1,5 +1,6 @@
 #include "node/event.h"
 
+#include <algorithm>
 #include <array>
 
 #include "node/words.h"
@@ -37,8 +38,27 @@ constexpr auto labels = std::to_array<Label>({
     {"entrySkipped", "state"},
     {"statesAgree", "state"},
     {"versionRaised", "state"},
+    {"timeSet", "state"},
+    {"alarmRaised", "alarm"},
+    {"alarmCleared", "alarm"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
+
+struct AlarmLabel {
+  Error::Code code;
+  std::string_view name;
+  std::string_view allClear;  // the sentence about its end
+};
+
+constexpr auto alarmLabels = std::to_array<AlarmLabel>({
+    {Error::Code::WrongClock, "wrongClock", "This member's clock is not known to be wrong now."},
+    {Error::Code::TimeAhead, "timeAhead", "The cluster's time is not known to be ahead now."},
+});
+
+AlarmLabel labelOf(Error::Code code) {
+  const auto* found = std::ranges::find(alarmLabels, code, &AlarmLabel::code);
+  return found == alarmLabels.end() ? AlarmLabel{code, "other", "An alarm has ended."} : *found;
+}
 
 std::string listOf(const ServerSet& servers) {
   std::string list;
@@ -125,6 +145,11 @@ std::string say(const VersionRaised& it) {
   return words("Version ", it.version, " is in force after entry ", it.index,
                ". A program that does not know it can no longer be a member.");
 }
+std::string say(const TimeSet& it) {
+  return words("After entry ", it.index, ", the cluster's time is that of a majority's clocks.");
+}
+std::string say(const AlarmRaised& it) { return it.cause; }
+std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }
 std::string say(const EntrySkipped& it) {
   return words("Entry ", it.index, " is of no known kind, and is skipped.");
 }
@@ -138,5 +163,7 @@ std::string sentenceOf(const Event& event) {
 std::string_view nameOf(const Event& event) { return labels.at(event.index()).name; }
 
 std::string_view kindOf(const Event& event) { return labels.at(event.index()).kind; }
+
+std::string_view alarmNameOf(Error::Code code) { return labelOf(code).name; }
 
 }  // namespace raft::node

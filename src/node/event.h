@@ -101,23 +101,38 @@ struct VersionRaised {  // by that entry, or by the snapshot up to it
   MachineVersion version = 1;
   Index index = 0;
 };
+struct TimeSet {  // by that entry, because an operator has asked
+  Index index = 0;
+};
+
+struct AlarmRaised {  // see Status::alarms
+  Error::Code code = Error::Code::Other;
+  std::string cause = {};
+};
+struct AlarmCleared {
+  Error::Code code = Error::Code::Other;
+};
 
 }  // namespace event
 
 // A later release may add types at the end, so give a visitor a case for all others.
-using Event = std::variant<
-    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
-    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
-    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
-    event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised>;
+using Event =
+    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
+                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
+                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
+                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
+                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
+                 event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);
 // The name of its type for structured logs, such as "snapshotSaved". It never changes.
 std::string_view nameOf(const Event& event);
-// Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection" or
-// "state".
+// Its group: "start", "stop", "membership", "election", "snapshot", "disk", "connection",
+// "state" or "alarm".
 std::string_view kindOf(const Event& event);
+// The name of an alarm for logs and metrics, such as "wrongClock". It never changes.
+std::string_view alarmNameOf(Error::Code code);
 
 }  // namespace raft::node

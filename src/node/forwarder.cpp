@@ -36,6 +36,14 @@ bool Forwarder::requestTransfer(ServerId to) {
   return route_.exists();
 }
 
+bool Forwarder::requestSetTime(std::uint64_t requestId) {
+  if (inbox_.leads(route_.term)) inbox_.setTime(requestId);
+  const bool isUnderstood = links_.speaking(clockProtocol).contains(server_.leader().value_or(0));
+  if (route_.link != 0 && isUnderstood)
+    links_.send(route_.link, SetTimeRequest{route_.term, requestId});
+  return route_.exists();
+}
+
 void Forwarder::requestReadIndex(std::uint64_t requestId) {
   if (route_.link == 0) {
     inbox_.requestReadIndex(0, requestId);

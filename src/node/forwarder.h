@@ -27,9 +27,10 @@ class Forwarder {
   // As of the last updateRoute().
   const Route& route() const { return route_; }
 
-  // These two return false, and do nothing, without a route.
+  // These three return false, and do nothing, without a route.
   bool submit(const machine::Payload& payload);
   bool requestTransfer(ServerId to);
+  bool requestSetTime(std::uint64_t requestId);
   // Requires a route.
   void requestReadIndex(std::uint64_t requestId);
 

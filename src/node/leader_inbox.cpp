@@ -4,12 +4,13 @@
 
 #include "node/limits.h"
 #include "node/membership.h"
+#include "node/time_requests.h"
 #include "raft/wire.h"
 
 namespace raft::node {
 
 bool LeaderInbox::enqueue(std::string_view payload) {
-  const auto time = static_cast<std::uint64_t>(std::max(host_.wallTime(), Duration(0)).count());
+  const auto time = static_cast<std::uint64_t>(clock_.now().count());
   queued_.emplace_back(wire::bytesOf(machine::StampedPayload{time, random_.next(), payload}));
   queuedBytes_ += payload.size() + callOverheadBytes;
   return queuedBytes_ <= maxWaitingBytes;
@@ -22,8 +23,23 @@ void LeaderInbox::proposeQueued() {
     const Effects& effects = callbacks_.step(Propose{queued_});
     if (effects.proposed && std::holds_alternative<TooMuchUncommitted>(*effects.proposed)) return;
   }
+  dropQueued();
+}
+
+void LeaderInbox::dropQueued() {
   queued_.clear();
   queuedBytes_ = 0;
+}
+
+// It must not wait in the queue, because the clock learns of it from the log.
+void LeaderInbox::setTime(std::uint64_t requestId) {
+  proposeQueued();
+  if (!queued_.empty() || clock_.isBeingSet() || !whyTimeStays(links_, server_.id, {}).empty())
+    return;
+  const auto time = static_cast<std::uint64_t>(clock_.corrected().count());
+  enqueue(wire::bytesOf(machine::Payload(machine::SetTime{requestId, time})));
+  proposeQueued();
+  dropQueued();
 }
 
 bool LeaderInbox::requestReadIndex(LinkId link, std::uint64_t requestId) {

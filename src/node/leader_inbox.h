@@ -1,5 +1,5 @@
-// What a leader does with the requests of all members, its own included: proposals, read indexes
-// and transfers of the leadership.
+// What a leader does with the requests of all members, its own included: proposals, read indexes,
+// transfers of the leadership, and corrections of the time.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/clock.h"
 #include "node/links.h"
 
 namespace raft::node {
@@ -19,16 +20,16 @@ class LeaderInbox {
     std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
   };
 
-  LeaderInbox(Host& host, const Server& server, Links& links, const ServerSet& diverged,
-              Random& random, Callbacks callbacks)
-      : host_(host),
+  LeaderInbox(const ClusterClock& clock, const Server& server, Links& links,
+              const ServerSet& diverged, Random& random, Callbacks callbacks)
+      : clock_(clock),
         server_(server),
         links_(links),
         diverged_(diverged),
         random_(random),
         callbacks_(std::move(callbacks)) {}
 
-  // Whether this member leads that term. The next four functions require it.
+  // Whether this member leads that term. The next five functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
   // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
@@ -41,6 +42,8 @@ class LeaderInbox {
   std::optional<ServerId> successor() const;
   // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
   void transferLeadership(ServerId to);
+  // Appends a SetTime entry at once, or drops the request.
+  void setTime(std::uint64_t requestId);
 
   // Proposes all queued payloads in one step, or drops them if this member no longer leads. They
   // stay queued during a transfer, and while too much is uncommitted.
@@ -49,13 +52,15 @@ class LeaderInbox {
   void answerReads(const Effects& effects);
 
  private:
+  void dropQueued();
+
   struct PendingReadIndex {
     ReadId id;
     LinkId link;
     std::uint64_t requestId;
   };
 
-  Host& host_;
+  const ClusterClock& clock_;
   const Server& server_;
   Links& links_;
   const ServerSet& diverged_;

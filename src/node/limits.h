@@ -21,6 +21,7 @@ constexpr std::uint64_t callOverheadBytes = 100;  // the memory of one call, bes
 constexpr std::uint64_t maxPendingReads = maxWaitingBytes / callOverheadBytes;
 constexpr std::uint64_t maxPendingReadIndexes = 100'000;  // at a leader
 constexpr std::uint64_t maxSnapshotRequests = 1000;
+constexpr std::uint64_t maxTimeRequests = 1000;
 // A larger command is a batch of its own.
 constexpr std::uint64_t maxBatchBytes = std::uint64_t{256} << 10;
 constexpr std::uint64_t maxPayloadBytes = maxCommandBytes + 1024;  // a batch with its header
@@ -49,6 +50,11 @@ constexpr std::uint64_t maxRememberedEvents = 64;  // about connections, so that
 constexpr std::uint64_t maxProblemBytes = 1000;    // in another member's report; the rest is cut
 constexpr std::uint64_t maxKeptDigests = 16;       // of each member
 
+// Clocks.
+constexpr Duration maxClockSkew = std::chrono::seconds(1);     // more raises an alarm
+constexpr Duration maxClockTime = std::chrono::years(10'000);  // so that no sum of times overflows
+constexpr int clockSlewDivisor = 1000;  // a time that is ahead of the clocks loses one part in this
+
 // Times, as multiples of the election timeout.
 constexpr int heartbeatsPerTimeout = 6;
 constexpr int reportsPerTimeout = 2;
@@ -61,6 +67,7 @@ constexpr int timeoutsUntilCompaction = 10;  // a leader waits so long for laggi
 constexpr int timeoutsBetweenDigests = 10;
 constexpr int timeoutsToGatherDigests = 2;  // then a difference without a majority is reported
 constexpr int timeoutsUntilRaiseRetry = 3;
+constexpr int timeoutsUntilSetTimeRetry = 3;
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;

@@ -118,8 +118,10 @@ void Links::sendHello(Link& link, const Hello& hello) {
   sendVersions(link);
 }
 
+// The clock precedes any vote, so a new leader knows the clocks of a majority.
 void Links::sendVersions(Link& link) const {
   if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
+  if (link.version >= clockProtocol) appendPacket(clockReport(host_.wallTime()), link.out);
 }
 
 VersionReport Links::ownVersions() const {

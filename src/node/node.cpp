@@ -37,11 +37,12 @@ bool asksForVote(const Message& message) {
          std::holds_alternative<RequestVote::Request>(message);
 }
 
-// Only the leader itself may raise the version.
+// Only the leader itself may raise the version, or name a time.
 bool mayBeForwarded(std::string_view payload) {
   if (payload.size() > maxPayloadBytes) return false;
   const std::optional<machine::Payload> read = wire::valueOf<machine::Payload>(payload);
-  return read && !std::holds_alternative<machine::RaiseVersion>(*read);
+  return read && !std::holds_alternative<machine::RaiseVersion>(*read) &&
+         !std::holds_alternative<machine::SetTime>(*read);
 }
 
 }  // namespace
@@ -64,7 +65,7 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       transfers_(host, folder, settings_, links_, transferCallbacks()),
       compactor_(host, folder, settings_, server_),
       detector_(host, settings_, roster_, server_, links_, applier_),
-      inbox_(host, server_, links_, detector_.diverged(), random_,
+      inbox_(clock_, server_, links_, detector_.diverged(), random_,
              {.step = std::bind_front(&RunningNode::step, this),
               .ownReadConfirmed = [this](std::uint64_t requestId,
                                          Index index) { reads_.onResponse(requestId, index); }}),
@@ -99,6 +100,9 @@ void RunningNode::startServer() {
   server_ = Server::start(roster_.self.id, ServerSet::firstServers(roster_.founders),
                           serverSettings(settings_), random_.next(), host_.now(),
                           std::exchange(durable_, {}));
+  const Log& log = server_.log;
+  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index)
+    clock_.onEntry(index, log[index]);
   effects_.listening = host_.wantsFacts();
   host_.report(event::Started{server_.id, settings_.address});
   host_.started(server_);
@@ -114,12 +118,12 @@ const Effects& RunningNode::step(const Input& input) {
 
 // It only fills queues, so steps never nest.
 void RunningNode::dispatchEffects() {
-  // The mark comes first: a release that would skip that entry must neither find nor get it.
-  if (effects_.write && !roster_.hasRaise && holdsRaise(effects_.write->entries)) {
-    roster_.hasRaise = true;
-    saveRosterIfChanged();
+  if (effects_.write) {
+    Index index = effects_.write->from;
+    for (const Entry& entry : effects_.write->entries)
+      onEntry(std::exchange(index, index + 1), entry);
+    log_.add(std::move(*effects_.write));
   }
-  if (effects_.write) log_.add(std::move(*effects_.write));
   while (const std::optional<Envelope> held = log_.takeReleased()) links_.send(*held);
   for (const Send& send : effects_.send) {
     if (detector_.hasDiverged() && asksForVote(send.envelope.message)) continue;
@@ -127,9 +131,18 @@ void RunningNode::dispatchEffects() {
   }
   if (const std::optional<Snapshot>& snapshot = effects_.more->restore) {
     applier_.restore(snapshot->lastIncludedIndex);
+    clock_.maySetTimeAt(snapshot->lastIncludedIndex);
   }
   if (!effects_.apply.entries.empty()) applier_.add(effects_.apply);
   inbox_.answerReads(effects_);
+}
+
+// Before the entry is written or sent: a release that would skip it must neither find nor get it.
+void RunningNode::onEntry(Index index, const Entry& entry) {
+  clock_.onEntry(index, entry);
+  if (roster_.hasRaise || !needsVersionedRelease(entry)) return;
+  roster_.hasRaise = true;
+  saveRosterIfChanged();
 }
 
 void RunningNode::received(LinkId link, std::string_view bytes) {
@@ -150,6 +163,10 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       return !inbox_.leads(it.term) || inbox_.requestReadIndex(link, it.requestId);
     } else if constexpr (std::same_as<Kind, TransferRequest>) {
       if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
+    } else if constexpr (std::same_as<Kind, SetTimeRequest>) {
+      if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
+    } else if constexpr (std::same_as<Kind, ClockReport>) {
+      clock_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       reads_.onResponse(it.requestId, it.index);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
@@ -187,6 +204,7 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
 
 void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied& applied,
                             std::vector<std::string>& replies) {
+  clock_.onApplied();
   if (applied.effect == Effect::Commands) {
     detector_.onCommandsApplied(replies);
     const bool isOwn =
@@ -201,6 +219,10 @@ void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied
     detector_.onComparisonApplied(index);
   } else if (applied.effect == Effect::Raised) {
     onVersionInForce(index);
+  } else if (applied.effect == Effect::TimeSet) {
+    clock_.onSet();
+    host_.report(event::TimeSet{index});
+    timeRequests_.onApplied(applied.requestId);
   }
 }
 
@@ -217,6 +239,7 @@ void RunningNode::onSnapshotLoaded() {
   onTableChanged();
   onVersionInForce(applier_.lastApplied());
   detector_.onSnapshotLoaded();
+  clock_.onSet();
   const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
   if (own.incarnation == roster_.starts) proposals_.onReplacedBySnapshot(own.sequence);
 }
@@ -278,6 +301,7 @@ void RunningNode::tick() {
   links_.tick(adminRequests_.joiningAddresses());
   if (server_.id == ServerId{0} || !isActive()) return;
   transfers_.tick();
+  clock_.tick();
   reporter_.tick(now);
   const Index saved = applier_.lastSaved();
   if (compactor_.shouldCompact(saved, links_.connected())) step(Compact{saved});

@@ -56,7 +56,13 @@ class Node {
   // Saves this member's state, and returns the last entry that it includes, once a start would load
   // it. It needs no leader.
   virtual void snapshot(Time deadline, Callback<Index> done) = 0;
+  // Sets the cluster's time back to that of a majority's clocks, if it is ahead of them.
+  virtual void setTime(Time deadline, Callback<> done) = 0;
   virtual Status status() const = 0;
+  // About the time that a command would get now.
+  virtual Duration time() const = 0;
+  // For an alarm that only the host can notice. An empty sentence clears it.
+  virtual void setAlarm(Error::Code code, std::string sentence) = 0;
   // Whether the machine may be read, because no worker saves or loads it. Its state may be stale.
   virtual bool hasMachine() const = 0;
 

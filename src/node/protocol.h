@@ -3,6 +3,7 @@
 // Different releases must interoperate. So no field ever changes. A new packet type goes last,
 // raises protocolVersion, and is sent only to peers whose Hello has that version.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
 #include <variant>
@@ -17,11 +18,12 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 3;
+constexpr std::uint32_t protocolVersion = 4;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
+constexpr std::uint32_t clockProtocol = 4;  // it has brought ClockReport and SetTime
 
 // The first packet of each side. It is repeated when its contents change.
 struct Hello {
@@ -94,8 +96,24 @@ struct ReplyHash {        // in place of a Digest, for a class without one
   Digest ofReplies = {};  // since the previous comparison
 };
 
+// From version 4 on.
+struct ClockReport {               // follows each VersionReport, and is repeated
+  std::uint64_t time = 0;          // of the sender's wall clock, in microseconds since 1970
+  std::uint64_t receiverLead = 0;  // the receiver's clock is ahead of that by at least this
+};
+inline ClockReport clockReport(Duration time, Duration receiverLead = {}) {
+  const auto micros = [](Duration it) {
+    return static_cast<std::uint64_t>(std::max(it, Duration::zero()).count());
+  };
+  return {micros(time), micros(receiverLead)};
+}
+struct SetTimeRequest {  // to the leader of `term`, like a TransferRequest
+  Term term = 0;
+  std::uint64_t requestId = 0;
+};
+
 using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
                             ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash>;
+                            VersionReport, ReplyHash, ClockReport, SetTimeRequest>;
 
 }  // namespace raft::node

@@ -143,6 +143,7 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
     return std::unexpected(undone ? loaded.error()
                                   : loaded.error().followedBy(undone.error().message));
   }
+  if (restore.time) machine.onTimeSet(*restore.time, *restore.time);
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
   Survivor founder{roster, std::move(*log), machine::ReplicatedState(machine)};

@@ -4,6 +4,7 @@
 // is in one snapshot, which each member that joins fetches.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "machine/replicated.h"
@@ -35,6 +36,7 @@ struct Restore {
   std::uint64_t seed;          // must differ at each call
   MachineVersion version = 1;  // in force when the backup was taken
   OptionNames names = {};
+  std::optional<Duration> time = {};  // the present, since 1970, for Machine::onTimeSet()
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

@@ -46,6 +46,9 @@ struct Error {
     SnapshotRefused,  // by the state machine's load()
     Unfinished,       // a recovery or a restore of the data folder
     NeedsUpgrade,     // it has met a version, an entry or a snapshot that only later programs know
+    // Of alarms.
+    WrongClock,  // no majority's clocks agree with this member's
+    TimeAhead,   // the cluster's time is ahead of the members' clocks
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -2,9 +2,12 @@
 #pragma once
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "node/alarms.h"
 #include "node/applier.h"
+#include "node/clock.h"
 #include "node/compactor.h"
 #include "node/divergence.h"
 #include "node/forwarder.h"
@@ -17,6 +20,7 @@
 #include "node/snapshot_requests.h"
 #include "node/snapshot_transfer.h"
 #include "node/status_reporter.h"
+#include "node/time_requests.h"
 
 namespace raft::node {
 
@@ -40,6 +44,10 @@ class RunningNode final : public Node {
   bool isStopped() const override { return phase_ == Phase::Stopped; }
   bool hasMachine() const override { return applier_.isMachineAvailable(); }
   Status status() const override;
+  Duration time() const override { return clock_.now(); }
+  void setAlarm(Error::Code code, std::string sentence) override {
+    alarms_.set(code, std::move(sentence));
+  }
   void turn() override;
   Time deadline() const override;
 
@@ -53,6 +61,7 @@ class RunningNode final : public Node {
   void remove(ServerId id, Time deadline, Callback<> done) override;
   void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) override;
   void snapshot(Time deadline, Callback<Index> done) override;
+  void setTime(Time deadline, Callback<> done) override;
 
  private:
   enum class Phase : std::uint8_t {
@@ -73,6 +82,7 @@ class RunningNode final : public Node {
   void startServer();
   const Effects& step(const Input& input);
   void dispatchEffects();
+  void onEntry(Index index, const Entry& entry);
   bool handlePacket(LinkId link, ServerId from, const Packet& packet);
   bool handleRpc(LinkId link, ServerId from, const Rpc& rpc);
   void onApplied(Index index, const machine::ReplicatedState::Applied& applied,
@@ -108,20 +118,24 @@ class RunningNode final : public Node {
   Server server_ = {};               // its id is 0 until this member is admitted
   Effects effects_ = {};             // of the last step
 
+  Alarms alarms_{host_};
   Links links_;
   Applier applier_;
+  ClusterClock clock_{host_, settings_, server_, links_, alarms_, applier_};
   LogQueue log_;
   SnapshotTransfers transfers_;
   Compactor compactor_;
   DivergenceDetector detector_;
   LeaderInbox inbox_;
   Forwarder forwarder_{server_, links_, inbox_};
-  StatusReporter reporter_{host_, settings_, roster_, server_, links_, applier_, log_, detector_};
+  StatusReporter reporter_{host_,    settings_, roster_,   server_, links_,
+                           applier_, log_,      detector_, alarms_};
 
   PendingProposals proposals_;
   PendingReads reads_ = {};
   AdminRequests adminRequests_ = {};
   SnapshotRequests snapshotRequests_ = {};
+  TimeRequests timeRequests_{settings_, random_};
 
   Phase phase_ = Phase::Running;
   Time stopAt_ = Time::max();

@@ -38,6 +38,7 @@ struct OptionNames {
   std::string recover = "recover()";  // "Run recover() again."
   std::string restore = "restore()";
   std::string withoutRestore = "with open() alone";  // "... or start its member with open() alone"
+  std::string setTime = "setTime()";
 };
 
 struct Settings {

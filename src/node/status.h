@@ -57,6 +57,12 @@ std::string sentenceOf(const NoQuorum& count);
 
 }  // namespace node
 
+// A trouble that needs an operator, although the member goes on.
+struct Alarm {
+  Error::Code code = Error::Code::Other;
+  std::string message = {};  // a sentence with the cause and the remedy
+};
+
 struct Status {
   ServerId id = 0;  // 0: no cluster has admitted it yet
   RoleName role = RoleName::Follower;
@@ -68,13 +74,14 @@ struct Status {
   std::vector<MemberStatus> members = {};
   bool isStopped = false;
   // A sentence for an operator: why it has stopped, cannot write, differs from another member, or
-  // has no leader. Empty if all is well.
+  // has no leader; or else its oldest alarm. Empty if all is well.
   std::string problem = {};
   std::uint64_t cluster = 0;                     // its id; 0: it has none yet
   Error::Code problemCode = Error::Code::Other;  // of `problem`, unless that is empty
   std::optional<node::NoQuorum> noQuorum = {};   // if that is the problem
   MachineVersion version = 1;                    // in force, as far as this member has learnt
   MachineVersion knownVersion = 1;               // the highest that this program knows
+  std::vector<Alarm> alarms = {};                // the oldest is first
 };
 
 namespace node {

@@ -27,7 +27,8 @@ Status StatusReporter::status() const {
                 .cluster = roster_.cluster,
                 .problemCode = why.code,
                 .version = roster_.version,
-                .knownVersion = links_.ownVersions().known};
+                .knownVersion = links_.ownVersions().known,
+                .alarms = alarms_.all()};
   const ServerSet answering = links_.answering();
   if (why.code == Error::Code::NoLeader) status.noQuorum = noQuorum(answering);
   status.members.reserve(roster_.members.size());
@@ -68,7 +69,9 @@ Reason StatusReporter::problem() const {
   if (!log_.problem().empty()) return whyNotWriting();
   if (detector_.hasDiverged()) return whyDiverged();
   if (!routeToLeader(server_, links_).exists()) return whyNoLeader();
-  return detector_.alarm() ? whyDiverged() : Reason();
+  if (detector_.alarm()) return whyDiverged();
+  if (alarms_.all().empty()) return {};
+  return {alarms_.all().front().code, alarms_.all().front().message};
 }
 
 Reason StatusReporter::whyDiverged() const {

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "node/alarms.h"
 #include "node/applier.h"
 #include "node/divergence.h"
 #include "node/links.h"
@@ -16,7 +17,7 @@ class StatusReporter {
  public:
   StatusReporter(Host& host, const Settings& settings, const Roster& roster, const Server& server,
                  Links& links, const Applier& applier, const LogQueue& log,
-                 const DivergenceDetector& detector)
+                 const DivergenceDetector& detector, const Alarms& alarms)
       : host_(host),
         settings_(settings),
         roster_(roster),
@@ -24,7 +25,8 @@ class StatusReporter {
         links_(links),
         applier_(applier),
         log_(log),
-        detector_(detector) {}
+        detector_(detector),
+        alarms_(alarms) {}
 
   // All but Status::isStopped.
   Status status() const;
@@ -65,6 +67,7 @@ class StatusReporter {
   const Applier& applier_;
   const LogQueue& log_;
   const DivergenceDetector& detector_;
+  const Alarms& alarms_;
   Reports reports_{links_};
   Time nextReportAt_ = {};
   std::optional<Reason> stopped_ = {};

@@ -36,11 +36,9 @@ std::optional<machine::RaiseVersion> nextRaise(const Roster& roster, const Serve
   return raise;
 }
 
-bool holdsRaise(const Entries& entries) {
-  for (const Entry& entry : entries) {
-    if (entry.type == EntryType::Command && machine::isRaise(entry.command.bytes())) return true;
-  }
-  return false;
+bool needsVersionedRelease(const Entry& entry) {
+  return entry.type == EntryType::Command && machine::payloadKindOf(entry.command.bytes()) >=
+                                                 placeOf<machine::RaiseVersion, machine::Payload>;
 }
 
 std::string whyNotRaised(const Status& status, MachineVersion wanted) {

@@ -16,6 +16,7 @@ namespace raft::node {
 std::optional<machine::RaiseVersion> nextRaise(const Roster& roster, const Server& server,
                                                const Links& links);
 
-bool holdsRaise(const Entries& entries);
+// Whether a release before versionedProtocol would skip this entry.
+bool needsVersionedRelease(const Entry& entry);
 
 }  // namespace raft::node

@@ -1,5 +1,6 @@
 // Helpers for the text of errors and log messages.
 #pragma once
+#include <chrono>
 #include <concepts>
 #include <string>
 #include <string_view>
@@ -23,6 +24,16 @@ std::string words(const auto&... parts) {
   std::string out;
   (appendTo(out, parts), ...);
   return out;
+}
+
+// In its largest unit that gives at least 2, rounded: "45 s", "8 h".
+inline std::string spanText(Duration span) {
+  using namespace std::chrono;
+  if (span >= days(2)) return words(round<days>(span).count(), " days");
+  if (span >= hours(2)) return words(round<hours>(span).count(), " h");
+  if (span >= minutes(2)) return words(round<minutes>(span).count(), " min");
+  if (span >= seconds(2)) return words(round<seconds>(span).count(), " s");
+  return words(round<milliseconds>(span).count(), " ms");
 }
 
 // Why a call fails or a member has a problem. The code and the sentence become part of an Error.

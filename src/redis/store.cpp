@@ -12,6 +12,10 @@ namespace {
 
 constexpr std::string_view snapshotMagic = "RLSTORE1";  // the digit is the format's version
 
+Millis millisOf(Duration time) {
+  return std::chrono::floor<std::chrono::milliseconds>(time).count();
+}
+
 // Builds the answer to one request.
 class AnswerBuilder {
  public:
@@ -109,8 +113,7 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   const RequestHeader& header = reader->header();
   RequestState request = {
       .version = version, .limits = header.limits, .random = {.seed = context.seed}};
-  data_.keys.advance(std::chrono::floor<std::chrono::milliseconds>(context.time).count(),
-                     request.random.next());
+  data_.keys.advance(millisOf(context.time), request.random.next());
   AnswerBuilder answer(header, version);
   if (header.isTransaction && !beginTransaction(*reader, data_, version, answer)) {
     return answer.take();
@@ -142,6 +145,10 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
     if (answer.isOverBudget() || request.work >= workBudget) break;
   }
   return answer.take();
+}
+
+void Store::onTimeSet(Duration from, Duration to) {
+  data_.keys.setTimeBack(millisOf(from), millisOf(to));
 }
 
 void Store::Frozen::save(SnapshotSink& sink) const {

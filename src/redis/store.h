@@ -22,11 +22,14 @@ class Store {
   std::string apply(const Context& context, std::string_view request);
 
   // Answers a read-only pipeline without a log entry. Returns nothing if the request must go
-  // through the log after all: a reply depends on the time, or on a key that has expired by this
-  // member's `clock`. Only entries expire keys, so an expired key never reappears, whatever the
+  // through the log after all: a reply depends on the time, or on a key that has expired by
+  // `clock`. Only entries expire keys, so an expired key never reappears, whatever the
   // clocks do. `version` is the one in force.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed,
                                   MachineVersion version) const;
+
+  // Each key keeps the time that it has left.
+  void onTimeSet(Duration from, Duration to);
 
   const Database& data() const { return data_; }
 

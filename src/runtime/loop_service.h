@@ -13,11 +13,14 @@ class LoopService {
   // Returns the member's machine, which may be stale, or null while a worker uses it. Call it only
   // on the loop.
   using GetMachine = std::function<const machine::Machine*()>;
+  // Returns about the time that a command would get now. Call it only on the loop.
+  using GetTime = std::function<Duration()>;
 
   virtual ~LoopService() = default;
   // Runs within Member::open(), before the folder is touched. The service may later call the member
   // from its handlers.
-  virtual Result<> attach(asio::io_context& loop, Member& member, GetMachine getMachine) = 0;
+  virtual Result<> attach(asio::io_context& loop, Member& member, GetMachine getMachine,
+                          GetTime getTime) = 0;
   // Runs once after attach(), when all calls have ended or the start has failed. The service must
   // release everything that uses the loop. No handler runs afterwards.
   virtual void detach() = 0;

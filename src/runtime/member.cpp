@@ -49,8 +49,9 @@ class EventLoop final : public Member,
       const auto getMachine = [this] {
         return node_ && node_->hasMachine() ? machine_.get() : nullptr;
       };
-      if (Result<> attached = service->attach(network_->context(), *this, getMachine); !attached)
-        return attached;
+      const auto getTime = [this] { return node_ ? node_->time() : wallTime(); };
+      Result<> attached = service->attach(network_->context(), *this, getMachine, getTime);
+      if (!attached) return attached;
     }
     machine_ = make();
     auto folder = PosixFolder::open(options.data);
@@ -119,6 +120,13 @@ class EventLoop final : public Member,
     submit(Effect::Changes, std::move(done),
            [deadline = deadlineAfter(timeout)](auto& node, auto complete) {
              node.snapshot(deadline, std::move(complete));
+           });
+  }
+
+  void setTime(Callback<> done, TimeLimit timeout) override {
+    submit(Effect::Changes, std::move(done),
+           [deadline = deadlineAfter(timeout)](auto& node, auto complete) {
+             node.setTime(deadline, std::move(complete));
            });
   }
 
@@ -330,6 +338,10 @@ void Member::snapshot(Callback<Index> done, TimeLimit) {
 
 void Member::backup(const std::string&, Callback<> done, TimeLimit) {
   if (done) std::exchange(done, nullptr)(notDone("This kind of member writes no backup."));
+}
+
+void Member::setTime(Callback<> done, TimeLimit) {
+  if (done) std::exchange(done, nullptr)(notDone("This kind of member sets no time."));
 }
 
 Result<std::shared_ptr<Member>> openWithService(const Options& options,

@@ -46,6 +46,7 @@ class Member {
   // Drops the last call that this thread has made, unless the loop has taken it. Returns true if it
   // did: that call never happens, and its callback never runs.
   virtual bool withdrawLastCall() { return false; }
+  virtual void setTime(Callback<> done, TimeLimit timeout);
 };
 
 }  // namespace runtime

@@ -180,6 +180,15 @@ class Replica {
     member_->snapshot(std::move(done), timeout);
   }
 
+  // Sets the cluster's time back to that of a majority's clocks, if it is ahead of them. Nothing
+  // else lowers Context::time. Each member needs release 0.8.0 or later from then on.
+  Result<> setTime(TimeLimit timeout = {}) {
+    return wait<void>(timeout, [&](auto done) { member_->setTime(std::move(done), timeout); });
+  }
+  void setTime(Callback<> done, TimeLimit timeout = {}) {
+    member_->setTime(std::move(done), timeout);
+  }
+
   // Writes a file for restore(), with every command that was complete at any member before this
   // call. The file gets its name only when it is whole and durable, so a failure leaves an older
   // one. Another thread writes it. A class without freeze() is first saved into memory, on the

@@ -63,12 +63,14 @@ constexpr auto backupIdleTimeout = std::chrono::seconds(60);
 constexpr auto adminTimeout = std::chrono::seconds(30);
 // How long RAFT SNAPSHOT waits. A save of much data takes longer than the default --timeout.
 constexpr auto snapshotTimeout = std::chrono::seconds(25);
+// How long RAFT SETTIME waits. It visits each key that has a deadline.
+constexpr auto setTimeTimeout = std::chrono::seconds(25);
 // The largest reply that RespClient reads, and its deepest nesting.
 constexpr std::size_t maxRespReplyBytes = std::size_t{256} << 20;
 constexpr int maxRespReplyDepth = 8;
 
 static_assert(backupBlockBytes < maxRespReplyBytes);
-static_assert(snapshotTimeout < adminTimeout);
+static_assert(snapshotTimeout < adminTimeout && setTimeTimeout < adminTimeout);
 
 // Settings and `cluster`
 

@@ -152,6 +152,12 @@ constexpr auto serverRows = std::to_array<CommandSpec>({
      .handler = CommandSpec::AdminHandler{},
      .summary = "Saves this member's state, so that it restarts quickly.",
      .since = 2},
+    {.name = "raft|settime",
+     .arity = 2,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Sets the cluster's time back to that of its clocks.",
+     .since = 2},
 });
 
 }  // namespace

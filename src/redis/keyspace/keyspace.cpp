@@ -1,6 +1,7 @@
 #include "redis/keyspace/keyspace.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 namespace raft::redis {
@@ -53,6 +54,18 @@ void Keyspace::advance(Millis now, std::uint64_t seed) {
   }
   for (std::uint64_t i = 0; i < maxFreed && !garbage_.empty(); i += keysPerLeaf) {
     ItemTree::freeSome(garbage_);
+  }
+}
+
+// A key that moves does not pass those before it, so the next one is always at the same place.
+void Keyspace::setTimeBack(Millis from, Millis to) {
+  from = std::max(from, now());
+  if (from <= to) return;
+  while (nextDeadline() < from) remove(sortKeyOf(byDeadline_.at(0).key()));
+  state_.now = to;
+  for (std::uint64_t place = 0; place < byDeadline_.size(); ++place) {
+    const Item& item = byDeadline_.at(place);
+    setDeadline(std::string(item.key()), item.deadline() - (from - to));
   }
 }
 

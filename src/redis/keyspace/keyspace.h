@@ -38,6 +38,9 @@ class Keyspace {
   // The store calls this before each request. It moves the time forward, never back, and frees a
   // bounded number of expired keys. The first seed becomes the salt of the keys' hash.
   void advance(Millis now, std::uint64_t seed);
+  // Moves the time forward to `from`, and then back to `to`, with all deadlines. It visits each key
+  // that has a deadline. It does nothing unless `from` or now() is after `to`.
+  void setTimeBack(Millis from, Millis to);
   Millis now() const { return state_.now; }
   // The earliest deadline of a key that is not freed yet, or `never`.
   Millis nextDeadline() const;

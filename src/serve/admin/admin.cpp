@@ -24,6 +24,7 @@ Verbs:
   transfer [NUMBER] let that member lead, or any other than the leader
   backup FILE       save all data, for `raftlab serve --restore FILE`
   snapshot          let this member save its state, so that its next start is short
+  set-time          set the cluster's time back to the clocks'; keys keep the time they have left
 
 Examples:
   raftlab admin status
@@ -95,6 +96,12 @@ int snapshotVerb(const AdminContext& admin) {
                        {{"snapshot", jsonNumber(index->text)}});
 }
 
+int setTimeVerb(const AdminContext& admin) {
+  const Result<RespReply> set = admin.call({"RAFT", "SETTIME"});
+  if (!set) return admin.fail(set.error());
+  return admin.succeed("The cluster's time is that of a majority's clocks.", {{"timeSet", true}});
+}
+
 struct Verb {
   std::string_view name;
   std::string_view operand;  // in brackets if it is optional
@@ -108,6 +115,7 @@ constexpr auto adminVerbs = std::to_array<Verb>({
     {"transfer", "[NUMBER]", transferVerb},
     {"backup", "FILE", backupVerb},
     {"snapshot", "", snapshotVerb},
+    {"set-time", "", setTimeVerb},
 });
 
 Result<Verb> parseVerb(const std::vector<std::string>& words) {

@@ -179,7 +179,8 @@ node::OptionNames flagNames() {
           .maxVersion = "--max-version",
           .recover = "`raftlab recover`",
           .restore = "`raftlab serve --restore`",
-          .withoutRestore = "without --restore"};
+          .withoutRestore = "without --restore",
+          .setTime = "`raftlab admin set-time`"};
 }
 
 }  // namespace raft::serve

@@ -109,8 +109,8 @@ void ClientConnection::submit(redis::PendingRequest request) {
 
 void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
-    readResult_ = storeOf(machine).read(encodedRequest_, wallClockMillis(), shared_.random.next(),
-                                        machine.version);
+    readResult_ = storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
+                                        shared_.random.next(), machine.version);
   };
   const auto done = [this](const Result<>& result) {
     if (!result) return complete(std::unexpected(result.error()));

@@ -31,7 +31,8 @@ class ClientConnection {
     redis::ServerContext service = {};
     runtime::Member* member = nullptr;
     BackupStreams* backups = nullptr;
-    asio::ssl::context* tls = nullptr;  // null: plain TCP
+    asio::ssl::context* tls = nullptr;                // null: plain TCP
+    std::function<redis::Millis()> clusterTime = {};  // about the time that an entry would get now
     Random random = {};
     FailedRequests failed = {};
     // Tells that this connection has ended. Destroy it later, not within the call.

@@ -30,6 +30,13 @@ Callback<ServerId> replyWithMember(const AdminOperation& operation) {
   };
 }
 
+Callback<> replyWithOk(const AdminOperation& operation) {
+  return [operation](const Result<>& done) {
+    if (!done) return operation.fail(done.error());
+    operation.finish([](redis::Reply& reply) { reply.ok(); });
+  };
+}
+
 // If the operand is invalid, it replies with an error and returns nothing.
 std::optional<ServerId> memberOperand(const AdminOperation& operation) {
   const std::int64_t number = redis::parseInteger(operation.words[2]).value_or(0);
@@ -41,11 +48,8 @@ std::optional<ServerId> memberOperand(const AdminOperation& operation) {
 }
 
 void removeMember(const AdminOperation& operation) {
-  const auto done = [operation](const Result<>& removed) {
-    if (!removed) return operation.fail(removed.error());
-    operation.finish([](redis::Reply& reply) { reply.ok(); });
-  };
-  if (const auto id = memberOperand(operation)) operation.member.remove(*id, done, {});
+  if (const auto id = memberOperand(operation))
+    operation.member.remove(*id, replyWithOk(operation), {});
 }
 
 void transferLeadership(const AdminOperation& operation) {
@@ -80,6 +84,7 @@ void execute(const AdminOperation& operation) {
   if (verb == "remove") return removeMember(operation);
   if (verb == "transfer") return transferLeadership(operation);
   if (verb == "snapshot") return saveSnapshot(operation);
+  if (verb == "settime") return operation.member.setTime(replyWithOk(operation), setTimeTimeout);
   if (verb == "backup") return operation.backups.execute(operation);
   replyWithError(operation, redis::syntaxError);
 }

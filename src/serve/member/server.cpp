@@ -95,10 +95,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   Status status() const override { return member_->status(); }
 
  private:
-  Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek) override {
+  Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek,
+                  GetTime time) override {
     loop_ = &loop;
     shared_.member = &member;
     peek_ = std::move(peek);
+    shared_.clusterTime = [time = std::move(time)] {
+      return std::chrono::floor<std::chrono::milliseconds>(time()).count();
+    };
     const auto onFailure = [](std::error_code error) {
       writeLog({"connection", "acceptFailed",
                 "This member cannot accept clients: " + error.message() + ". It keeps trying."});
@@ -170,7 +174,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     const redis::Store* store = peekAtStore();
     if (isExpiring_ || store == nullptr) return;
     const redis::Keyspace& keys = store->data().keys;
-    if (keys.nextDeadline() >= std::max(wallClockMillis(), keys.now())) return;
+    if (keys.nextDeadline() >= std::max(shared_.clusterTime(), keys.now())) return;
     if (shared_.member->status().role != RoleName::Leader) return;
     isExpiring_ = true;
     const auto done = [this](const Result<std::string>& answer) {

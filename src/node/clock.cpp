@@ -1,0 +1,142 @@
+#include "node/clock.h"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "machine/replicated.h"
+#include "node/limits.h"
+#include "node/words.h"
+#include "raft/quorum.h"
+
+namespace raft::node {
+
+ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& server, Links& links,
+                           Alarms& alarms, const Applier& applier)
+    : host_(host),
+      settings_(settings),
+      server_(server),
+      links_(links),
+      alarms_(alarms),
+      applier_(applier),
+      anchor_(applier.state().time()),
+      anchoredAt_(host.now()) {}
+
+// A stamp from before a SetTime entry would undo that entry, if it followed it in the log.
+Duration ClusterClock::now() const {
+  return isBeingSet() ? majorityClock() : std::max(majorityClock(), runningTime());
+}
+
+Duration ClusterClock::corrected() const {
+  const Duration right = majorityClock();
+  return runningTime() - right > maxClockSkew ? right : now();
+}
+
+Duration ClusterClock::ownClock() const {
+  return std::clamp(host_.wallTime(), Duration::zero(), maxClockTime);
+}
+
+Duration ClusterClock::clockOf(const PeerClock& peer) const {
+  return peer.time + (host_.now() - peer.receivedAt);
+}
+
+bool ClusterClock::isRecent(const PeerClock& peer) const {
+  return host_.now() - peer.receivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
+}
+
+// Without recent reports of a majority, it is the earliest of all clocks that it has heard of.
+Duration ClusterClock::majorityClock() const {
+  const ServerSet voters = server_.configuration.allVoters();
+  const Duration own = ownClock();
+  Duration earliest = own;
+  std::vector<Duration> clocks;
+  clocks.reserve(voters.size());
+  for (const ServerId voter : voters) {
+    if (voter == server_.id || withoutReports_.contains(voter)) {
+      clocks.push_back(own);
+    } else if (const auto peer = peers_.find(voter); peer != peers_.end()) {
+      earliest = std::min(earliest, clockOf(peer->second));
+      if (isRecent(peer->second)) clocks.push_back(clockOf(peer->second));
+    }
+  }
+  const std::uint32_t needed = majority(voters.size());
+  if (clocks.size() < needed) return earliest;
+  std::ranges::sort(clocks, std::greater());
+  return clocks[needed - 1];
+}
+
+// It runs a little slow. Else the fastest monotonic clock would take the time ever further ahead.
+Duration ClusterClock::runningTime() const {
+  const Duration elapsed = host_.now() - anchoredAt_;
+  return std::min(anchor_, maxClockTime) + elapsed - elapsed / clockSlewDivisor;
+}
+
+void ClusterClock::onReport(ServerId from, const ClockReport& report) {
+  const auto bounded = [](std::uint64_t micros) {
+    return Duration(std::min<std::uint64_t>(micros, maxClockTime.count()));
+  };
+  peers_[from] = {bounded(report.time), host_.now(), bounded(report.receiverLead)};
+}
+
+void ClusterClock::onEntry(Index index, const Entry& entry) {
+  const bool sets =
+      entry.type == EntryType::Command && machine::holds<machine::SetTime>(entry.command.bytes());
+  if (sets) maySetTimeAt(index);
+}
+
+void ClusterClock::onApplied() {
+  if (applier_.state().time() > runningTime()) onSet();
+}
+
+void ClusterClock::onSet() {
+  anchor_ = applier_.state().time();
+  anchoredAt_ = host_.now();
+}
+
+void ClusterClock::tick() {
+  if (host_.now() < nextReportAt_) return;
+  nextReportAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
+  const ServerSet reporting = links_.speaking(clockProtocol);
+  withoutReports_ = links_.connected() - reporting;
+  for (const ServerId id : reporting) {
+    const auto peer = peers_.find(id);
+    const Duration theirs = peer == peers_.end() ? Duration::zero() : clockOf(peer->second);
+    const Duration own = ownClock();
+    links_.send(links_.to(id), clockReport(own, theirs - own));
+  }
+  const std::string wrong = whyWrong();
+  alarms_.set(Error::Code::WrongClock, wrong);
+  if (wrong.empty()) alarms_.set(Error::Code::TimeAhead, whyAhead());
+}
+
+// Empty if a majority's clocks agree with this member's, or if none is known to differ.
+std::string ClusterClock::whyWrong() const {
+  const ServerSet voters = server_.configuration.allVoters();
+  ServerSet agreeing = voters & (withoutReports_ | ServerSet{server_.id});
+  std::string difference;
+  for (const auto& [id, peer] : peers_) {
+    if (!voters.contains(id) || !isRecent(peer)) continue;
+    const Duration peerLead = clockOf(peer) - ownClock();
+    if (peerLead > maxClockSkew) {
+      difference = words(spanText(peerLead), " behind that of member ", id);
+    } else if (peer.ownLead > maxClockSkew) {
+      difference = words(spanText(peer.ownLead), " ahead of that of member ", id);
+    } else {
+      agreeing.insert(id);
+    }
+  }
+  if (difference.empty() || agreeing.size() >= majority(voters.size())) return {};
+  return words("This member's clock is ", difference,
+               ", and no majority agrees with it. Keep all clocks in step, for example with NTP.");
+}
+
+// A wrong clock of its own would look the same, so a majority must have reported.
+std::string ClusterClock::whyAhead() const {
+  const Duration lead = runningTime() - std::max(ownClock(), majorityClock());
+  if (lead <= maxClockSkew || isBeingSet() || !server_.leader()) return {};
+  return words("The cluster's time is ", spanText(lead), " ahead of the members' clocks, and runs ",
+               "on from there. If the clocks are right, set it back with ", settings_.names.setTime,
+               ".");
+}
+
+}  // namespace raft::node
