@@ -115,7 +115,23 @@ void Network::schedule(End to) {
   const std::uint32_t from = to.other().own().number;
   const Time free = std::max(timeline_.now(), heldUntil(from, *side.endpoint));
   const Duration delay = timeline_.upTo(latency) + extraLatency[from] + extraLatency[side.number];
-  timeline_.at(free + delay, [this, to] { deliver(to); });
+  timeline_.at(transmit(to, free, delay), [this, to] { deliver(to); });
+}
+
+// Gives the next piece its share of the link's rate, and returns when it arrives. A piece fills
+// at least the delay, so the latency does not lower the rate.
+Time Network::transmit(End to, Time start, Duration delay) {
+  Side& side = to.own();
+  side.dueBytes = 0;
+  if (bytesPerSecond == 0) return start + delay;
+  constexpr auto ticksPerSecond = static_cast<std::uint64_t>(Duration(1s).count());
+  const auto ticks = static_cast<std::uint64_t>(std::max<Duration>(delay, 5ms).count());
+  side.dueBytes =
+      std::min<std::uint64_t>(side.incoming.size(), 1 + (bytesPerSecond * ticks / ticksPerSecond));
+  Time& until = transmittingUntil_[{to.other().own().number, side.number}];
+  until = std::max(until, start) +
+          Duration(static_cast<Duration::rep>(side.dueBytes * ticksPerSecond / bytesPerSecond));
+  return std::max(until, start + delay);
 }
 
 void Network::deliver(End to) {
@@ -131,7 +147,8 @@ void Network::deliver(End to) {
     return endpoint->closed(side.link, wasOpen ? "Connection reset by peer" : "Connection refused");
   }
   const std::uint64_t all = side.incoming.size();
-  const std::uint64_t size = timeline_.oneIn(8) ? 1 + timeline_.random.below(all) : all;
+  std::uint64_t size = std::min(side.dueBytes, all);
+  if (size == 0) size = timeline_.oneIn(8) ? 1 + timeline_.random.below(all) : all;
   const std::string bytes = side.incoming.substr(0, size);
   side.incoming.erase(0, size);
   schedule(to);

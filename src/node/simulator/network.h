@@ -1,4 +1,4 @@
-// Simulated connections: streams of bytes that are split anywhere, delayed, held up and broken.
+// Simulated connections: streams of bytes that are split anywhere, slowed, held up and broken.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -45,6 +45,8 @@ class Network {
 
   Duration latency = 1ms;                               // at most
   std::map<std::uint32_t, Duration> extraLatency = {};  // more latency to and from a member
+  // From each member to each other one, for all their connections together. 0: no limit.
+  std::uint64_t bytesPerSecond = 0;
 
  private:
   enum class CloseNotice : std::uint8_t { None, Immediate, OnSend, Never };
@@ -54,6 +56,7 @@ class Network {
     LinkId link = 0;
     std::string incoming = {};
     bool isDue = false;                           // an event will deliver to it
+    std::uint64_t dueBytes = 0;                   // at most so many; 0: no limit
     CloseNotice closeNotice = CloseNotice::None;  // how it learns of the close, after `incoming`
   };
   struct Connection {
@@ -71,6 +74,7 @@ class Network {
 
   void connect(Connection& connection);
   void schedule(End to);
+  Time transmit(End to, Time start, Duration delay);
   void deliver(End to);
   void end(End to, CloseNotice closeNotice);
   void forget(End end);
@@ -82,6 +86,7 @@ class Network {
   std::deque<Connection> connections_ = {};
   std::map<std::pair<std::uint32_t, LinkId>, End> open_ = {};  // by member and link
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> held_ = {};
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Time> transmittingUntil_ = {};
 };
 
 }  // namespace raft::node::simulator
