@@ -36,8 +36,17 @@ Duration ClusterClock::ownClock() const {
   return std::clamp(host_.wallTime(), Duration::zero(), maxClockTime);
 }
 
-Duration ClusterClock::clockOf(const PeerClock& peer) const {
+Duration ClusterClock::earliestOf(const PeerClock& peer) const {
   return peer.time + (host_.now() - peer.receivedAt);
+}
+
+// A clock that may be equal to this member's counts as equal. So a changing delay of reports does
+// not move the time.
+Duration ClusterClock::clockOf(const PeerClock& peer, Duration own) const {
+  const Duration earliest = earliestOf(peer);
+  const bool mayBeEqual =
+      earliest <= own && own - earliest <= std::min(peer.roundTrip, maxClockSkew);
+  return mayBeEqual ? own : earliest;
 }
 
 bool ClusterClock::isRecent(const PeerClock& peer) const {
@@ -55,8 +64,9 @@ Duration ClusterClock::majorityClock() const {
     if (voter == server_.id || withoutReports_.contains(voter)) {
       clocks.push_back(own);
     } else if (const auto peer = peers_.find(voter); peer != peers_.end()) {
-      earliest = std::min(earliest, clockOf(peer->second));
-      if (isRecent(peer->second)) clocks.push_back(clockOf(peer->second));
+      const Duration theirs = clockOf(peer->second, own);
+      earliest = std::min(earliest, theirs);
+      if (isRecent(peer->second)) clocks.push_back(theirs);
     }
   }
   const std::uint32_t needed = majority(voters.size());
@@ -75,7 +85,14 @@ void ClusterClock::onReport(ServerId from, const ClockReport& report) {
   const auto bounded = [](std::uint64_t micros) {
     return Duration(std::min<std::uint64_t>(micros, maxClockTime.count()));
   };
-  peers_[from] = {bounded(report.time), host_.now(), bounded(report.receiverLead)};
+  const Time now = host_.now();
+  const Time echo = bounded(report.echo);
+  const bool isOwnEcho =
+      report.echo != 0 && echo <= now;  // not from before a restart of the machine
+  peers_[from] = {.time = bounded(report.time),
+                  .roundTrip = isOwnEcho ? now - echo : maxClockTime,
+                  .sentAt = bounded(report.sentAt),
+                  .receivedAt = now};
 }
 
 void ClusterClock::onEntry(Index index, const Entry& entry) {
@@ -84,8 +101,10 @@ void ClusterClock::onEntry(Index index, const Entry& entry) {
   if (sets) maySetTimeAt(index);
 }
 
+// A follower takes its leader's time even if that is lower, so that it makes no jump when it leads.
+// A leader would lose the time of each commit that way.
 void ClusterClock::onApplied() {
-  if (applier_.state().time() > runningTime()) onSet();
+  if (!server_.isLeader() || applier_.state().time() > runningTime()) onSet();
 }
 
 void ClusterClock::onSet() {
@@ -100,9 +119,10 @@ void ClusterClock::tick() {
   withoutReports_ = links_.connected() - reporting;
   for (const ServerId id : reporting) {
     const auto peer = peers_.find(id);
-    const Duration theirs = peer == peers_.end() ? Duration::zero() : clockOf(peer->second);
-    const Duration own = ownClock();
-    links_.send(links_.to(id), clockReport(own, theirs - own));
+    const Time now = host_.now();
+    const Time echo =
+        peer == peers_.end() ? Time() : peer->second.sentAt + (now - peer->second.receivedAt);
+    links_.send(links_.to(id), clockReport(ownClock(), now, echo));
   }
   const std::string wrong = whyWrong();
   alarms_.set(Error::Code::WrongClock, wrong);
@@ -116,11 +136,11 @@ std::string ClusterClock::whyWrong() const {
   std::string difference;
   for (const auto& [id, peer] : peers_) {
     if (!voters.contains(id) || !isRecent(peer)) continue;
-    const Duration peerLead = clockOf(peer) - ownClock();
-    if (peerLead > maxClockSkew) {
-      difference = words(spanText(peerLead), " behind that of member ", id);
-    } else if (peer.ownLead > maxClockSkew) {
-      difference = words(spanText(peer.ownLead), " ahead of that of member ", id);
+    const Duration lead = ownClock() - earliestOf(peer);
+    if (-lead > maxClockSkew) {
+      difference = words(spanText(-lead), " behind that of member ", id);
+    } else if (lead - peer.roundTrip > maxClockSkew) {
+      difference = words(spanText(lead), " ahead of that of member ", id);
     } else {
       agreeing.insert(id);
     }
@@ -130,7 +150,7 @@ std::string ClusterClock::whyWrong() const {
                ", and no majority agrees with it. Keep all clocks in step, for example with NTP.");
 }
 
-// A wrong clock of its own would look the same, so a majority must have reported.
+// Without a leader, it may not know the others' clocks, and its own may be behind.
 std::string ClusterClock::whyAhead() const {
   const Duration lead = runningTime() - std::max(ownClock(), majorityClock());
   if (lead <= maxClockSkew || isBeingSet() || !server_.leader()) return {};

@@ -42,15 +42,17 @@ class ClusterClock {
   void tick();
 
  private:
-  // A report may have been on its way for long. So it only shows how late a clock is at least.
+  // The last report of a peer. At its arrival, that clock was from `time` to `time + roundTrip`.
   struct PeerClock {
-    Duration time = {};     // in its last report
-    Time receivedAt = {};   // of that report
-    Duration ownLead = {};  // this member's clock is ahead of it by at least this
+    Duration time = {};
+    Duration roundTrip = {};
+    Time sentAt = {};  // by the peer's monotonic clock
+    Time receivedAt = {};
   };
 
   Duration ownClock() const;
-  Duration clockOf(const PeerClock& peer) const;
+  Duration earliestOf(const PeerClock& peer) const;
+  Duration clockOf(const PeerClock& peer, Duration own) const;
   bool isRecent(const PeerClock& peer) const;
   Duration majorityClock() const;
   Duration runningTime() const;

@@ -121,7 +121,8 @@ void Links::sendHello(Link& link, const Hello& hello) {
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
 void Links::sendVersions(Link& link) const {
   if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
-  if (link.version >= clockProtocol) appendPacket(clockReport(host_.wallTime()), link.out);
+  if (link.version >= clockProtocol)
+    appendPacket(clockReport(host_.wallTime(), host_.now()), link.out);
 }
 
 VersionReport Links::ownVersions() const {

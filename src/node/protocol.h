@@ -97,15 +97,18 @@ struct ReplyHash {        // in place of a Digest, for a class without one
 };
 
 // From version 4 on.
-struct ClockReport {               // follows each VersionReport, and is repeated
-  std::uint64_t time = 0;          // of the sender's wall clock, in microseconds since 1970
-  std::uint64_t receiverLead = 0;  // the receiver's clock is ahead of that by at least this
+// It follows each VersionReport, and is repeated. All times are in microseconds.
+struct ClockReport {
+  std::uint64_t time = 0;    // of the sender's wall clock, since 1970
+  std::uint64_t sentAt = 0;  // by the sender's monotonic clock
+  // `sentAt` of the receiver's last report, plus the time since its arrival. 0: none has arrived.
+  std::uint64_t echo = 0;
 };
-inline ClockReport clockReport(Duration time, Duration receiverLead = {}) {
+inline ClockReport clockReport(Duration time, Time sentAt, Time echo = {}) {
   const auto micros = [](Duration it) {
     return static_cast<std::uint64_t>(std::max(it, Duration::zero()).count());
   };
-  return {micros(time), micros(receiverLead)};
+  return {micros(time), micros(sentAt.sinceOrigin()), micros(echo.sinceOrigin())};
 }
 struct SetTimeRequest {  // to the leader of `term`, like a TransferRequest
   Term term = 0;

@@ -40,6 +40,7 @@ void Checks::stepped(const Input& input, const Effects& effects, const Server& s
   if (const auto* propose = std::get_if<Propose>(&input)) {
     countRepetitions(*propose);
     checkRaises(*propose, server);
+    time.proposed(*propose, server);
   }
 }
 
@@ -92,12 +93,12 @@ void Checks::appliedFirst(const Applied& applied) {
   if (applied.call < last) fail(applied.call, "takes effect after a later call of its member");
   if (!order_.empty()) {
     const Context& before = order_.back().context;
-    if (applied.context.time < before.time) fail(applied.call, "sees the time fall");
     if (applied.context.index < before.index) fail(applied.call, "sees the index fall");
     if (applied.context.version < before.version) fail(applied.call, "sees the version fall");
     if (applied.context.version > before.version) ++timeline_.counters["versions raised in use"];
     if (applied.context.seed == before.seed) fail(applied.call, "has the seed of the one before");
   }
+  time.applied(applied.context);
   last = applied.call;
   call.position = order_.size();
   order_.push_back(applied);

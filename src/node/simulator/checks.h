@@ -13,6 +13,7 @@
 #include "linear/client_history.h"
 #include "node/result.h"
 #include "node/simulator/store.h"
+#include "node/simulator/time_checks.h"
 #include "node/simulator/timeline.h"
 #include "raft/invariants.h"
 
@@ -20,7 +21,7 @@ namespace raft::node::simulator {
 
 class Checks {
  public:
-  explicit Checks(Timeline& timeline) : timeline_(timeline) {}
+  explicit Checks(Timeline& timeline) : time(timeline), timeline_(timeline) {}
 
   // `allowed` is the highest version that this process of the member knows and allows.
   void started(const Server& server, bool again, MachineVersion allowed);
@@ -40,6 +41,7 @@ class Checks {
   MachineVersion highestRaise() const { return highestRaise_; }
   // Runs within the step of a leader that proposes a higher version than any before.
   std::function<void()> onRaise = [] {};
+  TimeChecks time;
 
  private:
   struct CallRecord {

@@ -243,7 +243,15 @@ void Faults::pause() {
 void Faults::jumpClock() {
   SimulatedMember& member = victim();
   timeline_.note(member.name() + "'s wall clock jumps");
-  member.wallOffset = timeline_.upTo(2h) - 1h;
+  const Duration farthest = timeline_.oneIn(2) ? 8h : Duration(3s);
+  member.wallOffset = timeline_.upTo(2 * farthest) - farthest;
+  if (timeline_.oneIn(2))
+    timeline_.after(timeline_.upTo(1s), [&member] { member.wallOffset = {}; });
+  if (timeline_.oneIn(2)) return;
+  timeline_.after(timeline_.upTo(2s), [this] {
+    SimulatedMember* asked = awakeMember();
+    if (asked != nullptr && !isOver()) asked->setTime(2s);
+  });
 }
 
 void Faults::isolate() {

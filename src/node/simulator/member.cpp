@@ -218,7 +218,8 @@ Time SimulatedMember::now() {
 }
 
 Duration SimulatedMember::wallTime() {
-  return 500'000h + timeline_.now().sinceOrigin() + wallOffset;
+  if (wallOffset > 0s) checks_.time.clockIsAhead(id_);
+  return checks_.time.trueTime() + wallOffset;
 }
 
 void SimulatedMember::dial(LinkId link, const std::string& address) {
@@ -247,6 +248,7 @@ void SimulatedMember::report(const node::Event& event) {
 }
 
 void SimulatedMember::started(const Server& server) {
+  id_ = server.id;
   const MachineVersion known = process_->machine->knownVersion();
   if (isChecked)
     checks_.started(server, std::exchange(hasStartedServer_, true),
@@ -334,6 +336,13 @@ FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Dur
   const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
   FutureResult<ServerId> answer;
   process_->node->transfer(to, deadline, storeResultIn(answer, deadline, what));
+  return answer;
+}
+
+FutureResult<void> SimulatedMember::setTime(Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<void> answer;
+  process_->node->setTime(deadline, storeResultIn(answer, deadline, "set the time"));
   return answer;
 }
 

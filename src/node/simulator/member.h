@@ -52,6 +52,7 @@ class SimulatedMember final : private Host, private Endpoint {
   FutureResult<void> remove(ServerId id, Duration timeout);
   FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
   FutureResult<Index> snapshot(Duration timeout);
+  FutureResult<void> setTime(Duration timeout);
 
   bool isUp() const { return process_ != nullptr; }
   bool isAwake() const { return isUp() && pausedUntil_ <= timeline_.now(); }
@@ -152,6 +153,7 @@ class SimulatedMember final : private Host, private Endpoint {
   Checks& checks_;
   std::uint32_t incarnation_ = 0;  // how many of its processes have ended
   std::uint64_t calls_ = 0;
+  ServerId id_ = 0;  // of its last server
   bool hasStartedServer_ = false;
   Time pausedUntil_ = {};
   Crash nextCrash_ = Crash::PowerCut;

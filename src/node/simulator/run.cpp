@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "node/simulator/faults.h"
+#include "node/simulator/lock_check.h"
 #include "raft/assert.h"
 
 namespace raft::node::simulator {
@@ -44,6 +45,7 @@ class Run {
     timeline_.run(endOfFaults.sinceOrigin());
     newestVersion_ = faults.newestVersion();
     recover();
+    checkThatALockEndsOnTime(cluster_);
     const std::vector<SimulatedMember*> members = listedMembers();
     for (SimulatedMember& member : cluster_.members) {
       const bool belongs = std::ranges::count(members, &member) > 0;

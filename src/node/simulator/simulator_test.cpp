@@ -52,7 +52,9 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "stops at an unknown version",
                                    "members found wrong",
                                    "calls not done",
-                                   "calls unknown"};
+                                   "calls unknown",
+                                   "locks timed",
+                                   "stamps despite a wrong clock"};
   for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
     for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;
     std::erase_if(lacking, std::not_fn(lacks));

@@ -38,7 +38,7 @@ class Versions : public Simulated {
       for (std::string_view rest = bytes; !rest.empty();) {
         const std::string_view body = takeFrame(rest, UINT32_MAX).value().value_or("");
         Packet packet = wire::valueOf<Packet>(body).value_or(Ping());
-        if (std::holds_alternative<VersionReport>(packet)) continue;
+        if (packet.index() >= placeOf<VersionReport, Packet>) continue;
         if (auto* hello = std::get_if<Hello>(&packet)) hello->version = 2;
         const std::uint64_t begin = beginFrame(out);
         out += wire::bytesOf(packet);

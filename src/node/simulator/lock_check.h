@@ -1,0 +1,31 @@
+// A lock ends on time if the times of commands are as far apart as the commands really are.
+#pragma once
+#include "node/simulator/cluster.h"
+
+namespace raft::node::simulator {
+
+// Has the leader apply two commands, half a second apart, and fails the timeline unless their times
+// agree with that. It judges only if one member leads throughout.
+inline void checkThatALockEndsOnTime(Cluster& cluster) {
+  constexpr Duration lock = 500ms;
+  Timeline& timeline = cluster.timeline;
+  timeline.run(1s);  // the last changes of clocks end, and are reported
+  SimulatedMember* leader = cluster.leader();
+  const auto write = [&] {
+    return leader != nullptr && leader->isAwake() && cluster.await(leader->call({}, 1s));
+  };
+  const Time began = timeline.now();
+  if (!write()) return;
+  const Term term = leader->status().term;
+  const Duration granted = cluster.checks.time.lastTime();
+  timeline.run(lock);
+  if (!write() || leader->status().term != term) return;
+  const Duration passed = cluster.checks.time.lastTime() - granted;
+  const Duration writes = timeline.now() - began - lock;
+  ++timeline.counters["locks timed"];
+  if (lock - lock / 100 <= passed && passed <= lock + 2 * writes + cluster.network.latency) return;
+  timeline.fail(
+      words("in a lock's ", spanText(lock), ", the cluster's time moves by ", spanText(passed)));
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,42 @@
+#include "node/simulator/time_checks.h"
+
+#include "machine/replicated.h"
+#include "node/limits.h"
+#include "node/words.h"
+#include "raft/quorum.h"
+#include "raft/wire.h"
+
+namespace raft::node::simulator {
+
+void TimeChecks::clockIsAhead(ServerId member) {
+  if (member != ServerId{0}) everAhead_.insert(member);
+}
+
+void TimeChecks::proposed(const Propose& propose, const Server& leader) {
+  const ServerSet voters = leader.configuration.allVoters();
+  hasMisledMajority_ |= (everAhead_ & voters).size() >= majority(voters.size());
+  for (const Command& entry : propose.commands) {
+    if (machine::holds<machine::SetTime>(entry.bytes()))
+      setTimeEntries_.insert(leader.log.lastIndex());
+    const auto stamp = wire::valueOf<machine::StampedPayload>(entry.bytes());
+    if (!stamp || hasMisledMajority_) continue;
+    if (!everAhead_.empty()) ++timeline_.counters["stamps despite a wrong clock"];
+    const Duration lead = Duration(stamp->time) - trueTime();
+    if (lead <= (everAhead_.empty() ? 0s : maxClockSkew)) continue;
+    timeline_.fail(words("member ", leader.id, " stamps a time that is ", spanText(lead),
+                         " ahead, although no majority's clocks have been"));
+  }
+}
+
+void TimeChecks::applied(const Context& context) {
+  if (context.time < last_.time) {
+    const auto set = setTimeEntries_.upper_bound(last_.index);
+    if (set == setTimeEntries_.end() || *set >= context.index) {
+      timeline_.fail(words("the time falls at entry ", context.index));
+    }
+    ++timeline_.counters["times set back"];
+  }
+  last_ = context;
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,34 @@
+// Checks the times of a simulated run against the true time. A violation fails the timeline.
+#pragma once
+#include <set>
+
+#include "machine/state_machine.h"
+#include "node/simulator/timeline.h"
+#include "raft/server.h"
+
+namespace raft::node::simulator {
+
+class TimeChecks {
+ public:
+  explicit TimeChecks(Timeline& timeline) : timeline_(timeline) {}
+
+  // What a right wall clock shows.
+  Duration trueTime() const { return 500'000h + timeline_.now().sinceOrigin(); }
+  // That member has read a clock that is ahead. 0: it has no id yet.
+  void clockIsAhead(ServerId member);
+  // No stamp is ahead of the true time, unless the clocks of a majority have been.
+  void proposed(const Propose& propose, const Server& leader);
+  // For each command, in order. The time falls only by a SetTime entry.
+  void applied(const Context& context);
+  // Of the last command.
+  Duration lastTime() const { return last_.time; }
+
+ private:
+  Timeline& timeline_;
+  ServerSet everAhead_ = {};
+  bool hasMisledMajority_ = false;
+  std::set<Index> setTimeEntries_ = {};
+  Context last_ = {};
+};
+
+}  // namespace raft::node::simulator

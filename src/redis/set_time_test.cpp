@@ -1,0 +1,54 @@
+// What a time that is set back does to the store.
+#include <gtest/gtest.h>
+
+#include "redis/session_test_support.h"
+
+namespace raft::redis::set_time_test {
+namespace {
+
+using std::chrono::milliseconds;
+
+class SetTime : public testing::Test {
+ protected:
+  std::string say(std::initializer_list<std::string_view> words) {
+    return server.talk(session, inResp(words));
+  }
+  void setTime(Millis from, Millis to) {
+    server.store.onTimeSet(milliseconds(from), milliseconds(to));
+    server.clock = to;
+  }
+
+  InProcessServer server;
+  RespSession session{server.service, 1, "127.0.0.1:1"};
+};
+
+TEST_F(SetTime, EachKeyKeepsTheTimeThatItHasLeft) {
+  say({"SET", "kept", "x"});
+  for (int i = 1; i <= 100; ++i) say({"SET", std::to_string(i), "x", "PX", std::to_string(10 * i)});
+  setTime(server.clock + 95, 5000);
+  EXPECT_EQ(say({"TIME"}), "*2\r\n$1\r\n5\r\n$1\r\n0\r\n");
+  EXPECT_EQ(say({"PTTL", "kept"}), ":-1\r\n");
+  for (int i = 1; i <= 100; ++i) {
+    const int left = i < 10 ? -2 : 10 * i - 95;
+    EXPECT_EQ(say({"PTTL", std::to_string(i)}), ":" + std::to_string(left) + "\r\n");
+  }
+}
+
+TEST_F(SetTime, AKeyThatHasExpiredDoesNotReturn) {
+  for (int i = 0; i < 3000; ++i) say({"SET", std::to_string(i), "x", "PX", "10"});
+  server.clock += 20;
+  say({"SET", "later", "x"});  // it frees only some of them
+  setTime(5000, 5000);
+  EXPECT_EQ(say({"DBSIZE"}), ":1\r\n");
+}
+
+TEST_F(SetTime, ARestoreOfAnEarlierBackupChangesNothing) {
+  say({"SET", "lock", "x", "PX", "10"});
+  const std::uint64_t digest = server.store.digest();
+  setTime(server.clock + 20, server.clock + 20);
+  EXPECT_EQ(server.store.digest(), digest);
+  EXPECT_EQ(say({"GET", "lock"}), "$-1\r\n");
+}
+
+}  // namespace
+}  // namespace raft::redis::set_time_test
