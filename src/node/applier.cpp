@@ -32,6 +32,7 @@ Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
 // The thresholds grow with the snapshot, so that saving takes a bounded share of the time (thesis
 // §5.1.2). Jitter keeps the members from all saving at once.
 void Applier::scheduleSnapshot(std::uint64_t lastSize) {
+  snapshotBytes_ = lastSize;
   const std::uint64_t bytes = std::max(settings_.snapshotAfterBytes, lastSize / 4);
   const Duration time = std::max(settings_.snapshotAfterApplying, 4 * lastSaveTook_);
   threshold_ = {bytes + random_.below(bytes / 4 + 1), random_.between(time, time + time / 4)};

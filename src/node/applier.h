@@ -55,6 +55,8 @@ class Applier {
   Index lastApplied() const { return lastApplied_; }
   // The index of the newest snapshot that it has saved, or 0.
   Index lastSaved() const { return lastSaved_; }
+  // The size of the last snapshot that it has saved or loaded.
+  std::uint64_t snapshotBytes() const { return snapshotBytes_; }
 
  private:
   // What a start would do again.
@@ -82,6 +84,7 @@ class Applier {
   Index lastSaved_ = 0;
   Index lastCommands_ = 0;
   Index newestSnapshot_;  // saved or loaded
+  std::uint64_t snapshotBytes_ = 0;
   Index requested_ = 0;
   Index pendingRestore_ = 0;  // the snapshot to load next
   bool isMachineOnWorker_ = false;

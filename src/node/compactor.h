@@ -1,6 +1,7 @@
 // Decides when the log is compacted, and removes the snapshot files that nobody needs.
 #pragma once
 #include <cstdint>
+#include <vector>
 
 #include "node/host.h"
 #include "node/settings.h"
@@ -13,6 +14,10 @@ class Compactor {
   Compactor(Host& host, wal::Folder& folder, const Settings& settings, const Server& server)
       : host_(host), folder_(folder), settings_(settings), server_(server) {}
 
+  // Call it before shouldCompact(). `bytes` is the size of the newest snapshot, saved or loaded.
+  void noteSnapshot(Index saved, std::uint64_t bytes);
+  // For the setting of that name (raft/backlog.cpp). It grows with the snapshots that are sent.
+  std::uint64_t maxBacklogBytes() const;
   // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected
   // followers that lag a little, because they would need the whole snapshot.
   bool shouldCompact(Index saved, const ServerSet& connected);
@@ -24,12 +29,16 @@ class Compactor {
   bool isBeingSent(Index snapshot) const;
 
  private:
+  bool shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const;
+
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
   const Server& server_;
-  Time compactAt_ = Time::max();  // even if followers still lag
+  Time compactAt_ = Time::max();            // even if followers still lag
+  std::uint64_t largestSnapshotBytes_ = 0;  // of those from which a follower may be catching up
   Index removedBefore_ = 0;
+  std::vector<Index> spared_ = {};  // by the last removal
   std::uint32_t pendingRemovals_ = 0;
 };
 

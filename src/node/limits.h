@@ -35,6 +35,11 @@ constexpr std::uint64_t maxAppendBytes = std::uint64_t{1} << 20;  // or one larg
 constexpr std::uint64_t maxBlocksInFlight = 4;                    // of a snapshot
 // For all followers together. A follower whose request is dropped starts its fetch again.
 constexpr std::uint64_t maxPendingBlockReads = 64;
+// The entries that a leader keeps for followers that catch up from a snapshot take at most the sum
+// of these multiples. Those written during a fetch are fewer than the snapshot, unless the follower
+// is too slow ever to catch up. The rest is for the snapshot's age, and for delays.
+constexpr std::uint64_t backlogPerSnapshotByte = 2;
+constexpr std::uint64_t backlogPerSnapshotAfterByte = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
 

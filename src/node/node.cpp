@@ -28,7 +28,6 @@ raft::Settings serverSettings(const Settings& settings) {
                      .conflictHints = true,
                      .maxUncommittedBytes = maxWaitingBytes,
                      .catchUpPatience = timeoutsToCatchUp * timeout,
-                     .maxBacklogBytes = 4 * settings.snapshotAfterBytes,
                      .announceCommits = true}};
 }
 
@@ -303,6 +302,8 @@ void RunningNode::tick() {
   transfers_.tick();
   clock_.tick();
   reporter_.tick(now);
+  compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
+  server_.settings.beyond.maxBacklogBytes = compactor_.maxBacklogBytes();
   const Index saved = applier_.lastSaved();
   if (compactor_.shouldCompact(saved, links_.connected())) step(Compact{saved});
   compactor_.removeOldSnapshots(log_.durableSnapshot());

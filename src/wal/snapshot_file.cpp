@@ -133,7 +133,18 @@ Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index) {
 }
 
 Result<> removeSnapshotsBefore(Folder& folder, Index index) {
-  return removeNumbersBelow(folder, snapshotPrefix, index.value);
+  return removeSnapshotsBefore(folder, index, {});
+}
+
+Result<> removeSnapshotsBefore(Folder& folder, Index index, std::span<const Index> except) {
+  const auto names = folder.list();
+  if (!names) return std::unexpected(names.error());
+  for (const std::string& name : *names) {
+    const Index its = numberInName(snapshotPrefix, name).value_or(index.value);
+    if (its >= index || std::ranges::count(except, its) != 0) continue;
+    if (Result<> removed = folder.remove(name); !removed) return removed;
+  }
+  return {};
 }
 
 Result<> keepOnlySnapshot(Folder& folder, Index index) {

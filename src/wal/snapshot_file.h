@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,7 @@ Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index);
 
 // Removes the finished snapshots with a lower index.
 Result<> removeSnapshotsBefore(Folder& folder, Index index);
+Result<> removeSnapshotsBefore(Folder& folder, Index index, std::span<const Index> except);
 // Removes all other snapshots, finished or not. Call it when a member starts, after the first
 // Log::append(): until then, a crash may bring back a log that needs an older snapshot.
 Result<> keepOnlySnapshot(Folder& folder, Index index);

@@ -1,0 +1,91 @@
+// A follower that fetches a snapshot while the leader takes newer ones, on the simulator.
+#include <algorithm>
+
+#include "node/simulator/known_failures.h"
+
+namespace raft::node::simulator::catch_up_test {
+namespace {
+
+// The state has 600 KB, which is 60 times the threshold for a snapshot.
+class CatchUp : public KnownFailure {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) {
+      member.settings.snapshotAfterBytes = 10'000;
+      member.settings.segmentBytes = 100'000;
+      member.settings.blockBytes = 4000;
+    }
+    KnownFailure::SetUp();
+    late = &follower();
+    late->crash(Crash::Kill);
+    for (std::uint64_t key = 1; key < Contents::keys; ++key) {
+      ASSERT_TRUE(
+          cluster.await(leader().call({.key = key, .value = std::string(40'000, 'x')}, 5s)));
+    }
+    timeline.run(10s);  // the leader gives up on the follower
+  }
+
+  // Writes 200 KB in each second, and calls `check` in between.
+  void writeFor(
+      Duration duration, const std::function<void()>& check = [] {}) {
+    for (const Time end = timeline.now() + duration; timeline.now() < end; check()) {
+      const auto written = leader().call({.value = std::string(2000, 'y')}, 5s);
+      timeline.run(10ms);
+      ASSERT_TRUE(cluster.await(written));
+    }
+  }
+  std::ptrdiff_t loads() const {
+    return std::ranges::count_if(late->events(), [](const Event& event) {
+      return std::holds_alternative<event::SnapshotLoaded>(event);
+    });
+  }
+  void expectToBeCaughtUp() {
+    EXPECT_EQ(loads(), 1);
+    EXPECT_GE(late->status().lastApplied + 20, leader().status().commitIndex);
+  }
+
+  SimulatedMember* late = nullptr;
+};
+
+TEST_F(CatchUp, OneSnapshotIsEnoughAtAThirdOfTheLinksRate) {
+  cluster.network.bytesPerSecond = 600'000;
+  ASSERT_TRUE(late->start());
+  writeFor(5s);
+  expectToBeCaughtUp();
+}
+
+TEST_F(CatchUp, OneSnapshotIsEnoughIfItTakesLongToLoad) {
+  cluster.network.bytesPerSecond = 600'000;
+  ASSERT_TRUE(late->start());
+  late->stall(Worker::Machine, 4s);
+  writeFor(5s);
+  expectToBeCaughtUp();
+}
+
+TEST_F(CatchUp, OneSnapshotIsEnoughIfTheFollowerPausesAfterIt) {
+  cluster.network.bytesPerSecond = 600'000;
+  ASSERT_TRUE(late->start());
+  while (loads() == 0 && timeline.now() < Time() + 20s) writeFor(10ms);
+  late->pause(2s);
+  cluster.network.bytesPerSecond = 0;
+  writeFor(3s);
+  expectToBeCaughtUp();
+}
+
+// The fetch takes as long as writes of three times the snapshot.
+TEST_F(CatchUp, AHopelessFollowerHoldsNeitherEntriesNorFilesWithoutBound) {
+  ASSERT_TRUE(late->start());
+  const auto slowDown = [&] {
+    if (late->hasReported("Fetches")) late->jobTime = 140ms;
+    const auto isSnapshot = [](const auto& file) { return file.first.contains("snapshot"); };
+    // The one that is sent, the one that the log names, and the next.
+    ASSERT_LE(std::ranges::count_if(leader().folder.files(), isSnapshot), 3);
+  };
+  for (int second = 0; second < 30 && loads() == 0; ++second) writeFor(1s, slowDown);
+  late->jobTime = 1ms;
+  writeFor(2s);
+  EXPECT_EQ(loads(), 2);  // the leader has dropped the entries after the first
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::catch_up_test
