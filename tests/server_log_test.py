@@ -50,7 +50,8 @@ class Log(WatchedTest):
         log.touch()
         member.run = Run(subprocess.Popen(member.command, stderr=ends[1], **options), log)
         self.processes.append(member.run)
-        until(member.serves, "the member")
+        until(member.answers, "the member")
+        until(lambda: member.call("PING") == "PONG", "the end of its start")
         return ends
 
     def test_commands_have_no_line_and_any_bytes_are_valid_json(self):

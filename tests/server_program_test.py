@@ -14,7 +14,7 @@ import subprocess
 import types
 
 from process_test_support import PATIENCE, terminal, until
-from server_http_test_support import metrics
+from server_http_test_support import get, metrics
 from server_test_support import PROGRAM, Client, Run, ServerTest, listens, main
 
 LOG_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z "
@@ -282,8 +282,9 @@ class LocalCluster(Program):
         self.take(first + 101)
         self.type_in(run, "start 2")
         port = int(self.said(run, r"Member 2 has its page at http://127.0.0.1:(\d+)/ now")[1])
-        until(lambda: listens(port), "the page")
-        self.assertEqual(metrics(types.SimpleNamespace(http=port))["raftlab_member_id"], 2)
+        page = types.SimpleNamespace(http=port)
+        until(lambda: listens(port) and get(page, "/metrics")[0] == 200, "the page")
+        self.assertEqual(metrics(page)["raftlab_member_id"], 2)
 
     def test_a_member_that_cannot_start_says_why(self):
         self.refused(("cluster", "--servers", 1, "--port", self.ports(1)),

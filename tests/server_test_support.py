@@ -127,20 +127,27 @@ class Server:
 
     def start(self, *more_flags):
         """Returns when the server has opened its folder and serves clients."""
+        self.launch(*more_flags)
+        until(self.serves, f"a server on port {self.port}")
+        return self
+
+    def launch(self, *more_flags):
+        """Returns at once."""
         log = self.test.next_log()
         with log.open("w") as output:
             child = subprocess.Popen([*self.command, *map(str, more_flags)], cwd=self.test.folder,
                                      stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         self.run = Run(child, log)
         self.test.processes.append(self.run)
-        until(self.serves, f"a server on port {self.port}")
-        return self
 
     def serves(self):
-        """Whether it answers the end of a connection, which needs neither TLS nor a password.
+        """A member also answers while it loads its data, so its log must say that it is done."""
+        if not self.answers():
+            return False
+        return "serve" not in self.command or b"Listening for clients" in self.run.log.read_bytes()
 
-        That it listens says too little: a member takes its ports before it opens its folder.
-        """
+    def answers(self):
+        """Whether it answers the end of a connection, which needs neither TLS nor a password."""
         self.test.assertIsNone(self.run.child.poll(), "the server has ended")
         with (contextlib.suppress(OSError),
               socket.create_connection(("127.0.0.1", self.port), PATIENCE) as probe):

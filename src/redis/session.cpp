@@ -118,6 +118,8 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
     reply.error("ERR WATCH inside MULTI is not allowed");
   } else if (transaction && !runsAtOnceInMulti(**command)) {
     queue(**command, *transaction, reply);
+  } else if ((*command)->name == "ping" && server_.isLoading()) {
+    reply.error("LOADING Redis is loading the dataset in memory");  // some clients match the words
   } else if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&(*command)->handler)) {
     (*handler)(*this, args, reply);
   } else {

@@ -37,6 +37,8 @@ struct ServerContext {
   // Empty if the version is in force at this member. Otherwise a sentence with the reason, such as
   // the member that is behind.
   std::function<std::string(MachineVersion)> whyNotInForce = [](MachineVersion) { return ""; };
+  // Whether the member loads its data, at its start or from the leader.
+  std::function<bool()> isLoading = [] { return false; };
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;

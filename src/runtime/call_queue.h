@@ -67,6 +67,16 @@ class CallQueue {
     starting_.clear();
   }
 
+  // Fails the queued calls, which no node has seen.
+  void refuseIncoming(Error::Code code, const std::string& why) {
+    const std::lock_guard lock(mutex_);
+    for (std::unique_ptr<QueuedCall>& call : incoming_) {
+      call->fail({Error::Kind::NotDone, why, code});
+      completed_.push_back(std::move(call));
+    }
+    incoming_.clear();
+  }
+
   // Runs the callbacks of the completed calls. If one throws, calls `onException` in the catch
   // block.
   void finish(const auto& onException) {

@@ -17,6 +17,17 @@ constexpr Duration maxWait = std::chrono::hours(1);
 // After an error such as EMFILE the connection still waits, so an immediate accept would fail too.
 constexpr Duration acceptRetryDelay = std::chrono::milliseconds(100);
 constexpr Duration diskUsageInterval = std::chrono::seconds(1);
+// After a start that is so quick, clients that have connected early notice nothing but a delay.
+constexpr Duration quickStart = std::chrono::milliseconds(200);
+constexpr Duration interimTurnInterval = std::chrono::milliseconds(50);
+
+// The heap is trimmed when the process has grown by one part in the divisor, and by the minimum.
+constexpr Duration memoryCheckInterval = std::chrono::milliseconds(100);
+constexpr std::uint64_t growthToTrimDivisor = 8;
+constexpr std::uint64_t minGrowthToTrimBytes = std::uint64_t{8} << 20;
+// After a load it is also trimmed at intervals that double, within these.
+constexpr Duration minTrimDelay = std::chrono::seconds(1);
+constexpr Duration maxTrimDelay = std::chrono::minutes(10);
 
 // The stack of each thread. The server's deepest script nests 200 calls of gsub(), and then 8000
 // arrays in cjson.decode(). That takes 2.6 MiB on x86-64. The rest is for sanitizers and other

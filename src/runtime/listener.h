@@ -48,6 +48,15 @@ class Listener {
     return ports_.empty() ? error : std::error_code();
   }
 
+  // Meanwhile, new connections wait in the system's queue.
+  void suspend() { isSuspended_ = true; }
+  void resume() {
+    isSuspended_ = false;
+    for (Port& port : ports_) {
+      if (std::exchange(port.isDue, false)) awaitConnection(port);
+    }
+  }
+
   // No handler of the io_context may run afterwards.
   void close() { ports_.clear(); }
 
@@ -58,6 +67,7 @@ class Listener {
     asio::basic_socket_acceptor<tcp, asio::io_context::executor_type> acceptor;
     asio::steady_timer pause;
     bool isFailing = false;
+    bool isDue = false;  // a connection has arrived while it was suspended
   };
 
   std::error_code listenAt(const tcp::endpoint& endpoint) {
@@ -78,6 +88,8 @@ class Listener {
   }
 
   void accept(Port& port) {
+    port.isDue = isSuspended_;
+    if (isSuspended_) return;
     Socket socket(io_);
     const int descriptor = ::accept4(port.acceptor.native_handle(), nullptr, nullptr, SOCK_CLOEXEC);
     const std::error_code error = assignDescriptor(socket, port.protocol, descriptor);
@@ -98,6 +110,7 @@ class Listener {
   asio::io_context& io_;
   Handlers handlers_;
   std::list<Port> ports_;
+  bool isSuspended_ = false;
 };
 
 }  // namespace raft::runtime

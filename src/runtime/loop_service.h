@@ -7,6 +7,9 @@
 
 namespace raft::runtime {
 
+// The problem of a member that has not finished its start.
+constexpr const char* loadingSentence = "This member is loading its data.";
+
 // It must outlive the member's stop().
 class LoopService {
  public:
@@ -21,6 +24,9 @@ class LoopService {
   // from its handlers.
   virtual Result<> attach(asio::io_context& loop, Member& member, GetMachine getMachine,
                           GetTime getTime) = 0;
+  // Runs next, and may take long. From here until the member has loaded its data, the service's
+  // handlers may run on another thread. GetMachine then returns null, and calls wait.
+  virtual Result<> prepareFolder() const = 0;
   // Runs once after attach(), when all calls have ended or the start has failed. The service must
   // release everything that uses the loop. No handler runs afterwards.
   virtual void detach() = 0;

@@ -12,6 +12,8 @@
 #include "runtime/address.h"
 #include "runtime/backups.h"
 #include "runtime/call_queue.h"
+#include "runtime/heap_trimmer.h"
+#include "runtime/interim_loop.h"
 #include "runtime/limits.h"
 #include "runtime/loop_service.h"
 #include "runtime/network.h"
@@ -53,22 +55,12 @@ class EventLoop final : public Member,
       Result<> attached = service->attach(network_->context(), *this, getMachine, getTime);
       if (!attached) return attached;
     }
-    machine_ = make();
-    auto folder = PosixFolder::open(options.data);
-    if (!folder) return std::unexpected(folder.error());
-    folder_ = std::move(*folder);
-    const node::Settings settings = {.address = options.address,
-                                     .cluster = options.cluster,
-                                     .join = options.join,
-                                     .electionTimeout = options.electionTimeout,
-                                     .snapshotAfterBytes = options.snapshotAfterBytes,
-                                     .names = names_,
-                                     .maxVersion = options.maxVersion};
-    auto node = node::Node::open(settings, randomSeed(), *this, *folder_, *machine_);
+    auto node = service != nullptr ? openWhileServing(options, make) : openNode(options, make);
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);
     diskUsage_ = folder_->usage();
     board_.publish(node_->status());
+    if (status().snapshotIndex != Index{0}) trimmer_.onLoaded(now());
     workers_.start(this, {"raft log", "raft machine", "raft transfer"});  // as in node::Worker
     thread_ = startThread("raft loop", this, [self = shared_from_this()] { self->runLoop(); });
     return {};
@@ -154,6 +146,44 @@ class EventLoop final : public Member,
   bool ownsThisThread() const override { return ownerOfThisThread == this; }
 
  private:
+  using OpenedNode = Result<std::unique_ptr<node::Node>>;
+
+  OpenedNode openNode(const Options& options, const MakeMachine& make) {
+    machine_ = make();
+    auto folder = PosixFolder::open(options.data);
+    if (!folder) return std::unexpected(folder.error());
+    folder_ = std::move(*folder);
+    const node::Settings settings = {.address = options.address,
+                                     .cluster = options.cluster,
+                                     .join = options.join,
+                                     .electionTimeout = options.electionTimeout,
+                                     .snapshotAfterBytes = options.snapshotAfterBytes,
+                                     .names = names_,
+                                     .maxVersion = options.maxVersion};
+    return node::Node::open(settings, randomSeed(), *this, *folder_, *machine_);
+  }
+
+  // The interim loop touches only the network, the service and the calls.
+  OpenedNode openWhileServing(const Options& options, const MakeMachine& make) {
+    board_.publish({.problem = loadingSentence});
+    network_->suspendAccepting();
+    Time refuseAt = Time::max();
+    const auto turn = [&] {
+      network_->wait(interimTurnInterval);
+      refuseAt = calls_.hasIncoming() ? std::min(refuseAt, now() + timeout_) : Time::max();
+      if (now() < refuseAt) return;
+      refuseAt = Time::max();
+      calls_.refuseIncoming(Error::Code::Timeout, loadingSentence);
+      finishCalls();
+    };
+    InterimLoop interim(this, turn, [this] { network_->wake(); });
+    if (Result<> done = service_->prepareFolder(); !done) return std::unexpected(done.error());
+    OpenedNode node = openNode(options, make);
+    interim.finish();
+    network_->resumeAccepting();
+    return node;
+  }
+
   Time now() override { return sinceEpochOf<std::chrono::steady_clock>(); }
   Duration wallTime() override { return sinceEpochOf<std::chrono::system_clock>(); }
   void dial(node::LinkId link, const std::string& to) override { network_->dial(link, to); }
@@ -183,6 +213,8 @@ class EventLoop final : public Member,
       board_.noteClosing();
       if (stopped->code == Error::Code::Stopped) return;  // shutDown() reports it
     }
+    if (std::holds_alternative<node::event::SnapshotFetchStarted>(event)) trimmer_.watch();
+    if (std::holds_alternative<node::event::SnapshotLoaded>(event)) trimmer_.onLoaded(now());
     observers_.report(event);
   }
   node::DiskUsage diskUsage() override { return diskUsage_; }
@@ -244,6 +276,7 @@ class EventLoop final : public Member,
     if (isStopRequested && !std::exchange(isStopping_, true)) node_->stop();
     node_->turn();
     if (now() >= measureAt_) measureDisk();
+    trimmer_.turn(now());
     backups_.turn();
     board_.publish(node_->status());
     observers_.reportLeadership(board_.role(), board_.term());
@@ -313,6 +346,7 @@ class EventLoop final : public Member,
   std::unique_ptr<node::Node> node_;
   Workers workers_{[this] { network_->wake(); }};
   Backups backups_{this, [this] { network_->wake(); }};
+  HeapTrimmer trimmer_{std::bind_front(&EventLoop::run, this, node::Worker::Transfer)};
   StatusBoard board_;
   node::event::Stopped whyStopped_ = {};
   bool isStopping_ = false;

@@ -52,6 +52,9 @@ class AsioNetwork final : public Network {
     if (const auto found = links_.extract(link)) found.mapped()->drop();
   }
 
+  void suspendAccepting() override { listener_.suspend(); }
+  void resumeAccepting() override { listener_.resume(); }
+
   void wait(Duration longest) override {
     for (const auto& [link, connection] : links_) connection->flush();
     if (longest > Duration::zero()) io_.run_one_for(std::min(longest, maxWait));

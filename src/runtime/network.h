@@ -39,6 +39,10 @@ class Network {
   virtual void send(node::LinkId link, std::string bytes) = 0;
   virtual void close(node::LinkId link) = 0;
 
+  // Meanwhile, other members' connections wait in the system's queue.
+  virtual void suspendAccepting() = 0;
+  virtual void resumeAccepting() = 0;
+
   // Waits at most that long for an event or a wake(), and handles the events that are ready. It
   // returns after a bounded number of them, and passes their exceptions on.
   virtual void wait(Duration longest) = 0;

@@ -147,7 +147,7 @@ Result<std::unique_ptr<RespClient>> connectAsAdmin(const RespClientOptions& targ
   auto client = RespClient::open(target, adminTimeout);
   const Result<RespReply> pong =
       client ? (*client)->call({"PING"}, adminTimeout) : std::unexpected(client.error());
-  if (pong && !pong->isError()) return client;
+  if (pong && (!pong->isError() || pong->errorCode() == "LOADING")) return client;
   if (pong && pong->errorCode() == "NOAUTH") {
     return notDone(target.address + " needs a password. Give --password-file.");
   }

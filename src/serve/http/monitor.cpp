@@ -1,6 +1,7 @@
 #include "serve/http/monitor.h"
 
 #include "node/words.h"
+#include "runtime/loop_service.h"
 #include "serve/admin/status_text.h"
 #include "serve/http/page_files.h"
 #include "serve/json.h"
@@ -19,7 +20,18 @@ HttpReply staticFile(const std::string& path) {
   return {HTTP_STATUS_NOT_FOUND, "There is no such path. Try /, /metrics, /livez or /readyz.\n"};
 }
 
+// An orchestrator must not kill a member for the time that its data takes to load.
+HttpReply replyWhileLoading(const std::string& path) {
+  if (path == "/livez") return {HTTP_STATUS_OK, "ok\n"};
+  if (path != "/readyz" && path != "/metrics" && path != "/page.json") return staticFile(path);
+  return {HTTP_STATUS_SERVICE_UNAVAILABLE, node::words(runtime::loadingSentence, "\n")};
+}
+
 }  // namespace
+
+void Monitor::beginAnswering() {
+  std::call_once(answering_, [this] { http_->start(std::bind_front(&Monitor::route, this)); });
+}
 
 void Monitor::start(runtime::Member& member) {
   {
@@ -27,7 +39,7 @@ void Monitor::start(runtime::Member& member) {
     publishedAt_ = Clock::now();  // loading the data may have taken long
   }
   member_ = &member;
-  http_->start(std::bind_front(&Monitor::route, this));
+  beginAnswering();
 }
 
 void Monitor::publish(const MetricsSample& sample) {
@@ -37,6 +49,7 @@ void Monitor::publish(const MetricsSample& sample) {
 }
 
 void Monitor::route(const std::string& path, const HttpServer::Respond& respond) const {
+  if (member_ == nullptr) return respond(replyWhileLoading(path));
   if (path == "/metrics") return respond(metrics());
   if (path == "/livez") return respond(liveness());
   if (path == "/readyz") return checkReadiness(respond);
@@ -47,7 +60,7 @@ HttpReply Monitor::metrics() const {
   std::unique_lock lock(mutex_);
   const MetricsSample sample = sample_;
   lock.unlock();
-  return {HTTP_STATUS_OK, metricsText(member_->status(), sample),
+  return {HTTP_STATUS_OK, metricsText(member_.load()->status(), sample),
           "text/plain; version=0.0.4; charset=utf-8"};
 }
 
@@ -62,19 +75,19 @@ HttpReply Monitor::liveness() const {
 void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
   if (HttpReply live = liveness(); live.status != HTTP_STATUS_OK) return respond(std::move(live));
   // A read would wait for a leader for longer than most probes do.
-  if (const Status status = member_->status(); !status.leader && !status.problem.empty()) {
+  if (const Status status = member_.load()->status(); !status.leader && !status.problem.empty()) {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, status.problem + "\n"});
   }
   const auto done = [respond](const Result<>& read) {
     respond(read ? HttpReply{HTTP_STATUS_OK, "ok\n"}
                  : HttpReply{HTTP_STATUS_SERVICE_UNAVAILABLE, read.error().message + "\n"});
   };
-  member_->read([](const machine::Machine&) {}, done, readinessTimeout);
+  member_.load()->read([](const machine::Machine&) {}, done, readinessTimeout);
 }
 
 HttpReply Monitor::pageData() const {
   const HttpReply live = liveness();
-  const Status status = member_->status();
+  const Status status = member_.load()->status();
   const Json data = {
       {"status", statusAsJson(status)},
       {"stuck", live.status == HTTP_STATUS_OK ? "" : live.body},

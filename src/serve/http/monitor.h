@@ -1,5 +1,6 @@
 // What a member shows at --http: metrics, probes and a page (docs/monitoring.md).
 #pragma once
+#include <atomic>
 #include <chrono>
 #include <memory>
 #include <mutex>
@@ -15,6 +16,8 @@ class Monitor {
  public:
   explicit Monitor(std::unique_ptr<HttpServer> http) : http_(std::move(http)) {}
 
+  // For a long start: until start(), it answers that the member is loading. Any thread may call it.
+  void beginAnswering();
   // Starts serving. The member must outlive the monitor, but must stop before it is destroyed.
   void start(runtime::Member& member);
   // The member's loop calls it at each tick, which also proves that the loop is alive.
@@ -29,7 +32,8 @@ class Monitor {
   void checkReadiness(const HttpServer::Respond& respond) const;
   HttpReply pageData() const;
 
-  runtime::Member* member_ = nullptr;
+  std::atomic<runtime::Member*> member_ = nullptr;
+  std::once_flag answering_;
   mutable std::mutex mutex_;  // guards sample_ and publishedAt_
   MetricsSample sample_;
   Clock::time_point publishedAt_ = Clock::now();

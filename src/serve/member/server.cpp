@@ -1,5 +1,6 @@
 #include "serve/member/server.h"
 
+#include <atomic>
 #include <map>
 #include <optional>
 #include <random>
@@ -50,7 +51,7 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
   return std::unexpected(loaded.error());
 }
 
-// All but the constructor, the destructor and status() runs on the member's loop.
+// Once it has started, all but the destructor and status() runs on the member's loop.
 class RunningStoreServer final : public StoreServer, private runtime::LoopService {
  public:
   RunningStoreServer(ServerSettings settings, Endpoints endpoints,
@@ -64,6 +65,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                        .majority = [this] { return majorityOf(shared_.member->status()); },
                        .closed = [this](std::uint64_t id) { clients_.at(id).proceed(); }};
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
+    shared_.service.isLoading = [this] { return peek_() == nullptr; };
     shared_.tls = tls_.get();
     shared_.random.seed = std::random_device()();
     shared_.done = [this](std::uint64_t id) {
@@ -89,6 +91,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
     if (monitor_) monitor_->start(*member_);
+    hasStarted_ = true;
     return {};
   }
 
@@ -122,11 +125,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     backups_ = std::make_unique<BackupStreams>(
         [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); });
     shared_.backups = backups_.get();
-    return restore();
+    return {};
   }
 
-  // It runs after the ports are bound, so that a port in use leaves no new cluster behind.
-  Result<> restore() const {
+  // A restore follows the binding of the ports, so that a port in use leaves no new cluster behind.
+  Result<> prepareFolder() const override {
     if (settings_.restore.empty()) return {};
     machine::MachineOf<redis::Store> store;
     const auto restored = runtime::restoreBackup(settings_.restore, settings_.member, store);
@@ -162,7 +165,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_->async_wait([this](std::error_code) {
       scheduleTick();
       expireKeys();
-      if (monitor_) publishSample();
+      if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       if (++ticks_ % ticksPerSecond != 0) return;
       for (auto& [id, client] : clients_) client.checkForStall();
     });
@@ -234,6 +237,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   ServerStats stats_ = {};
   std::uint64_t ticks_ = 0;
   bool isExpiring_ = false;
+  std::atomic<bool> hasStarted_ = false;
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.
   MetricsSample sample_ = {};
