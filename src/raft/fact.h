@@ -40,7 +40,7 @@ struct VoteGranted {
   bool again = false;  // a repeated answer, because the first one may be lost
 };
 enum class VoteRefusal : std::uint8_t {
-  OldTerm,       // the voter is in a newer term
+  OldTerm,       // the voter is in a newer term or, for a pre-vote, in that term already
   AlreadyVoted,  // for another candidate, or for itself
   OldLog,        // the voter's log is more up-to-date
   Forged,        // the request names another server than its sender

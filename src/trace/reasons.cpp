@@ -55,7 +55,13 @@ struct ForReason {
   Texts operator()(const VoteGranted& f) const { return logAllows(f.candidate); }
   Texts operator()(const PreVoteGranted& f) const { return logAllows(f.candidate); }
   Texts operator()(const VoteRefused& f) const { return refusal(f.candidate); }
-  Texts operator()(const PreVoteRefused& f) const { return refusal(f.candidate); }
+  // A pre-vote is for a term that has yet to begin, so the current one is refused, too.
+  Texts operator()(const PreVoteRefused& f) const {
+    Texts texts = refusal(f.candidate);
+    const Term asked = std::get<PreVote::Request>(envelope().message).term;
+    texts.push_back({"isCurrent", yes(asked == at.term)});
+    return texts;
+  }
   // Why the voter's log lets it vote for the candidate.
   Texts logAllows(ServerId candidate) const {
     const std::string own = place(its.log.lastIndex());

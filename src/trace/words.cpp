@@ -70,10 +70,12 @@ constexpr Row rows[] = {
                        "{leadershipTransfer?the leader wants to transfer leadership to $candidate "
                        "and will complete its log first <thesis §3.10>|[$server has|they have] "
                        "not heard from a leader lately, and $logs <thesis §9.6>}"),
-    is<PreVoteRefused>("tell[s] $candidate that [it|they] would not vote for it",
-                       "{why=hearsLeader?$heard <thesis §9.6>|why=oldTerm?term $term is older than "
-                       "the current term $currentTerm <§5.1>|why=oldLog?$logs <§5.4.1>|the request "
-                       "names $candidateId, but $from sent it}"),
+    is<PreVoteRefused>(
+        "tell[s] $candidate that [it|they] would not vote for it",
+        "{why=hearsLeader?$heard <thesis §9.6>|why=oldTerm?term $term {isCurrent?has "
+        "begun already <thesis §9.6>|is older than the current term $currentTerm "
+        "<§5.1>}|why=oldLog?$logs <§5.4.1>|the request "
+        "names $candidateId, but $from sent it}"),
     is<PreVoteCounted>("learn[s] that $voter would{granted?| not} vote for [it|them]",
                        "it has {isJoint?the pre-votes of $share and needs a majority of "
                        "each|$share pre-votes and needs $need} <thesis §9.6>"),
