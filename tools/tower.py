@@ -51,7 +51,7 @@ LIBRARIES = {
     "wal": ("xxhash.h",),
     "node": ("xxhash.h",),
     "redis": ("xxhash.h", "lua.hpp", "lua-cjson.h", "lua-bitop.h", "openssl/sha.h",
-              "openssl/evp.h", "openssl/crypto.h", "sys/mman.h"),
+              "openssl/bn.h", "openssl/evp.h", "openssl/crypto.h", "sys/mman.h"),
 }
 
 OUR_RANDOM = "our own generator, in integers (raft/random.h)"

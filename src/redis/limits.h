@@ -131,7 +131,7 @@ static_assert(lua::maxInstructions <=
 static_assert(3 * maxQuotedBytes < fixedErrorBytes, "An error with two quotes is counted in full.");
 static_assert(maxKeysFreedAtSameTime <= maxKeysFreedAtNewTime);
 static_assert(maxTombstonesPerClear <= tombstoneBuckets);
-static_assert(maxFloatBytes >= std::numeric_limits<long double>::max_exponent10 + 20,
+static_assert(maxFloatBytes >= 4933 + 19,
               "The largest number fits, with its sign, its point and 17 decimals.");
 static_assert(lua::maxImageBytes + 2 * lua::maxHeapBytes <= lua::heapAddressBytes,
               "The heap has spare space for a function that the meter cannot stop at once.");

@@ -1,7 +1,8 @@
 // The versions of the store. An entry is applied by the version in force at its index, for ever.
 //
 //   1   the commands of release 0.5.0
-//   2   adds the rows of the command table that have `.since = 2`, and counts all errors alike
+//   2   adds the rows of the command table that have `.since = 2`, counts all errors alike, and
+//       charges INCRBYFLOAT for its increment and for exponents
 //
 // A released version never changes: not its commands, options, prices or words. Its recorded log in
 // tests/released/ guards that.

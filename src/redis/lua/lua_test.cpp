@@ -89,6 +89,8 @@ TEST_F(Lua, SlowStepsCostMore) {
            {value, "redis.call('get', 'k')"},
            {value, "redis.call('copy', 'k', 'l', 'replace')"},
            {"", "redis.call('incrbyfloat', 'f', '1e4000') redis.call('del', 'f')"},
+           {"redis.call('set', 'f', 1) ", "redis.call('incrbyfloat', 'f', '1e-4940')"},
+           {"", "redis.pcall('incrbyfloat', 'g', '1e-4955')"},
        }) {
     EXPECT_EQ(eval(loop(before, step, 1)), ":1") << step;
     refuses(loop(before, step, 1000), tooMuchWork);
