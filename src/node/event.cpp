@@ -53,6 +53,9 @@ struct AlarmLabel {
 constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::WrongClock, "wrongClock", "This member's clock is not known to be wrong now."},
     {Error::Code::TimeAhead, "timeAhead", "The cluster's time is not known to be ahead now."},
+    {Error::Code::CertificateInvalid, "certificateInvalid", "All certificates are valid now."},
+    {Error::Code::CertificateExpiring, "certificateExpiring",
+     "No valid certificate expires within a month now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

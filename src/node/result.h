@@ -47,8 +47,10 @@ struct Error {
     Unfinished,       // a recovery or a restore of the data folder
     NeedsUpgrade,     // it has met a version, an entry or a snapshot that only later programs know
     // Of alarms.
-    WrongClock,  // no majority's clocks agree with this member's
-    TimeAhead,   // the cluster's time is ahead of the members' clocks
+    WrongClock,           // no majority's clocks agree with this member's
+    TimeAhead,            // the cluster's time is ahead of the members' clocks
+    CertificateInvalid,   // one that it uses has expired, or is not valid yet
+    CertificateExpiring,  // within a month
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

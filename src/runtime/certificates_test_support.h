@@ -1,5 +1,6 @@
 // A certificate authority for the tests of TLS.
 #pragma once
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -16,16 +17,17 @@ class Authority {
  public:
   // Its files begin with this path.
   explicit Authority(std::string path) : path_(std::move(path)) {
-    certificate_ = sign(key_, path_.substr(path_.rfind('/') + 1), NID_basic_constraints, "CA:TRUE");
+    certificate_ = sign(key_, path_.substr(path_.rfind('/') + 1), NID_basic_constraints, "CA:TRUE",
+                        std::chrono::days(365));
     PEM_write_bio_X509(fileAt(path_ + ".pem").get(), certificate_.get());
   }
 
   // `names` is such as "IP:127.0.0.1,DNS:localhost".
-  Tls issue(const std::string& names) {
+  Tls issue(const std::string& names, std::chrono::seconds life = std::chrono::days(365)) {
     const std::string stem = path_ + "-" + std::to_string(++serial_);
     const Tls files = {.ca = path_ + ".pem", .certificate = stem + ".pem", .key = stem + ".key"};
     const Key key = newKey();
-    const Certificate certificate = sign(key, "member", NID_subject_alt_name, names);
+    const Certificate certificate = sign(key, "member", NID_subject_alt_name, names, life);
     PEM_write_bio_X509(fileAt(files.certificate).get(), certificate.get());
     PEM_write_bio_PrivateKey(fileAt(files.key).get(), key.get(), nullptr, nullptr, 0, nullptr,
                              nullptr);
@@ -41,12 +43,13 @@ class Authority {
     return {BIO_new_file(path.c_str(), "w"), BIO_free};
   }
 
-  Certificate sign(const Key& key, const std::string& name, int kind, const std::string& value) {
+  Certificate sign(const Key& key, const std::string& name, int kind, const std::string& value,
+                   std::chrono::seconds life) {
     Certificate made(X509_new(), X509_free);
     X509_set_version(made.get(), X509_VERSION_3);
     ASN1_INTEGER_set(X509_get_serialNumber(made.get()), serial_);
     X509_gmtime_adj(X509_getm_notBefore(made.get()), -3600);
-    X509_gmtime_adj(X509_getm_notAfter(made.get()), 86400);
+    X509_gmtime_adj(X509_getm_notAfter(made.get()), life.count());
     X509_NAME_add_entry_by_txt(X509_get_subject_name(made.get()), "CN", MBSTRING_ASC,
                                reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0);
     const Certificate& issuer = certificate_ ? certificate_ : made;

@@ -56,6 +56,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::function<void()> ended = {};
     // Optional: called when queued bytes were written, and after defer().
     std::function<void()> wrote = {};
+    // Optional: called after the handshake of TLS, or at once without TLS.
+    std::function<void()> opened = {};
   };
   struct Sizes {
     std::size_t read;         // the size of the read buffer
@@ -113,6 +115,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Whether it has ever been open, so that the other side may have received bytes.
   bool hasOpened() const { return isOpen_; }
   std::uint64_t unsentBytes() const { return unsentBytes_; }
+  // With those that are sent but not yet freed.
+  std::uint64_t heldBytes() const { return unsentBytes_ + sentOfFirst_; }
 
   // Stops or resumes reading, for backpressure.
   void pause(bool isPaused) {
@@ -178,6 +182,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void begin() {
     isOpen_ = true;
     buffer_.resize(sizes_.read);
+    if (handlers_.opened) handlers_.opened();
     read();
     write();
   }

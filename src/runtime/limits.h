@@ -17,6 +17,9 @@ constexpr Duration maxWait = std::chrono::hours(1);
 // After an error such as EMFILE the connection still waits, so an immediate accept would fail too.
 constexpr Duration acceptRetryDelay = std::chrono::milliseconds(100);
 constexpr Duration diskUsageInterval = std::chrono::seconds(1);
+constexpr Duration certificateCheckInterval = std::chrono::seconds(1);
+// An alarm begins this long before a certificate expires.
+constexpr auto certificateNotice = std::chrono::days(30);
 // After a start that is so quick, clients that have connected early notice nothing but a delay.
 constexpr Duration quickStart = std::chrono::milliseconds(200);
 constexpr Duration interimTurnInterval = std::chrono::milliseconds(50);

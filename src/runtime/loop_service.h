@@ -3,6 +3,7 @@
 #pragma once
 #include <asio/ts/netfwd.hpp>
 
+#include "runtime/certificates.h"
 #include "runtime/member.h"
 
 namespace raft::runtime {
@@ -30,6 +31,9 @@ class LoopService {
   // Runs once after attach(), when all calls have ended or the start has failed. The service must
   // release everything that uses the loop. No handler runs afterwards.
   virtual void detach() = 0;
+
+  // Those of its own ports, for the member's alarms. After attach(), only the loop uses them.
+  Validities certificates;
 };
 
 // As Member::open().

@@ -12,6 +12,7 @@
 #include "runtime/address.h"
 #include "runtime/backups.h"
 #include "runtime/call_queue.h"
+#include "runtime/credentials.h"
 #include "runtime/heap_trimmer.h"
 #include "runtime/interim_loop.h"
 #include "runtime/limits.h"
@@ -34,6 +35,7 @@ class EventLoop final : public Member,
  public:
   explicit EventLoop(const Options& options)
       : observers_(options, [this] { stopForCallback(); }),
+        credentials_(options),
         names_(options.names),
         timeout_(TimeLimit(options.timeout).valueOr({})) {}
   ~EventLoop() override {
@@ -119,6 +121,13 @@ class EventLoop final : public Member,
     submit(Effect::Changes, std::move(done),
            [deadline = deadlineAfter(timeout)](auto& node, auto complete) {
              node.setTime(deadline, std::move(complete));
+           });
+  }
+
+  void reloadTls(Callback<> done, TimeLimit) override {
+    submit(Effect::Changes, std::move(done),
+           [this, loaded = credentials_.load()](auto&, auto complete) {
+             complete(credentials_.install(*loaded, *network_));
            });
   }
 
@@ -278,6 +287,7 @@ class EventLoop final : public Member,
     if (now() >= measureAt_) measureDisk();
     trimmer_.turn(now());
     backups_.turn();
+    credentials_.check(*node_, *network_, service_, now());
     board_.publish(node_->status());
     observers_.reportLeadership(board_.role(), board_.term());
     finishCalls();
@@ -336,6 +346,7 @@ class EventLoop final : public Member,
   }
 
   Observers observers_;
+  Credentials credentials_;
   const node::OptionNames names_;
   const Duration timeout_;
   std::unique_ptr<Network> network_;
@@ -376,6 +387,10 @@ void Member::backup(const std::string&, Callback<> done, TimeLimit) {
 
 void Member::setTime(Callback<> done, TimeLimit) {
   if (done) std::exchange(done, nullptr)(notDone("This kind of member sets no time."));
+}
+
+void Member::reloadTls(Callback<> done, TimeLimit) {
+  if (done) std::exchange(done, nullptr)(notDone("This kind of member reads no files again."));
 }
 
 Result<std::shared_ptr<Member>> openWithService(const Options& options,

@@ -47,6 +47,7 @@ class Member {
   // did: that call never happens, and its callback never runs.
   virtual bool withdrawLastCall() { return false; }
   virtual void setTime(Callback<> done, TimeLimit timeout);
+  virtual void reloadTls(Callback<> done, TimeLimit timeout);
 };
 
 }  // namespace runtime

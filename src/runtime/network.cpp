@@ -55,6 +55,10 @@ class AsioNetwork final : public Network {
   void suspendAccepting() override { listener_.suspend(); }
   void resumeAccepting() override { listener_.resume(); }
 
+  SSL_CTX* tls() const override { return tls_ ? tls_->native_handle() : nullptr; }
+  // In place, since a connection that is still being dialled points to it.
+  void replaceTls(TlsContext context) override { *tls_ = asio::ssl::context(context.release()); }
+
   void wait(Duration longest) override {
     for (const auto& [link, connection] : links_) connection->flush();
     if (longest > Duration::zero()) io_.run_one_for(std::min(longest, maxWait));

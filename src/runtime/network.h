@@ -12,6 +12,7 @@
 #include "node/result.h"
 #include "runtime/address.h"
 #include "runtime/options.h"
+#include "runtime/tls.h"
 
 namespace raft::runtime {
 
@@ -42,6 +43,11 @@ class Network {
   // Meanwhile, other members' connections wait in the system's queue.
   virtual void suspendAccepting() = 0;
   virtual void resumeAccepting() = 0;
+
+  // The context for new connections, or null without TLS. Only one with TLS may get another. Open
+  // connections keep theirs.
+  virtual SSL_CTX* tls() const = 0;
+  virtual void replaceTls(TlsContext context) = 0;
 
   // Waits at most that long for an event or a wake(), and handles the events that are ready. It
   // returns after a bounded number of them, and passes their exceptions on.

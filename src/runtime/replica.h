@@ -189,6 +189,15 @@ class Replica {
     member_->setTime(std::move(done), timeout);
   }
 
+  // Reads the files of Options::tls again, on the caller's thread. New connections use them, and
+  // open ones stay. After NotDone, the member goes on with what it had. Without TLS it succeeds.
+  Result<> reloadTls(TimeLimit timeout = {}) {
+    return wait<void>(timeout, [&](auto done) { member_->reloadTls(std::move(done), timeout); });
+  }
+  void reloadTls(Callback<> done, TimeLimit timeout = {}) {
+    member_->reloadTls(std::move(done), timeout);
+  }
+
   // Writes a file for restore(), with every command that was complete at any member before this
   // call. The file gets its name only when it is whole and durable, so a failure leaves an older
   // one. Another thread writes it. A class without freeze() is first saved into memory, on the
@@ -222,6 +231,9 @@ class Replica {
   }
   void snapshot(OwningCallback<Index> auto done, TimeLimit timeout = {}) {
     snapshot(shared<Index>(std::move(done)), timeout);
+  }
+  void reloadTls(OwningCallback auto done, TimeLimit timeout = {}) {
+    reloadTls(shared<void>(std::move(done)), timeout);
   }
   void backup(const std::string& path, OwningCallback auto done, TimeLimit timeout = {}) const {
     backup(path, shared<void>(std::move(done)), timeout);
