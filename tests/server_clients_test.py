@@ -125,6 +125,8 @@ class Python(Clients):
         self.assertEqual(client.command()["get"]["arity"], 2)
         self.assertTrue(client.client_setname("test"))
         self.assertEqual(client.client_getname(), "test")
+        self.assertEqual(client.client_info()["name"], "test")
+        self.assertIn("client|list", [each["cmd"] for each in client.client_list()])
         self.assertRaisesRegex(redis.ResponseError, "not an integer", client.incr, "x")
         for transaction in (True, False):
             pipeline = client.pipeline(transaction).set("n", 1).incr("n").get("n").delete("n")

@@ -68,7 +68,9 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
       continue;
     }
     const auto command = resolve(parser_.words(), latestVersion);
+    if (!isWaiting()) client.lastCommand = command ? (*command)->name : "NULL";
     if (command && addToBatch(**command, request)) {
+      client.lastCommand = (*command)->name;
       pending_.push_back({*command, at + parser_.length()});
     } else if (isWaiting()) {
       break;  // the command is parsed again when the request has completed
@@ -264,6 +266,7 @@ void RespSession::markAnswered(std::size_t end) {
   answered_ = 0;
   needsInput_ = true;
   if (input_.capacity() > maxIdleInputBytes) input_.shrink_to_fit();
+  if (parser_.bufferBytes() > maxIdleInputBytes / 2) parser_ = {};
 }
 
 }  // namespace raft::redis

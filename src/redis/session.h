@@ -24,6 +24,16 @@ struct InfoSection {
   Fields fields = {};
 };
 
+// What only the server knows of a connection, for CLIENT INFO.
+struct ConnectionInfo {
+  std::string localAddress = {};
+  int descriptor = -1;
+  std::int64_t ageSeconds = 0;
+  std::int64_t idleSeconds = 0;
+  std::uint64_t unsentBytes = 0;
+  std::uint64_t bufferBytes = 0;  // of input and replies
+};
+
 // What the sessions of one member share. The server sets all fields but the last three.
 struct ServerContext {
   std::string password = {};  // empty: none
@@ -39,6 +49,7 @@ struct ServerContext {
   std::function<std::string(MachineVersion)> whyNotInForce = [](MachineVersion) { return ""; };
   // Whether the member loads its data, at its start or from the leader.
   std::function<bool()> isLoading = [] { return false; };
+  std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -75,6 +86,7 @@ struct ClientInfo {
   std::string libraryVersion = {};
   Protocol protocol = Protocol::Resp2;
   bool isAuthenticated = false;
+  std::string_view lastCommand = "NULL";  // its name in the command table
 };
 
 // A session has at most one request pending, so its commands take effect in order. Pipelined
@@ -100,6 +112,10 @@ class RespSession {
   bool isWaiting() const { return !pending_.empty(); }
   // The size of the received commands that have no reply yet.
   std::size_t unansweredBytes() const { return input_.size() - answered_; }
+  // The memory for its input and for the commands of its transaction.
+  std::uint64_t inputBytes() const {
+    return input_.size() + parser_.bufferBytes() + (transaction ? transaction->bytes : 0);
+  }
   // A closed session takes no more commands. Its connection ends when no request is pending.
   bool isClosed() const { return isClosed_; }
   void close() { isClosed_ = true; }

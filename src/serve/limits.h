@@ -21,13 +21,34 @@ constexpr std::size_t maxClientBacklogBytes = std::size_t{1} << 20;
 constexpr std::uint64_t maxUnsentBytesBeforeAuth = std::uint64_t{64} << 10;
 // How long a client may refuse to read its replies, or to close a connection that has ended.
 constexpr int maxStalledSeconds = 5;
-// The file descriptors that clients cannot use: for the log, other members and HTTP.
+// A connection has this long for the handshake of TLS and the password.
+constexpr auto maxLoginTime = std::chrono::seconds(10);
+// It has this long even if others wait for its place.
+constexpr auto minLoginTime = std::chrono::seconds(1);
+// Beyond --max-clients, for connections that have not logged in.
+constexpr std::uint64_t sparePlaces = 64;
+// All clients' buffers together may hold this times the larger of --max-reply and --max-request,
+// and at least the minimum. The first bytes of each client do not count.
+constexpr std::uint64_t totalBufferFactor = 4;
+constexpr std::uint64_t minTotalBufferBytes = std::uint64_t{32} << 20;
+constexpr std::uint64_t freeBufferBytes = std::uint64_t{128} << 10;
+// While those buffers are crowded, a client has this long to work off what it holds.
+constexpr auto maxSlowTime = std::chrono::seconds(2);
+// As in Redis: after this silence, three probes follow within the same time again.
+constexpr int keepaliveSeconds = 300;
+constexpr int keepaliveProbes = 3;
+// The file descriptors that clients cannot use: for the log, other members, HTTP and spare places.
 constexpr std::uint64_t reservedDescriptors = 256;
 // At each tick, the member expires keys and publishes its metrics.
 constexpr auto tickInterval = std::chrono::milliseconds(100);
 
 static_assert(maxRequestBytes < node::maxCommandBytes);
 static_assert(clientReadBytes <= maxClientBacklogBytes);
+static_assert(tickInterval < minLoginTime && minLoginTime < maxLoginTime);
+static_assert(redis::maxIdleInputBytes < freeBufferBytes,
+              "An idle client holds nothing that counts.");
+static_assert(maxSlowTime < std::chrono::seconds(maxStalledSeconds),
+              "Slow clients are closed before one that waits for them counts as stalled.");
 static_assert(std::chrono::seconds(1) % tickInterval == std::chrono::seconds(0));
 
 // HTTP
@@ -40,7 +61,7 @@ constexpr auto livenessTimeout = std::chrono::seconds(5);
 // /readyz fails if a read takes longer.
 constexpr auto readinessTimeout = std::chrono::seconds(1);
 
-static_assert(maxHttpConnections < reservedDescriptors);
+static_assert(maxHttpConnections + sparePlaces <= reservedDescriptors / 2);
 static_assert(tickInterval < livenessTimeout);
 static_assert(readinessTimeout < httpConnectionLifetime);
 

@@ -36,14 +36,24 @@ void setInfo(RespSession& session, Args args, Reply& reply) {
   reply.ok();
 }
 
-std::string clientListLine(const RespSession& session) {
+// The fields of Redis 7.2, in its order. Those for what does not exist here are 0.
+std::string clientListLine(RespSession& session) {
+  using std::to_string;
   const ClientInfo& client = session.client;
-  const std::int64_t queued = session.transaction ? std::ssize(session.transaction->queued) : -1;
-  return "id=" + std::to_string(client.id) + " addr=" + client.address + " name=" + client.name +
-         " flags=" + (session.transaction ? "x" : "N") +
-         " db=0 sub=0 psub=0 multi=" + std::to_string(queued) +
-         " qbuf=" + std::to_string(session.unansweredBytes()) +
-         " user=default resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
+  const ConnectionInfo connection = session.server().describe(client.id);
+  const std::optional<Transaction>& multi = session.transaction;
+  return "id=" + to_string(client.id) + " addr=" + client.address +
+         " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
+         " name=" + client.name + " age=" + to_string(connection.ageSeconds) +
+         " idle=" + to_string(connection.idleSeconds) + " flags=" + (multi ? "x" : "N") +
+         " db=0 sub=0 psub=0 ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
+         " qbuf=" + to_string(session.unansweredBytes()) +
+         " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
+         " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
+         " tot-mem=" + to_string(connection.bufferBytes) +
+         " events=" + (connection.unsentBytes != 0 ? "rw" : "r") +
+         " cmd=" + std::string(client.lastCommand) +
+         " user=default redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
          " lib-name=" + client.library + " lib-ver=" + client.libraryVersion + "\n";
 }
 
@@ -66,7 +76,7 @@ void clientList(RespSession& session, Args args, Reply& reply) {
   }
   std::string lines;
   for (const auto& entry : session.server().sessions) {
-    const RespSession& other = *entry.second;
+    RespSession& other = *entry.second;
     const auto isMatch = [&](std::string_view value) {
       return matchesFilter(other, args[2], value);
     };

@@ -26,6 +26,10 @@ class Parser {
   std::size_t length() const { return offset_; }
   // Valid after Failed: the error for the client. The rest of the input cannot be parsed.
   const std::string& error() const { return error_; }
+  // The memory for the places of words.
+  std::size_t bufferBytes() const {
+    return (slices_.capacity() * sizeof(Slice)) + (words_.capacity() * sizeof(std::string_view));
+  }
 
  private:
   struct Slice {

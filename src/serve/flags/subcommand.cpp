@@ -12,6 +12,7 @@ namespace raft::serve {
 namespace {
 
 std::atomic<bool> hasStopSignal = false;
+std::atomic<bool> hasReloadSignal = false;
 
 void onStopSignal(int) {
   if (hasStopSignal.exchange(true)) ::_exit(exitInterrupted);
@@ -49,5 +50,14 @@ void catchStopSignals() {
 }
 
 bool isStopRequested() { return hasStopSignal; }
+
+void catchReloadSignal() {
+  struct sigaction action = {};
+  action.sa_handler = [](int) { hasReloadSignal = true; };
+  action.sa_flags = SA_RESTART;
+  ::sigaction(SIGHUP, &action, nullptr);
+}
+
+bool takeReloadRequest() { return hasReloadSignal.exchange(false); }
 
 }  // namespace raft::serve

@@ -53,4 +53,9 @@ int reportBadInput(std::string_view sentence);
 void catchStopSignals();
 bool isStopRequested();
 
+// From now on, SIGHUP asks for a reload, and does not end the program.
+void catchReloadSignal();
+// Whether one has come since the last call.
+bool takeReloadRequest();
+
 }  // namespace raft::serve

@@ -1,9 +1,11 @@
 #include "serve/http/message.h"
 
 #include <charconv>
+#include <utility>
 
 #include <fmt/core.h>
 
+#include "redis/protocol/words.h"
 #include "serve/limits.h"
 
 namespace raft::serve {
@@ -41,6 +43,18 @@ std::optional<HttpRequest> HttpRequestParser::feed(std::string_view bytes) {
     static_cast<HttpRequestParser*>(parser->data)->url_.append(piece, size);
     return 0;
   };
+  callbacks.on_header_field = [](http_parser* parser, const char* piece, std::size_t size) {
+    auto& self = *static_cast<HttpRequestParser*>(parser->data);
+    if (std::exchange(self.isInValue_, false)) self.field_.clear();
+    self.field_.append(piece, size);
+    return 0;
+  };
+  callbacks.on_header_value = [](http_parser* parser, const char* piece, std::size_t size) {
+    auto& self = *static_cast<HttpRequestParser*>(parser->data);
+    self.isInValue_ = true;
+    if (redis::equalsIgnoreCase(self.field_, "host")) self.host_.append(piece, size);
+    return 0;
+  };
   callbacks.on_headers_complete = [](http_parser* parser) {
     static_cast<HttpRequestParser*>(parser->data)->isComplete_ = true;
     http_parser_pause(parser, 1);
@@ -65,7 +79,7 @@ HttpRequest HttpRequestParser::completedRequest() const {
   const bool hasPath = (parts.field_set & (1U << UF_PATH)) != 0;
   const auto& path = parts.field_data[UF_PATH];
   return {hasPath ? percentDecoded(url_.substr(path.off, path.len)) : "/",
-          parser_.method == HTTP_HEAD};
+          parser_.method == HTTP_HEAD, host_};
 }
 
 std::string httpResponse(const HttpRequest& request, const HttpReply& reply) {

@@ -18,11 +18,12 @@ struct HttpReply {
 struct HttpRequest {
   std::string path = {};  // decoded, without the query
   bool isHead = false;
+  std::string host = {};  // the value of that header; empty without one
   // The reply to a request that is malformed, is too long, or has another method.
   std::optional<HttpReply> refusal = {};
 };
 
-// Parses the head of one request as its bytes arrive. It stores no header, and reads no body.
+// Parses the head of one request as its bytes arrive. It keeps only Host, and reads no body.
 class HttpRequestParser {
  public:
   HttpRequestParser() { http_parser_init(&parser_, HTTP_REQUEST); }
@@ -35,6 +36,9 @@ class HttpRequestParser {
 
   http_parser parser_ = {};
   std::string url_;
+  std::string host_;
+  std::string field_;  // the name of the header that is being read
+  bool isInValue_ = false;
   std::size_t parsedBytes_ = 0;
   bool isComplete_ = false;
 };

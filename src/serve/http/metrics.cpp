@@ -123,6 +123,9 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
               "Connections beyond --max-clients.");
+  out.begin("raftlab_dropped_clients_total", "counter", "Connections that the member has closed.");
+  out.add("{reason=\"login\"}", sample.dropped.strangers);
+  out.add("{reason=\"slow\"}", sample.dropped.slow);
   out.counter("raftlab_commands_total", sample.commands, "Commands that have had a reply.");
   out.begin("raftlab_failed_requests_total", "counter", "Requests that the cluster did not serve.");
   out.add("{kind=\"clusterdown\"}", sample.failed.notDone);

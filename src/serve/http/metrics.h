@@ -41,6 +41,12 @@ struct FailedRequests {
   std::uint64_t unknown = 0;
 };
 
+// Connections that the member has closed: before a login, and for what they held.
+struct DroppedClients {
+  std::uint64_t strangers = 0;
+  std::uint64_t slow = 0;
+};
+
 // A copy, for the HTTP thread, of values that belong to the member's loop.
 struct MetricsSample {
   StepCounts steps = {};
@@ -50,6 +56,7 @@ struct MetricsSample {
   std::uint64_t maxDataBytes = 0;  // 0: no limit
   std::uint64_t clients = 0;
   std::uint64_t refusedClients = 0;
+  DroppedClients dropped = {};
   std::uint64_t commands = 0;
 };
 

@@ -3,6 +3,7 @@
 #include "node/words.h"
 #include "runtime/loop_service.h"
 #include "serve/admin/status_text.h"
+#include "serve/http/host.h"
 #include "serve/http/page_files.h"
 #include "serve/json.h"
 #include "serve/limits.h"
@@ -48,11 +49,19 @@ void Monitor::publish(const MetricsSample& sample) {
   publishedAt_ = Clock::now();
 }
 
-void Monitor::route(const std::string& path, const HttpServer::Respond& respond) const {
+void Monitor::route(const HttpRequest& request, const HttpServer::Respond& respond) const {
+  const std::string& path = request.path;
   if (member_ == nullptr) return respond(replyWhileLoading(path));
+  // Scrapers and probes come under the names of services, which the member cannot know.
   if (path == "/metrics") return respond(metrics());
   if (path == "/livez") return respond(liveness());
   if (path == "/readyz") return checkReadiness(respond);
+  if (!isOwnHost(request.host, addresses_)) {
+    return respond({HTTP_STATUS_FORBIDDEN,
+                    "This member does not show its page under this name. Use its IP address, "
+                    "localhost, or the name in its --http, --listen or --peer. A proxy must send "
+                    "one of these as the header Host.\n"});
+  }
   respond(path == "/page.json" ? pageData() : staticFile(path));
 }
 

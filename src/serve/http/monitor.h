@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "runtime/member.h"
 #include "serve/http/metrics.h"
@@ -14,7 +15,9 @@ namespace raft::serve {
 
 class Monitor {
  public:
-  explicit Monitor(std::unique_ptr<HttpServer> http) : http_(std::move(http)) {}
+  // The page is also shown under the names in the member's `addresses`.
+  Monitor(std::unique_ptr<HttpServer> http, std::vector<std::string> addresses)
+      : addresses_(std::move(addresses)), http_(std::move(http)) {}
 
   // For a long start: until start(), it answers that the member is loading. Any thread may call it.
   void beginAnswering();
@@ -26,12 +29,13 @@ class Monitor {
  private:
   using Clock = std::chrono::steady_clock;
 
-  void route(const std::string& path, const HttpServer::Respond& respond) const;
+  void route(const HttpRequest& request, const HttpServer::Respond& respond) const;
   HttpReply metrics() const;
   HttpReply liveness() const;
   void checkReadiness(const HttpServer::Respond& respond) const;
   HttpReply pageData() const;
 
+  const std::vector<std::string> addresses_;
   std::atomic<runtime::Member*> member_ = nullptr;
   std::once_flag answering_;
   mutable std::mutex mutex_;  // guards sample_ and publishedAt_

@@ -72,7 +72,7 @@ class RunningHttpServer final : public HttpServer {
       asio::post(io_, [this, id, reply = std::move(reply)] { sendResponse(id, reply); });
     };
     const HttpRequest& request = *exchange.request;
-    request.refusal ? respond(*request.refusal) : handler_(request.path, respond);
+    request.refusal ? respond(*request.refusal) : handler_(request, respond);
   }
 
   void sendResponse(std::uint64_t id, const HttpReply& reply) {

@@ -15,7 +15,7 @@ class HttpServer {
   // Call it once, on any thread, while the server exists.
   using Respond = std::function<void(HttpReply)>;
   // Runs on the server's thread, and must not wait.
-  using Handler = std::function<void(const std::string& path, const Respond&)>;
+  using Handler = std::function<void(const HttpRequest&, const Respond&)>;
 
   // Binds the port. Requests wait until start(). An error names --http.
   static Result<std::unique_ptr<HttpServer>> open(const std::string& address);

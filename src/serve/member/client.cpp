@@ -3,18 +3,36 @@
 #include <chrono>
 #include <limits>
 
+#include <netinet/tcp.h>
+
 #include "serve/limits.h"
+#include "serve/member/buffer_budget.h"
 #include "serve/member/operations.h"
 
 namespace raft::serve {
 
 namespace {
 
+std::string endpointText(const asio::ip::tcp::endpoint& endpoint) {
+  const std::string host = endpoint.address().to_string();
+  return (endpoint.address().is_v6() ? "[" + host + "]" : host) + ":" +
+         std::to_string(endpoint.port());
+}
+
 std::string addressOf(const runtime::Socket& socket) {
-  std::error_code error;
-  const asio::ip::tcp::endpoint peer = socket.remote_endpoint(error);
-  const std::string host = peer.address().to_string();
-  return (peer.address().is_v6() ? "[" + host + "]" : host) + ":" + std::to_string(peer.port());
+  std::error_code ignored;
+  return endpointText(socket.remote_endpoint(ignored));
+}
+
+// Without keepalive, a client whose machine has vanished would hold its connection for ever.
+void enableKeepalive(int socket) {
+  const auto set = [socket](int level, int option, int value) {
+    ::setsockopt(socket, level, option, &value, sizeof value);
+  };
+  set(IPPROTO_TCP, TCP_KEEPIDLE, keepaliveSeconds);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, keepaliveSeconds / keepaliveProbes);
+  set(IPPROTO_TCP, TCP_KEEPCNT, keepaliveProbes);
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
 }
 
 }  // namespace
@@ -26,9 +44,9 @@ redis::Millis wallClockMillis() {
 
 ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket)
     : shared_(shared), session_(shared.service, id, addressOf(socket)) {
-  // Without keepalive, a client whose machine has vanished would hold its connection for ever.
   std::error_code ignored;
-  std::ignore = socket.set_option(runtime::Socket::keep_alive(true), ignored);
+  info_ = {endpointText(socket.local_endpoint(ignored)), socket.native_handle()};
+  enableKeepalive(socket.native_handle());
   const auto ended = [this] {
     isInputClosed_ = true;
     proceed();
@@ -39,25 +57,33 @@ ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, runtime::So
   };
   const auto wrote = [this] {
     stalledSeconds_ = 0;
+    activeAt_ = Clock::now();
     proceed();
   };
   connection_ = std::make_shared<runtime::Connection>(
       std::move(socket), shared.tls,
       runtime::Connection::Handlers{std::bind_front(&ClientConnection::receive, this), closed,
-                                    ended, wrote},
+                                    ended, wrote, [this] { noteLogin(); }},
       runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max()});
-  connection_->accept();
+}
+
+void ClientConnection::noteLogin() {
+  if (hasLoggedIn_ || isDropped_ || !connection_->hasOpened()) return;
+  hasLoggedIn_ = session_.client.isAuthenticated;
+  if (hasLoggedIn_) shared_.loggedIn(session_.client.id);
 }
 
 void ClientConnection::receive(std::string_view bytes) {
+  activeAt_ = Clock::now();
   session_.receive(bytes);
   proceed();
 }
 
 bool ClientConnection::hasRoomForReplies() const {
-  const bool isAuthenticated = session_.client.isAuthenticated;
-  return unsentBytes() + replies_.size() <
-         (isAuthenticated ? shared_.service.limits.replyBytes : maxUnsentBytesBeforeAuth);
+  const std::uint64_t unread = unsentBytes() + replies_.size();
+  if (!session_.client.isAuthenticated) return unread < maxUnsentBytesBeforeAuth;
+  if (unread > freeBufferBytes && shared_.budget->isCrowded()) return false;
+  return unread < shared_.service.limits.replyBytes;
 }
 
 // A stopped member runs each callback at once, which calls this again. It must not recurse, since a
@@ -69,6 +95,7 @@ void ClientConnection::proceed() {
     if (auto request = session_.processInput(replies_)) submit(std::move(*request));
   }
   isProceeding_ = false;
+  noteLogin();
   connection_->send(std::exchange(replies_, {}));
   connection_->flush();
   updateConnection();
@@ -76,18 +103,67 @@ void ClientConnection::proceed() {
 
 void ClientConnection::updateConnection() {
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
-  if (session_.canProcessInput() && hasRoomForReplies())
-    connection_->defer();  // other clients go first
-  connection_->pause(hasWork && !session_.isClosed() &&
-                     session_.unansweredBytes() > maxClientBacklogBytes);
+  updateBudget();
+  BufferBudget& budget = *shared_.budget;
+  const bool takesInput = !session_.isClosed() && !isInputClosed_;
+  isInputHeld_ = takesInput && budget.isFull() && session_.inputBytes() > freeBufferBytes &&
+                 (hasWork || !budget.mayOverdraw(session_.client.id));
+  const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
+  if (isInputHeld_ || (isBlocked && budget.isCrowded())) waitForRoom();
+  if (session_.canProcessInput() && !isBlocked) connection_->defer();  // other clients go first
+  connection_->pause(isInputHeld_ ||
+                     (hasWork && takesInput && session_.unansweredBytes() > maxClientBacklogBytes));
   if (hasWork || unsentBytes() != 0) return;
   if (isInputClosed_) {
     isDone_ = true;
+    updateBudget();
     disconnect();
     shared_.done(session_.client.id);
   } else if (session_.isClosed()) {
     connection_->endSending();
   }
+}
+
+std::uint64_t ClientConnection::bufferBytes() const {
+  return session_.inputBytes() + (isConnected_ ? connection_->heldBytes() : 0) +
+         (readResult_ ? readResult_->size() : 0);
+}
+
+void ClientConnection::updateBudget() {
+  shared_.budget->set(session_.client.id, isDone_ || isDropped_ ? 0 : bufferBytes());
+}
+
+void ClientConnection::waitForRoom() {
+  if (!std::exchange(isWaitingForRoom_, true)) shared_.waitingForRoom.push_back(session_.client.id);
+}
+
+void ClientConnection::resume() {
+  isWaitingForRoom_ = false;
+  if (std::exchange(mustRepeatRead_, false)) postponeRead();
+  proceed();
+}
+
+bool ClientConnection::waitsForMember() const {
+  return unsentBytes() == 0 && (session_.isWaiting() || session_.canProcessInput() || isInputHeld_);
+}
+
+void ClientConnection::drop(std::string_view lastWords) {
+  isDropped_ = true;
+  session_.close();
+  connection_->send(std::string(lastWords));
+  connection_->flush();
+  connection_->fail("The member has dropped the client");
+  updateBudget();
+}
+
+redis::ConnectionInfo ClientConnection::describe() const {
+  const Clock::time_point now = Clock::now();
+  redis::ConnectionInfo info = info_;
+  info.ageSeconds = (now - openedAt_) / std::chrono::seconds(1);
+  info.idleSeconds = (now - activeAt_) / std::chrono::seconds(1);
+  info.unsentBytes = unsentBytes();
+  info.bufferBytes = clientReadBytes + bufferBytes();
+  return info;
 }
 
 void ClientConnection::submit(redis::PendingRequest request) {
@@ -107,18 +183,31 @@ void ClientConnection::submit(redis::PendingRequest request) {
   request.isReadOnly ? read() : propose();
 }
 
+// A read can be repeated, so a large reply that finds no room is thrown away.
 void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
+    if (isReadPostponed_ && shared_.budget->isFull()) return;
     readResult_ = storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
                                         shared_.random.next(), machine.version);
+    isReadPostponed_ =
+        shared_.budget->isFull() && readResult_ && readResult_->size() > freeBufferBytes;
+    if (isReadPostponed_) readResult_.reset();
+    updateBudget();
   };
   const auto done = [this](const Result<>& result) {
     if (!result) return complete(std::unexpected(result.error()));
+    if (isReadPostponed_) return postponeRead();
     if (!readResult_) return propose();
     encodedRequest_ = {};
     complete(*std::exchange(readResult_, std::nullopt));
   };
   shared_.member->read(reader, done, {});
+}
+
+void ClientConnection::postponeRead() {
+  if (!shared_.budget->isFull()) return read();
+  mustRepeatRead_ = true;
+  waitForRoom();
 }
 
 void ClientConnection::propose() {
@@ -127,6 +216,7 @@ void ClientConnection::propose() {
 }
 
 void ClientConnection::complete(const Result<std::string>& answer) {
+  isReadPostponed_ = false;
   if (answer) {
     replies_.reserve(replies_.size() + answer->size());
     session_.complete(*answer, replies_);
@@ -151,6 +241,7 @@ void ClientConnection::checkForStall() {
       .error(
           "ERR this client has too many unread replies (--max-reply), so this command and the "
           "later ones have not run");
+  ++shared_.dropped.slow;
   session_.close();
   proceed();
 }

@@ -1,10 +1,12 @@
 // A client's connection: it passes bytes to a redis::RespSession, and that session's requests to
 // the member. It lives on the member's loop.
 #pragma once
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "redis/session.h"
 #include "redis/store.h"
@@ -15,6 +17,7 @@
 namespace raft::serve {
 
 class BackupStreams;
+class BufferBudget;
 
 // The wall clock, since the Unix epoch.
 redis::Millis wallClockMillis();
@@ -35,6 +38,11 @@ class ClientConnection {
     std::function<redis::Millis()> clusterTime = {};  // about the time that an entry would get now
     Random random = {};
     FailedRequests failed = {};
+    DroppedClients dropped = {};
+    BufferBudget* budget = nullptr;
+    std::vector<std::uint64_t> waitingForRoom = {};  // each gets a resume() when the budget eases
+    // Tells, once, that this connection has passed the handshake of TLS and given the password.
+    std::function<void(std::uint64_t id)> loggedIn = {};
     // Tells that this connection has ended. Destroy it later, not within the call.
     std::function<void(std::uint64_t id)> done = {};
   };
@@ -42,26 +50,46 @@ class ClientConnection {
   ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket);
   ClientConnection(const ClientConnection&) = delete;
 
+  void start() { connection_->accept(); }
   // Call it before the destructor, unless `done` has been called.
   void disconnect() { connection_->drop(); }
   // Runs commands and sends replies, as far as that is possible without waiting.
   void proceed();
   // Call it once a second. It drops a client that has stalled.
   void checkForStall();
+  // Closes the connection after one attempt to send `lastWords`. No further command runs.
+  void drop(std::string_view lastWords);
+  // Goes on after a wait for room in the budget.
+  void resume();
+
+  bool hasLoggedIn() const { return hasLoggedIn_; }
+  // Whether it is the member's doing that the buffers do not empty, and not the client's.
+  bool waitsForMember() const;
+  redis::ConnectionInfo describe() const;
 
  private:
+  using Clock = std::chrono::steady_clock;
+
   void receive(std::string_view bytes);
   void submit(redis::PendingRequest request);
   void read();
+  void postponeRead();
   void propose();
   void complete(const Result<std::string>& answer);
   void updateConnection();
+  void noteLogin();
+  void waitForRoom();
+  void updateBudget();
+  std::uint64_t bufferBytes() const;
   std::uint64_t unsentBytes() const { return isConnected_ ? connection_->unsentBytes() : 0; }
   bool hasRoomForReplies() const;
 
   Shared& shared_;
   redis::RespSession session_;
   std::shared_ptr<runtime::Connection> connection_;
+  redis::ConnectionInfo info_ = {};  // the fields that never change
+  const Clock::time_point openedAt_ = Clock::now();
+  Clock::time_point activeAt_ = openedAt_;
   std::string replies_ = {};
   std::string encodedRequest_ = {};
   std::optional<std::string> readResult_ = {};
@@ -70,6 +98,12 @@ class ClientConnection {
   bool isInputClosed_ = false;  // the client has closed its side
   bool isConnected_ = true;
   bool isDone_ = false;
+  bool isDropped_ = false;
+  bool hasLoggedIn_ = false;  // it stays so after RESET
+  bool isWaitingForRoom_ = false;
+  bool isInputHeld_ = false;      // for lack of room
+  bool isReadPostponed_ = false;  // its reply is large, and found no room
+  bool mustRepeatRead_ = false;   // at the next resume()
 };
 
 }  // namespace raft::serve

@@ -31,7 +31,7 @@ Examples:
 
 The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
-1000 bytes, and a KiB 1024. More: docs/server.md.
+1000 bytes, and a KiB 1024. SIGHUP reloads the certificates and the password. More: docs/server.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
 or port, or a release that is too old for its cluster, 130 ended by a second signal.)";
 
@@ -52,6 +52,16 @@ Flag logFormatFlag(bool& isJson) {
     return notDone(text::quoted(format) + " is no format of the log: expected text or json");
   };
   return {"log-format", "FORMAT", "text, or json for an object on each line (default: text)", set};
+}
+
+// It also keeps the path, for a reload.
+Flag passwordFileFlag(ServerSettings& out) {
+  Flag flag = passwordFlag(out.password, "Clients must send the password in this file");
+  flag.set = [&out, read = flag.set](const std::string& path) {
+    out.passwordFile = path;
+    return read(path);
+  };
+  return flag;
 }
 
 std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
@@ -89,7 +99,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup"),
       listenFlag("http", all.http, "Where to show metrics, probes and a page"),
       logFormatFlag(out.logsJson),
-      passwordFlag(all.password, "Clients must send the password in this file"),
+      passwordFileFlag(all),
       switchFlag("insecure", all.insecure,
                  "Go beyond loopback without a password, or without TLS for members"),
       switchFlag("no-scripts", out.noScripts, "Refuse Lua scripts"),
@@ -204,6 +214,7 @@ int exitCodeOf(const Status& stopped) {
 
 int serveUntilStopped(ServerSettings settings, bool logsJson) {
   catchStopSignals();
+  catchReloadSignal();
   settings.maxClients = raiseFileLimit(settings.maxClients);
   Options& member = settings.member;
   member.names = flagNames();
@@ -220,6 +231,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {
     if (const Status status = (*server)->status(); status.isStopped) return exitCodeOf(status);
+    if (takeReloadRequest()) (*server)->reload();
     ::poll(nullptr, 0, pollMilliseconds);
   }
   writeLog(

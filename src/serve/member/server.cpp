@@ -1,19 +1,21 @@
 #include "serve/member/server.h"
 
 #include <atomic>
-#include <map>
+#include <filesystem>
 #include <optional>
 #include <random>
 
 #include "runtime/listener.h"
 #include "runtime/loop_service.h"
 #include "runtime/rescue.h"
+#include "runtime/system.h"
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
+#include "serve/flags/settings_file.h"
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
-#include "serve/member/client.h"
+#include "serve/member/client_pool.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 
@@ -22,8 +24,6 @@ namespace raft::serve {
 namespace {
 
 using Endpoints = std::vector<asio::ip::tcp::endpoint>;
-
-constexpr std::uint64_t ticksPerSecond = std::chrono::seconds(1) / tickInterval;
 
 Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
   const Result<runtime::Address> address = runtime::parseAddress(settings.listen);
@@ -51,7 +51,37 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
   return std::unexpected(loaded.error());
 }
 
-// Once it has started, all but the destructor and status() runs on the member's loop.
+// What a reload brings for the clients' port.
+struct ClientCredentials {
+  std::string password = {};
+  std::shared_ptr<asio::ssl::context> tls = {};  // null without TLS
+};
+
+Result<ClientCredentials> readCredentials(const ServerSettings& settings) {
+  Result<std::string> password = settings.password;
+  std::error_code ignored;
+  // A pipe can be read only once.
+  if (!settings.passwordFile.empty() &&
+      !std::filesystem::is_other(settings.passwordFile, ignored)) {
+    password = readPassword(settings.passwordFile);
+  }
+  if (!password) return notDone("--password-file: " + password.error().message + ".");
+  auto tls = tlsForClients(settings.tls);
+  if (!tls) return std::unexpected(tls.error());
+  const std::string invalid =
+      runtime::whichIsInvalid(runtime::validitiesOf(*tls ? (*tls)->native_handle() : nullptr,
+                                                    {.certificate = settings.tls.certificate}),
+                              runtime::sinceEpochOf<std::chrono::system_clock>());
+  if (!invalid.empty()) return notDone(invalid);
+  return ClientCredentials{std::move(*password), std::move(*tls)};
+}
+
+void logFailedReload(const Error& error) {
+  writeLog({"other", "reloadFailed",
+            "This member keeps the certificates and the password that it had. " + error.message});
+}
+
+// Once it has started, all but the destructor, status() and reload() runs on the member's loop.
 class RunningStoreServer final : public StoreServer, private runtime::LoopService {
  public:
   RunningStoreServer(ServerSettings settings, Endpoints endpoints,
@@ -62,16 +92,12 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                        .limits = settings_.limits,
                        .configuration = configParameters(settings_),
                        .info = [this] { return info(); },
-                       .majority = [this] { return majorityOf(shared_.member->status()); },
-                       .closed = [this](std::uint64_t id) { clients_.at(id).proceed(); }};
+                       .majority = [this] { return majorityOf(shared_.member->status()); }};
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
     shared_.tls = tls_.get();
+    if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
     shared_.random.seed = std::random_device()();
-    shared_.done = [this](std::uint64_t id) {
-      backups_->cancel(id);
-      asio::post(*loop_, [this, id] { clients_.erase(id); });
-    };
   }
   RunningStoreServer(const RunningStoreServer&) = delete;
   ~RunningStoreServer() override {
@@ -84,7 +110,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!settings_.http.empty()) {
       Result<std::unique_ptr<HttpServer>> http = HttpServer::open(settings_.http);
       if (!http) return std::unexpected(http.error());
-      monitor_ = std::make_unique<Monitor>(std::move(*http));
+      monitor_ = std::make_unique<Monitor>(
+          std::move(*http),
+          std::vector{settings_.http, settings_.listen, options.address, options.listen});
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
     auto member = runtime::openWithService(options, make, this);
@@ -97,23 +125,33 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   Status status() const override { return member_->status(); }
 
+  // The members' files are the last that can fail, so either all changes or nothing does.
+  void reload() override {
+    const Result<ClientCredentials> fresh = readCredentials(settings_);
+    if (!fresh) return logFailedReload(fresh.error());
+    const auto install = [this, fresh = *fresh](const Result<>& reloaded) {
+      if (!reloaded) return logFailedReload(reloaded.error());
+      shared_.service.password = fresh.password;
+      if (tls_) {
+        *tls_ = std::move(*fresh.tls);
+        certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
+      }
+      writeLog({"other", "reloaded",
+                "This member has read its certificates and its password again, if it has any."});
+    };
+    member_->reloadTls(install, {});
+  }
+
  private:
   Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek,
                   GetTime time) override {
-    loop_ = &loop;
     shared_.member = &member;
     peek_ = std::move(peek);
     shared_.clusterTime = [time = std::move(time)] {
       return std::chrono::floor<std::chrono::milliseconds>(time()).count();
     };
-    const auto onFailure = [](std::error_code error) {
-      writeLog({"connection", "acceptFailed",
-                "This member cannot accept clients: " + error.message() + ". It keeps trying."});
-    };
-    listener_ = std::make_unique<runtime::Listener>(
-        loop,
-        runtime::Listener::Handlers{std::bind_front(&RunningStoreServer::accept, this), onFailure});
-    if (const std::error_code error = listener_->listen(endpoints_)) {
+    clients_ = std::make_unique<ClientPool>(loop, shared_, stats_, settings_.maxClients);
+    if (const std::error_code error = clients_->listen(endpoints_)) {
       const char* advice = error.value() == EADDRINUSE
                                ? "Stop the program that has this port, or give --listen another."
                                : "Give --listen another address.";
@@ -141,23 +179,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   }
 
   void detach() override {
-    listener_.reset();
     timer_.reset();
     backups_.reset();
-    for (auto& [id, client] : clients_) client.disconnect();
-    clients_.clear();
-  }
-
-  void accept(runtime::Socket socket) {
-    if (clients_.size() < settings_.maxClients) {
-      const std::uint64_t id = ++stats_.connections;
-      clients_.try_emplace(id, shared_, id, std::move(socket));
-      return;
-    }
-    ++stats_.refusedConnections;
-    std::error_code ignored;
-    constexpr std::string_view refusal = "-ERR max number of clients reached\r\n";
-    if (!tls_) socket.write_some(asio::buffer(refusal), ignored);
+    clients_.reset();
   }
 
   void scheduleTick() {
@@ -166,8 +190,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       scheduleTick();
       expireKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
-      if (++ticks_ % ticksPerSecond != 0) return;
-      for (auto& [id, client] : clients_) client.checkForStall();
+      clients_->tick();
     });
   }
 
@@ -196,7 +219,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     sample_.maxDataBytes = settings_.limits.memoryBytes;
     sample_.steps = meter_->counts();
     sample_.failed = shared_.failed;
-    sample_.clients = clients_.size();
+    sample_.clients = clients_->size();
+    sample_.dropped = shared_.dropped;
     sample_.refusedClients = stats_.refusedConnections;
     sample_.commands = shared_.service.commandsProcessed;
     monitor_->publish(sample_);
@@ -228,14 +252,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   const std::unique_ptr<asio::ssl::context> tls_;
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   ClientConnection::Shared shared_ = {};
-  asio::io_context* loop_ = nullptr;
   GetMachine peek_ = {};
-  std::unique_ptr<runtime::Listener> listener_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};
-  std::map<std::uint64_t, ClientConnection> clients_ = {};
+  std::unique_ptr<ClientPool> clients_ = {};
   ServerStats stats_ = {};
-  std::uint64_t ticks_ = 0;
   bool isExpiring_ = false;
   std::atomic<bool> hasStarted_ = false;
   std::shared_ptr<runtime::Member> member_ = {};

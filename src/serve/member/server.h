@@ -18,6 +18,9 @@ class StoreServer {
   virtual ~StoreServer() = default;
 
   virtual Status status() const = 0;
+  // Reads the password and the files of TLS again, and logs the outcome. Open connections stay. If
+  // one file is bad, nothing changes.
+  virtual void reload() = 0;
 };
 
 }  // namespace raft::serve

@@ -12,6 +12,7 @@ struct ServerSettings {
   Options member = {};                    // `address` is the flag --peer
   std::string listen = "127.0.0.1:7001";  // for clients
   std::string password = {};              // empty: none
+  std::string passwordFile = {};          // from which it came
   bool insecure = false;                  // clients beyond loopback need no password
   // PEM files for clients' connections. Without a certificate there is no TLS. With `ca`, a client
   // must show a certificate of that authority.

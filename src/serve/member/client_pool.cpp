@@ -1,0 +1,120 @@
+#include "serve/member/client_pool.h"
+
+#include "node/words.h"
+#include "serve/member/backup_streams.h"
+#include "serve/member/log.h"
+
+namespace raft::serve {
+namespace {
+
+constexpr std::string_view tooManyClients = "-ERR max number of clients reached\r\n";
+constexpr std::string_view loginIsLate = "-NOAUTH This connection has not logged in in time.\r\n";
+
+void logAcceptFailure(std::error_code error) {
+  writeLog({"connection", "acceptFailed",
+            "This member cannot accept clients: " + error.message() + ". It keeps trying."});
+}
+
+}  // namespace
+
+ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
+                       std::uint64_t maxClients)
+    : loop_(loop),
+      shared_(shared),
+      stats_(stats),
+      maxClients_(maxClients),
+      listener_(loop, {std::bind_front(&ClientPool::accept, this), logAcceptFailure}),
+      budget_(shared.service.limits, [this] { resumeWaiting(); }) {
+  shared_.budget = &budget_;
+  shared_.loggedIn = std::bind_front(&ClientPool::admit, this);
+  shared_.done = std::bind_front(&ClientPool::remove, this);
+  shared_.service.closed = [this](std::uint64_t id) { clients_.at(id).proceed(); };
+  shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
+}
+
+ClientPool::~ClientPool() {
+  for (auto& [id, client] : clients_) client.disconnect();
+}
+
+void ClientPool::accept(runtime::Socket socket) {
+  if (admitted_ >= maxClients_) {
+    ++stats_.refusedConnections;
+    std::error_code ignored;
+    if (shared_.tls == nullptr) socket.write_some(asio::buffer(tooManyClients), ignored);
+    return;
+  }
+  if (isFull()) dropOldestStranger(loginIsLate);
+  const std::uint64_t id = ++stats_.connections;
+  strangers_.emplace(id, ticks_);
+  clients_.try_emplace(id, shared_, id, std::move(socket)).first->second.start();
+  updateListener();
+}
+
+void ClientPool::admit(std::uint64_t id) {
+  strangers_.erase(id);
+  ++admitted_;
+  while (admitted_ >= maxClients_ && !strangers_.empty()) dropOldestStranger(tooManyClients);
+}
+
+void ClientPool::remove(std::uint64_t id) {
+  if (clients_.at(id).hasLoggedIn()) --admitted_;
+  strangers_.erase(id);
+  shared_.backups->cancel(id);
+  asio::post(loop_, [this, id] { clients_.erase(id); });
+  updateListener();
+}
+
+void ClientPool::dropOldestStranger(std::string_view error) {
+  ++shared_.dropped.strangers;
+  clients_.at(strangers_.extract(strangers_.begin()).key()).drop(error);
+}
+
+bool ClientPool::hasOldestStrangerHad(Duration time) const {
+  return !strangers_.empty() && (ticks_ - strangers_.begin()->second) * tickInterval > time;
+}
+
+void ClientPool::updateListener() {
+  isFull() && !hasOldestStrangerHad(minLoginTime) ? listener_.suspend() : listener_.resume();
+}
+
+void ClientPool::tick() {
+  ++ticks_;
+  while (hasOldestStrangerHad(maxLoginTime)) dropOldestStranger(loginIsLate);
+  updateListener();
+  dropSlowClients();
+  if (ticks_ % (std::chrono::seconds(1) / tickInterval) != 0) return;
+  for (auto& [id, client] : clients_) client.checkForStall();
+}
+
+void ClientPool::dropSlowClients() {
+  std::multimap<std::uint64_t, std::uint64_t, std::greater<>> slow;  // ids, by their bytes
+  for (auto& [id, holder] : budget_.holders()) {
+    if (!clients_.at(id).waitsForMember() &&
+        std::cmp_greater(++holder.slowTicks, maxSlowTime / tickInterval)) {
+      slow.emplace(holder.bytes, id);
+    }
+  }
+  for (const auto& [bytes, id] : slow) {
+    if (!budget_.isCrowded()) return;
+    // The page shows the log, so this names no address.
+    writeLog({"connection", "slowClientDropped",
+              node::words("Client ", id, " is closed: it is slow to read or to send, and holds ",
+                          (bytes + freeBufferBytes) >> 10, " KiB of the ", budget_.limit() >> 20,
+                          " MiB that all clients' buffers may have. A higher --max-reply raises "
+                          "that limit.")});
+    ++shared_.dropped.slow;
+    strangers_.erase(id);
+    clients_.at(id).drop({});
+  }
+}
+
+void ClientPool::resumeWaiting() {
+  if (shared_.waitingForRoom.empty()) return;
+  asio::post(loop_, [this, ids = std::exchange(shared_.waitingForRoom, {})] {
+    for (const std::uint64_t id : ids) {
+      if (const auto found = clients_.find(id); found != clients_.end()) found->second.resume();
+    }
+  });
+}
+
+}  // namespace raft::serve

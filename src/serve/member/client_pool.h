@@ -1,0 +1,57 @@
+// All clients of a member: who gets a place, and who loses it. It lives on the member's loop.
+#pragma once
+#include <cstdint>
+#include <map>
+
+#include "runtime/listener.h"
+#include "serve/member/buffer_budget.h"
+#include "serve/member/client.h"
+#include "serve/member/info.h"
+
+namespace raft::serve {
+
+// A stranger is a connection that has not yet passed the handshake of TLS and given the password.
+// Strangers take no client's place. If there are too many, the oldest makes room for a new one, but
+// only after its time to log in. Until then, new connections wait in the port's queue. So each has
+// its turn, however fast the others come back.
+class ClientPool {
+ public:
+  // It fills in those fields of `shared` by which clients reach the pool.
+  ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
+             std::uint64_t maxClients);
+  ClientPool(const ClientPool&) = delete;
+  // Closes all connections. No handler of the loop may run afterwards.
+  ~ClientPool();
+
+  std::error_code listen(const std::vector<asio::ip::tcp::endpoint>& endpoints) {
+    return listener_.listen(endpoints);
+  }
+  // Call it every tickInterval. Times are counted in ticks, so that a pause of the member's loop
+  // does not count against a client.
+  void tick();
+  std::size_t size() const { return clients_.size(); }
+
+ private:
+  void accept(runtime::Socket socket);
+  void admit(std::uint64_t id);
+  void remove(std::uint64_t id);
+  void dropOldestStranger(std::string_view error);
+  bool isFull() const { return admitted_ + strangers_.size() >= maxClients_ + sparePlaces; }
+  bool hasOldestStrangerHad(Duration time) const;
+  void updateListener();
+  void dropSlowClients();
+  void resumeWaiting();
+
+  asio::io_context& loop_;
+  ClientConnection::Shared& shared_;
+  ServerStats& stats_;
+  const std::uint64_t maxClients_;
+  runtime::Listener listener_;
+  BufferBudget budget_;
+  std::map<std::uint64_t, ClientConnection> clients_;
+  std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival
+  std::uint64_t admitted_ = 0;
+  std::int64_t ticks_ = 0;
+};
+
+}  // namespace raft::serve
