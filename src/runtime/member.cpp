@@ -376,23 +376,6 @@ Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeM
   return openWithService(options, make, nullptr);
 }
 
-void Member::snapshot(Callback<Index> done, TimeLimit) {
-  if (done)
-    std::exchange(done, nullptr)(notDone("This kind of member saves no snapshot on request."));
-}
-
-void Member::backup(const std::string&, Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member writes no backup."));
-}
-
-void Member::setTime(Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member sets no time."));
-}
-
-void Member::reloadTls(Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member reads no files again."));
-}
-
 Result<std::shared_ptr<Member>> openWithService(const Options& options,
                                                 const Member::MakeMachine& make,
                                                 LoopService* service) {
