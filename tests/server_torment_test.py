@@ -12,7 +12,7 @@ from process_test_support import PATIENCE, ProcessTest, until
 from server_test_support import PROGRAM, Client, Run, main
 
 KINDS = {"kill", "pause", "partition", "one-way", "delay", "reset", "members", "transfer",
-         "bit-flip", "clock", "power-cut", "full-disk"}
+         "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe", "spare"}
 
 
 class TormentTest(ProcessTest):
@@ -64,6 +64,8 @@ class HalfAMinute(TormentTest):
         self.assertRegex(output, r"Passed\. The histories of [\d,]+ objects are linearizable")
         self.assertRegex(output, r"the members saved [1-9][\d,]* snapshot")
         self.assertRegex(output, r"The longest time without service was \d")
+        self.assertRegex(output, r"The run had [\d,]+ elections?, 0 without a cause")
+        self.assertRegex(output, r"\d locks? ended on time")
         self.assertEqual(list(self.out.iterdir()), [])
         return {kind for kind, effective in rows if effective == "0"}
 
@@ -75,6 +77,8 @@ class HalfAMinute(TormentTest):
         left_out = " ".join(re.findall(r"^Left out: (.*?)\.", self.output(), re.M))
         self.assertEqual(drawn | set(left_out.split()) - {"and"}, KINDS)
         # One fault may spoil another, and a busy machine gets through fewer of them.
+        if len(missed) > 1:
+            missed = self.passes("--faults", ",".join(sorted(missed)), "--time", "8s")
         for kind in sorted(missed):
             until(lambda: not self.passes("--faults", kind, "--time", "8s"), f"a {kind}")
 
@@ -121,6 +125,24 @@ class Ends(TormentTest):
         lines = pathlib.Path(history).read_text("utf-8").splitlines()
         self.assertIn(("read", "foreign"), [(e["f"], e["value"]) for e in map(json.loads, lines)])
 
+    def test_a_time_that_is_ahead_is_a_failure(self):
+        child = self.start("--time", "1h", "--faults", "clock,delay")
+        self.wait_for("The cluster works")
+        if "Left out: clock" in self.output():
+            child.send_signal(signal.SIGINT)
+            self.end(child)
+            self.skipTest("no clock can jump here")
+
+        def mislead():  # all members, which the run itself never does
+            for clock in self.out.glob("*/*.clock"):
+                ahead = self.folder / "ahead"
+                ahead.write_text("+3600\n", "utf-8")
+                ahead.replace(clock)
+            return child.poll() is not None
+        until(mislead, "the verdict")
+        self.assertEqual(self.end(child), 1)
+        self.assertRegex(self.output(), r"Failed\. (TIME is [\d.]+ s ahead|A lock of .* is gone)")
+
     def test_a_run_without_a_fault_is_no_pass(self):
         # This seed's first kill comes after more than a second.
         self.assertEqual(self.end(self.start("--time", "1s", "--faults", "kill", "--seed", "1")), 3)
@@ -135,6 +157,8 @@ class Ends(TormentTest):
         self.assertIn("No fault took effect", told["sentence"])
         self.assertEqual(told["faults"], [{"kind": "kill", "drawn": 0, "tookEffect": 0}])
         self.assertGreater(sum(each["done"] for each in told["operations"]), 0)
+        self.assertEqual(set(told["elections"]), {"count", "withoutCause", "calm", "judged"})
+        self.assertGreater(told["elections"]["count"], 0)
         self.assertTrue(pathlib.Path(told["folder"], "A.log").is_file())
         self.assertIn("The cluster works", done.stderr)
 

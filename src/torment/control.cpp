@@ -104,11 +104,36 @@ Result<StringMap> compareMembers(const Testbed& testbed, RunState& run) {
 std::optional<serve::RespReply> callServer(const Testbed& testbed, std::size_t server,
                                            const serve::RespClient::Words& command,
                                            Duration timeout) {
+  std::optional<serve::RespReply> reply = askServer(testbed, server, {command}, timeout);
+  if (reply && reply->isError()) reply.reset();
+  return reply;
+}
+
+std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
+                                          const Commands& commands, Duration timeout) {
   if (!testbed.isListening(server)) return std::nullopt;
   const auto client = serve::RespClient::open({testbed.clientAddress(server)}, timeout);
   if (!client) return std::nullopt;
-  Result<serve::RespReply> reply = (*client)->call(command, timeout);
-  return reply && !reply->isError() ? std::optional(std::move(*reply)) : std::nullopt;
+  for (const serve::RespClient::Words& command : commands) (*client)->send(command);
+  Result<serve::RespReply> reply = (*client)->receive(timeout);
+  for (std::size_t i = 1; i < commands.size() && reply; ++i) reply = (*client)->receive(timeout);
+  return reply ? std::optional(std::move(*reply)) : std::nullopt;
+}
+
+bool isClusterWhole(const Testbed& testbed) {
+  std::set<std::pair<std::string, std::string>> views;
+  for (const std::size_t server : testbed.members()) {
+    if (!callServer(testbed, server, {"DEL", "none"})) return false;
+    StringMap info = raftInfoOf(testbed, server, 1s);
+    if (text::parseCount(info["raft_leader"]).value_or(0) == 0) return false;
+    views.emplace(info["raft_term"], info["raft_leader"]);
+  }
+  return views.size() == 1;
+}
+
+std::optional<std::string> numberOf(const Testbed& testbed, std::size_t server) {
+  const std::string number = raftInfoOf(testbed, server, 1s)["raft_id"];
+  return text::parseCount(number).value_or(0) == 0 ? std::nullopt : std::optional(number);
 }
 
 std::optional<std::size_t> findLeader(const Testbed& testbed) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "serve/admin/resp_client.h"
 #include "torment/testbed.h"
@@ -14,6 +15,16 @@ namespace raft::torment {
 std::optional<serve::RespReply> callServer(const Testbed& testbed, std::size_t server,
                                            const serve::RespClient::Words& command,
                                            Duration timeout = std::chrono::seconds(2));
+
+using Commands = std::vector<serve::RespClient::Words>;
+// Sends them at once, on a connection of their own. Returns the last reply, which may be an error.
+std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
+                                          const Commands& commands, Duration timeout);
+
+// Whether each member takes a write, and all name one leader in one term.
+bool isClusterWhole(const Testbed& testbed);
+// Nothing if it does not answer, or no cluster has admitted it.
+std::optional<std::string> numberOf(const Testbed& testbed, std::size_t server);
 
 // The member that says it leads, in the highest term.
 std::optional<std::size_t> findLeader(const Testbed& testbed);

@@ -6,17 +6,12 @@
 
 #include <fmt/core.h>
 
-#include "text/text.h"
 #include "torment/clients.h"
 
 namespace raft::torment {
 namespace {
 
 using namespace std::chrono_literals;
-
-std::string forHowLong(const Fault& fault) {
-  return fmt::format("for {:.1f} s", std::chrono::duration<double>(fault.length).count());
-}
 
 void forEachLink(const Servers& senders, const Servers& receivers, const auto& action) {
   for (const std::size_t from : senders) {
@@ -31,23 +26,34 @@ void forBothWays(const Servers& some, const Servers& others, const auto& action)
 
 }  // namespace
 
-void Nemesis::run(std::uint64_t seed, const FaultKinds& kinds) {
-  using enum FaultLane;
+std::string Nemesis::forHowLong(const Fault& fault) {
+  return fmt::format("for {:.1f} s", std::chrono::duration<double>(fault.length).count());
+}
+
+void Nemesis::run(std::uint64_t seed, const FaultKinds& kinds, Duration length) {
+  const auto truceLeft = [&, begin = run_.now()] {
+    return restOfTruce(kinds, length, run_.now() - begin);
+  };
   std::vector<std::jthread> threads;
-  for (const FaultLane lane : {Processes, Network, Membership, Machines}) {
-    threads.emplace_back(&Nemesis::runLane, this, Schedule(seed, lane, kinds));
+  threads.reserve(faultLanes.size());
+  for (const FaultLane lane : faultLanes) {
+    threads.emplace_back(&Nemesis::runLane, this, Schedule(seed, lane, kinds), truceLeft);
   }
   threads.clear();
   std::ranges::sort(marks_, {}, &Chart::Fault::begin);
 }
 
-void Nemesis::runLane(Schedule schedule) {
+void Nemesis::runLane(Schedule schedule, const std::function<Duration()>& truceLeft) {
   while (!schedule.isEmpty()) {
     const Fault fault = schedule.next();
     if (!run_.sleep(fault.pauseBefore)) return;
+    const bool disrupts = isDisruptive(fault.kind);
+    if (disrupts && !run_.sleep(truceLeft())) return;
     ActiveFault active = chooseVictims(fault);
     if (run_.isOver()) return;
+    if (disrupts) judge_.beginFault(run_.now());
     const bool isEffective = inject(active);
+    if (disrupts) judge_.endFault(run_.now());
     active.mark.end = run_.now();
     const std::lock_guard lock(mutex_);
     ++counts_[fault.kind].tried;
@@ -69,6 +75,10 @@ Nemesis::ActiveFault Nemesis::chooseVictims(const Fault& fault) const {
   std::ranges::sort(victims, {}, rank);
   if (fault.victims == Victims::Leader && leader) {
     victims = {*leader};
+  } else if (fault.victims == Victims::Minority) {
+    std::ranges::stable_partition(victims, [&](std::size_t server) { return server == leader; });
+    const std::size_t founders = testbed_.size() - 1;
+    victims.resize((founders - 1) / 2);
   } else if (fault.victims == Victims::Several) {
     victims.resize(1 + active.random.below(victims.size() - 1));
   } else if (fault.victims != Victims::All) {
@@ -106,9 +116,13 @@ bool Nemesis::inject(ActiveFault& active) {
     case FaultKind::Members: return changeMembers(active);
     case FaultKind::Transfer: return transfer(active);
     case FaultKind::BitFlip: return flipBit(active);
-    case FaultKind::Clock: return jumpClock(active);
+    case FaultKind::Clock: return jumpClocks(active);
     case FaultKind::PowerCut: return cutPower(active);
     case FaultKind::FullDisk: return fillDisk(active);
+    case FaultKind::SlowLink: return slowLinks(active);
+    case FaultKind::Large: return sendLargeCommand(active);
+    case FaultKind::Wipe: return wipe(active);
+    case FaultKind::Spare: return loseSpare(active);
   }
   return false;
 }
@@ -178,29 +192,6 @@ bool Nemesis::reset(ActiveFault& active) {
   }
   proxy.healAll();
   return proxy.counts().resets > before;
-}
-
-// The jumps are short, because the cluster's time stands still until the clocks have caught up, and
-// no key expires meanwhile.
-bool Nemesis::jumpClock(ActiveFault& active) {
-  const std::size_t server = active.victims[0];
-  const auto jump = std::chrono::seconds(2 + active.random.below(3));
-  announce(active, fmt::format("the clock of {} is {} s ahead, then as far behind, {}",
-                               active.victimNames, jump.count(), forHowLong(active.fault)));
-  const WallClock& clock = testbed_.clock(server);
-  bool wasAhead = false;
-  checkSetup(clock.setOffset(jump));
-  const Duration end = run_.now() + active.fault.length / 2;
-  while (run_.sleep(200ms) && run_.now() < end) {
-    const std::optional<serve::RespReply> time = callServer(testbed_, server, {"TIME"}, 200ms);
-    if (!time || time->elements.empty()) continue;
-    const auto seconds = std::chrono::seconds(text::parseCount(time->elements[0].text).value_or(0));
-    wasAhead |= seconds > std::chrono::system_clock::now().time_since_epoch();
-  }
-  checkSetup(clock.setOffset(-jump));
-  run_.sleep(active.fault.length / 2);
-  checkSetup(clock.setOffset(0s));
-  return wasAhead;
 }
 
 // The cut follows the reply to an increment at once: nothing overwrites that, so its loss shows.

@@ -1,6 +1,7 @@
 // Injects the faults of a schedule, and counts those that took effect.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <string>
@@ -21,11 +22,12 @@ class Nemesis {
     std::uint64_t effective = 0;
   };
 
-  Nemesis(Testbed& testbed, RunState& run, ClientStats& stats, MemberNumbers numbers)
-      : testbed_(testbed), run_(run), stats_(stats), numbers_(std::move(numbers)) {}
+  Nemesis(Testbed& testbed, RunState& run, ClientStats& stats, ElectionJudge& judge,
+          MemberNumbers numbers)
+      : testbed_(testbed), run_(run), stats_(stats), judge_(judge), numbers_(std::move(numbers)) {}
 
   // Runs each lane on a thread until the fault phase is over. Then all faults are healed.
-  void run(std::uint64_t seed, const FaultKinds& kinds);
+  void run(std::uint64_t seed, const FaultKinds& kinds, Duration length);
 
   // Both after run().
   const std::map<FaultKind, Count>& counts() const { return counts_; }
@@ -42,7 +44,8 @@ class Nemesis {
     Chart::Fault mark = {};
   };
 
-  void runLane(Schedule schedule);
+  static std::string forHowLong(const Fault& fault);
+  void runLane(Schedule schedule, const std::function<Duration()>& truceLeft);
   ActiveFault chooseVictims(const Fault& fault) const;
   void announce(ActiveFault& active, const std::string& what) const;
   bool checkSetup(const Result<>& result) const;  // an error makes the run inconclusive
@@ -54,23 +57,32 @@ class Nemesis {
   bool cut(ActiveFault& active);
   bool delay(ActiveFault& active);
   bool reset(ActiveFault& active);
-  bool jumpClock(ActiveFault& active);
   bool cutPower(ActiveFault& active);
   bool fillDisk(ActiveFault& active);
+  // nemesis_harmless.cpp has these.
+  bool jumpClocks(ActiveFault& active);
+  bool slowLinks(ActiveFault& active);
+  bool sendLargeCommand(ActiveFault& active);
   // nemesis_members.cpp has the rest.
   bool transfer(ActiveFault& active);
   bool changeMembers(ActiveFault& active);
   bool flipBit(ActiveFault& active);
+  bool wipe(ActiveFault& active);
+  bool loseSpare(ActiveFault& active);
 
   // Both return false if the run is aborted.
   bool addMember(std::size_t server, Random& random);
   bool removeMember(std::size_t server, Random& random);
   std::size_t anyMemberBut(std::size_t server, Random& random) const;
+  std::size_t vacantServer() const;
+  std::vector<std::string> flagsToJoin() const;
 
   Testbed& testbed_;
   RunState& run_;
   ClientStats& stats_;
-  MemberNumbers numbers_;  // only the Membership lane uses it
+  ElectionJudge& judge_;
+  MemberNumbers numbers_;            // only the Membership lane uses it
+  std::uint64_t largeCommands_ = 0;  // only the Load lane uses it
   std::mutex mutex_ = {};
   std::map<FaultKind, Count> counts_ = {};
   std::vector<Chart::Fault> marks_ = {};

@@ -15,6 +15,8 @@
 namespace raft::torment {
 namespace {
 
+using namespace std::chrono_literals;
+
 // Flips a bit of a file in the folder, but not in the zeros that a log writes ahead. Returns where.
 Result<std::string> flipBitIn(const std::filesystem::path& folder, Random& random) {
   std::vector<std::filesystem::path> files;
@@ -45,6 +47,21 @@ std::size_t Nemesis::anyMemberBut(std::size_t server, Random& random) const {
   return members[random.below(members.size())];
 }
 
+std::size_t Nemesis::vacantServer() const {
+  const Servers members = testbed_.members();
+  std::size_t vacant = 0;
+  while (std::ranges::count(members, vacant) != 0) ++vacant;
+  return vacant;
+}
+
+std::vector<std::string> Nemesis::flagsToJoin() const {
+  std::string addresses;
+  for (const std::size_t each : testbed_.members()) {
+    addresses += (addresses.empty() ? "" : ",") + testbed_.peerAddress(each);
+  }
+  return {"--join", addresses};
+}
+
 bool Nemesis::transfer(ActiveFault& active) {
   const std::optional<std::size_t> leader = findLeader(testbed_);
   const std::size_t next = leader ? anyMemberBut(*leader, active.random) : active.victims[0];
@@ -54,14 +71,9 @@ bool Nemesis::transfer(ActiveFault& active) {
 }
 
 bool Nemesis::addMember(std::size_t server, Random& random) {
-  const Servers members = testbed_.members();
   const bool joins = random.below(2) == 0;
   if (joins) {
-    std::string addresses;
-    for (const std::size_t each : members) {
-      addresses += (addresses.empty() ? "" : ",") + testbed_.peerAddress(each);
-    }
-    testbed_.install(server, {"--join", addresses});
+    testbed_.install(server, flagsToJoin());
   } else {
     testbed_.install(server, {"--wait-for-add"});
     const serve::RespClient::Words command = {"RAFT", "ADD", testbed_.peerAddress(server)};
@@ -92,9 +104,7 @@ bool Nemesis::removeMember(std::size_t server, Random& random) {
 }
 
 bool Nemesis::changeMembers(ActiveFault& active) {
-  const Servers members = testbed_.members();
-  std::size_t vacant = 0;
-  while (std::ranges::count(members, vacant) != 0) ++vacant;
+  const std::size_t vacant = vacantServer();
   announce(active, fmt::format("{} comes, and then {} goes", letterOf(vacant), active.victimNames));
   if (!addMember(vacant, active.random)) return false;
   run_.sleep(active.fault.length);
@@ -124,6 +134,52 @@ bool Nemesis::flipBit(ActiveFault& active) {
                        refusal ? "refuses to run, and is replaced" : "runs in spite of the bit"));
   if (refusal && removeMember(server, active.random)) addMember(server, active.random);
   return true;
+}
+
+// It is stopped before its removal, as the manual says. After that it could join by itself.
+bool Nemesis::wipe(ActiveFault& active) {
+  const std::size_t server = active.victims[0];
+  announce(active, fmt::format("{} returns with an empty folder, {}", active.victimNames,
+                               forHowLong(active.fault)));
+  testbed_.hold({server});
+  testbed_.awaitEnd(testbed_.kill({server}));
+  testbed_.wipe(server);
+  testbed_.allowExit(server, true);
+  const Testbed::LogCounts before = testbed_.logCounts(server);
+  testbed_.release({server});
+
+  bool serves = false;
+  const Duration end = run_.now() + active.fault.length;
+  while (!serves && !testbed_.exitOf(server) && run_.now() < end && run_.sleep(50ms)) {
+    serves = callServer(testbed_, server, {"GET", "none"}, 500ms).has_value();
+  }
+  const bool hasStopped = testbed_.exitOf(server).has_value();
+  testbed_.retire(server);
+  const Testbed::LogCounts after = testbed_.logCounts(server);
+  if (serves || after.votes > before.votes) {
+    run_.fail(fmt::format("{} has lost its folder as member {}, and {} all the same.",
+                          letterOf(server), numbers_[server], serves ? "answers a read" : "votes"));
+  }
+  if (run_.isAborted()) return true;
+  run_.log(fmt::format("{:10} {} {}, and is replaced", "", letterOf(server),
+                       hasStopped ? "refuses to run" : "serves nobody"));
+  if (removeMember(server, active.random)) addMember(server, active.random);
+  return after.lines > before.lines;
+}
+
+bool Nemesis::loseSpare(ActiveFault& active) {
+  const std::size_t server = vacantServer();
+  announce(active,
+           fmt::format("{} joins, and vanishes as soon as it has a number", letterOf(server)));
+  testbed_.install(server, flagsToJoin());
+  std::optional<std::string> number;
+  run_.await(letterOf(server) + " is admitted",
+             [&] { return (number = numberOf(testbed_, server)).has_value(); });
+  if (!number) return false;
+  numbers_[server] = *number;
+  testbed_.retire(server);
+  run_.sleep(active.fault.length);
+  return removeMember(server, active.random);
 }
 
 }  // namespace raft::torment

@@ -48,9 +48,11 @@ class PollingProxy final : public Proxy {
     change([&] {
       members_.erase(member);
       links_.remove_if([&](const Link& it) { return it.to == member || it.from == member; });
-      std::erase_if(faults_, [&](const auto& it) {
+      const auto isOwn = [&](const auto& it) {
         return it.first.first == member || it.first.second == member;
-      });
+      };
+      std::erase_if(faults_, isOwn);
+      std::erase_if(rates_, isOwn);
     });
   }
 
@@ -73,6 +75,12 @@ class PollingProxy final : public Proxy {
   void delay(std::uint64_t from, std::uint64_t to, std::chrono::milliseconds by) override {
     change([&] {
       if (areKnown(from, to)) faults_[{from, to}].delay = by;
+    });
+  }
+
+  void limit(std::uint64_t from, std::uint64_t to, std::uint64_t bytesPerSecond) override {
+    change([&] {
+      if (areKnown(from, to)) rates_[{from, to}] = bytesPerSecond;
     });
   }
 
@@ -216,7 +224,11 @@ class PollingProxy final : public Proxy {
     if (!link.from) return;
     const auto faultsOf = [&](std::uint64_t from, std::uint64_t to) {
       const auto found = faults_.find({from, to});
-      return found == faults_.end() ? ProxyConnection::Faults() : found->second;
+      auto faults = found == faults_.end() ? ProxyConnection::Faults() : found->second;
+      if (const auto rate = rates_.find({from, to}); rate != rates_.end()) {
+        faults.bytesPerSecond = rate->second;
+      }
+      return faults;
     };
     const std::uint64_t from = *link.from;
     link.connection.setFaults(Side::Dialler, faultsOf(from, link.to));
@@ -229,6 +241,7 @@ class PollingProxy final : public Proxy {
   Counts counts_;
   std::map<std::uint64_t, Port> members_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, ProxyConnection::Faults> faults_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> rates_;
   std::list<Link> links_;
   runtime::Thread thread_;
 };

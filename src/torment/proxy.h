@@ -24,6 +24,7 @@ class Proxy {
     std::uint64_t delayedBytes = 0;  // that a delay has held back
     std::uint64_t resets = 0;        // of connections, by reset()
     std::uint64_t lostBytes = 0;     // that were in flight then
+    std::uint64_t slowedBytes = 0;   // that have passed at a limited rate
   };
 
   static Result<std::unique_ptr<Proxy>> start();
@@ -43,6 +44,9 @@ class Proxy {
   virtual void cut(std::uint64_t from, std::uint64_t to) = 0;
   // Bytes from `from` reach `to` this much later, in their order.
   virtual void delay(std::uint64_t from, std::uint64_t to, std::chrono::milliseconds by) = 0;
+  // Bytes from `from` reach `to` at this rate on each connection, and the proxy takes only about
+  // 128 KiB ahead. Only 0 ends it, and no healing does.
+  virtual void limit(std::uint64_t from, std::uint64_t to, std::uint64_t bytesPerSecond) = 0;
   // Resets each connection between the two when its next bytes from `from` are in flight: the first
   // half of them may arrive, and the rest is lost. It holds for the connections of this moment.
   virtual void reset(std::uint64_t from, std::uint64_t to) = 0;

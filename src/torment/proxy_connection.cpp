@@ -16,15 +16,22 @@ namespace {
 // Beyond this, the proxy reads no more, and the sender's own buffers fill.
 constexpr std::size_t maxBytesInFlight = std::size_t{1} << 20;
 constexpr std::size_t maxChunkBytes = std::size_t{64} << 10;
+// The same at a limited rate, where bytes should flow evenly.
+constexpr std::size_t maxSlowBytesInFlight = std::size_t{128} << 10;
+constexpr std::size_t maxSlowChunkBytes = std::size_t{16} << 10;
+// Left to itself, the kernel would take megabytes for the proxy.
+constexpr int receiveBufferBytes = 128 << 10;
 constexpr std::uint64_t maxHelloBytes = std::uint64_t{128} << 10;
 
 }  // namespace
 
 posix::Descriptor newProxySocket() {
   posix::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!socket) return socket;
   const int on = 1;
-  // An accepted socket inherits it.
-  if (socket) ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  // An accepted socket inherits both.
+  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &receiveBufferBytes, sizeof receiveBufferBytes);
   return socket;
 }
 
@@ -42,9 +49,20 @@ ProxyConnection::ProxyConnection(posix::Descriptor accepted, std::uint16_t realP
   ends_[Dialler].socket = std::move(accepted);
 }
 
+bool ProxyConnection::hasRoom(const End& end) {
+  return end.memory < (end.faults.bytesPerSecond == 0 ? maxBytesInFlight : maxSlowBytesInFlight);
+}
+
+ProxyConnection::Clock::time_point ProxyConnection::arrivalOf(End& end, std::size_t bytes) {
+  if (end.faults.bytesPerSecond == 0) return Clock::now();
+  counts_.slowedBytes += bytes;
+  const auto length = std::chrono::nanoseconds(bytes * std::nano::den / end.faults.bytesPerSecond);
+  return end.busyUntil = std::max(end.busyUntil, Clock::now()) + length;
+}
+
 pollfd ProxyConnection::wanted(Side side) const {
   const End& end = ends_[side];
-  const bool reads = end.memory < maxBytesInFlight;
+  const bool reads = hasRoom(end);
   const bool writes = ends_[otherThan(side)].isBlocked;
   // poll() reports a closed socket whatever it is asked for.
   return {.fd = end.hasEnded || !(reads || writes) ? -1 : end.socket.get(),
@@ -64,15 +82,16 @@ std::optional<ProxyConnection::Clock::time_point> ProxyConnection::nextDue() con
 
 void ProxyConnection::receive(Side from) {
   End& end = ends_[from];
-  if (end.hasEnded || end.memory >= maxBytesInFlight) return;
+  if (end.hasEnded || !hasRoom(end)) return;
   std::array<char, maxChunkBytes> buffer;
-  const ssize_t count = ::recv(end.socket.get(), buffer.data(), buffer.size(), 0);
+  const std::size_t most = end.faults.bytesPerSecond == 0 ? maxChunkBytes : maxSlowChunkBytes;
+  const ssize_t count = ::recv(end.socket.get(), buffer.data(), most, 0);
   if (count < 0 && errno == EAGAIN) return;
   if (count <= 0) return handleEnd(from, count < 0);
   if (ends_[otherThan(from)].hasEnded) return;
   const std::string_view bytes(buffer.data(), count);
   if (!diallerAddress_) readHello(bytes);
-  end.inFlight.push_back({Clock::now(), std::string(bytes)});
+  end.inFlight.push_back({arrivalOf(end, bytes.size()), std::string(bytes)});
   end.memory += sizeof(Chunk) + bytes.size();
 }
 
@@ -121,7 +140,8 @@ void ProxyConnection::deliver() {
 void ProxyConnection::countAffected(End& end, Clock::time_point now) {
   for (auto chunk = end.inFlight.rbegin(); chunk != end.inFlight.rend(); ++chunk) {
     const bool isCut = end.faults.isCut;
-    if (!isCut && chunk->arrival + end.faults.delay <= now) return;
+    const bool isDelayed = end.faults.delay.count() > 0 && chunk->arrival + end.faults.delay > now;
+    if (!isCut && !isDelayed) return;
     if (std::exchange(isCut ? chunk->wasHeld : chunk->wasDelayed, true)) return;
     (isCut ? counts_.heldBytes : counts_.delayedBytes) += chunk->bytes.size();
   }

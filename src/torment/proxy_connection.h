@@ -29,6 +29,7 @@ class ProxyConnection {
   struct Faults {
     bool isCut = false;
     std::chrono::milliseconds delay = {};
+    std::uint64_t bytesPerSecond = 0;  // 0: no limit
   };
 
   // It dials `realPort` when the first bytes may pass.
@@ -49,8 +50,8 @@ class ProxyConnection {
 
  private:
   struct Chunk {
-    Clock::time_point arrival = {};
-    std::string bytes = {};  // empty: the end of the stream
+    Clock::time_point arrival = {};  // at a limited rate: when its last byte has passed
+    std::string bytes = {};          // empty: the end of the stream
     bool wasHeld = false;
     bool wasDelayed = false;
   };
@@ -60,6 +61,7 @@ class ProxyConnection {
     std::deque<Chunk> inFlight = {};
     std::size_t memory = 0;  // of `inFlight`
     Faults faults = {};
+    Clock::time_point busyUntil = {};  // at a limited rate
     bool resetsNext = false;
     bool isBlocked = false;  // the other side's socket takes no more
     bool hasEnded = false;
@@ -67,6 +69,8 @@ class ProxyConnection {
   };
 
   static Side otherThan(Side side) { return side == Dialler ? Listener : Dialler; }
+  static bool hasRoom(const End& end);
+  Clock::time_point arrivalOf(End& end, std::size_t bytes);
   void readHello(std::string_view bytes);
   void handleEnd(Side side, bool isBroken);
   void countAffected(End& end, Clock::time_point now);

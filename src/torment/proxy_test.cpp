@@ -167,6 +167,38 @@ TEST_F(TormentProxy, ADelayEndsByItselfOrByHealingAndKeepsTheOrder) {
   EXPECT_EQ(one.read(3), "abc");
 }
 
+TEST_F(TormentProxy, ASlowLinkTakesLittleAheadAndOutlastsHealing) {
+  auto [one, two] = connect(1, 2);
+  proxy->limit(1, 2, 1);
+  proxy->healAll();
+  const std::string block(std::size_t{64} << 10, 'x');
+  ASSERT_TRUE(eventually([&] {
+    one.send(block);
+    return proxy->counts().slowedBytes > 120'000;
+  }));
+  for (int round = 0; round < 50; ++round) {  // in each, the proxy could read more
+    one.send(block);
+    two.send("x");
+    EXPECT_EQ(one.read(1), "x");
+  }
+  EXPECT_LT(proxy->counts().slowedBytes, 150'000U);
+  EXPECT_EQ(proxy->counts().delayedBytes, 0U);
+  EXPECT_FALSE(two.isReadable());
+}
+
+TEST_F(TormentProxy, ASlowLinkKeepsTheStreamWhole) {
+  auto [one, two] = connect(1, 2);
+  proxy->limit(1, 2, 10'000'000);
+  std::string stream;
+  for (int i = 0; stream.size() < 500'000; ++i) stream += std::to_string(i);
+  std::thread sender([&, socket = one.descriptor.get()] {
+    EXPECT_EQ(::send(socket, stream.data(), stream.size(), MSG_NOSIGNAL), std::ssize(stream));
+  });
+  EXPECT_TRUE(two.read(stream.size()) == stream);
+  sender.join();
+  EXPECT_EQ(proxy->counts().slowedBytes, stream.size());
+}
+
 TEST_F(TormentProxy, AResetLosesBytesInFlightAndSparesLaterConnections) {
   auto [one, two] = connect(1, 2);
   proxy->reset(1, 2);

@@ -8,6 +8,7 @@
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
 #include "torment/clients.h"
+#include "torment/election_watch.h"
 
 namespace raft::torment {
 namespace {
@@ -43,12 +44,22 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   if (!numbers) return;
   ObjectPool objects(run, plan.folder);
   ClientStats stats(run, plan.wantsChart);
-  Nemesis nemesis(testbed, run, stats, std::move(*numbers));
+  ElectionJudge judge;
+  Nemesis nemesis(testbed, run, stats, judge, std::move(*numbers));
+  LockTally locks;
+  Duration end = {};
   run.begin(plan.time);
   {
     std::vector<std::jthread> clients = startClients(plan.seed, testbed, run, objects, stats);
     const std::jthread progress([&] { reportProgress(run, stats, objects, plan.time); });
-    nemesis.run(plan.seed, plan.kinds);
+    const std::jthread locker([&] { locks = runLockClient(plan.seed, testbed, run, judge); });
+    const std::jthread calm(
+        [&](const std::stop_token& stop) { watchForCalm(stop, testbed, run, judge); });
+    const std::jthread overload([&](const std::stop_token& stop) {
+      watchForOverload(stop, testbed, run, plan.folder, judge);
+    });
+    nemesis.run(plan.seed, plan.kinds, plan.time);
+    end = run.now();
     stats.close();
     for (std::jthread& client : clients) client.request_stop();
   }
@@ -63,7 +74,9 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
                     .longestOutage = stats.longestOutage(),
                     .objects = objects.objectsChecked(),
                     .members = testbed.members().size(),
-                    .keys = contents ? contents->size() : 0};
+                    .keys = contents ? contents->size() : 0,
+                    .elections = judge.tally(testbed.elections(), end),
+                    .locks = locks};
   record.commandToCheck = objects.commandToCheck();
   record.chart.faults = nemesis.marks();
   stats.moveTo(record.chart);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "text/text.h"
 
@@ -10,9 +11,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array faultNames = {"kill",     "pause", "partition", "one-way",
-                                   "delay",    "reset", "members",   "transfer",
-                                   "bit-flip", "clock", "power-cut", "full-disk"};
+constexpr std::array faultNames = {
+    "kill",     "pause", "partition", "one-way",   "delay",     "reset", "members", "transfer",
+    "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe",    "spare"};
 
 struct FaultVariant {
   FaultLane lane;
@@ -20,6 +21,7 @@ struct FaultVariant {
   Victims victims;
   Duration shortest;
   Duration longest;
+  Duration restAfter = {};
 };
 
 // A leader stays away for long enough that the others elect a new one, and write. A round of any
@@ -40,11 +42,18 @@ constexpr auto faultVariants = std::to_array<FaultVariant>({
     {FaultLane::Membership, FaultKind::Members, Victims::One, 0ms, 2s},
     {FaultLane::Membership, FaultKind::Transfer, Victims::One, 0ms, 0ms},
     {FaultLane::Membership, FaultKind::BitFlip, Victims::One, 0ms, 500ms},
-    {FaultLane::Machines, FaultKind::Clock, Victims::Leader, 3s, 4s},
+    {FaultLane::Membership, FaultKind::Wipe, Victims::One, 1s, 2500ms},
+    {FaultLane::Membership, FaultKind::Spare, Victims::One, 0ms, 1s},
     {FaultLane::Machines, FaultKind::PowerCut, Victims::All, 0ms, 300ms},
     {FaultLane::Machines, FaultKind::PowerCut, Victims::All, 300ms, 1s},
     {FaultLane::Machines, FaultKind::PowerCut, Victims::Several, 0ms, 1s},
     {FaultLane::Machines, FaultKind::FullDisk, Victims::One, 2s, 4s},
+    // Late reports of a wrong clock and the next wrong clock must not make a majority.
+    {FaultLane::Clocks, FaultKind::Clock, Victims::Minority, 4s, 6s, 5s},
+    {FaultLane::Links, FaultKind::SlowLink, Victims::All, 3s, 6s},
+    {FaultLane::Links, FaultKind::SlowLink, Victims::One, 3s, 6s},
+    {FaultLane::Load, FaultKind::Large, Victims::Leader, 0ms, 0ms},
+    {FaultLane::Load, FaultKind::Large, Victims::One, 0ms, 0ms},
 });
 
 }  // namespace
@@ -53,6 +62,16 @@ FaultKinds allFaultKinds() {
   FaultKinds kinds;
   for (const FaultVariant& variant : faultVariants) kinds.insert(variant.kind);
   return kinds;
+}
+
+bool isDisruptive(FaultKind kind) {
+  return kind != FaultKind::Clock && kind != FaultKind::SlowLink && kind != FaultKind::Large;
+}
+
+Duration restOfTruce(const FaultKinds& kinds, Duration runLength, Duration passed) {
+  if (std::ranges::all_of(kinds, isDisruptive)) return {};
+  const Duration period = std::min<Duration>(runLength, 2min);
+  return std::max(period / 5 - passed % period, Duration::zero());
 }
 
 std::string nameOf(FaultKind kind) { return faultNames.at(static_cast<std::size_t>(kind)); }
@@ -94,11 +113,14 @@ Fault Schedule::next() {
   std::swap(round_[random_.below(round_.size())], round_.back());
   const FaultVariant& variant = faultVariants.at(round_.back());
   round_.pop_back();
-  return {.kind = variant.kind,
-          .victims = variant.victims,
-          .pauseBefore = random_.between(500ms, 4s),
-          .length = random_.between(variant.shortest, variant.longest),
-          .seed = random_.next()};
+  // Changes of members take long by themselves.
+  const int haste = variant.lane == FaultLane::Membership ? 3 : 1;
+  return {
+      .kind = variant.kind,
+      .victims = variant.victims,
+      .pauseBefore = random_.between(500ms, 4s) / haste + std::exchange(rest_, variant.restAfter),
+      .length = random_.between(variant.shortest, variant.longest),
+      .seed = random_.next()};
 }
 
 }  // namespace raft::torment

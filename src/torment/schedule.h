@@ -1,5 +1,6 @@
 // The faults that a seed draws. Nothing here has an effect: nemesis.h injects them.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -23,10 +24,16 @@ enum class FaultKind : std::uint8_t {
   Clock,
   PowerCut,
   FullDisk,
+  SlowLink,
+  Large,
+  Wipe,
+  Spare,
 };
 using FaultKinds = std::set<FaultKind>;
 
 FaultKinds allFaultKinds();
+// Whether it may justly cause an election. The others are harmless.
+bool isDisruptive(FaultKind kind);
 // As in --faults: "power-cut".
 std::string nameOf(FaultKind kind);
 std::vector<std::string> namesOf(const FaultKinds& kinds);
@@ -35,10 +42,26 @@ Result<FaultKinds> parseFaultKinds(const std::string& list);
 
 // The faults of one lane follow each other, and those of different lanes overlap. All that takes a
 // member away for good is in one lane, so the cluster never lacks more than one.
-enum class FaultLane : std::uint8_t { Processes, Network, Membership, Machines };
+enum class FaultLane : std::uint8_t {
+  Processes,
+  Network,
+  Membership,
+  Machines,
+  Clocks,
+  Links,
+  Load
+};
+constexpr std::array faultLanes = {FaultLane::Processes, FaultLane::Network, FaultLane::Membership,
+                                   FaultLane::Machines,  FaultLane::Clocks,  FaultLane::Links,
+                                   FaultLane::Load};
+
+// No disruptive fault begins in a truce, so that harmless ones also act alone. A truce takes the
+// first fifth of a run, or of each two minutes. Returns what is left of it after `passed`.
+Duration restOfTruce(const FaultKinds& kinds, Duration runLength, Duration passed);
 
 // Whom a fault hits. The nemesis picks the members. Several: at least one, and not all.
-enum class Victims : std::uint8_t { Leader, One, Several, All };
+// Minority: the largest one, with the leader.
+enum class Victims : std::uint8_t { Leader, One, Several, All, Minority };
 
 struct Fault {
   FaultKind kind = FaultKind::Kill;
@@ -60,6 +83,7 @@ class Schedule {
   Random random_;
   std::vector<std::size_t> variants_ = {};
   std::vector<std::size_t> round_ = {};  // those that are left
+  Duration rest_ = {};                   // that the last fault needs after it
 };
 
 }  // namespace raft::torment

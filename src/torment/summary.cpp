@@ -21,6 +21,25 @@ Conclusion inconclusive(const std::string& why) {
   return {exitInconclusive, "? Inconclusive.", why};
 }
 
+double secondsIn(Duration time) { return std::chrono::duration<double>(time).count(); }
+
+std::string sentenceAbout(const std::vector<Election>& withoutCause) {
+  const Election& first = withoutCause.front();
+  return fmt::format(
+      "{} had no cause: no disruptive fault acted, and the machine was not overloaded. {} won the "
+      "first, at {:.1f} s.",
+      text::counted(withoutCause.size(), "election"), letterOf(first.winner),
+      secondsIn(first.time));
+}
+
+std::string noteAbout(const ElectionTally& tally) {
+  return fmt::format(
+      "The run had {}, {} without a cause. It was calm for {:.1f} s, of which {:.1f} s were "
+      "judged.",
+      text::counted(tally.count, "election"), tally.withoutCause.size(), secondsIn(tally.calm),
+      secondsIn(tally.judged));
+}
+
 Nemesis::Count countOf(FaultKind kind, const Summary& summary) {
   return summary.faults.contains(kind) ? summary.faults.at(kind) : Nemesis::Count();
 }
@@ -51,6 +70,9 @@ Conclusion conclusionOf(const Summary& summary) {
   if (summary.failure) return {serve::exitFailure, "✗ Failed.", *summary.failure};
   if (summary.isInterrupted) return {serve::exitInterrupted, "Interrupted, without a verdict."};
   if (summary.inconclusiveReason) return inconclusive(*summary.inconclusiveReason);
+  if (!summary.elections.withoutCause.empty()) {
+    return {serve::exitFailure, "✗ Failed.", sentenceAbout(summary.elections.withoutCause)};
+  }
   if (kindsWithoutEffect(summary) == summary.kinds) {
     return inconclusive("No fault took effect. Give a longer --time.");
   }
@@ -81,8 +103,10 @@ std::vector<std::string> notesOf(const Summary& summary) {
                   text::counted(summary.answered, "operation"),
                   text::counted(summary.snapshots, "snapshot")),
       fmt::format("The longest time without service was {:.1f} s, from {:.1f} s on.",
-                  std::chrono::duration<double>(end - begin).count(),
-                  std::chrono::duration<double>(begin).count())};
+                  secondsIn(end - begin), secondsIn(begin)),
+      noteAbout(summary.elections),
+      fmt::format("{} ended on time, and TIME was at most {:.1f} s behind.",
+                  text::counted(summary.locks.locks, "lock"), secondsIn(summary.locks.maxLag))};
   if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {
     notes.push_back("Without effect in this time: " + text::andList(namesOf(missed)) + ".");
   }
@@ -114,7 +138,14 @@ serve::Json jsonOf(const Summary& summary) {
           {"operations", operations},
           {"objects", summary.objects},
           {"snapshots", summary.snapshots},
-          {"longestOutage", {{"begin", begin.count()}, {"end", end.count()}}}};
+          {"longestOutage", {{"begin", begin.count()}, {"end", end.count()}}},
+          {"elections",
+           {{"count", summary.elections.count},
+            {"withoutCause", summary.elections.withoutCause.size()},
+            {"calm", summary.elections.calm.count()},
+            {"judged", summary.elections.judged.count()}}},
+          {"locks", summary.locks.locks},
+          {"maxTimeLag", summary.locks.maxLag.count()}};
 }
 
 }  // namespace raft::torment

@@ -8,6 +8,8 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "torment/client_stats.h"
+#include "torment/election_judge.h"
+#include "torment/lock_client.h"
 #include "torment/nemesis.h"
 
 namespace raft::torment {
@@ -26,6 +28,8 @@ struct Summary {
   std::uint64_t objects = 0;
   std::size_t members = 0;
   std::size_t keys = 0;
+  ElectionTally elections = {};
+  LockTally locks = {};
   std::optional<std::string> failure = {};
   std::optional<std::string> inconclusiveReason = {};
   bool isInterrupted = false;

@@ -49,7 +49,8 @@ class ReservedPort {
   std::uint16_t number_ = 0;
 };
 
-constexpr std::uint64_t diskImageBytes = std::uint64_t{64} << 20;
+// For several segments of the log, and several snapshots with a large command in them.
+constexpr std::uint64_t diskImageBytes = std::uint64_t{256} << 20;
 
 namespace {
 
@@ -61,6 +62,16 @@ Result<> removeDurably(const std::filesystem::path& folder) {
   const posix::Descriptor parent(::open(folder.parent_path().c_str(), O_RDONLY | O_CLOEXEC));
   if (!parent || ::fsync(parent.get()) != 0) return systemError("remove " + folder.string());
   return {};
+}
+
+void countLine(const serve::LogLine& line, Testbed::LogCounts& counts) {
+  const auto skew = std::chrono::abs(line.time - std::chrono::system_clock::now());
+  const bool isFarOff = skew > std::chrono::minutes(30);
+  ++counts.lines;
+  counts.writeFailures += line.isDiskFull ? 1 : 0;
+  counts.snapshots += line.is<node::event::SnapshotSaved>() ? 1 : 0;
+  counts.clockAlarms += isFarOff && line.is<node::event::AlarmRaised>() ? 1 : 0;
+  counts.votes += line.event == "voteGranted" || line.event == "becameCandidate" ? 1 : 0;
 }
 
 }  // namespace
@@ -182,8 +193,8 @@ void Testbed::readLog(Slot& slot) {
     slot.lastLine = line;
     slot.log << secondsOf(run_.now()) << "  " << line.message << '\n';
     slot.isListening |= line.event == serve::listeningEvent;
-    slot.logCounts.writeFailures += line.isDiskFull ? 1 : 0;
-    slot.logCounts.snapshots += line.is<node::event::SnapshotSaved>() ? 1 : 0;
+    countLine(line, slot.logCounts);
+    if (line.event == "becameLeader") elections_.push_back({run_.now(), slot.server});
     if (line.is<node::event::StateDiverged>()) {
       run_.fail(fmt::format("{} reports: {}", letterOf(slot.server), line.message));
     }
@@ -261,17 +272,38 @@ Testbed::LogCounts Testbed::logCounts(std::size_t server) const {
   return slots_[server]->logCounts;
 }
 
+std::vector<Election> Testbed::elections() const {
+  const std::lock_guard lock(mutex_);
+  return elections_;
+}
+
+std::vector<pid_t> Testbed::processes() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<pid_t> ids;
+  for (const auto& slot : slots_) {
+    if (slot->process) ids.push_back(slot->process->pid());
+  }
+  return ids;
+}
+
 void Testbed::install(std::size_t server, std::vector<std::string> flags) {
   const std::scoped_lock lock(disksMutex_, mutex_);
   Slot& slot = *slots_[server];
   if (Result<> removed = removeDurably(slot.data); !removed) {
     return run_.markInconclusive(removed.error().message);
   }
-  slot.log << secondsOf(run_.now()) << "  --- a new member, with " << flags.at(0) << '\n';
+  slot.log << secondsOf(run_.now()) << "  --- an empty folder, with " << flags.at(0) << '\n';
   slot.flags = std::move(flags);
   slot.hasMember = true;
   slot.mayExit = false;
   slot.exit.reset();
+}
+
+void Testbed::wipe(std::size_t server) {
+  std::unique_lock lock(mutex_);
+  std::vector<std::string> flags = slots_[server]->flags;
+  lock.unlock();
+  install(server, std::move(flags));
 }
 
 void Testbed::retire(std::size_t server) {

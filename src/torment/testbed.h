@@ -8,8 +8,11 @@
 #include <string>
 #include <vector>
 
+#include <sys/types.h>
+
 #include "node/result.h"
 #include "torment/disk_image.h"
+#include "torment/election_judge.h"
 #include "torment/proxy.h"
 #include "torment/run_state.h"
 #include "torment/wall_clock.h"
@@ -35,6 +38,9 @@ class Testbed {
   struct LogCounts {
     std::uint64_t writeFailures = 0;
     std::uint64_t snapshots = 0;
+    std::uint64_t clockAlarms = 0;  // alarms in a line whose time is far off
+    std::uint64_t votes = 0;        // for itself or another
+    std::uint64_t lines = 0;
   };
 
   static Result<std::unique_ptr<Testbed>> make(const Plan& plan, RunState& run);
@@ -55,6 +61,8 @@ class Testbed {
   std::string peerAddress(std::size_t server) const;
   std::filesystem::path data(std::size_t server) const;
   LogCounts logCounts(std::size_t server) const;
+  std::vector<Election> elections() const;
+  std::vector<pid_t> processes() const;
   Proxy& proxy() const { return *proxy_; }
   const WallClock& clock(std::size_t server) const;  // requires hasClocks
   DiskImage& disk(std::size_t server) const;         // requires hasImages, and lockDisks()
@@ -63,6 +71,8 @@ class Testbed {
 
   // A new member with an empty folder. `flags` say how it finds its cluster.
   void install(std::size_t server, std::vector<std::string> flags);
+  // The same with the flags that it had. Its process must have ended.
+  void wipe(std::size_t server);
   // Ends the member for good.
   void retire(std::size_t server);
 
@@ -94,6 +104,7 @@ class Testbed {
   std::mutex disksMutex_ = {};  // lock it before mutex_
   mutable std::mutex mutex_ = {};
   std::vector<std::unique_ptr<Slot>> slots_;
+  std::vector<Election> elections_ = {};
   bool isClosed_ = false;
 };
 

@@ -24,8 +24,9 @@ Examples:
   raftlab torment --time 5min --seed 7 --html run.html
   raftlab torment --servers 5 --faults kill,partition,members
 
-The faults: kill, pause, partition, one-way, delay, reset, members, transfer and bit-flip; clock,
-with libfaketime; power-cut and full-disk, as root. More: docs/checking.md.
+The faults: kill, pause, partition, one-way, delay, reset, slow-link, large, members, transfer,
+bit-flip, wipe and spare; clock, with libfaketime; power-cut and full-disk, as root.
+More: docs/checking.md.
 Exit codes: 0 passed, 1 failed, 2 a bad flag or folder, 3 inconclusive, 130 interrupted.)";
 
 struct TormentFlags {

@@ -4,6 +4,7 @@
 #include "serve/flags/subcommand.h"
 #include "torment/history.h"
 #include "torment/summary.h"
+#include "torment/time_rules.h"
 
 namespace raft::torment::verdict_test {
 
@@ -12,6 +13,8 @@ using linear::ObjectKind;
 using linear::Outcome;
 using linear::Verdict;
 using testing::HasSubstr;
+using testing::Optional;
+using namespace std::chrono_literals;
 
 // Each operation ends before the next begins.
 struct Story {
@@ -117,12 +120,94 @@ TEST(TormentVerdict, OnlyAWholeRunWithFaultsAndOperationsPasses) {
   EXPECT_EQ(exitCodeIf([](Summary& own) { own.isInterrupted = true; }), serve::exitInterrupted);
   EXPECT_EQ(exitCodeIf([](Summary& own) { own.inconclusiveReason = own.failure = "Both."; }),
             serve::exitFailure);
+  EXPECT_EQ(exitCodeIf([](Summary& own) {
+              own.elections.withoutCause = {{5s, 0}};
+            }),
+            serve::exitFailure);
+}
+
+TEST(TormentTime, ItIsNeverAheadAndInACalmNotBehind) {
+  EXPECT_FALSE(whyTimeIsWrong({.call = 100s, .reply = 160s, .told = 159s, .isCalm = true}));
+  EXPECT_FALSE(whyTimeIsWrong({.call = 100s, .reply = 160s, .told = 100s, .isCalm = true}));
+  EXPECT_FALSE(whyTimeIsWrong({.call = 100s, .reply = 101s, .told = 90s}));
+  EXPECT_THAT(whyTimeIsWrong({.call = 100s, .reply = 101s, .told = 102s}),
+              Optional(HasSubstr("1.00 s ahead")));
+  EXPECT_THAT(whyTimeIsWrong({.call = 100s, .reply = 101s, .told = 90s, .isCalm = true}),
+              Optional(HasSubstr("10.00 s behind")));
+}
+
+constexpr TimedLock lockOfTwoSeconds = {{.call = 100s, .reply = 105s, .told = 101s}, 2s};
+
+TEST(TormentTime, ALockThatEndsEarlyIsFound) {
+  const TimedLock quick = {{.call = 100s, .reply = 100s, .told = 100s}, 2s};
+  EXPECT_THAT(whyLockIsWrong(quick, {.call = 101s, .reply = 101s}, false),
+              Optional(HasSubstr("is gone after 1.00 s")));
+  EXPECT_FALSE(whyLockIsWrong(quick, {.call = 101s, .reply = 101s}, true));
+  EXPECT_FALSE(whyLockIsWrong(quick, {.call = 101s, .reply = 102s}, false));  // a slow read
+  EXPECT_FALSE(whyLockIsWrong(lockOfTwoSeconds, {.call = 105s, .reply = 105s}, false));
+}
+
+TEST(TormentTime, ALockThatNeverEndsIsFound) {
+  const auto ifHeld = [](TimedCall read) { return whyLockIsWrong(lockOfTwoSeconds, read, true); };
+  EXPECT_FALSE(ifHeld({.call = 106s, .reply = 200s, .told = 103s, .isCalm = true}));
+  EXPECT_FALSE(ifHeld({.call = 110s, .reply = 110s, .told = 101s}));
+  EXPECT_THAT(ifHeld({.call = 110s, .reply = 110s, .told = 101s, .isCalm = true}),
+              Optional(HasSubstr("is still held after 5.00 s")));
+  EXPECT_TRUE(ifHeld({.call = 106s, .reply = 106s, .told = 104s}));
+}
+
+bool hasCause(const ElectionJudge& judge, Duration time) {
+  return judge.tally({{time, 0}}, 100s).withoutCause.empty();
+}
+
+TEST(TormentElections, OneInACalmHasNoCause) {
+  ElectionJudge judge;
+  judge.noteWhole(1s, 2s);
+  judge.beginFault(10s);
+  EXPECT_TRUE(hasCause(judge, 1s));
+  EXPECT_FALSE(hasCause(judge, 5s));
+  EXPECT_TRUE(hasCause(judge, 11s));
+  EXPECT_EQ(judge.tally({}, 100s).judged, 8s);
+}
+
+TEST(TormentElections, FaultsAreACauseUntilAllHaveEndedAndTheClusterIsWhole) {
+  ElectionJudge judge;
+  judge.beginFault(1s);
+  judge.beginFault(2s);
+  judge.endFault(3s);
+  judge.noteWhole(10s, 11s);
+  judge.endFault(20s);
+  judge.noteWhole(20s, 30s);  // it has looked too early
+  EXPECT_FALSE(judge.isCalmSince(35s));
+  judge.noteWhole(40s, 41s);
+  EXPECT_TRUE(judge.isCalmSince(41s));
+  EXPECT_FALSE(judge.isCalmSince(40s));
+  for (const Duration time : {15s, 35s, 40s}) EXPECT_TRUE(hasCause(judge, time));
+  EXPECT_FALSE(hasCause(judge, 42s));
+}
+
+TEST(TormentElections, AnOverloadedMachineIsACause) {
+  ElectionJudge judge;
+  judge.noteWhole(0s, 0s);
+  judge.noteOverload(10s, 11s);
+  judge.noteOverload(9s, 12s);
+  judge.noteOverload(50s, 51s);
+  for (const Duration time : {9s, 15s, 54s}) EXPECT_TRUE(hasCause(judge, time));
+  for (const Duration time : {8s, 17s, 56s}) EXPECT_FALSE(hasCause(judge, time));
+  EXPECT_EQ(judge.tally({}, 100s).calm, 100s);
+  EXPECT_EQ(judge.tally({}, 100s).judged, 96s - 2 * ElectionJudge::overloadAftermath);
+}
+
+TEST(TormentSchedule, HarmlessFaultsGetAFifthOfTheTimeAlone) {
+  EXPECT_EQ(restOfTruce(allFaultKinds(), 30s, 1s), 5s);
+  EXPECT_EQ(restOfTruce(allFaultKinds(), 30s, 7s), 0s);
+  EXPECT_EQ(restOfTruce(allFaultKinds(), 15min, 4min), 24s);
+  EXPECT_EQ(restOfTruce({FaultKind::Kill}, 30s, 1s), 0s);
 }
 
 std::vector<Fault> faultsOf(std::uint64_t seed, const FaultKinds& kinds) {
-  using enum FaultLane;
   std::vector<Fault> faults;
-  for (const FaultLane lane : {Processes, Network, Membership, Machines}) {
+  for (const FaultLane lane : faultLanes) {
     Schedule schedule(seed, lane, kinds);
     for (int i = 0; i < 6 && !schedule.isEmpty(); ++i) faults.push_back(schedule.next());
   }
