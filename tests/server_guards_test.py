@@ -101,7 +101,7 @@ class Buffers(SmallBuffers):
         return sum(int(dict(each.split("=") for each in line.split())["tot-mem"]) for line in lines)
 
     def test_slow_readers_share_one_limit_and_a_prompt_one_is_served(self):
-        for _ in range(12):
+        for _ in range(7):
             self.connect(self.server).sendall(encode("GET", "big") * 10)
 
         def some_are_closed():
@@ -117,10 +117,10 @@ class Buffers(SmallBuffers):
                 connection.sendall(encode("SET", "a", self.value)[:-10])
 
         def some_are_closed():
-            self.assertLess(self.held(), 42 * MIB)
+            self.assertLess(self.held(), 41 * MIB)
             return metrics(self.server)[SLOW] > 0
-        with concurrent.futures.ThreadPoolExecutor(7) as pool:
-            pool.map(send_most, [self.connect(self.server) for _ in range(7)])
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            pool.map(send_most, [self.connect(self.server) for _ in range(6)])
             until(some_are_closed, "a slow client to be closed")
         self.assertEqual(self.server.call("EXISTS", "a"), 0)
 

@@ -117,7 +117,10 @@ class Reader(ServerTest):
 class Tables(ServerTest):
     def test_the_page_lists_the_commands_that_are_there(self):
         rows = "".join(re.findall(r"^\|.*", section("Commands"), re.M))
-        there = [name for name in self.single().call("COMMAND", "LIST") if "|" not in name]
+        member = self.single()
+        until(lambda: (info := member.info())["raft_version"] == info["raft_known_version"],
+              "the latest version")
+        there = [name for name in member.call("COMMAND", "LIST") if "|" not in name]
         self.assertCountEqual(re.findall(r"`(\w+)`", rows), map(str.upper, there))
 
     def test_the_page_names_each_flag_and_the_true_defaults(self):
