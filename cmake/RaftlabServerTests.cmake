@@ -1,6 +1,6 @@
 # The tests of raftlab-server that are scripts. Another one is a line:
 #
-#   raftlab_server_test(<name> <script> [SLOW] [THREADS] [ARGS <argument>...])
+#   raftlab_server_test(<name> <script> [SLOW | THOROUGH] [THREADS] [ARGS <argument>...])
 #
 # It becomes the test server/<name>, which runs `python3 <script> <raftlab-server> <argument>...`.
 # A script in tests/ can import server_test_support. For the rest, see raftlab_script_test().
@@ -39,6 +39,8 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_server_test(torment_half_a_minute tests/server_torment_test.py SLOW ARGS HalfAMinute)
   raftlab_server_test(operating_manual tests/server_operating_test.py)
   raftlab_server_test(clocks tests/server_clock_test.py)
+  raftlab_server_test(no_election_by_long_commands tests/server_busy_test.py THOROUGH
+                      ARGS Elections)
   raftlab_server_test(lag tests/server_restart_test.py ARGS Lag)
   raftlab_server_test(upgrade_from_0.5.0 tests/server_upgrade_test.py SLOW)
   if(TEST server/upgrade_from_0.5.0)
@@ -53,6 +55,7 @@ raftlab_server_test(admin tests/server_admin_test.py THREADS)
 raftlab_server_test(restarts_and_versions tests/server_restart_test.py ARGS Snapshots Versions)
 raftlab_server_test(long_start tests/server_loading_test.py THREADS ARGS LongStart)
 raftlab_server_test(memory_after_loading tests/server_loading_test.py ARGS Memory)
+raftlab_server_test(long_reads tests/server_busy_test.py THREADS ARGS LongReads)
 raftlab_server_test(wrong_member tests/server_wrong_member_test.py)
 raftlab_server_test(inspect_and_recover tests/server_recover_test.py)
 raftlab_server_test(backup_and_restore tests/server_backup_test.py THREADS)

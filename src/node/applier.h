@@ -39,7 +39,11 @@ class Applier {
   // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an
   // Unreadable entry, the caller must add no more.
   void turn();
-  bool hasWork() const { return isMachineAvailable() && !queue_.empty(); }
+  bool hasWork() const {
+    return isMachineAvailable() && !queue_.empty() && (!limit_ || lastApplied_ < *limit_);
+  }
+  // Entries after this one wait. Nothing: none waits.
+  void setLimit(std::optional<Index> last) { limit_ = last; }
 
   // Has a snapshot saved that includes this entry, which is applied. A failure ends the request.
   void requestSnapshot(Index index);
@@ -81,6 +85,7 @@ class Applier {
   std::deque<Apply> queue_ = {};
   std::vector<std::string> replies_ = {};
   Index lastApplied_;
+  std::optional<Index> limit_ = {};
   Index lastSaved_ = 0;
   Index lastCommands_ = 0;
   Index newestSnapshot_;  // saved or loaded

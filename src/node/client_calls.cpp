@@ -111,7 +111,20 @@ void RunningNode::forwardCalls() {
   forwarder_.requestReadIndex(*requestId);
   // A single voter has confirmed the read already.
   const bool leads = forwarder_.route().link == 0;
-  if (leads && applier_.isMachineAvailable()) reads_.serve(applier_.lastApplied());
+  if (leads) serveReads();
+}
+
+bool RunningNode::canServeRead() const {
+  return applier_.isMachineAvailable() && reads_.canServe(applier_.lastApplied());
+}
+
+// Many short reads must not add up to a long turn.
+void RunningNode::serveReads() {
+  if (!canServeRead()) return;
+  const Time until = host_.now() + applyTimeBudget;
+  do {
+    reads_.serveNext();
+  } while (canServeRead() && host_.now() < until);
 }
 
 Time RunningNode::nextExpiry() const {

@@ -57,6 +57,10 @@ class Host {
   // Whether stepped() needs the facts of each step. These tell who leads, so the node then reports
   // no LeaderElected.
   virtual bool wantsFacts() const { return false; }
+  // The node may be busy for long. What it has sent must leave now, as far as the sockets take it.
+  virtual void flush() {}
+  // Whether bytes for that connection still wait in this process.
+  virtual bool hasUnsent(LinkId) { return false; }
 };
 
 inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation,

@@ -43,6 +43,12 @@ constexpr std::uint64_t backlogPerSnapshotAfterByte = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
 
+// Busy members.
+constexpr std::uint64_t largeFrameBytes = 4096;  // from here on, a frame's bytes are a sign of life
+constexpr int heartbeatsUntilStall = 2;          // intervals between two turns of a member
+constexpr int slowestPeerFactor = 2;  // a healthy peer may take so many times as long for an entry
+constexpr int timeoutsToAnnounceCommit = 10;  // then the leader applies it all the same
+
 // Connections.
 constexpr std::uint64_t maxStrangerLinks = 64;  // accepted, and not from members
 constexpr std::uint64_t maxLinksPerPeer = 4;
@@ -77,13 +83,15 @@ constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;
 
-// How long one turn applies entries before the node looks at the network again.
+// How long one turn applies entries, or serves reads, before the node looks at the network again.
 constexpr Duration applyTimeBudget = std::chrono::milliseconds(2);
 // The search for expired calls visits all calls, so it runs at most this often.
 constexpr Duration expiryInterval = std::chrono::milliseconds(5);
 
 static_assert(maxCommandBytes + callOverheadBytes <= maxWaitingBytes,
               "the largest command can wait");
+static_assert(1 < heartbeatsUntilStall && 2 * heartbeatsUntilStall < heartbeatsPerTimeout,
+              "an idle member does not stall, and a pause that is no stall causes no timeout");
 static_assert(maxBatchBytes <= maxCommandBytes, "a full batch fits into an entry");
 static_assert(maxPayloadBytes + maxAppendBytes < maxFrameBytes, "any AppendEntries fits a frame");
 static_assert(maxFrameBytes <= UINT32_MAX, "a frame's length has four bytes");

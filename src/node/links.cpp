@@ -254,6 +254,18 @@ bool Links::isAnswering(LinkId id) const {
          found->second.lastReceivedAt >= since;
 }
 
+std::optional<ServerId> Links::largeFrameFrom(LinkId id) const {
+  const auto found = links_.find(id);
+  if (found == links_.end() || found->second.kind != Kind::Peer) return std::nullopt;
+  if (found->second.in.size() < largeFrameBytes) return std::nullopt;
+  return found->second.peer.id;
+}
+
+void Links::excuseSilence(Duration stall) {
+  const Time now = host_.now();
+  for (auto& [id, link] : links_) link.lastReceivedAt = std::min(now, link.lastReceivedAt + stall);
+}
+
 ServerSet Links::speaking(std::uint32_t protocol) const {
   return those(connected(), [&](ServerId peer) { return links_.at(to(peer)).version >= protocol; });
 }

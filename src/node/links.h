@@ -43,6 +43,8 @@ class Links {
   ServerSet answering() const;
   // Whether that connection leads to a member, and something has arrived on it recently.
   bool isAnswering(LinkId id) const;
+  // The member from which a large frame is arriving on that connection.
+  std::optional<ServerId> largeFrameFrom(LinkId id) const;
   // The connected members that speak this version of the protocol.
   ServerSet speaking(std::uint32_t protocol) const;
   // What this member, or a connected one, has announced. Nothing for all others.
@@ -66,6 +68,8 @@ class Links {
   void broadcastHello();
   // Sends pings, closes silent connections, and dials missing members and `joiningAddresses`.
   void tick(const std::vector<std::string>& joiningAddresses);
+  // This member has not read its connections for so long, which is not the silence of its peers.
+  void excuseSilence(Duration stall);
   void closeAll();
 
  private:

@@ -146,9 +146,12 @@ void RunningNode::onEntry(Index index, const Entry& entry) {
 
 void RunningNode::received(LinkId link, std::string_view bytes) {
   if (!isActive()) return;
+  liveness_.update();
   links_.receive(link, bytes, [this](LinkId on, ServerId from, const Packet& packet) {
     return handlePacket(on, from, packet);
   });
+  if (const std::optional<ServerId> peer = links_.largeFrameFrom(link))
+    liveness_.onLargeFrame(*peer);
 }
 
 bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet) {
@@ -197,6 +200,7 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
       return true;
     }
   }
+  if (server_.id != ServerId{0}) liveness_.onMessage(*envelope);
   step(std::move(*envelope));
   return true;
 }
@@ -272,15 +276,16 @@ void RunningNode::turn() {
 
 void RunningNode::advance() {
   saveRosterIfChanged();
+  liveness_.update();
   const Time now = host_.now();
   if (server_.id != ServerId{0}) {
     if (now >= server_.deadline()) step(Timeout{});
-    applier_.turn();
+    applyCommitted();
     if (!isActive()) return;
     detector_.update(now);
     if (detector_.hasDiverged()) withdraw();
     saveRosterIfChanged();
-    if (applier_.isMachineAvailable()) reads_.serve(applier_.lastApplied());
+    serveReads();
     snapshotRequests_.complete(log_.durableSnapshot());
     if (!adminRequests_.empty()) adminRequests_.advance(view(), nullptr);
     reporter_.reportChanges();
@@ -293,8 +298,20 @@ void RunningNode::advance() {
   if (phase_ == Phase::Stopping) continueShutdown();
 }
 
+// An entry may take long, so the peers first get what they wait for.
+void RunningNode::applyCommitted() {
+  applier_.setLimit(announcer_.announce());
+  if (!applier_.hasWork()) return applier_.saveIfDue();
+  links_.flush();
+  host_.flush();
+  const Time began = host_.now();
+  applier_.turn();
+  liveness_.onApplied(began);
+}
+
 // The periodic work, once in each heartbeat interval.
 void RunningNode::tick() {
+  liveness_.update();
   const Time now = host_.now();
   tickAt_ = now + settings_.electionTimeout / heartbeatsPerTimeout;
   links_.tick(adminRequests_.joiningAddresses());
@@ -338,7 +355,7 @@ Time RunningNode::deadline() const {
   if (!isActive()) return Time::max();
   const bool canForward =
       forwarder_.route().exists() && (proposals_.canSend() || reads_.needsRequest());
-  if (applier_.hasWork() || canForward) return host_.now();
+  if (applier_.hasWork() || canServeRead() || canForward) return host_.now();
   const Time server = server_.id == ServerId{0} ? Time::max() : server_.deadline();
   return std::min({server, tickAt_, nextExpiry(), stopAt_});
 }

@@ -138,13 +138,15 @@ void PendingReads::onResponse(std::uint64_t requestId, Index index) {
   lastAnswered_ = requestId;
 }
 
-void PendingReads::serve(Index applied) {
-  while (!reads_.empty() && reads_.front().requestId <= lastAnswered_ &&
-         reads_.front().index <= applied) {
-    const Callback<> done = std::move(reads_.front().done);
-    reads_.pop_front();
-    done({});
-  }
+bool PendingReads::canServe(Index applied) const {
+  return !reads_.empty() && reads_.front().requestId <= lastAnswered_ &&
+         reads_.front().index <= applied;
+}
+
+void PendingReads::serveNext() {
+  const Callback<> done = std::move(reads_.front().done);
+  reads_.pop_front();
+  done({});
 }
 
 void PendingReads::expire(Time now, const Reason& why) {

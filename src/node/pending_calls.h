@@ -74,8 +74,9 @@ class PendingReads {
   std::optional<std::uint64_t> nextRequestId(bool resend);
   bool needsRequest() const;
   void onResponse(std::uint64_t requestId, Index index);
-  // Completes the reads whose read index is at most `applied`.
-  void serve(Index applied);
+  // Whether the next read has a read index, and that is at most `applied`.
+  bool canServe(Index applied) const;
+  void serveNext();
   void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
 

@@ -8,11 +8,13 @@
 #include "node/alarms.h"
 #include "node/applier.h"
 #include "node/clock.h"
+#include "node/commit_announcer.h"
 #include "node/compactor.h"
 #include "node/divergence.h"
 #include "node/forwarder.h"
 #include "node/leader_inbox.h"
 #include "node/links.h"
+#include "node/liveness.h"
 #include "node/log_queue.h"
 #include "node/membership.h"
 #include "node/node.h"
@@ -92,6 +94,7 @@ class RunningNode final : public Node {
   void onVersionInForce(Index index);
   void saveRosterIfChanged();
   void advance();
+  void applyCommitted();
   void tick();
   void reconcileMembers();
 
@@ -104,6 +107,8 @@ class RunningNode final : public Node {
   // client_calls.cpp
   void withdraw();
   void forwardCalls();
+  bool canServeRead() const;
+  void serveReads();
   void proposeRaise();
   Time nextExpiry() const;
   void expireCalls(Time now, const Reason& why);
@@ -130,6 +135,8 @@ class RunningNode final : public Node {
   Forwarder forwarder_{server_, links_, inbox_};
   StatusReporter reporter_{host_,    settings_, roster_,   server_, links_,
                            applier_, log_,      detector_, alarms_};
+  CommitAnnouncer announcer_{host_, settings_, server_, links_};
+  Liveness liveness_{host_, settings_, server_, links_, [this](const Input& in) { step(in); }};
 
   PendingProposals proposals_;
   PendingReads reads_ = {};

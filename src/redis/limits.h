@@ -105,6 +105,11 @@ constexpr std::int64_t maxUnauthenticatedWordBytes = 16384;
 constexpr std::size_t batchBudgetBytes = std::size_t{128} << 10;
 constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
 
+// A read whose request is larger, or that visits more data, is a long read. Either takes a few
+// milliseconds.
+constexpr std::size_t maxShortReadRequestBytes = 2 * batchBudgetBytes;
+constexpr std::uint64_t maxShortReadVisitedBytes = std::uint64_t{1} << 20;
+
 // A connection frees larger buffers after use.
 constexpr std::size_t maxIdleInputBytes = std::size_t{64} << 10;
 constexpr std::size_t maxIdleWords = 1024;

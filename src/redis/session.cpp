@@ -100,6 +100,9 @@ bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request
   if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) {
     request.isReadOnly = false;
   }
+  if (command.visitedBytes != nullptr || request.bytes.size() > maxShortReadRequestBytes) {
+    request.mayBeLongRead = true;
+  }
   return true;
 }
 
@@ -156,6 +159,8 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
   } else {
     multi.queued.emplace_back();
     appendCommand(multi.commands, args);
+    if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) multi.writes = true;
+    if (command.visitedBytes != nullptr) multi.visitsData = true;
   }
   reply.status("QUEUED");
 }
@@ -175,7 +180,11 @@ std::optional<PendingRequest> RespSession::makeSingleRequest(const CommandSpec& 
                                 .limits = server_.limits,
                                 .isTransaction = true,
                                 .watches = watches};
-  return PendingRequest{.bytes = beginRequest(header) + transaction->commands};
+  // In the log, a search would keep all members busy.
+  const bool isSearch = transaction->visitsData && !transaction->writes && watches.empty();
+  return PendingRequest{.bytes = beginRequest(header) + transaction->commands,
+                        .isReadOnly = isSearch,
+                        .mayBeLongRead = isSearch};
 }
 
 // This member may only lag behind the entry that raised the version, as after a start. So before it

@@ -67,6 +67,8 @@ struct Transaction {
   std::vector<std::vector<std::string>> queued = {};
   std::uint64_t bytes = 0;  // counted against Limits::requestBytes
   bool hasFailed = false;   // a command was rejected, so EXEC aborts
+  bool writes = false;
+  bool visitsData = false;  // a command has CommandSpec::visitedBytes
 };
 
 // What a session asks its server to carry out.
@@ -75,6 +77,7 @@ struct PendingRequest {
   bool isReadOnly = false;  // Store::read() may answer it
   // Instead of `bytes`: the words of a command such as RAFT ADD. Its answer has one reply.
   std::vector<std::string> adminCommand = {};
+  bool mayBeLongRead = false;  // otherwise Store::isLongRead() is false
 };
 
 // What HELLO, AUTH and CLIENT set and report.

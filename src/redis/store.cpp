@@ -136,15 +136,31 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
   if (!reader) return answerToInvalidRequest(version);
   RequestState request = {
       .version = version, .limits = reader->header().limits, .random = {.seed = seed}};
+  if (!reader->header().watches.empty()) return std::nullopt;
+  const bool isTransaction = reader->header().isTransaction;
   AnswerBuilder answer(reader->header(), version);
+  if (isTransaction) answer.add([](Reply& reply) { reply.ok(); });
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
     answer.add(args, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});
     });
     if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
-    if (answer.isOverBudget() || request.work >= workBudget) break;
+    if (!isTransaction && (answer.isOverBudget() || request.work >= workBudget)) break;
   }
   return answer.take();
+}
+
+bool Store::isLongRead(std::string_view bytes, MachineVersion version) const {
+  if (bytes.size() > maxShortReadRequestBytes) return true;
+  std::optional<RequestReader> reader = RequestReader::open(bytes);
+  if (!reader) return false;
+  std::uint64_t visited = 0;
+  for (Args args = reader->next(); !args.empty(); args = reader->next()) {
+    const auto command = resolve(args, version);
+    if (command && (*command)->visitedBytes != nullptr)
+      visited += (*command)->visitedBytes(args, data_);
+  }
+  return visited > maxShortReadVisitedBytes;
 }
 
 void Store::onTimeSet(Duration from, Duration to) {

@@ -11,7 +11,7 @@
 
 namespace raft::redis {
 
-// Implements raft::StateMachine. It is copyable.
+// Implements raft::StateMachine. A copy takes constant time.
 class Store {
  public:
   static constexpr std::uint32_t machineVersion = latestVersion.value;
@@ -21,12 +21,14 @@ class Store {
   // member: others may have carried that request out.
   std::string apply(const Context& context, std::string_view request);
 
-  // Answers a read-only pipeline without a log entry. Returns nothing if the request must go
-  // through the log after all: a reply depends on the time, or on a key that has expired by
-  // `clock`. Only entries expire keys, so an expired key never reappears, whatever the
+  // Answers a read-only request without a log entry. Returns nothing if the request must go
+  // through the log after all: it has watches, or a reply depends on the time or on a key that has
+  // expired by `clock`. Only entries expire keys, so an expired key never reappears, whatever the
   // clocks do. `version` is the one in force.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed,
                                   MachineVersion version) const;
+  // Whether read() may take long. Another thread may then call it on a copy of the store.
+  bool isLongRead(std::string_view request, MachineVersion version) const;
 
   // Each key keeps the time that it has left.
   void onTimeSet(Duration from, Duration to);

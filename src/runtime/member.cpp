@@ -199,6 +199,8 @@ class EventLoop final : public Member,
   void send(node::LinkId link, std::string bytes) override {
     network_->send(link, std::move(bytes));
   }
+  void flush() override { network_->flush(); }
+  bool hasUnsent(node::LinkId link) override { return network_->hasUnsent(link); }
   void close(node::LinkId link) override { network_->close(link); }
   void run(node::Worker worker, std::function<void()> work, std::function<void()> then) override {
     const std::size_t number = std::to_underlying(worker);
@@ -261,8 +263,7 @@ class EventLoop final : public Member,
   void runLoop() {
     try {
       for (turn(); !node_->isStopped(); turn()) {
-        // Callbacks often make the next calls. Their entries then share a packet with the news of
-        // the commit, which saves each follower a turn.
+        // Callbacks often make the next calls, which need not wait for the sockets.
         if (calls_.hasIncoming()) turn();
         if (node_->isStopped()) break;
         const Time present = now();

@@ -59,8 +59,17 @@ class AsioNetwork final : public Network {
   // In place, since a connection that is still being dialled points to it.
   void replaceTls(TlsContext context) override { *tls_ = asio::ssl::context(context.release()); }
 
-  void wait(Duration longest) override {
+  void flush() override {
     for (const auto& [link, connection] : links_) connection->flush();
+  }
+
+  bool hasUnsent(node::LinkId link) const override {
+    const auto found = links_.find(link);
+    return found != links_.end() && found->second->unsentBytes() != 0;
+  }
+
+  void wait(Duration longest) override {
+    flush();
     if (longest > Duration::zero()) io_.run_one_for(std::min(longest, maxWait));
     for (int events = 0; events < maxEventsPerWait && io_.poll_one() != 0;) ++events;
   }

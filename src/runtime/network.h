@@ -35,10 +35,13 @@ class Network {
                                                Resolve resolve = resolveHost);
   virtual ~Network() = default;
 
-  // As in node::Host. What is sent between two waits leaves together, at the next wait().
+  // As in node::Host. What is sent between two waits leaves together, at the next wait() or
+  // flush().
   virtual void dial(node::LinkId link, const std::string& address) = 0;
   virtual void send(node::LinkId link, std::string bytes) = 0;
   virtual void close(node::LinkId link) = 0;
+  virtual void flush() = 0;
+  virtual bool hasUnsent(node::LinkId link) const = 0;
 
   // Meanwhile, other members' connections wait in the system's queue.
   virtual void suspendAccepting() = 0;

@@ -30,7 +30,8 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
                            &Faults::removeMember,     &Faults::transfer,
                            &Faults::requestSnapshot,  &Faults::upgradeOne,
                            &Faults::upgradeAll,       &Faults::rollBackOne,
-                           &Faults::corruptOne}) {
+                           &Faults::corruptOne,       &Faults::slowLinks,
+                           &Faults::applyLong}) {
     if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
   }
   for (SimulatedMember& member : cluster_.members) manage(member);

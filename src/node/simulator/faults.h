@@ -69,6 +69,10 @@ class Faults {
   void upgrade(SimulatedMember& member);
   void restart(SimulatedMember& member);
 
+  // faults_of_load.cpp
+  void slowLinks();
+  void applyLong();
+
   // Picks a member, with a bias towards the leader.
   SimulatedMember& victim();
   // Picks a random member. Returns null if that one is down or paused.

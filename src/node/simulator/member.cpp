@@ -51,6 +51,9 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     if (applied.context.version > known) timeline_.fail(name() + " applies an unknown version");
     if (isChecked) checks_.applied(applied);
     timeline_.skip(applyTime);
+    if (longApplies.empty()) return;
+    beBusy(longApplies.front());
+    longApplies.pop_front();
   };
   return std::make_unique<machine::MachineOf<M>>(
       [this, observer, known = knownVersion] { return M(known, contents, observer); });
@@ -94,6 +97,14 @@ void SimulatedMember::pause(Duration duration) {
   pausedUntil_ = std::max(pausedUntil_, timeline_.now() + duration);
 }
 
+// Its sockets send on for a moment, and the rest waits in the process.
+void SimulatedMember::beBusy(Duration duration) {
+  busyUntil_ = std::max(busyUntil_, timeline_.now()) + duration;
+  pause(busyUntil_ - timeline_.now());
+  if (duration <= 50ms) return;
+  timeline_.after(50ms, [this] { network_.holdAllFrom(number_, busyUntil_ - timeline_.now()); });
+}
+
 void SimulatedMember::stall(Worker worker, Duration duration) {
   process_->workers[std::to_underlying(worker)].stalledUntil = timeline_.now() + duration;
 }
@@ -123,7 +134,7 @@ void SimulatedMember::end(bool isSilent) {
   if (process_->node) lastStatus_ = status();
   process_.reset();
   network_.leave(*this, isSilent);
-  pausedUntil_ = {};
+  pausedUntil_ = busyUntil_ = {};
   ++incarnation_;
   onDown();
 }
@@ -150,11 +161,17 @@ void SimulatedMember::turnAt(Time time) {
 void SimulatedMember::turn() {
   process_->nextTurn = Time::max();
   process_->node->turn();
+  if (busyUntil_ > timeline_.now()) {
+    post(busyUntil_, [this] { flush(); });
+  } else {
+    flush();
+  }
   if (process_->node->isStopped()) return exitAfterStop();
   const Time deadline = process_->node->deadline();
   process_->idleTurns = deadline > timeline_.now() ? 0 : process_->idleTurns + 1;
   if (process_->idleTurns > 1000) timeline_.fail(name() + " turns without rest");
-  turnAt(std::max(deadline, timeline_.now() + 10us));
+  // After a long turn, what has arrived meanwhile comes first, as in the runtime.
+  turnAt(std::max({deadline, timeline_.now() + 10us, busyUntil_ + 1ms}));
 }
 
 LinkId SimulatedMember::accepted() {
@@ -214,12 +231,13 @@ void SimulatedMember::work(Worker worker) {
 
 Time SimulatedMember::now() {
   if (hasLongTurns && timeline_.oneIn(30)) timeline_.skip(timeline_.upTo(8ms));
-  return timeline_.now();
+  return std::max(timeline_.now(), busyUntil_);
 }
 
 Duration SimulatedMember::wallTime() {
   if (wallOffset > 0s) checks_.time.clockIsAhead(id_);
-  return checks_.time.trueTime() + wallOffset;
+  const Duration busy = std::max(busyUntil_ - timeline_.now(), Duration::zero());
+  return checks_.time.trueTime() + busy + wallOffset;
 }
 
 void SimulatedMember::dial(LinkId link, const std::string& address) {
@@ -228,10 +246,18 @@ void SimulatedMember::dial(LinkId link, const std::string& address) {
 
 void SimulatedMember::send(LinkId link, std::string bytes) {
   onSend(bytes);
-  if (!folder.isPowerCut()) network_.send(*this, link, bytes);
+  if (!folder.isPowerCut()) process_->unsent.emplace_back(link, std::move(bytes));
 }
 
-void SimulatedMember::close(LinkId link) { network_.close(*this, link); }
+void SimulatedMember::flush() {
+  for (const auto& [link, bytes] : std::exchange(process_->unsent, {}))
+    network_.send(*this, link, bytes);
+}
+
+void SimulatedMember::close(LinkId link) {
+  flush();
+  network_.close(*this, link);
+}
 
 void SimulatedMember::report(const node::Event& event) {
   const std::string sentence = sentenceOf(event);

@@ -40,6 +40,8 @@ class SimulatedMember final : private Host, private Endpoint {
   void crashAfter(std::uint64_t operations, Crash crash, std::optional<Worker> worker = {});
   void cancelCrash();
   void pause(Duration duration);
+  // Time passes within the present turn, for this member alone. Call it from the node.
+  void beBusy(Duration duration);
   // No job of that worker runs for a while. Requires that it is up.
   void stall(Worker worker, Duration duration);
   // Begins a clean stop. The member is down once its node has stopped.
@@ -71,13 +73,14 @@ class SimulatedMember final : private Host, private Endpoint {
   bool hasDigest = true;            // from its next start on
   wal::MemoryFolder folder;
   Contents contents = {};
-  Duration jobTime = 1ms;     // most jobs wait at most so long
-  Duration applyTime = {};    // that each command takes
-  Duration wallOffset = {};   // its wall clock is ahead by this
-  bool hasLongTurns = false;  // whether time passes within a turn
-  bool isChecked = true;      // false: it is no part of the cluster that the checks judge
-  bool mayStop = false;       // whether it may stop unasked, as after its removal
-  bool mayDiffer = false;     // whether its state may diverge
+  Duration jobTime = 1ms;                 // most jobs wait at most so long
+  Duration applyTime = {};                // that each command takes
+  std::deque<Duration> longApplies = {};  // beBusy() for each of the next commands
+  Duration wallOffset = {};               // its wall clock is ahead by this
+  bool hasLongTurns = false;              // whether time passes within a turn
+  bool isChecked = true;   // false: it is no part of the cluster that the checks judge
+  bool mayStop = false;    // whether it may stop unasked, as after its removal
+  bool mayDiffer = false;  // whether its state may diverge
   std::function<void()> onDown = [] {};
   // These see the bytes of its connections. `onSend` gets whole frames, and may change them.
   std::function<void(std::string&)> onSend = [](std::string&) {};
@@ -103,7 +106,8 @@ class SimulatedMember final : private Host, private Endpoint {
     std::unique_ptr<Node> node = {};
     std::optional<MachineVersion> maxVersion = {};
     std::array<Jobs, 3> workers = {};
-    std::map<std::uint64_t, CallDeadline> calls = {};  // without a callback so far
+    std::map<std::uint64_t, CallDeadline> calls = {};         // without a callback so far
+    std::vector<std::pair<LinkId, std::string>> unsent = {};  // until a flush, or the turn's end
     Time nextTurn = Time::max();
     std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
     bool isStopping = false;
@@ -118,6 +122,8 @@ class SimulatedMember final : private Host, private Endpoint {
   Duration wallTime() override;
   void dial(LinkId link, const std::string& address) override;
   void send(LinkId link, std::string bytes) override;
+  void flush() override;
+  bool hasUnsent(LinkId link) override { return network_.hasUnsent(*this, link); }
   void close(LinkId link) override;
   void run(Worker worker, std::function<void()> work, std::function<void()> then) override;
   void report(const node::Event& event) override;
@@ -156,6 +162,7 @@ class SimulatedMember final : private Host, private Endpoint {
   ServerId id_ = 0;  // of its last server
   bool hasStartedServer_ = false;
   Time pausedUntil_ = {};
+  Time busyUntil_ = {};  // its own clock is there already
   Crash nextCrash_ = Crash::PowerCut;
   std::optional<PlannedCrash> plannedCrash_ = {};
   Status lastStatus_ = {};

@@ -76,9 +76,19 @@ void Network::close(Endpoint& from, LinkId link) {
   if (own.other().own().closeNotice == CloseNotice::None) end(own.other(), CloseNotice::Immediate);
 }
 
+bool Network::hasUnsent(const Endpoint& from, LinkId link) const {
+  const auto found = open_.find({from.number(), link});
+  return bytesPerSecond != 0 && found != open_.end() &&
+         found->second.other().own().incoming.size() > bytesPerSecond / 50;
+}
+
 void Network::hold(std::uint32_t from, std::uint32_t to, Duration duration) {
   Time& until = held_[{from, to}];
   until = std::max(until, timeline_.now() + duration);
+}
+
+void Network::holdAllFrom(std::uint32_t from, Duration duration) {
+  for (const auto& [address, to] : listeners_) hold(from, to->number(), duration);
 }
 
 void Network::breakOne() {

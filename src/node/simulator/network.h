@@ -37,9 +37,12 @@ class Network {
   void dial(Endpoint& from, LinkId link, const std::string& address);
   void send(Endpoint& from, LinkId link, std::string_view bytes);
   void close(Endpoint& from, LinkId link);
+  // A socket takes what its link carries in 20 ms.
+  bool hasUnsent(const Endpoint& from, LinkId link) const;
 
   // Nothing arrives in this direction for a while. As with TCP, it arrives afterwards.
   void hold(std::uint32_t from, std::uint32_t to, Duration duration);
+  void holdAllFrom(std::uint32_t from, Duration duration);
   // Breaks a random connection. Either side may fail to notice.
   void breakOne();
 

@@ -38,6 +38,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "torn tails",
                                    "failed writes of the log",
                                    "full disks",
+                                   "slow links",
                                    "connections broken",
                                    "commands repeated",
                                    "members added",

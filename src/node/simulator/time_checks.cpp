@@ -1,5 +1,7 @@
 #include "node/simulator/time_checks.h"
 
+#include <algorithm>
+
 #include "machine/replicated.h"
 #include "node/limits.h"
 #include "node/words.h"
@@ -21,7 +23,8 @@ void TimeChecks::proposed(const Propose& propose, const Server& leader) {
     const auto stamp = wire::valueOf<machine::StampedPayload>(entry.bytes());
     if (!stamp || hasMisledMajority_) continue;
     if (!everAhead_.empty()) ++timeline_.counters["stamps despite a wrong clock"];
-    const Duration lead = Duration(stamp->time) - trueTime();
+    const Duration busy = leader.clock.latest - timeline_.now();  // see SimulatedMember::beBusy()
+    const Duration lead = Duration(stamp->time) - trueTime() - std::max<Duration>(busy, 0s);
     if (lead <= (everAhead_.empty() ? 0s : maxClockSkew)) continue;
     timeline_.fail(words("member ", leader.id, " stamps a time that is ", spanText(lead),
                          " ahead, although no majority's clocks have been"));

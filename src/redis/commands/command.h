@@ -130,6 +130,9 @@ struct CommandSpec {
   // The version that brought it. The store does not know it under an earlier one. A command with a
   // SessionHandler or an AdminHandler never goes there, so a session takes it under any version.
   MachineVersion since = 1;
+  // For a read whose time grows with the data: about how many bytes of it the call visits, as
+  // Database::bytes() counts them. It only decides where the read runs, so it is not stored data.
+  std::uint64_t (*visitedBytes)(Args, const Database&) = nullptr;
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
 };

@@ -138,6 +138,15 @@ void scanCommand(const ReadCall& call) {
   replyWithKeys(call.reply, *found);
 }
 
+std::uint64_t bytesOfAllKeys(Args, const Database& data) { return data.keys.bytes(); }
+
+std::uint64_t bytesOfScan(Args args, const Database& data) {
+  const auto search = parseScanOptions(args);
+  const std::uint64_t keys = data.keys.size() + data.keys.expiredCount();
+  if (!search || keys == 0) return 0;
+  return std::min(search->count, keys) * (data.keys.bytes() / keys);
+}
+
 constexpr std::string_view noSuchKey = "ERR no such key";
 
 // Copies the item to the destination key. If it returns false, it has replied with an error.
@@ -246,12 +255,14 @@ constexpr auto keyRows = std::to_array<CommandSpec>({
      .arity = 2,
      .flags = CommandSpec::ReadOnly,
      .handler = keysCommand,
-     .summary = "Lists every key that fits a pattern."},
+     .summary = "Lists every key that fits a pattern.",
+     .visitedBytes = bytesOfAllKeys},
     {.name = "scan",
      .arity = -2,
      .flags = CommandSpec::ReadOnly,
      .handler = scanCommand,
-     .summary = "Lists the next few keys after a cursor."},
+     .summary = "Lists the next few keys after a cursor.",
+     .visitedBytes = bytesOfScan},
     {.name = "randomkey",
      .arity = 1,
      .flags = CommandSpec::ReadOnly,

@@ -7,6 +7,7 @@
 
 #include "serve/limits.h"
 #include "serve/member/buffer_budget.h"
+#include "serve/member/long_reads.h"
 #include "serve/member/operations.h"
 
 namespace raft::serve {
@@ -180,34 +181,55 @@ void ClientConnection::submit(redis::PendingRequest request) {
                     *shared_.backups});
   }
   encodedRequest_ = std::move(request.bytes);
+  mayBeLongRead_ = request.mayBeLongRead;
   request.isReadOnly ? read() : propose();
 }
 
-// A read can be repeated, so a large reply that finds no room is thrown away.
 void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
+    isLongRead_ = false;
     if (isReadPostponed_ && shared_.budget->isFull()) return;
-    readResult_ = storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
-                                        shared_.random.next(), machine.version);
-    isReadPostponed_ =
-        shared_.budget->isFull() && readResult_ && readResult_->size() > freeBufferBytes;
-    if (isReadPostponed_) readResult_.reset();
-    updateBudget();
+    isLongRead_ = mayBeLongRead_ && storeOf(machine).isLongRead(encodedRequest_, machine.version);
+    if (isLongRead_) return;
+    takeReadResult(storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
+                                         shared_.random.next(), machine.version));
   };
   const auto done = [this](const Result<>& result) {
     if (!result) return complete(std::unexpected(result.error()));
-    if (isReadPostponed_) return postponeRead();
-    if (!readResult_) return propose();
-    encodedRequest_ = {};
-    complete(*std::exchange(readResult_, std::nullopt));
+    isLongRead_ ? readOnThread() : completeRead();
   };
   shared_.member->read(reader, done, {});
+}
+
+// A read can be repeated, so a large reply that finds no room is thrown away.
+void ClientConnection::takeReadResult(std::optional<std::string> result) {
+  isReadPostponed_ = shared_.budget->isFull() && result && result->size() > freeBufferBytes;
+  readResult_ = isReadPostponed_ ? std::nullopt : std::move(result);
+  updateBudget();
 }
 
 void ClientConnection::postponeRead() {
   if (!shared_.budget->isFull()) return read();
   mustRepeatRead_ = true;
   waitForRoom();
+}
+
+void ClientConnection::readOnThread() {
+  const auto done = [this](Result<LongReads::Answer> answer, std::string request) {
+    if (!answer) return complete(std::unexpected(answer.error()));
+    encodedRequest_ = std::move(request);
+    takeReadResult(std::move(*answer));
+    completeRead();
+  };
+  shared_.longReads->add(
+      {std::exchange(encodedRequest_, {}), [this] { return isConnected_; }, done});
+}
+
+void ClientConnection::completeRead() {
+  if (isReadPostponed_) return postponeRead();
+  if (!readResult_) return propose();
+  encodedRequest_ = {};
+  complete(*std::exchange(readResult_, std::nullopt));
 }
 
 void ClientConnection::propose() {

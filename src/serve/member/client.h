@@ -18,6 +18,7 @@ namespace raft::serve {
 
 class BackupStreams;
 class BufferBudget;
+class LongReads;
 
 // The wall clock, since the Unix epoch.
 redis::Millis wallClockMillis();
@@ -34,6 +35,7 @@ class ClientConnection {
     redis::ServerContext service = {};
     runtime::Member* member = nullptr;
     BackupStreams* backups = nullptr;
+    LongReads* longReads = nullptr;
     asio::ssl::context* tls = nullptr;                // null: plain TCP
     std::function<redis::Millis()> clusterTime = {};  // about the time that an entry would get now
     Random random = {};
@@ -74,6 +76,9 @@ class ClientConnection {
   void submit(redis::PendingRequest request);
   void read();
   void postponeRead();
+  void readOnThread();
+  void takeReadResult(std::optional<std::string> result);
+  void completeRead();
   void propose();
   void complete(const Result<std::string>& answer);
   void updateConnection();
@@ -94,6 +99,8 @@ class ClientConnection {
   std::string encodedRequest_ = {};
   std::optional<std::string> readResult_ = {};
   int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
+  bool mayBeLongRead_ = false;
+  bool isLongRead_ = false;
   bool isProceeding_ = false;
   bool isInputClosed_ = false;  // the client has closed its side
   bool isConnected_ = true;

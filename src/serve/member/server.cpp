@@ -18,6 +18,7 @@
 #include "serve/member/client_pool.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
+#include "serve/member/long_reads.h"
 
 namespace raft::serve {
 
@@ -160,10 +161,17 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     timer_ = std::make_unique<asio::steady_timer>(loop);
     scheduleTick();
-    backups_ = std::make_unique<BackupStreams>(
-        [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); });
-    shared_.backups = backups_.get();
+    prepareThreads(loop);
     return {};
+  }
+
+  void prepareThreads(asio::io_context& loop) {
+    const auto post = [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); };
+    backups_ = std::make_unique<BackupStreams>(post);
+    shared_.backups = backups_.get();
+    longReads_ =
+        std::make_unique<LongReads>(*shared_.member, shared_.clusterTime, shared_.random, post);
+    shared_.longReads = longReads_.get();
   }
 
   // A restore follows the binding of the ports, so that a port in use leaves no new cluster behind.
@@ -181,6 +189,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   void detach() override {
     timer_.reset();
     backups_.reset();
+    longReads_.reset();
     clients_.reset();
   }
 
@@ -255,6 +264,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   GetMachine peek_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};
+  std::unique_ptr<LongReads> longReads_ = {};
   std::unique_ptr<ClientPool> clients_ = {};
   ServerStats stats_ = {};
   bool isExpiring_ = false;

@@ -1,0 +1,31 @@
+// Healthy members that are slow: links with a low rate, large commands, and long applies.
+#include "node/simulator/faults.h"
+
+namespace raft::node::simulator {
+
+// The large commands do not match, so the state and its snapshots stay small.
+void Faults::slowLinks() {
+  const std::uint64_t rate = std::uint64_t{10'000} << timeline_.random.below(5);
+  cluster_.network.bytesPerSecond = rate;
+  ++timeline_.counters["slow links"];
+  timeline_.after(drawDuration(words("links carry ", rate, " bytes a second")),
+                  [this] { cluster_.network.bytesPerSecond = 0; });
+  for (std::uint64_t left = timeline_.random.below(3); left > 0; --left) {
+    SimulatedMember* member = awakeMember();
+    if (member == nullptr) continue;
+    member->call({.kind = ClientRequest::Kind::CompareAndSet,
+                  .expected = std::string(1 + timeline_.random.below(rate), '#')},
+                 timeline_.upTo(4s));
+  }
+}
+
+void Faults::applyLong() {
+  const Duration longest = drawDuration("the next command keeps each member busy");
+  for (SimulatedMember& member : cluster_.members)
+    member.longApplies = {timeline_.random.between(longest / 3, longest)};
+  timeline_.after(longest, [this] {
+    for (SimulatedMember& member : cluster_.members) member.longApplies.clear();
+  });
+}
+
+}  // namespace raft::node::simulator
