@@ -56,6 +56,7 @@ raftlab_server_test(restarts_and_versions tests/server_restart_test.py ARGS Snap
 raftlab_server_test(long_start tests/server_loading_test.py THREADS ARGS LongStart)
 raftlab_server_test(memory_after_loading tests/server_loading_test.py ARGS Memory)
 raftlab_server_test(long_reads tests/server_busy_test.py THREADS ARGS LongReads)
+raftlab_server_test(alarms_and_full_disks tests/server_disk_test.py)
 raftlab_server_test(wrong_member tests/server_wrong_member_test.py)
 raftlab_server_test(inspect_and_recover tests/server_recover_test.py)
 raftlab_server_test(backup_and_restore tests/server_backup_test.py THREADS)

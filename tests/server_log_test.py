@@ -35,7 +35,8 @@ class Log(WatchedTest):
         for line in lines(member):
             self.assertEqual(list(line)[:5], ["time", "kind", "member", "message", "event"])
             self.assertLessEqual(set(list(line)[5:]),
-                                 {"peer", "voters", "learners", "diskFull", "requested", "version"})
+                                 {"peer", "voters", "learners", "diskFull", "requested", "version",
+                                  "alarm"})
             self.assertEqual(datetime.datetime.fromisoformat(line["time"]).tzname(), "UTC")
             self.assertIn(line["kind"], set(KINDS) - {"other"}, line)
             self.assertIn(line["member"], (None, number))

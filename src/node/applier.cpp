@@ -77,7 +77,8 @@ void Applier::requestSnapshot(Index index) { requested_ = std::max(requested_, i
 
 void Applier::saveIfDue() {
   if (isSaving_ || !isMachineAvailable() || lastApplied_ <= newestSnapshot_) return;
-  const bool isDue = backlog_.bytes > threshold_.bytes || backlog_.time > threshold_.time;
+  const bool isDue =
+      backlog_.bytes > threshold_.bytes || backlog_.time > threshold_.time || !saveProblem_.empty();
   if (isSnapshotRequested() || (isDue && host_.now() >= saveNotBefore_)) save();
 }
 
@@ -106,7 +107,7 @@ void Applier::save() {
 }
 
 void Applier::onSaved(Index index, std::uint64_t size, const Backlog& covered) {
-  hasFailedToSave_ = false;
+  saveProblem_.clear();
   lastSaved_ = index;
   newestSnapshot_ = std::max(newestSnapshot_, index);
   backlog_.bytes -= std::min(covered.bytes, backlog_.bytes);
@@ -118,7 +119,7 @@ void Applier::onSaved(Index index, std::uint64_t size, const Backlog& covered) {
 void Applier::onSaveFailed(const wal::Error& error) {
   saveNotBefore_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
   requested_ = 0;
-  if (!std::exchange(hasFailedToSave_, true)) {
+  if (std::exchange(saveProblem_, error.message).empty()) {
     reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, error);
   }
   callbacks_.saveFailed(error);
@@ -135,6 +136,7 @@ void Applier::load() {
     isMachineOnWorker_ = false;
     lastApplied_ = newestSnapshot_ = index;
     backlog_ = {};
+    saveProblem_.clear();
     scheduleSnapshot(**size);
     host_.report(event::SnapshotLoaded{index});
     pendingRestore_ == Index{0} ? callbacks_.loaded() : load();

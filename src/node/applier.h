@@ -61,6 +61,8 @@ class Applier {
   Index lastSaved() const { return lastSaved_; }
   // The size of the last snapshot that it has saved or loaded.
   std::uint64_t snapshotBytes() const { return snapshotBytes_; }
+  // Why the last save failed. Empty if it did not. A failed save is repeated after a while.
+  const std::string& saveProblem() const { return saveProblem_; }
 
  private:
   // What a start would do again.
@@ -94,7 +96,7 @@ class Applier {
   Index pendingRestore_ = 0;  // the snapshot to load next
   bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
-  bool hasFailedToSave_ = false;  // at the last attempt
+  std::string saveProblem_ = {};
   Backlog backlog_ = {};
   Backlog threshold_ = {};  // a snapshot is due when either part is passed
   Duration lastSaveTook_ = {};

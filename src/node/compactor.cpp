@@ -53,14 +53,17 @@ void Compactor::removeOldSnapshots(Index durable) {
       if (sent < durable) spared.push_back(sent);
     }
   }
-  if (durable <= removedBefore_ && spared == spared_) return;
+  if (durable <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
+  retryAt_ = Time::max();
   removedBefore_ = durable;
   spared_ = spared;
   ++pendingRemovals_;
   const auto result = std::make_shared<wal::Result<>>();
   const auto then = [this, result] {
     --pendingRemovals_;
-    if (*result) return;
+    if (*result) return problem_.clear();
+    retryAt_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
+    if (!std::exchange(problem_, result->error().message).empty()) return;
     reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
   };
   const auto work = [this, result, durable, spared] {

@@ -1,6 +1,7 @@
 // Decides when the log is compacted, and removes the snapshot files that nobody needs.
 #pragma once
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "node/host.h"
@@ -25,6 +26,8 @@ class Compactor {
   // that a follower is fetching.
   void removeOldSnapshots(Index durable);
   bool isRemoving() const { return pendingRemovals_ != 0; }
+  // Why the last removal failed. Empty if it did not. A failed one is repeated after a while.
+  const std::string& problem() const { return problem_; }
   // Whether a follower is fetching that snapshot from this member.
   bool isBeingSent(Index snapshot) const;
 
@@ -40,6 +43,8 @@ class Compactor {
   Index removedBefore_ = 0;
   std::vector<Index> spared_ = {};  // by the last removal
   std::uint32_t pendingRemovals_ = 0;
+  Time retryAt_ = Time::max();
+  std::string problem_ = {};
 };
 
 }  // namespace raft::node

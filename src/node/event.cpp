@@ -56,6 +56,11 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::CertificateInvalid, "certificateInvalid", "All certificates are valid now."},
     {Error::Code::CertificateExpiring, "certificateExpiring",
      "No valid certificate expires within a month now."},
+    {Error::Code::DiskStalled, "diskStalled", "This member's disk answers again."},
+    {Error::Code::SnapshotFails, "snapshotFails", "This member's snapshots do not fail now."},
+    {Error::Code::DiskNearlyFull, "diskNearlyFull", "The warning of a nearly full disk has ended."},
+    {Error::Code::DiskFull, "diskFull", "This member's disk has room again."},
+    {Error::Code::NoRoom, "noRoom", "Full disks are no reason to refuse data now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {
@@ -168,5 +173,11 @@ std::string_view nameOf(const Event& event) { return labels.at(event.index()).na
 std::string_view kindOf(const Event& event) { return labels.at(event.index()).kind; }
 
 std::string_view alarmNameOf(Error::Code code) { return labelOf(code).name; }
+
+std::vector<Error::Code> alarmCodes() {
+  std::vector<Error::Code> codes(alarmLabels.size());
+  std::ranges::transform(alarmLabels, codes.begin(), &AlarmLabel::code);
+  return codes;
+}
 
 }  // namespace raft::node

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "machine/state_machine.h"
 #include "node/result.h"
@@ -134,5 +135,7 @@ std::string_view nameOf(const Event& event);
 std::string_view kindOf(const Event& event);
 // The name of an alarm for logs and metrics, such as "wrongClock". It never changes.
 std::string_view alarmNameOf(Error::Code code);
+// Of all alarms that this release knows.
+std::vector<Error::Code> alarmCodes();
 
 }  // namespace raft::node

@@ -66,6 +66,23 @@ constexpr Duration maxClockSkew = std::chrono::seconds(1);     // more raises an
 constexpr Duration maxClockTime = std::chrono::years(10'000);  // so that no sum of times overflows
 constexpr int clockSlewDivisor = 1000;  // a time that is ahead of the clocks loses one part in this
 
+// The disk. Its reserve has room for a copy of the log, and a cushion. That is
+// Settings::reserveBytes plus the size of the data, within these two limits.
+constexpr std::uint64_t maxCushionFactor = 16;
+constexpr std::uint64_t cushionDiskDivisor = 8;
+// The log's records may take this part of the cushion. A start copies them, which takes as much.
+constexpr std::uint64_t allowanceDivisor = 3;
+constexpr std::uint64_t reserveStepDivisor = 256;  // of Settings::reserveBytes
+// A disk is nearly full if it cannot spare the less of these, or half of what the member needs.
+constexpr std::uint64_t lowDiskDivisor = 10;
+constexpr std::uint64_t lowDiskBytes = std::uint64_t{512} << 20;
+
+// A worker's job that takes longer raises an alarm. A snapshot also gets time for its size.
+constexpr Duration maxDiskJobTime = std::chrono::seconds(5);
+constexpr Duration maxSnapshotTime = std::chrono::seconds(30);
+constexpr std::uint64_t minSnapshotBytesPerSecond = std::uint64_t{4} << 20;
+constexpr Duration workerProbeInterval = std::chrono::seconds(1);
+
 // Times, as multiples of the election timeout.
 constexpr int heartbeatsPerTimeout = 6;
 constexpr int reportsPerTimeout = 2;
@@ -79,6 +96,7 @@ constexpr int timeoutsBetweenDigests = 10;
 constexpr int timeoutsToGatherDigests = 2;  // then a difference without a majority is reported
 constexpr int timeoutsUntilRaiseRetry = 3;
 constexpr int timeoutsUntilSetTimeRetry = 3;
+constexpr int timeoutsUntilRoomAgain = 3;  // after the log has met a full disk
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;
@@ -109,6 +127,8 @@ static_assert(maxAppendBytesInFlight + maxForwardedBytesInFlight + 2 * maxFrameB
               "full windows do not close a connection");
 static_assert(1 < timeoutsUntilUnresponsive && timeoutsUntilUnresponsive < timeoutsUntilDisconnect,
               "an idle peer, which pings once in a timeout, stays responsive and connected");
+static_assert(allowanceDivisor > 2, "the cushion holds the records twice");
+static_assert(timeoutsUntilRoomAgain > 1, "the reserve is measured meanwhile");
 static_assert(timeoutsToGatherDigests < timeoutsBetweenDigests,
               "one comparison can raise an alarm");
 static_assert(minElectionTimeout / heartbeatsPerTimeout > Duration::zero(),

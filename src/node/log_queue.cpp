@@ -40,6 +40,7 @@ void LogQueue::turn(bool closing) {
   if (!isDue) return;
 
   isBusy_ = true;
+  ++jobsBegun_;
   const auto job = std::make_shared<Job>(
       Job{.memberFile = std::exchange(memberFile_, {}), .writes = std::exchange(queued_, {})});
   const auto then = [this, job] {

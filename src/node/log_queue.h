@@ -33,6 +33,7 @@ class LogQueue {
   // Starts a job if one is due. With `closing`, it seals the log at once, and retries nothing.
   void turn(bool closing);
   bool isBusy() const { return isBusy_; }
+  std::uint64_t jobsBegun() const { return jobsBegun_; }
   // Why the last job failed. Empty if it did not.
   const std::string& problem() const { return problem_; }
   // The last included index of the snapshot that the log on the disk names.
@@ -58,6 +59,7 @@ class LogQueue {
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;
   Index durableSnapshot_;
+  std::uint64_t jobsBegun_ = 0;
   bool isBusy_ = false;
   bool isSealed_ = false;
   Time lastJobEndedAt_ = {};

@@ -50,18 +50,22 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
                          Recovered recovered)
     : settings_(std::move(settings)),
       host_(host),
-      random_{.seed = seed},
+      folder_(folder),
+      logFolder_(std::move(recovered.logFolder)),
+      snapshotFolder_(folder, wal::ReservedFolder::Use::Snapshots,
+                      settings_.reserveBytes / reserveStepDivisor),
+      random_{seed},
       roster_(std::move(recovered.roster)),
       savedRoster_(roster_),
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
       links_(host, settings_, roster_, recovered.state.machine().knownVersion(), random_.next()),
-      applier_(host, folder, settings_, std::move(recovered.state),
+      applier_(host, snapshotFolder_, settings_, std::move(recovered.state),
                durable_.snapshot.lastIncludedIndex, recovered.snapshotBytes, random_.next(),
                applierCallbacks()),
-      log_(host, folder, std::move(recovered.log), settings_.electionTimeout,
+      log_(host, *logFolder_, std::move(recovered.log), settings_.electionTimeout,
            [this](const Input& input) { step(input); }),
-      transfers_(host, folder, settings_, links_, transferCallbacks()),
+      transfers_(host, snapshotFolder_, settings_, links_, transferCallbacks()),
       compactor_(host, folder, settings_, server_),
       detector_(host, settings_, roster_, server_, links_, applier_),
       inbox_(clock_, server_, links_, detector_.diverged(), random_,
@@ -169,6 +173,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
     } else if constexpr (std::same_as<Kind, ClockReport>) {
       clock_.onReport(from, it);
+    } else if constexpr (std::same_as<Kind, DiskReport>) {
+      space_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       reads_.onResponse(it.requestId, it.index);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
@@ -288,6 +294,7 @@ void RunningNode::advance() {
     serveReads();
     snapshotRequests_.complete(log_.durableSnapshot());
     if (!adminRequests_.empty()) adminRequests_.advance(view(), nullptr);
+    space_.turn();
     reporter_.reportChanges();
   }
   if (now >= nextExpiry()) expireCalls(now, reporter_.whyLate());
@@ -318,6 +325,7 @@ void RunningNode::tick() {
   if (server_.id == ServerId{0} || !isActive()) return;
   transfers_.tick();
   clock_.tick();
+  watchDisk();
   reporter_.tick(now);
   compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
   server_.settings.beyond.maxBacklogBytes = compactor_.maxBacklogBytes();
@@ -328,6 +336,17 @@ void RunningNode::tick() {
   detector_.followConnections();
   if (server_.isLeader() && detector_.takeDueCheck(now))
     forwarder_.submit(machine::CompareDigests{});
+}
+
+void RunningNode::watchDisk() {
+  space_.tick();
+  stalls_.tick(space_.dataBytes());
+  using enum event::DiskFailed::Operation;
+  event::DiskFailed failed{StoreSnapshot, transfers_.storeProblem(applier_.lastApplied())};
+  if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};
+  if (failed.cause.empty()) failed = {RemoveSnapshot, compactor_.problem()};
+  alarms_.set(Error::Code::SnapshotFails,
+              failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
 }
 
 void RunningNode::reconcileMembers() {

@@ -67,9 +67,12 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
   if (const wal::Result<> known = checkVersion(folder, *roster, machine.knownVersion()); !known) {
     return cannotRead(known.error(), settings.names);
   }
-  wal::Result<wal::Log> log = readLog(folder, *roster, settings.segmentBytes);
+  auto logFolder = std::make_unique<wal::ReservedFolder>(
+      folder, wal::ReservedFolder::Use::Log, settings.reserveBytes / reserveStepDivisor);
+  wal::Result<wal::Log> log = readLog(*logFolder, *roster, settings.segmentBytes);
   if (!log) return cannotRead(log.error(), settings.names);
-  Recovered recovered{std::move(*roster), std::move(*log), machine::ReplicatedState(machine), 0};
+  Recovered recovered{std::move(logFolder), std::move(*roster), std::move(*log),
+                      machine::ReplicatedState(machine), 0};
   const Snapshot& snapshot = recovered.log.state().snapshot;
   if (!snapshot.exists()) return recovered;
   const auto size = loadSnapshot(folder, snapshot.lastIncludedIndex, recovered.state);
@@ -80,7 +83,8 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
 
 // What was read may have come from the page cache, so it is written again before the member relies
 // on it. Until then, the disk may still name an older snapshot.
-wal::Result<> persistStart(wal::Folder& folder, Recovered& recovered) {
+wal::Result<> persistStart(Recovered& recovered) {
+  wal::Folder& folder = *recovered.logFolder;
   Roster& roster = recovered.roster;
   wal::Result<> result;
   if (roster.starts == 0) result = writeRosterFile(folder, {roster});
@@ -98,7 +102,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   if (Result<> valid = checkSettings(settings); !valid) return std::unexpected(valid.error());
   Result<Recovered> recovered = recover(settings, seed, folder, machine);
   if (!recovered) return std::unexpected(recovered.error());
-  if (const wal::Result<> begun = persistStart(folder, *recovered); !begun) {
+  if (const wal::Result<> begun = persistStart(*recovered); !begun) {
     return notDone(codeOf(begun.error()), begun.error().message);
   }
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));

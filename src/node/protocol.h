@@ -24,6 +24,7 @@ constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
 constexpr std::uint32_t clockProtocol = 4;  // it has brought ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;   // it has brought DiskReport
 
 // The first packet of each side. It is repeated when its contents change.
 struct Hello {
@@ -114,9 +115,12 @@ struct SetTimeRequest {  // to the leader of `term`, like a TransferRequest
   Term term = 0;
   std::uint64_t requestId = 0;
 };
+struct DiskReport {  // is repeated while the sender's disk is full, and sent once afterwards
+  bool isFull = false;
+};
 
 using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
                             ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash, ClockReport, SetTimeRequest>;
+                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport>;
 
 }  // namespace raft::node

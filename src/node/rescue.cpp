@@ -55,6 +55,7 @@ wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder, const Opt
   if (!names) return std::unexpected(names.error());
   std::erase(*names, "lost+found");  // the folder may be a disk of its own
   std::erase(*names, "member.tmp");
+  std::erase(*names, "reserve");
   if (names->empty()) return std::nullopt;
   const std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
   if (file && file->unfinished == Unfinished::Restore) return file->roster;

@@ -51,6 +51,12 @@ struct Error {
     TimeAhead,            // the cluster's time is ahead of the members' clocks
     CertificateInvalid,   // one that it uses has expired, or is not valid yet
     CertificateExpiring,  // within a month
+    DiskStalled,          // a write, a sync or a snapshot does not end
+    SnapshotFails,        // it cannot be saved, stored or removed
+    DiskNearlyFull,       // and DiskFull, once the member lives on its reserve
+    NoRoom,               // on the disks of any majority, so add no data
+    // Of open().
+    AddressUnavailable,  // its own name does not resolve, or the machine lacks that IP address
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -1,5 +1,6 @@
 // The implementation of Node. It owns the Raft server, and connects it to the other parts.
 #pragma once
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "node/clock.h"
 #include "node/commit_announcer.h"
 #include "node/compactor.h"
+#include "node/disk_space.h"
 #include "node/divergence.h"
 #include "node/forwarder.h"
 #include "node/leader_inbox.h"
@@ -21,6 +23,7 @@
 #include "node/pending_calls.h"
 #include "node/snapshot_requests.h"
 #include "node/snapshot_transfer.h"
+#include "node/stall_watch.h"
 #include "node/status_reporter.h"
 #include "node/time_requests.h"
 
@@ -28,6 +31,7 @@ namespace raft::node {
 
 // The state that a start has read from the folder.
 struct Recovered {
+  std::unique_ptr<wal::ReservedFolder> logFolder;  // through which `log` writes
   Roster roster;
   wal::Log log;
   machine::ReplicatedState state;
@@ -96,6 +100,7 @@ class RunningNode final : public Node {
   void advance();
   void applyCommitted();
   void tick();
+  void watchDisk();
   void reconcileMembers();
 
   // shutdown.cpp
@@ -115,6 +120,9 @@ class RunningNode final : public Node {
 
   const Settings settings_;
   Host& host_;
+  wal::Folder& folder_;
+  std::unique_ptr<wal::ReservedFolder> logFolder_;
+  wal::ReservedFolder snapshotFolder_;
   Random random_;
   Roster roster_;
   Roster savedRoster_;
@@ -137,6 +145,9 @@ class RunningNode final : public Node {
                            applier_, log_,      detector_, alarms_};
   CommitAnnouncer announcer_{host_, settings_, server_, links_};
   Liveness liveness_{host_, settings_, server_, links_, [this](const Input& in) { step(in); }};
+  DiskSpace space_{host_,  settings_, folder_, *logFolder_, server_,
+                   links_, applier_,  log_,    alarms_};
+  StallWatch stalls_{host_, settings_, folder_, log_, alarms_};
 
   PendingProposals proposals_;
   PendingReads reads_ = {};

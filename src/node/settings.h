@@ -67,6 +67,9 @@ struct Settings {
   // A snapshot also follows after applying for so long, or for four times as long as the last one
   // took to save if that is more. So a restart has little to apply again.
   Duration snapshotAfterApplying = std::chrono::seconds(2);
+  // The reserve on the disk has at least this, unless the disk is tiny. With 0, the member keeps no
+  // reserve, and watches neither the room on its disk nor its workers.
+  std::uint64_t reserveBytes = std::uint64_t{4} << 20;
 };
 
 }  // namespace raft::node

@@ -79,6 +79,8 @@ void SnapshotTransfers::onBlockWritten(const wal::Result<>& result, std::uint64_
       reportDiskFailure(host_, event::DiskFailed::Operation::StoreSnapshot, result.error());
     }
     hasFailedToStore_ = true;
+    failedIndex_ = fetch_->index;
+    storeProblem_ = result.error().message;
     fetchNotBefore_ = host_.now() + timeoutsUntilRefetch * settings_.electionTimeout;
     return endFetch();
   }

@@ -34,6 +34,10 @@ class SnapshotTransfers {
   void receive(LinkId link, const BlockResponse& block);
   // Abandons a fetch that makes no progress.
   void tick();
+  // Why the last snapshot could not be stored. Empty if it could, or is not needed any more.
+  std::string storeProblem(Index lastApplied) const {
+    return hasFailedToStore_ && lastApplied < failedIndex_ ? storeProblem_ : "";
+  }
 
   // The leader's part.
   void receive(LinkId link, const BlockRequest& request);
@@ -65,6 +69,8 @@ class SnapshotTransfers {
   Time fetchNotBefore_ = {};
   bool hasFailedToStore_ = false;   // since the last complete fetch; retries are not logged
   std::uint64_t pendingReads_ = 0;  // blocks for followers
+  Index failedIndex_ = 0;
+  std::string storeProblem_ = {};
 };
 
 }  // namespace raft::node

@@ -20,6 +20,13 @@ bool runsAtOnceInMulti(const CommandSpec& command) {
          name == "quit" || name == "reset";
 }
 
+// Nobody knows what a script does before it is in the log.
+bool mayAddData(const CommandSpec& command) {
+  const std::string_view name = command.name;
+  return command.has(CommandSpec::DenyOom) || name == "eval" || name == "evalsha" ||
+         name == "script|load";
+}
+
 // A web page can make a browser send a request to loopback, with commands in its body.
 bool looksLikeHttp(Args args) {
   return equalsIgnoreCase(args[0], "post") || equalsIgnoreCase(args[0], "host:") ||
@@ -143,6 +150,10 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
   if (!server_.scripts && groupOf(command) == scriptingGroup) {
     return Rejection{RejectionCode::ScriptsDisabled};
   }
+  if (!server_.whyNoRoom.empty() &&
+      (mayAddData(command) || (command.name == "exec" && transaction && transaction->mayAddData))) {
+    return Rejection{.code = RejectionCode::NoRoom, .reason = server_.whyNoRoom};
+  }
   return server_.checkInForce(command);
 }
 
@@ -161,6 +172,7 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
     appendCommand(multi.commands, args);
     if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) multi.writes = true;
     if (command.visitedBytes != nullptr) multi.visitsData = true;
+    multi.mayAddData = multi.mayAddData || mayAddData(command);
   }
   reply.status("QUEUED");
 }

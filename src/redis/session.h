@@ -50,6 +50,8 @@ struct ServerContext {
   // Whether the member loads its data, at its start or from the leader.
   std::function<bool()> isLoading = [] { return false; };
   std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
+  // Unless this sentence is empty, the commands that may add data are refused.
+  std::string whyNoRoom = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -69,6 +71,7 @@ struct Transaction {
   bool hasFailed = false;   // a command was rejected, so EXEC aborts
   bool writes = false;
   bool visitsData = false;  // a command has CommandSpec::visitedBytes
+  bool mayAddData = false;
 };
 
 // What a session asks its server to carry out.

@@ -232,6 +232,22 @@ TEST_F(Sessions, CloseAnotherOnRequest) {
   EXPECT_TRUE(session.isClosed());
 }
 
+TEST_F(Sessions, RefuseWhatMayAddDataWhileTheDisksAreFull) {
+  talk("mset a 1 b 2\r\nmulti\r\nset c 3\r\n");
+  member.service.whyNoRoom = "Why.";
+  const std::uint64_t entries = member.entries;
+  const std::string refusal = "OOM command not allowed while the disks are full. Why.\r\n";
+  EXPECT_THAT(talk("exec\r\n"), testing::AllOf(StartsWith("-EXECABORT"), EndsWith(refusal)));
+  for (const std::string line : {"incr a", "eval x 0", "evalsha x 0", "script load x"}) {
+    EXPECT_EQ(talk(line + "\r\n"), "-" + refusal);
+  }
+  EXPECT_THAT(talk("multi\r\nset c 3\r\nexec\r\n"), HasSubstr(refusal + "-EXECABORT"));
+  EXPECT_EQ(member.entries, entries);
+  EXPECT_EQ(talk("del a\r\nset c 3\r\nexpire b 9\r\n"), ":1\r\n-" + refusal + ":1\r\n");
+  EXPECT_THAT(talk("multi\r\ndel b\r\nexec\r\n"), EndsWith("*1\r\n:1\r\n"));
+  EXPECT_EQ(talk("eval_ro return 0\r\n"), "$-1\r\n");
+}
+
 TEST(Requests, ThatAreCutOrOfNoFormatChangeNothing) {
   std::string request = beginRequest({});
   const std::size_t header = request.size();

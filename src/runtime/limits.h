@@ -20,6 +20,9 @@ constexpr Duration diskUsageInterval = std::chrono::seconds(1);
 constexpr Duration certificateCheckInterval = std::chrono::seconds(1);
 // An alarm begins this long before a certificate expires.
 constexpr auto certificateNotice = std::chrono::days(30);
+// The reserve grows in steps, which become smaller when the disk is full.
+constexpr std::uint64_t maxAllocationBytes = std::uint64_t{16} << 20;
+constexpr std::uint64_t minAllocationBytes = 4096;
 // After a start that is so quick, clients that have connected early notice nothing but a delay.
 constexpr Duration quickStart = std::chrono::milliseconds(200);
 constexpr Duration interimTurnInterval = std::chrono::milliseconds(50);

@@ -27,6 +27,9 @@ inline bool areLoopback(const std::vector<tcp::endpoint>& endpoints) {
                              [](const auto& one) { return one.address().is_loopback(); });
 }
 
+// Whether the machine lacks the address, as it may while it boots.
+inline bool isAddressUnavailable(std::error_code error) { return error.value() == EADDRNOTAVAIL; }
+
 // It must outlive every handler that its io_context runs.
 class Listener {
  public:

@@ -1,5 +1,6 @@
 #include "runtime/posix_folder.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -14,6 +15,9 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+#include "runtime/limits.h"
+#include "wal/format.h"
 
 namespace raft::runtime {
 
@@ -129,6 +133,27 @@ class PosixFolder::OpenFile final : public wal::File {
     return cannot("sync", path_, errno);
   }
 
+  // Returns the new size, which is less if the disk is full. Where the file system cannot allocate
+  // blocks without writing them, the C library writes them.
+  wal::Result<std::uint64_t> resize(std::uint64_t from, std::uint64_t to) {
+    for (std::uint64_t step = maxAllocationBytes; from < to && step >= minAllocationBytes;) {
+      if (folder_.isAbandoned_) return cannot("extend", path_, ECANCELED);
+      const std::uint64_t bytes = std::min(step, to - from);
+      const int error =
+          ::posix_fallocate(descriptor_, static_cast<off_t>(from), static_cast<off_t>(bytes));
+      if (error == 0) from += bytes;
+      if (isOutOfSpace(error)) step = bytes / 2;
+      if (error != 0 && error != EINTR && !isOutOfSpace(error)) {
+        return cannot("extend", path_, error);
+      }
+    }
+    if (from == to) return to;
+    // An allocation that has failed may have taken a part.
+    const auto size = static_cast<off_t>(std::min(from, to));
+    if (retryOnInterrupt([&] { return ::ftruncate(descriptor_, size); }) == 0) return size;
+    return cannot("shorten", path_, errno);
+  }
+
  private:
   PosixFolder& folder_;
   std::string path_;
@@ -179,7 +204,9 @@ node::DiskUsage PosixFolder::usage() {
     if (::fstatat(descriptor_, name.c_str(), &file, 0) == 0) usage.bytes += file.st_size;
   }
   struct statvfs disk = {};
-  if (::fstatvfs(descriptor_, &disk) == 0) usage.freeBytes = disk.f_bavail * disk.f_frsize;
+  if (::fstatvfs(descriptor_, &disk) != 0) return usage;
+  usage.freeBytes = disk.f_bavail * disk.f_frsize;
+  usage.totalBytes = disk.f_blocks * disk.f_frsize;
   return usage;
 }
 
@@ -223,6 +250,23 @@ wal::Result<> PosixFolder::sync() {
   if (isAbandoned_) return cannot("sync", path_, ECANCELED);
   if (retryOnInterrupt([&] { return ::fsync(descriptor_); }) == 0) return {};
   return cannot("sync", path_, errno);
+}
+
+wal::Result<std::uint64_t> PosixFolder::resizeReserve(const SizeFor& sizeFor) {
+  const std::lock_guard lock(reserveMutex_);
+  const char* name = wal::reserveFileName;
+  struct stat status = {};
+  const bool exists = ::fstatat(descriptor_, name, &status, AT_SYMLINK_NOFOLLOW) == 0;
+  const std::uint64_t size = exists ? status.st_size : 0;
+  const std::uint64_t wanted = sizeFor(size);
+  if (wanted == size) return size;
+  const int descriptor = retryOnInterrupt([&] {
+    return ::openat(descriptor_, name, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC,
+                    S_IRUSR | S_IWUSR);
+  });
+  const int error = errno;
+  if (descriptor < 0) return cannot("create", pathOf(name), error);
+  return OpenFile(*this, name, descriptor).resize(size, wanted);
 }
 
 std::string PosixFolder::pathOf(const std::string& name) const {

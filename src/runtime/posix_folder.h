@@ -2,6 +2,7 @@
 #pragma once
 #include <atomic>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,7 @@ class PosixFolder final : public wal::Folder {
   wal::Result<> remove(const std::string& name) override;
   wal::Result<> sync() override;
   std::string pathOf(const std::string& name) const override;
+  wal::Result<std::uint64_t> resizeReserve(const SizeFor& sizeFor) override;
 
  private:
   class OpenFile;
@@ -51,6 +53,7 @@ class PosixFolder final : public wal::Folder {
   std::string path_;
   int descriptor_;
   std::atomic<bool> isAbandoned_ = false;
+  std::mutex reserveMutex_;
 };
 
 }  // namespace raft::runtime

@@ -215,7 +215,7 @@ bool Nemesis::cutPower(ActiveFault& active) {
   return !killed.empty();
 }
 
-// A member rightly refuses to start on a full disk, so none starts meanwhile.
+// A member that has no reserve yet rightly refuses to start on a full disk, so none starts.
 bool Nemesis::fillDisk(ActiveFault& active) {
   const std::size_t server = active.victims[0];
   announce(active,

@@ -1,6 +1,7 @@
 // A member's data folder, as wal/ sees it. The runtime has a real one, and tests one in memory.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -40,6 +41,14 @@ class Folder {
   virtual Result<> sync() = 0;
   // Returns the path of that file, for messages. An empty name means the folder itself.
   virtual std::string pathOf(const std::string& name) const = 0;
+
+  // Gives the reserve (wal/reserve.h) the size that `sizeFor` makes of its present one, which is 0
+  // if it is missing. Returns the new size, which is less if the disk has no more room. Several
+  // threads may call it at once.
+  using SizeFor = std::function<std::uint64_t(std::uint64_t)>;
+  virtual Result<std::uint64_t> resizeReserve(const SizeFor& /*sizeFor*/) {
+    return std::unexpected("This folder keeps no reserve.");
+  }
 };
 
 }  // namespace raft::wal

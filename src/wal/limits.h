@@ -24,6 +24,8 @@ constexpr std::uint64_t minPreallocationDivisor = 1024;
 constexpr std::uint64_t maxPreallocationDivisor = 8;
 // The most zeros in one write.
 constexpr std::uint64_t zeroBufferBytes = std::uint64_t{64} << 10;
+// A snapshot leaves so many steps of the reserve to the log.
+constexpr std::uint64_t reserveStepsForLog = 4;
 
 static_assert(maxBackupBlockBytes <= maxBackupBytes);
 static_assert(maxBackupBytes <= UINT64_MAX / (1 + wordBytes) - maxBackupBlockBytes,

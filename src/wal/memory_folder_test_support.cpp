@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "wal/format.h"
+
 namespace raft::wal {
 
 namespace {
@@ -126,6 +128,7 @@ Result<> MemoryFolder::rename(const std::string& from, const std::string& to) {
 
 Result<> MemoryFolder::remove(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
+  if (name == keptFile_) return failure(name, "the removal has failed");
   if (names_.contains(name)) change({name, "", nullptr});
   return {};
 }
@@ -141,6 +144,16 @@ Result<> MemoryFolder::sync() {
 
 std::string MemoryFolder::pathOf(const std::string& name) const {
   return name.empty() ? path_ : path_ + "/" + name;
+}
+
+Result<std::uint64_t> MemoryFolder::resizeReserve(const SizeFor& sizeFor) {
+  if (!spendOperation()) return failure(reserveFileName, noPower);
+  const auto found = names_.find(reserveFileName);
+  const std::uint64_t size = found == names_.end() ? 0 : found->second->cached.size();
+  const std::uint64_t room = capacity_ - std::min(capacity_, usedBytes());
+  const std::uint64_t resized = std::min(sizeFor(size), size + room);
+  if (resized != size) put(reserveFileName, std::string(resized, '\0'));
+  return resized;
 }
 
 void MemoryFolder::crash() {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/random.h"
@@ -27,6 +28,7 @@ class MemoryFolder final : public Folder {
   Result<> remove(const std::string& name) override;
   Result<> sync() override;
   std::string pathOf(const std::string& name) const override;
+  Result<std::uint64_t> resizeReserve(const SizeFor& sizeFor) override;
 
   // A power cut, and the return of the power. Keeps, loses or tears each unsynced write, and keeps
   // or undoes each unsynced change of a name. Files that were open fail from now on.
@@ -41,6 +43,8 @@ class MemoryFolder final : public Folder {
   // for good: they read as written until a crash, and no later sync saves them. A folder's changes
   // stay unsynced.
   void failNextSync(std::uint64_t skipped = 0) { syncsUntilFailure_ = skipped; }
+  // The removal of that file fails, until another name is given.
+  void keepFile(std::string name) { keptFile_ = std::move(name); }
   // Takes back the failures that have not yet happened.
   void cancelFailures() { writesUntilFailure_ = syncsUntilFailure_ = std::nullopt; }
 
@@ -48,6 +52,7 @@ class MemoryFolder final : public Folder {
   void setSectorBytes(std::uint64_t bytes) { sectorBytes_ = bytes; }
   // A write fails at the byte that would take usedBytes() beyond this. At first UINT64_MAX.
   void setCapacity(std::uint64_t bytes) { capacity_ = bytes; }
+  std::uint64_t capacity() const { return capacity_; }
   // Of the files that have a name.
   std::uint64_t usedBytes() const;
   // How many syncs of files and of the folder have succeeded.
@@ -89,6 +94,7 @@ class MemoryFolder final : public Folder {
 
   Random random_;
   std::string path_;
+  std::string keptFile_;
   Names names_;
   Names durableNames_;
   std::vector<NameChange> unsyncedNames_;

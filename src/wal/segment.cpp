@@ -153,7 +153,7 @@ std::uint64_t SegmentWriter::bytesNeededFor(std::string_view body) const {
 }
 
 // Extends the file with zeros. The steps grow with the file, so an idle member wastes little space,
-// and they are bounded, so a busy one does not stall.
+// and they are bounded, so a busy one does not stall. On a full disk, the needed size is enough.
 Result<> SegmentWriter::preallocate(std::uint64_t needed) {
   const std::uint64_t step = std::clamp(end_, segmentBytes_ / minPreallocationDivisor,
                                         segmentBytes_ / maxPreallocationDivisor);
@@ -161,7 +161,14 @@ Result<> SegmentWriter::preallocate(std::uint64_t needed) {
   const std::string zeros(std::min(size - header_.fileBytes, zeroBufferBytes), '\0');
   for (std::uint64_t at = header_.fileBytes; at < size; at += zeros.size()) {
     Result<> written = file_->file().write(at, std::string_view(zeros).substr(0, size - at));
-    if (!written) return written;
+    if (written) continue;
+    if (written.error().code != Error::Code::DiskFull) return written;
+    if (at < needed) {
+      written = file_->file().write(at, std::string_view(zeros).substr(0, needed - at));
+      if (!written) return written;
+    }
+    header_.fileBytes = std::max(at, std::min(needed, at + zeros.size()));
+    return header_.fileBytes >= needed ? Result<>() : preallocate(needed);
   }
   header_.fileBytes = size;
   return {};

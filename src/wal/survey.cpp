@@ -16,6 +16,7 @@ using FileKind = SurveyedFile::Kind;
 
 FileKind kindOfFile(const std::string& name) {
   if (name == memberFileName) return FileKind::Member;
+  if (name == reserveFileName) return FileKind::Reserve;
   if (numberInName(segmentPrefix, name)) return FileKind::Segment;
   if (numberInName(snapshotPrefix, name)) return FileKind::Snapshot;
   return name.ends_with(unfinishedSuffix) ? FileKind::Unfinished : FileKind::Other;

@@ -24,7 +24,7 @@ struct Damage {
 };
 
 struct SurveyedFile {
-  enum class Kind : std::uint8_t { Member, Segment, Snapshot, Unfinished, Other };
+  enum class Kind : std::uint8_t { Member, Segment, Snapshot, Unfinished, Other, Reserve };
   std::string name = {};
   Kind kind = Kind::Other;
   std::uint64_t bytes = 0;  // 0 for Other, which is not opened

@@ -19,9 +19,10 @@ class Cluster {
     for (SimulatedMember& member : members) member.settings.cluster = all;
   }
 
-  // Settings that make new segments and snapshots frequent.
+  // Settings that make new segments and snapshots frequent. A full disk shows at once, since
+  // there is no reserve.
   static Settings small() {
-    return {.snapshotAfterBytes = 2000, .segmentBytes = 1024, .blockBytes = 64};
+    return {.snapshotAfterBytes = 2000, .segmentBytes = 1024, .blockBytes = 64, .reserveBytes = 0};
   }
 
   // A member with an empty folder, which is not started and knows no other.

@@ -190,6 +190,14 @@ void SimulatedMember::closed(LinkId link, const std::string& why) {
   wake();
 }
 
+DiskUsage SimulatedMember::diskUsage() {
+  if (folder.capacity() == UINT64_MAX) return {};
+  const std::uint64_t used = folder.usedBytes();
+  constexpr std::uint64_t othersBytes = 100'000;  // the files of other programs
+  return {used, folder.capacity() - std::min(folder.capacity(), used),
+          folder.capacity() + othersBytes};
+}
+
 // Jobs.
 
 void SimulatedMember::run(Worker worker, std::function<void()> work, std::function<void()> then) {

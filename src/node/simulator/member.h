@@ -127,6 +127,7 @@ class SimulatedMember final : private Host, private Endpoint {
   void close(LinkId link) override;
   void run(Worker worker, std::function<void()> work, std::function<void()> then) override;
   void report(const node::Event& event) override;
+  DiskUsage diskUsage() override;
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;
 

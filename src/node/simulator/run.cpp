@@ -20,7 +20,8 @@ Settings drawSettings(Random random) {
           .segmentBytes = std::uint64_t{512} << random.below(5),
           .blockBytes = std::uint32_t{32} << random.below(4),
           .commandsPerEntry = std::uint32_t{1} << random.below(5),
-          .snapshotAfterApplying = 1ms * (1 << random.below(12))};
+          .snapshotAfterApplying = 1ms * (1 << random.below(12)),
+          .reserveBytes = std::uint64_t{1024} * random.below(4)};
 }
 
 std::uint32_t drawFounders(Random random) {

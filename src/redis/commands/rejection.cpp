@@ -39,6 +39,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case NotAllowedInTransaction: return "Command not allowed inside a transaction";
     case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
+    case NoRoom: return "command not allowed while the disks are full. " + rejection.reason;
     case NotInForce:
       return "'" + std::string(rejection.command) + "' needs version " +
              std::to_string(rejection.version) + " of the store, which is not in force yet. " +
@@ -50,7 +51,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
 // Returns nothing for the codes that have the generic prefix ERR.
 std::optional<std::string> specificPrefixOf(RejectionCode code) {
   if (code == RejectionCode::NotAuthenticated) return "NOAUTH ";
-  if (code == RejectionCode::OutOfMemory) return "OOM ";
+  if (code == RejectionCode::OutOfMemory || code == RejectionCode::NoRoom) return "OOM ";
   return std::nullopt;
 }
 

@@ -18,13 +18,14 @@ enum class RejectionCode : std::uint8_t {
   ScriptsDisabled,
   OutOfMemory,
   NotInForce,  // the command is of a later version than the one in force
+  NoRoom,      // the command may add data, and the disks are full
 };
 
 struct Rejection {
   RejectionCode code;
   std::string_view command = {};  // for arity and NotInForce: the name in the command table
   std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
-  std::string reason = {};        // and a sentence that says why it is not in force
+  std::string reason = {};  // and a sentence that says why it is not in force; also for NoRoom
 };
 
 // Returns the error reply. The two Unknown codes require the command's `args`, which they quote.

@@ -88,6 +88,7 @@ std::string contentsOfFile(const SurveyedFile& file) {
   using enum SurveyedFile::Kind;
   if (file.kind == Member) return "who the member is";
   if (file.kind == Unfinished) return "unfinished; a start does not read it";
+  if (file.kind == Reserve) return "room for the time when the disk is full";
   if (file.kind == Other) return "no file of a member";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
@@ -113,7 +114,7 @@ std::pair<Index, Index> entriesOf(const SurveyedFile& file, const node::Inspecti
 
 void listFiles(InspectionReport& out, const node::Inspection& found) {
   const std::vector<SurveyedFile>& files = found.survey.files;
-  constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other"};
+  constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other", "reserve"};
   std::size_t width = 0;
   for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
   out.lines += fmt::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "node/event.h"
 #include "serve/json.h"
 #include "text/text.h"
 
@@ -99,6 +100,15 @@ Json jsonOfMember(const MemberStatus& member) {
   return json;
 }
 
+// The problem, and then each other alarm. A line break precedes each.
+std::string troubleLines(const Status& status) {
+  std::string lines = status.problem.empty() ? "" : "\n" + text::printable(status.problem);
+  for (const Alarm& alarm : status.alarms) {
+    if (alarm.message != status.problem) lines += "\n" + text::printable(alarm.message);
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::string statusAsText(const Status& status) {
@@ -108,7 +118,7 @@ std::string statusAsText(const Status& status) {
   if (const std::optional<ServerId> leader = answeringLeader(status)) {
     out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
   }
-  if (!status.problem.empty()) out += "\n" + text::printable(status.problem);
+  out += troubleLines(status);
   out += "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status);
   for (const MemberStatus& member : status.members) {
     if (!member.report || member.report->problem.empty()) continue;
@@ -127,7 +137,12 @@ Json statusAsJson(const Status& status) {
                {"problem", nullptr},
                {"members", Json::array()},
                {"version", status.version.value},
-               {"knownVersion", status.knownVersion.value}};
+               {"knownVersion", status.knownVersion.value},
+               {"alarms", Json::array()}};
+  for (const Alarm& alarm : status.alarms) {
+    json["alarms"].push_back(
+        {{"name", std::string(node::alarmNameOf(alarm.code))}, {"message", alarm.message}});
+  }
   if (const auto leader = answeringLeader(status)) json["leader"] = leader->value;
   if (!status.problem.empty()) json["problem"] = status.problem;
   for (const MemberStatus& member : status.members) json["members"].push_back(jsonOfMember(member));

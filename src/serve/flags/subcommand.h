@@ -13,6 +13,7 @@ namespace raft::serve {
 constexpr int exitSuccess = 0;        // also after a clean stop by a signal, and after a removal
 constexpr int exitFailure = 1;        // a member has failed while it ran
 constexpr int exitBadInput = 2;       // a flag, a file, a folder or a port cannot be used
+constexpr int exitTryAgain = 75;      // the cause may pass by itself; EX_TEMPFAIL of sysexits.h
 constexpr int exitInterrupted = 130;  // a second signal has cut the stop short
 
 struct Subcommand {

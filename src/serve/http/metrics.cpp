@@ -64,7 +64,12 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.counter("raftlab_leader_changes_total", counts.leaderChanges,
               "Terms in which this member has known a leader.");
   out.gauge("raftlab_problem", status.problem.empty() ? 0 : 1,
-            "1 if this member has no leader or cannot write, or if members' states differ.");
+            "1 if this member has an alarm or no leader, cannot write, or if states differ.");
+  out.begin("raftlab_alarm", "gauge", "1 while this member has that alarm, else 0.");
+  for (const Error::Code code : node::alarmCodes()) {
+    out.add(fmt::format("{{name=\"{}\"}}", node::alarmNameOf(code)),
+            std::ranges::count(status.alarms, code, &Alarm::code) != 0 ? 1 : 0);
+  }
   out.gauge("raftlab_version_in_force", status.version.value, "As of the last applied entry.");
   out.gauge("raftlab_known_version", status.knownVersion.value,
             "The highest version that this member knows.");

@@ -65,6 +65,13 @@ LogEntry entryOf(const node::Event& event) {
   if (const auto* other = std::get_if<StateDiverged>(&event)) entry.peer = other->member.value;
   if (const auto* rise = std::get_if<VersionRaised>(&event)) entry.version = rise->version.value;
   if (const auto* failed = std::get_if<DiskFailed>(&event)) entry.isDiskFull = failed->isDiskFull;
+  if (const auto* raised = std::get_if<AlarmRaised>(&event)) {
+    entry.alarm = node::alarmNameOf(raised->code);
+    entry.isDiskFull = raised->code == Error::Code::DiskFull;
+  }
+  if (const auto* over = std::get_if<AlarmCleared>(&event)) {
+    entry.alarm = node::alarmNameOf(over->code);
+  }
   if (const auto* stopped = std::get_if<Stopped>(&event)) {
     entry.isRequested = stopped->code == Error::Code::Stopped;
   }
@@ -129,6 +136,7 @@ class ProcessLog {
     if (entry.isDiskFull) json["diskFull"] = true;
     if (entry.isRequested) json["requested"] = true;
     if (entry.version) json["version"] = *entry.version;
+    if (!entry.alarm.empty()) json["alarm"] = entry.alarm;
     return json;
   }
 
@@ -189,6 +197,7 @@ LogLine parseLogLine(const std::string& line) {
                        .isRequested = json.value("requested", false)}};
     if (json.contains("peer")) parsed.peer = json["peer"].get<std::uint64_t>();
     if (json.contains("version")) parsed.version = json["version"].get<std::uint64_t>();
+    parsed.alarm = json.value("alarm", "");
     parsed.time = parseTime(json.at("time")).value_or(parsed.time);
     return parsed;
   } catch (const Json::exception&) {

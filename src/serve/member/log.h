@@ -26,6 +26,7 @@ struct LogEntry {
   bool isDiskFull = false;                    // of a failure
   bool isRequested = false;                   // of a stop
   std::optional<std::uint64_t> version = {};  // that has come into force
+  std::string alarm = {};                     // the name of one that begins or ends
 
   // For the page alone: the message in two parts, if it has a reason.
   std::string headline = {};

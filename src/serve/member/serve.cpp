@@ -33,7 +33,8 @@ The same command restarts a member. Each flag is also a variable, such as RAFTLA
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
 1000 bytes, and a KiB 1024. SIGHUP reloads the certificates and the password. More: docs/server.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
-or port, or a release that is too old for its cluster, 130 ended by a second signal.)";
+or port, or a release that is too old for its cluster, 75 try again: the disk is full, or the
+machine does not have its name or address yet, 130 ended by a second signal.)";
 
 // What the flags set. resolveSettings() makes Settings of it.
 struct ServeFlags {
@@ -186,21 +187,19 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
   return fit;
 }
 
-// Adds the flag to an error about the port for members.
-Error withPeerFlag(Error error, const Options& member) {
-  if (error.code == Error::Code::CannotListen) {
-    error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
-  }
-  return error;
-}
-
 int refuseToServe(const Error& error, bool logsJson) {
-  if (!logsJson) return reportBadInput(error.message);
+  const bool mayPass =
+      error.code == Error::Code::DiskFull || error.code == Error::Code::AddressUnavailable;
+  const int exitCode = mayPass ? exitTryAgain : exitBadInput;
+  if (!logsJson) {
+    printError(error.message);
+    return exitCode;
+  }
   writeLog({.kind = "stop",
             .event = "startRefused",
             .message = error.message,
             .isDiskFull = error.code == Error::Code::DiskFull});
-  return exitBadInput;
+  return exitCode;
 }
 
 // For a member that has stopped by itself. It has logged the reason already.
@@ -221,7 +220,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   member.onEvent = logNodeEvent;
   member.listener = makeElectionLogger();
   const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
-  if (!server) return refuseToServe(withPeerFlag(server.error(), member), logsJson);
+  if (!server) return refuseToServe(server.error(), logsJson);
   if (!settings.http.empty()) {
     writeLog({"start", "listeningHttp", "Listening for HTTP at " + settings.http + "."});
   }

@@ -32,8 +32,9 @@ Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
   const auto ips =
       address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
   if (!ips) {
-    return notDone("Cannot listen at " + settings.listen + ": " + ips.error().message +
-                   ". Correct --listen.");
+    return notDone(
+        Error::Code::AddressUnavailable,
+        "Cannot listen at " + settings.listen + ": " + ips.error().message + ". Correct --listen.");
   }
   Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
   if (runtime::areLoopback(endpoints) || !settings.password.empty() || settings.insecure) {
@@ -50,6 +51,14 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
   Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files, "--tls-");
   if (loaded) return std::make_unique<asio::ssl::context>(loaded->release());
   return std::unexpected(loaded.error());
+}
+
+// Adds the flag to an error about the port for members.
+Error withPeerFlag(Error error, const Options& member) {
+  if (error.code == Error::Code::CannotListen || error.code == Error::Code::AddressUnavailable) {
+    error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
+  }
+  return error;
 }
 
 // What a reload brings for the clients' port.
@@ -116,7 +125,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
           std::vector{settings_.http, settings_.listen, options.address, options.listen});
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
+    options.onEvent = [this, next = options.onEvent](const node::Event& event) {
+      noteRoom(event);
+      if (next) next(event);
+    };
     auto member = runtime::openWithService(options, make, this);
+    // The port for members is opened before attach().
+    if (!member && shared_.member == nullptr)
+      return std::unexpected(withPeerFlag(member.error(), options));
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
     if (monitor_) monitor_->start(*member_);
@@ -156,8 +172,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       const char* advice = error.value() == EADDRINUSE
                                ? "Stop the program that has this port, or give --listen another."
                                : "Give --listen another address.";
-      return notDone("Cannot listen for clients at " + settings_.listen + ": " + error.message() +
-                     ". " + advice);
+      return notDone(runtime::isAddressUnavailable(error) ? Error::Code::AddressUnavailable
+                                                          : Error::Code::Other,
+                     "Cannot listen for clients at " + settings_.listen + ": " + error.message() +
+                         ". " + advice);
     }
     timer_ = std::make_unique<asio::steady_timer>(loop);
     scheduleTick();
@@ -191,6 +209,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     backups_.reset();
     longReads_.reset();
     clients_.reset();
+  }
+
+  void noteRoom(const node::Event& event) {
+    const auto* raised = std::get_if<node::event::AlarmRaised>(&event);
+    const auto* cleared = std::get_if<node::event::AlarmCleared>(&event);
+    std::string& why = shared_.service.whyNoRoom;
+    if (raised != nullptr && raised->code == Error::Code::NoRoom) why = raised->cause;
+    if (cleared != nullptr && cleared->code == Error::Code::NoRoom) why.clear();
   }
 
   void scheduleTick() {

@@ -5,7 +5,8 @@
  *   term: ?number, lag: ?number, diskBytes: ?number, freeBytes: ?number, problem: ?string,
  *   knownVersion: ?number, allowedVersion: ?number, diverged: boolean}} Member
  * @typedef {{id: number, term: number, leader: ?number, problem: ?string, version: number,
- *   members: Member[]}} Status As `raftlab admin --json status` prints it.
+ *   members: Member[], alarms: {name: string, message: string}[]}} Status As
+ *   `raftlab admin --json status` prints it.
  * @typedef {{time: string, kind: string, event: string, message: string, headline?: string,
  *   reason?: string}} Line
  * @typedef {{status: Status, stuck: string, log: Line[], noQuorum: ?string,
@@ -162,7 +163,7 @@ function summarize({ id, leader, term, problem, members }, noQuorum) {
 
 /** @param {Data} data */
 function show({ status, stuck, log, noQuorum, whyNotRaised }) {
-  const { id, members, problem, version } = status;
+  const { id, members, problem, version, alarms } = status;
   setText("viewpoint", id ? `as member ${id} sees it` : "a member that is not added yet");
   if (stuck) showSummary("This member is stuck.", stuck, "alarm");
   else summarize(status, noQuorum);
@@ -170,8 +171,10 @@ function show({ status, stuck, log, noQuorum, whyNotRaised }) {
   showRing(members);
   update(byId("members"), members.map(memberRow));
   setText("version", id ? `Version ${version} is in force. ${whyNotRaised}` : "");
-  update(byId("problems"), members.filter((each) => each.problem && each.problem !== problem)
-    .map((each) => el("li", {}, `Member ${each.id} says: ${each.problem}`)));
+  const own = alarms.map((each) => each.message).filter((message) => message !== problem);
+  const others = members.filter((each) => each.problem && each.problem !== problem)
+    .map((each) => `Member ${each.id} says: ${each.problem}`);
+  update(byId("problems"), [...own, ...others].map((text) => el("li", {}, text)));
   update(byId("log"), log.slice(-maxLogLines).reverse().map(logRow));
 }
 
