@@ -58,5 +58,6 @@ raftlab_server_test(memory_after_loading tests/server_loading_test.py ARGS Memor
 raftlab_server_test(long_reads tests/server_busy_test.py THREADS ARGS LongReads)
 raftlab_server_test(alarms_and_full_disks tests/server_disk_test.py)
 raftlab_server_test(wrong_member tests/server_wrong_member_test.py)
+raftlab_server_test(members tests/server_members_test.py)
 raftlab_server_test(inspect_and_recover tests/server_recover_test.py)
 raftlab_server_test(backup_and_restore tests/server_backup_test.py THREADS)

@@ -21,6 +21,7 @@ std::unexpected<Error> overloaded() {
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
+  if (!whyNotServing_.text.empty()) return done(refuse(whyNotServing_));
   if (command.size() > maxCommandBytes) {
     return done(
         notDone(Error::Code::TooLarge, words("The command has ", command.size(),
@@ -32,6 +33,11 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
+  if (phase_ == Phase::Running && !whyNotServing_.text.empty()) return done(refuse(whyNotServing_));
+  readForBackup(deadline, std::move(done));
+}
+
+void RunningNode::readForBackup(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
   if (reads_.size() >= maxPendingReads) return done(overloaded());

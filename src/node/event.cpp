@@ -61,6 +61,8 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::DiskNearlyFull, "diskNearlyFull", "The warning of a nearly full disk has ended."},
     {Error::Code::DiskFull, "diskFull", "This member's disk has room again."},
     {Error::Code::NoRoom, "noRoom", "Full disks are no reason to refuse data now."},
+    {Error::Code::OtherCluster, "otherCluster", "No other cluster is known to be in reach now."},
+    {Error::Code::AddressTaken, "addressTaken", "No other member has this member's address now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

@@ -44,6 +44,11 @@ bool Forwarder::requestSetTime(std::uint64_t requestId) {
   return route_.exists();
 }
 
+void Forwarder::requestPromotion(ServerId learner) {
+  if (links_.speaking(promotionProtocol).contains(server_.leader().value_or(0)))
+    links_.send(route_.link, PromoteRequest{route_.term, learner});
+}
+
 void Forwarder::requestReadIndex(std::uint64_t requestId) {
   if (route_.link == 0) {
     inbox_.requestReadIndex(0, requestId);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "node/event.h"
 #include "raft/server.h"
@@ -62,6 +63,13 @@ class Host {
   virtual void flush() {}
   // Whether bytes for that connection still wait in this process.
   virtual bool hasUnsent(LinkId) { return false; }
+
+  // Whether new members must prove a password. It may change at any time.
+  virtual bool hasPassword() const { return false; }
+  // A message authentication code of the text, with the password as its key. Empty without one.
+  virtual std::string sign(std::string_view /*text*/) { return {}; }
+  // Bytes that nobody can predict. With a password, they must not be empty.
+  virtual std::string nonce() { return {}; }
 };
 
 inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation,

@@ -87,6 +87,10 @@ constexpr Duration workerProbeInterval = std::chrono::seconds(1);
 constexpr int heartbeatsPerTimeout = 6;
 constexpr int reportsPerTimeout = 2;
 constexpr int timeoutsBetweenDials = 3;  // at most
+constexpr int dialsPerTimeout = 2;       // at least, for member 1
+constexpr int timeoutsBetweenProbes =
+    10;  // of an address of `cluster` or `join` that is no member's
+constexpr int timeoutsUntilRejectionEnds = 30;
 constexpr int timeoutsUntilUnresponsive = 3;
 constexpr int timeoutsUntilDisconnect = 10;
 constexpr int timeoutsUntilRefetch = 10;  // after a fetch of a snapshot has stalled or failed
@@ -129,6 +133,10 @@ static_assert(1 < timeoutsUntilUnresponsive && timeoutsUntilUnresponsive < timeo
               "an idle peer, which pings once in a timeout, stays responsive and connected");
 static_assert(allowanceDivisor > 2, "the cushion holds the records twice");
 static_assert(timeoutsUntilRoomAgain > 1, "the reserve is measured meanwhile");
+static_assert(1 < dialsPerTimeout && dialsPerTimeout <= heartbeatsPerTimeout,
+              "a wiped founder is dialled before it can elect itself");
+static_assert(timeoutsUntilDisconnect + timeoutsBetweenProbes < timeoutsUntilRejectionEnds,
+              "a peer repeats its rejection before that ends");
 static_assert(timeoutsToGatherDigests < timeoutsBetweenDigests,
               "one comparison can raise an alarm");
 static_assert(minElectionTimeout / heartbeatsPerTimeout > Duration::zero(),

@@ -23,6 +23,8 @@ void appendPacket(const Packet& packet, std::string& out) {
 
 }  // namespace
 
+void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
+
 LinkId Links::accept() {
   links_[++lastId_].lastReceivedAt = host_.now();
   // Closes the oldest unidentified connection, so that idle ones cannot lock members out.
@@ -60,9 +62,15 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
   if (!packet) return malformed;
   if (const auto* hello = std::get_if<Hello>(&*packet)) {
     if (link.peer.identity != 0 && link.peer.identity != hello->from.identity) return malformed;
-    onHello(id, link, *hello);
-    return nullptr;
+    return receiveHello(id, link, *hello);
   }
+  if (const auto* challenge = std::get_if<PasswordChallenge>(&*packet))
+    return onChallenge(link, *challenge) ? nullptr : malformed;
+  if (const auto* response = std::get_if<PasswordResponse>(&*packet))
+    return onResponse(id, link, *response) ? nullptr : malformed;
+  if (const auto* result = std::get_if<PasswordResult>(&*packet))
+    return onResult(link, *result) ? nullptr : malformed;
+  if (link.heldHello && std::holds_alternative<Ping>(*packet)) return nullptr;
   if (link.peer.identity == 0) return malformed;
   if (const auto* versions = std::get_if<VersionReport>(&*packet)) {
     link.versions = *versions;
@@ -70,6 +78,18 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
   }
   if (link.kind != Kind::Peer || std::holds_alternative<Ping>(*packet)) return nullptr;
   return deliver(id, link.peer.id, *packet) ? nullptr : malformed;
+}
+
+// Returns as handleFrame().
+const char* Links::receiveHello(LinkId id, Link& link, const Hello& hello) {
+  if (!link.dialledAddress.empty()) {
+    link.hasAnswered = true;
+    const bool isAdmitted = hello.from.id != ServerId{0};
+    contacts_.onAnswer(link.dialledAddress, isAdmitted && isOfOtherCluster(roster_, hello));
+  }
+  if (link.isProbe) return "it has answered";
+  if (checkPassword(link, hello)) onHello(id, link, hello);
+  return nullptr;
 }
 
 // A refused connection stays open until it times out, so that the other side can read this member's
@@ -81,24 +101,25 @@ void Links::onHello(LinkId id, Link& link, const Hello& hello) {
   const Handshake handshake = processHello(roster_, hello);
   link.kind = handshake.kind == Kind::Replaced ? Kind::Refused : handshake.kind;
   link.peer = hello.from;
-  if (link.kind == Kind::Peer) link.advertised = hello.members;
+  if (link.kind == Kind::Peer || link.kind == Kind::Waiting) link.advertised = hello.members;
   link.cluster = hello.cluster;
   link.version = hello.version;
   if (link.version < versionedProtocol) link.versions = VersionReport{};
   link.codec = static_cast<std::uint8_t>(std::min<std::uint32_t>(hello.codec, codecVersion));
   link.lastReceivedAt = host_.now();
   if (!link.hasSentHello || (!wasAdmitted && link.kind == Kind::Peer)) {
-    Hello own = helloOf(roster_);
-    if (hello.cluster != 0 && hello.cluster != own.cluster) own.members.clear();
-    sendHello(link, own);
+    const bool isStranger = hello.from.identity == 0 || isOfOtherCluster(roster_, hello);
+    sendHello(link, isStranger ? anonymousHelloOf(roster_) : helloOf(roster_));
   } else if (isFirst) {
     sendVersions(link);
   }
   if (!handshake.why.empty()) {
     const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
     reportOnce(event::PeerRefused{address, handshake.why});
-    if (handshake.kind == Kind::Replaced)
+    if (handshake.kind == Kind::Replaced) {
       rejectionReason_ = words(address, " refuses it: ", handshake.why);
+      rejectedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+    }
   }
   if (link.kind == Kind::Peer && !wasPeer) {
     if (to(link.peer.id) == 0) reported_.clear();
@@ -107,6 +128,7 @@ void Links::onHello(LinkId id, Link& link, const Hello& hello) {
       host_.report(event::ConnectionRestored{link.peer.id});
     }
     backoffs_.erase(link.dialledAddress);
+    contacts_.onAnswer(link.peer.address, false);
     sendLinks_[link.peer.id] = id;  // an older one may lead to a process that is gone
   }
   selectSendLinks();
@@ -182,7 +204,8 @@ void Links::onClosed(LinkId id, const std::string& why) {
   const Link link = std::move(found->second);
   links_.erase(found);
   selectSendLinks();
-  if (why.empty() || link.kind == Kind::Refused) return;
+  if (!link.hasAnswered) contacts_.onNoAnswer(link.dialledAddress);
+  if (why.empty() || link.kind == Kind::Refused || link.isProbe) return;
   if (link.kind == Kind::Peer) {
     if (to(link.peer.id) != 0) return;
     lostPeers_.insert(link.peer.id);
@@ -288,8 +311,9 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });
+  probe(missing);
   for (auto& [id, link] : links_) {
-    missing.erase(link.dialledAddress);
+    if (!link.isProbe) missing.erase(link.dialledAddress);
     const bool isIdle = link.out.empty() && now - link.lastSentAt >= settings_.electionTimeout;
     if (isIdle && link.hasSentHello && link.kind != Kind::Refused) appendPacket(Ping{}, link.out);
     if (now - link.lastReceivedAt > timeoutsUntilDisconnect * settings_.electionTimeout)
@@ -297,46 +321,6 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   }
   for (const LinkId id : silent) close(id, "it is silent");
   for (const std::string& address : missing) dial(address);
-}
-
-std::set<std::string> Links::addressesToDial(
-    const std::vector<std::string>& joiningAddresses) const {
-  std::set<std::string> addresses(joiningAddresses.begin(), joiningAddresses.end());
-  bool isAnyMissing = roster_.self.id == ServerId{0};
-  for (const MemberRecord& member : roster_.members) {
-    if (member.id == roster_.self.id || member.state == MemberRecord::State::Removed) continue;
-    if (to(member.id) != 0) continue;
-    addresses.insert(member.address);
-    // If both have moved, only a third member may know where the other is.
-    for (const auto& [id, link] : links_) {
-      const MemberRecord* advertised = machine::find(link.advertised, member.id);
-      if (advertised) addresses.insert(advertised->address);
-    }
-    isAnyMissing = true;
-  }
-  if (isAnyMissing) {  // it may have moved to one of these
-    addresses.insert(settings_.cluster.begin(), settings_.cluster.end());
-    addresses.insert(settings_.join.begin(), settings_.join.end());
-  }
-  for (const auto& [id, link] : links_) {
-    if (link.kind == Kind::Peer) addresses.erase(link.peer.address);
-  }
-  addresses.erase(settings_.address);
-  return addresses;
-}
-
-// Exponential backoff with jitter.
-void Links::dial(const std::string& address) {
-  const Time now = host_.now();
-  Backoff& backoff = backoffs_[address];
-  if (now < backoff.notBefore) return;
-  const Duration timeout = settings_.electionTimeout;
-  backoff.delay =
-      std::clamp(2 * backoff.delay, timeout / heartbeatsPerTimeout, timeoutsBetweenDials * timeout);
-  backoff.notBefore = now + random_.between(backoff.delay / 2, backoff.delay);
-  Link& link = links_[++lastId_] = {.dialledAddress = address, .lastReceivedAt = now};
-  host_.dial(lastId_, address);
-  sendHello(link, helloOf(roster_));
 }
 
 void Links::reportOnce(const Event& event) {

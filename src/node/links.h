@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/contacts.h"
 #include "node/host.h"
 #include "node/protocol.h"
 #include "node/roster.h"
@@ -56,6 +57,12 @@ class Links {
   std::vector<MemberRecord> newcomers() const;
   // Why a peer has rejected this member's data folder. Empty if none has.
   const std::string& rejectionReason() const { return rejectionReason_; }
+  // Whether a peer has done so recently.
+  bool isRejected() const { return host_.now() < rejectedUntil_; }
+  const Contacts& contacts() const { return contacts_; }
+  // For a member that is not admitted: the present member that has its address, or 0. Nothing while
+  // it is in touch with no cluster that it asks.
+  std::optional<ServerId> holderOfOwnAddress() const;
 
   // These drop the message if there is no such connection.
   void send(LinkId id, const Packet& packet);
@@ -67,6 +74,7 @@ class Links {
   // Sends the changed roster to all peers, and stops talking to those that it now excludes.
   void broadcastHello();
   // Sends pings, closes silent connections, and dials missing members and `joiningAddresses`.
+  // Probes the other addresses of the contacts.
   void tick(const std::vector<std::string>& joiningAddresses);
   // This member has not read its connections for so long, which is not the silence of its peers.
   void excuseSilence(Duration stall);
@@ -87,6 +95,11 @@ class Links {
     std::string out = {};
     Time lastReceivedAt = {};
     Time lastSentAt = {};
+    bool isProbe = false;                 // it only asks for the cluster at the dialled address
+    bool hasAnswered = false;             // the dialled address has
+    bool isTrusted = false;               // it has passed the check of the password, or needs none
+    std::string nonce = {};               // that the peer must sign
+    std::optional<Hello> heldHello = {};  // until it has
   };
   struct Backoff {
     Time notBefore = {};
@@ -94,14 +107,25 @@ class Links {
   };
 
   const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
+  const char* receiveHello(LinkId id, Link& link, const Hello& hello);
   void onHello(LinkId id, Link& link, const Hello& hello);
   void sendHello(Link& link, const Hello& hello);
   void sendVersions(Link& link) const;
   std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
   void dial(const std::string& address);
+  void probe(const std::set<std::string>& dialled);
   void close(LinkId id, const std::string& why);
   void selectSendLinks();
   void reportOnce(const Event& event);
+  static void append(Link& link, const Packet& packet);
+
+  // links_password.cpp. The last three return false for a packet that is out of place.
+  bool checkPassword(Link& link, const Hello& hello);
+  void refuseStranger(Link& link, const Hello& hello);
+  bool isProof(std::string_view proof, const std::string& text);
+  bool onChallenge(Link& link, const PasswordChallenge& challenge);
+  bool onResponse(LinkId id, Link& link, const PasswordResponse& response);
+  bool onResult(Link& link, const PasswordResult& result);
 
   Host& host_;
   const Settings& settings_;
@@ -115,6 +139,9 @@ class Links {
   std::vector<Event> reported_ = {};  // since the last successful handshake
   ServerSet lostPeers_ = {};          // the members whose loss was reported
   std::string rejectionReason_ = {};
+  Time rejectedUntil_ = {};
+  Contacts contacts_{settings_, roster_};
+  Time probeAt_ = {};
   std::string encodeBuffer_ = {};  // reused, to save allocations
 };
 

@@ -25,13 +25,17 @@ ServerSet reachable(const ClusterView& view) {
   return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
 }
 
+// The index of the last configuration, or of the snapshot that includes it.
+Index configuredAt(const Server& server) {
+  return std::max(server.configurationIndex, server.log.baseIndex());
+}
+
 // Whether this member leads, has no change or transfer in progress, and has applied its
 // configuration.
 bool mayReconfigure(const ClusterView& view) {
   const Leader* leader = view.server.as<Leader>();
-  const Index configured = std::max(view.server.configurationIndex, view.server.log.baseIndex());
   return leader && !leader->beyond.changing && !leader->beyond.transfer &&
-         view.lastApplied >= configured;
+         view.lastApplied >= configuredAt(view.server);
 }
 
 // Whether a learner needs no more snapshots, so that the server can time its catch-up (thesis
@@ -48,8 +52,27 @@ bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
   return versions && versions->known >= view.roster.version;
 }
 
+bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
+  return member.state == State::Present && view.server.configuration.learners.contains(member.id) &&
+         knowsVersionInForce(view, member.id) && isCatchingUpByLog(view.server, member.id) &&
+         view.links.answering().contains(member.id);
+}
+
+// Each new voter may raise the majority. So spares that join and vanish in turn would end the
+// cluster, unless each waits for the one before. A voter that has lost its power seems to answer
+// for a while, so it must also have the last configuration, which came with the learner or later.
+bool doAllVotersAnswer(const ClusterView& view) {
+  const Leader& leader = *view.server.as<Leader>();
+  const ServerSet answering = view.links.answering();
+  const auto isSilent = [&](ServerId voter) {
+    return !answering.contains(voter) || leader.of(voter).matchIndex < configuredAt(view.server);
+  };
+  return those(view.server.configuration.allVoters() - ServerSet{view.server.id}, isSilent).empty();
+}
+
 // Returns why the cluster would lose its quorum without that member. Empty if it would not.
 std::string whyIndispensable(const ClusterView& view, ServerId id) {
+  if (view.server.configuration.learners.contains(id)) return {};
   const ServerSet left = view.server.configuration.allVoters() - ServerSet{id};
   if (left.empty()) return words("Member ", id, " is the only voter.");
   const std::uint32_t reached = (left & reachable(view)).size();
@@ -91,12 +114,17 @@ std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& vi
       if (mayLeave) return ChangeConfiguration{.removed = one};
     } else if (!configuration.contains(member.id)) {
       return ChangeConfiguration{.learners = one};
-    } else if (!configuration.isVoter(member.id) && knowsVersionInForce(view, member.id) &&
-               isCatchingUpByLog(view.server, member.id)) {
+    } else if (isReadyToVote(view, member) && doAllVotersAnswer(view)) {
       return ChangeConfiguration{.voters = one};
     }
   }
   return std::nullopt;
+}
+
+std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, ServerId learner) {
+  const MemberRecord* member = machine::find(view.table, learner);
+  if (!member || !mayReconfigure(view) || !isReadyToVote(view, *member)) return std::nullopt;
+  return ChangeConfiguration{.voters = ServerSet{learner}};
 }
 
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view) {
@@ -138,6 +166,15 @@ std::vector<std::string> AdminRequests::joiningAddresses() const {
     if (request.kind == Kind::Add) addresses.push_back(request.address);
   }
   return addresses;
+}
+
+ServerSet AdminRequests::learnersToPromote(const ClusterView& view) const {
+  ServerSet members;
+  for (const std::string& address : joiningAddresses()) {
+    if (const MemberRecord* member = memberAt(view.roster.members, address))
+      members.insert(member->id);
+  }
+  return members & view.server.configuration.learners;
 }
 
 // Dialling the address is enough, because nextRegistration() admits each connected newcomer.

@@ -31,6 +31,8 @@ struct ClusterView {
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);
 // A leader's next steps to make the configuration match the table.
 std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);
+// The change that gives a learner its vote because add() asks for it, if the learner is ready.
+std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, ServerId learner);
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view);
 // The voter among `candidates` with the most complete log. Requires a leader.
 std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& candidates);
@@ -44,6 +46,8 @@ class AdminRequests {
 
   // The addresses of the pending add() calls.
   std::vector<std::string> joiningAddresses() const;
+  // The learners at those addresses.
+  ServerSet learnersToPromote(const ClusterView& view) const;
   // Completes the requests that have succeeded or become impossible. With a `forwarder`, it also
   // sends the others to the leader again.
   void advance(const ClusterView& view, Forwarder* forwarder);

@@ -171,6 +171,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
     } else if constexpr (std::same_as<Kind, SetTimeRequest>) {
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
+    } else if constexpr (std::same_as<Kind, PromoteRequest>) {
+      if (inbox_.leads(it.term)) requestPromotion(it.learner);
     } else if constexpr (std::same_as<Kind, ClockReport>) {
       clock_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, DiskReport>) {
@@ -285,7 +287,7 @@ void RunningNode::advance() {
   liveness_.update();
   const Time now = host_.now();
   if (server_.id != ServerId{0}) {
-    if (now >= server_.deadline()) step(Timeout{});
+    if (now >= server_.deadline() && !awaitsContacts_) step(Timeout{});
     applyCommitted();
     if (!isActive()) return;
     detector_.update(now);
@@ -322,6 +324,7 @@ void RunningNode::tick() {
   const Time now = host_.now();
   tickAt_ = now + settings_.electionTimeout / heartbeatsPerTimeout;
   links_.tick(adminRequests_.joiningAddresses());
+  watchContacts();
   if (server_.id == ServerId{0} || !isActive()) return;
   transfers_.tick();
   clock_.tick();
@@ -362,6 +365,7 @@ void RunningNode::reconcileMembers() {
     retryMembershipAt_ = now + settings_.electionTimeout;
   }
   adminRequests_.advance(view(), &forwarder_);
+  for (const ServerId learner : adminRequests_.learnersToPromote(view())) requestPromotion(learner);
 }
 
 Status RunningNode::status() const {
@@ -375,7 +379,8 @@ Time RunningNode::deadline() const {
   const bool canForward =
       forwarder_.route().exists() && (proposals_.canSend() || reads_.needsRequest());
   if (applier_.hasWork() || canServeRead() || canForward) return host_.now();
-  const Time server = server_.id == ServerId{0} ? Time::max() : server_.deadline();
+  const bool hasTimer = server_.id != ServerId{0} && !awaitsContacts_;
+  const Time server = hasTimer ? server_.deadline() : Time::max();
   return std::min({server, tickAt_, nextExpiry(), stopAt_});
 }
 

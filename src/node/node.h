@@ -47,6 +47,8 @@ class Node {
   // A linearizable read. While `done` runs with a success, the machine reflects every command that
   // completed at any member before this call.
   virtual void read(Time deadline, Callback<> done) = 0;
+  // As read(), but also at a member that serves no client because of another cluster.
+  virtual void readForBackup(Time deadline, Callback<> done) { read(deadline, std::move(done)); }
   // Adds the new member that runs at this address, and returns its id once it is a voter.
   virtual void add(std::string address, Time deadline, Callback<ServerId> done) = 0;
   // Removes a member permanently. That member stops.

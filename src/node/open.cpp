@@ -52,7 +52,9 @@ Result<Roster> readRoster(const Settings& settings, std::uint64_t seed, wal::Fol
   }
   if (std::string why = whyNoStart(folder, *stored, settings.names); !why.empty()) {
     const bool isUnfinished = stored->unfinished != Unfinished::Nothing;
-    return notDone(isUnfinished ? Error::Code::Unfinished : Error::Code::Removed, why);
+    if (isUnfinished) return notDone(Error::Code::Unfinished, why);
+    return notDone(hasYieldedId(stored->roster) ? Error::Code::Replaced : Error::Code::Removed,
+                   why);
   }
   Roster roster = stored->roster;
   roster.self.address = settings.address;

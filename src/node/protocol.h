@@ -5,6 +5,7 @@
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -23,10 +24,13 @@ constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
-constexpr std::uint32_t clockProtocol = 4;  // it has brought ClockReport and SetTime
-constexpr std::uint32_t diskProtocol = 4;   // it has brought DiskReport
+constexpr std::uint32_t clockProtocol = 4;      // it has brought ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;       // it has brought DiskReport
+constexpr std::uint32_t passwordProtocol = 4;   // it has brought PasswordChallenge
+constexpr std::uint32_t promotionProtocol = 4;  // it has brought PromoteRequest
 
-// The first packet of each side. It is repeated when its contents change.
+// The first packet of each side. It is repeated when its contents change. With the identity 0 it is
+// anonymous: it tells only the sender's cluster, and each release refuses it.
 struct Hello {
   std::uint32_t version = protocolVersion;
   std::uint32_t oldestVersion = oldestProtocolVersion;
@@ -119,8 +123,26 @@ struct DiskReport {  // is repeated while the sender's disk is full, and sent on
   bool isFull = false;
 };
 
+struct PromoteRequest {  // to the leader of `term`: an add() waits for this learner
+  Term term = 0;
+  ServerId learner = 0;
+};
+// These three precede the acceptor's Hello (node/links_password.cpp).
+struct PasswordChallenge {
+  std::string nonce = {};
+};
+struct PasswordResponse {
+  std::string proof = {};  // empty: it has no password
+  std::string nonce = {};
+};
+struct PasswordResult {
+  bool isRefused = false;
+  std::string proof = {};
+};
+
 using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
                             ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport>;
+                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
+                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult>;
 
 }  // namespace raft::node

@@ -55,6 +55,8 @@ struct Error {
     SnapshotFails,        // it cannot be saved, stored or removed
     DiskNearlyFull,       // and DiskFull, once the member lives on its reserve
     NoRoom,               // on the disks of any majority, so add no data
+    OtherCluster,  // `cluster` or `join` leads to one; a member that is alone then refuses calls
+    AddressTaken,  // a new member cannot join, because a present one has its address
     // Of open().
     AddressUnavailable,  // its own name does not resolve, or the machine lacks that IP address
   };

@@ -1,6 +1,7 @@
 #include "node/roster.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "machine/replicated.h"
 #include "node/words.h"
@@ -39,7 +40,7 @@ std::string whyIncompatible(const Roster& roster, const Hello& hello) {
                  " of the protocol, and this member ", oldestProtocolVersion, " to ",
                  protocolVersion);
   }
-  if (hello.cluster == 0 || roster.cluster == 0 || hello.cluster == roster.cluster) {
+  if (!isOfOtherCluster(roster, hello)) {
     if (hello.version >= oldestProtocolOf(roster)) return {};
     return "its release knows only version 1, and this cluster has left that. Upgrade it";
   }
@@ -61,6 +62,7 @@ Handshake checkIdentities(const Roster& roster, const Hello& hello) {
   const MemberRecord* sender = find(roster.members, hello.from.id);
   const bool isReusedId = sender && hasOtherIdentity(*sender, hello.from) && reusesIds(roster);
   if (sender && isRemoved(*sender) && !isReusedId) return {Refused};
+  Handshake handshake{Peer};
   for (const MemberRecord& advertised : hello.members) {
     const MemberRecord* known = find(roster.members, advertised.id);
     if (!known || isRemoved(*known) || !hasOtherIdentity(*known, advertised)) continue;
@@ -69,10 +71,16 @@ Handshake checkIdentities(const Roster& roster, const Hello& hello) {
     if (advertised.id == roster.self.id) {
       return {Replaced, words("it knows member ", advertised.id, " with another data folder")};
     }
-    return {Refused,
-            words("member ", advertised.id, " has had another data folder. Remove that member")};
+    handshake = {Refused, words("member ", advertised.id,
+                                " has had another data folder. Remove that member")};
   }
-  return {Peer};
+  return handshake;
+}
+
+Handshake checkAnonymous(const Roster& roster, const Hello& hello) {
+  if (hello.cluster != roster.cluster) return {Refused};
+  const Handshake handshake = checkIdentities(roster, hello);
+  return handshake.kind == Replaced ? handshake : Handshake{Refused};
 }
 
 void upsert(Roster& roster, const MemberRecord& member) {
@@ -164,9 +172,40 @@ Hello helloOf(const Roster& roster) {
           .members = roster.members};
 }
 
+Hello anonymousHelloOf(const Roster& roster) {
+  Hello hello = helloOf(roster);
+  hello.from.identity = 0;
+  hello.members.clear();
+  return hello;
+}
+
+Hello probeOf(const Roster& roster) {
+  Hello hello = anonymousHelloOf(roster);
+  std::ranges::copy_if(roster.members, std::back_inserter(hello.members), isRemoved);
+  return hello;
+}
+
+bool isOfOtherCluster(const Roster& roster, const Hello& hello) {
+  return hello.cluster != 0 && roster.cluster != 0 && hello.cluster != roster.cluster;
+}
+
+bool isPresentMember(const Roster& roster, const MemberRecord& member) {
+  const MemberRecord* known = find(roster.members, member.id);
+  return known && !isRemoved(*known) && known->identity != 0 && known->identity == member.identity;
+}
+
+bool hasAlwaysBeenAlone(const Roster& roster) {
+  return roster.founders == 1 && roster.members.size() == 1;
+}
+
+bool hasYieldedId(const Roster& roster) {
+  return hasAlwaysBeenAlone(roster) && isRemoved(roster.self);
+}
+
 Handshake processHello(Roster& roster, const Hello& hello) {
   if (std::string why = whyIncompatible(roster, hello); !why.empty())
     return {Refused, std::move(why)};
+  if (hello.from.identity == 0) return checkAnonymous(roster, hello);
   if (!isWellFormed(hello)) return {Refused, "its greeting is malformed"};
   if (hello.from.identity == roster.self.identity) return {Refused};  // it has dialled itself
   if (hello.from.id == ServerId{0}) return {roster.self.id == ServerId{0} ? Waiting : Newcomer};

@@ -54,6 +54,20 @@ std::expected<Roster, std::string> initialRoster(const Settings& settings, std::
 // RaiseVersion, and apply all later entries by the wrong version.
 std::uint32_t oldestProtocolOf(const Roster& roster);
 Hello helloOf(const Roster& roster);
+// Without an identity or members, for whoever may be a stranger.
+Hello anonymousHelloOf(const Roster& roster);
+// As that, but with the removed members, whose identities open no door. It shows a founder that has
+// lost its folder, and was removed, that it is not alone.
+Hello probeOf(const Roster& roster);
+bool isOfOtherCluster(const Roster& roster, const Hello& hello);
+// Whether the roster has that id with that identity, and not as removed.
+bool isPresentMember(const Roster& roster, const MemberRecord& member);
+// Whether it has founded its cluster alone, and has never admitted anybody. A recovery or a restore
+// is no founding.
+bool hasAlwaysBeenAlone(const Roster& roster);
+// Whether it has always been alone, and has met members that know another folder under its id. The
+// member file records that as a removal, which every release refuses to start.
+bool hasYieldedId(const Roster& roster);
 // Classifies the sender. Unless it is refused, merges its members into the roster.
 Handshake processHello(Roster& roster, const Hello& hello);
 // Merges the replicated table into the roster. Members in `connected` keep their addresses.

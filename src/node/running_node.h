@@ -63,6 +63,7 @@ class RunningNode final : public Node {
   // client_calls.cpp
   void propose(std::string command, Time deadline, Callback<std::string> done) override;
   void read(Time deadline, Callback<> done) override;
+  void readForBackup(Time deadline, Callback<> done) override;
   void add(std::string address, Time deadline, Callback<ServerId> done) override;
   void remove(ServerId id, Time deadline, Callback<> done) override;
   void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) override;
@@ -103,8 +104,15 @@ class RunningNode final : public Node {
   void watchDisk();
   void reconcileMembers();
 
+  // admission.cpp
+  void watchContacts();
+  void watchOwnAddress();
+  void requestPromotion(ServerId learner);
+
   // shutdown.cpp
   void closeIfExcluded();
+  bool mustYieldId() const;
+  void yieldId();
   void continueShutdown();
   void close(const Reason& why);
   void continueSaving();
@@ -156,6 +164,8 @@ class RunningNode final : public Node {
   TimeRequests timeRequests_{settings_, random_};
 
   Phase phase_ = Phase::Running;
+  bool awaitsContacts_ = true;  // it stands for no election, as Contacts::mustWait() says
+  Reason whyNotServing_ = {};   // as Contacts::mustNotServe() says
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
   Time retryMembershipAt_ = {};

@@ -14,13 +14,30 @@ void RunningNode::closeIfExcluded() {
   const MachineVersion known = links_.ownVersions().known;
   if (roster_.self.state == MemberRecord::State::Removed) {
     close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
-  } else if (!links_.rejectionReason().empty() && server_.log.lastIndex() == Index{0}) {
-    close({Error::Code::Replaced,
-           words("This member has an empty log, and ", links_.rejectionReason(), ". ",
-                 howToReplace(settings_.names))});
+  } else if (mustYieldId()) {
+    yieldId();
   } else if (server_.id == ServerId{0} && links_.versionToJoin() > known) {
     close({Error::Code::NeedsUpgrade, needsVersion("The cluster", links_.versionToJoin(), known)});
   }
+}
+
+// Of two folders under one id, that with entries and with other members behind it goes on. So a
+// wiped peer cannot stop it. A founder that is alone may have elected itself before it heard.
+bool RunningNode::mustYieldId() const {
+  return !links_.rejectionReason().empty() &&
+         (server_.log.lastIndex() == Index{0} || hasAlwaysBeenAlone(roster_));
+}
+
+// A founder that is alone needs nobody's vote, so its folder must not start again.
+void RunningNode::yieldId() {
+  const bool isAlone = hasAlwaysBeenAlone(roster_);
+  if (isAlone) {
+    roster_.self.state = roster_.members.front().state = MemberRecord::State::Removed;
+    saveRosterIfChanged();
+  }
+  close({Error::Code::Replaced,
+         words("This member has ", isAlone ? "founded its cluster a second time" : "an empty log",
+               ", and ", links_.rejectionReason(), ". ", howToReplace(settings_.names))});
 }
 
 // A stopping leader transfers its leadership, or the cluster would have none for an election

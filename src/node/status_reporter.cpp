@@ -134,6 +134,8 @@ std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) con
 
 Reason StatusReporter::whyNoLeader() const {
   if (server_.id == ServerId{0}) {
+    const auto taken = std::ranges::find(alarms_.all(), Error::Code::AddressTaken, &Alarm::code);
+    if (taken != alarms_.all().end()) return {taken->code, taken->message};
     return {Error::Code::NoLeader,
             "No cluster has admitted this member yet. That needs a leader, and an address that no "
             "other member has."};

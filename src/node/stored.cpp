@@ -73,6 +73,11 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
     return words(path, ": a restore has begun and not ended. Run ", names.restore, " again.");
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
+  if (hasYieldedId(file.roster)) {
+    return words(path,
+                 ": this folder has founded its cluster a second time, and other members know ",
+                 "another folder as member 1. ", howToReplace(names));
+  }
   return words(path, ": member ", file.roster.self.id,
                " was removed from its cluster. To return, let it join with an empty folder.");
 }

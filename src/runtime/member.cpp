@@ -20,6 +20,7 @@
 #include "runtime/network.h"
 #include "runtime/observers.h"
 #include "runtime/option_checks.h"
+#include "runtime/password.h"
 #include "runtime/posix_folder.h"
 #include "runtime/status_board.h"
 #include "runtime/system.h"
@@ -30,11 +31,12 @@ namespace {
 
 class EventLoop final : public Member,
                         public std::enable_shared_from_this<EventLoop>,
-                        private node::Host,
+                        private HostWithPassword,
                         private Network::Events {
  public:
   explicit EventLoop(const Options& options)
-      : observers_(options, [this] { stopForCallback(); }),
+      : HostWithPassword(options),
+        observers_(options, [this] { stopForCallback(); }),
         credentials_(options),
         names_(options.names),
         timeout_(TimeLimit(options.timeout).valueOr({})) {}
@@ -77,13 +79,10 @@ class EventLoop final : public Member,
   }
 
   void read(Reader reader, Callback<> done, TimeLimit timeout) override {
-    submit(Effect::Reads, std::move(done),
-           [this, reader = std::move(reader), deadline = deadlineAfter(timeout)](auto& node,
-                                                                                 auto complete) {
-             node.read(deadline, [this, &reader, complete = std::move(complete)](Result<> ready) {
-               complete(ready ? runReader(reader) : std::move(ready));
-             });
-           });
+    readBy<&node::Node::read>(std::move(reader), std::move(done), timeout);
+  }
+  void readForBackup(Reader reader, Callback<> done, TimeLimit timeout) override {
+    readBy<&node::Node::readForBackup>(std::move(reader), std::move(done), timeout);
   }
 
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
@@ -135,13 +134,15 @@ class EventLoop final : public Member,
   void backup(const std::string& path, Callback<> done, TimeLimit timeout) override {
     submit(Effect::Reads, std::move(done),
            [this, path, deadline = deadlineAfter(timeout)](auto& node, auto complete) {
-             node.read(deadline, [=, this, complete = std::move(complete)](Result<> ready) {
-               if (!ready) return complete(std::move(ready));
-               backups_.begin(*machine_, status().cluster, path, deadline, complete);
-             });
+             node.readForBackup(
+                 deadline, [=, this, complete = std::move(complete)](Result<> ready) {
+                   if (!ready) return complete(std::move(ready));
+                   backups_.begin(*machine_, status().cluster, path, deadline, complete);
+                 });
            });
   }
 
+  void setPassword(const std::string& password) override { replacePassword(password); }
   bool withdrawLastCall() override { return calls_.withdrawLast(); }
   Status status() const override { return board_.status(); }
 
@@ -162,13 +163,7 @@ class EventLoop final : public Member,
     auto folder = PosixFolder::open(options.data);
     if (!folder) return std::unexpected(folder.error());
     folder_ = std::move(*folder);
-    const node::Settings settings = {.address = options.address,
-                                     .cluster = options.cluster,
-                                     .join = options.join,
-                                     .electionTimeout = options.electionTimeout,
-                                     .snapshotAfterBytes = options.snapshotAfterBytes,
-                                     .names = names_,
-                                     .maxVersion = options.maxVersion};
+    const node::Settings settings = settingsOf(options);
     return node::Node::open(settings, randomSeed(), *this, *folder_, *machine_);
   }
 
@@ -249,6 +244,18 @@ class EventLoop final : public Member,
   void submit(Effect effect, Callback<T> done, Begin begin) {
     const bool isFirst = calls_.submit(effect, std::move(begin), std::move(done));
     if (isFirst && !ownsThisThread()) network_->wake();
+  }
+
+  template <auto Read>
+  void readBy(Reader reader, Callback<> done, TimeLimit timeout) {
+    submit(Effect::Reads, std::move(done),
+           [this, reader = std::move(reader), deadline = deadlineAfter(timeout)](auto& node,
+                                                                                 auto complete) {
+             (node.*Read)(deadline,
+                          [this, &reader, complete = std::move(complete)](Result<> ready) {
+                            complete(ready ? runReader(reader) : std::move(ready));
+                          });
+           });
   }
 
   Result<> runReader(const Reader& reader) const {
@@ -372,10 +379,6 @@ class EventLoop final : public Member,
 };
 
 }  // namespace
-
-Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeMachine& make) {
-  return openWithService(options, make, nullptr);
-}
 
 Result<std::shared_ptr<Member>> openWithService(const Options& options,
                                                 const Member::MakeMachine& make,

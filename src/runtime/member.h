@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "machine/machine.h"
 #include "node/result.h"
@@ -48,6 +49,12 @@ class Member {
   virtual bool withdrawLastCall() { return false; }
   virtual void setTime(Callback<> done, TimeLimit timeout);
   virtual void reloadTls(Callback<> done, TimeLimit timeout);
+  // As read(), but also at a member that serves no client because of another cluster.
+  virtual void readForBackup(Reader reader, Callback<> done, TimeLimit timeout) {
+    read(std::move(reader), std::move(done), timeout);
+  }
+  // Replaces Options::password for later connections. Call it only on the loop's thread.
+  virtual void setPassword(const std::string& /*password*/) {}
 };
 
 }  // namespace runtime

@@ -1,9 +1,14 @@
 // What a program's own subclass of Member answers to the calls that it does not know.
 #include <utility>
 
+#include "runtime/loop_service.h"
 #include "runtime/member.h"
 
 namespace raft::runtime {
+
+Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeMachine& make) {
+  return openWithService(options, make, nullptr);
+}
 
 void Member::snapshot(Callback<Index> done, TimeLimit) {
   if (done)

@@ -27,4 +27,14 @@ inline Result<> checkOptions(const Options& options) {
   return cluster ? checkAddresses(names.join, options.join, names) : cluster;
 }
 
+inline node::Settings settingsOf(const Options& options) {
+  return {.address = options.address,
+          .cluster = options.cluster,
+          .join = options.join,
+          .electionTimeout = options.electionTimeout,
+          .snapshotAfterBytes = options.snapshotAfterBytes,
+          .names = options.names,
+          .maxVersion = options.maxVersion};
+}
+
 }  // namespace raft::runtime

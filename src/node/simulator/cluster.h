@@ -30,7 +30,14 @@ class Cluster {
     Settings settings = settings_;
     settings.address = newAddress();
     const auto number = static_cast<std::uint32_t>(members.size() + 1);
-    return members.emplace_back(number, settings, timeline, network, checks);
+    SimulatedMember& member = members.emplace_back(number, settings, timeline, network, checks);
+    member.password = password_;
+    return member;
+  }
+  // For all members, also later ones.
+  void setPassword(const std::string& password) {
+    password_ = password;
+    for (SimulatedMember& member : members) member.password = password;
   }
   std::string newAddress() { return "host" + std::to_string(++addresses_) + ":8000"; }
   std::vector<std::string> addresses() const {
@@ -74,6 +81,7 @@ class Cluster {
 
  private:
   Settings settings_;
+  std::string password_ = {};
   std::uint32_t addresses_ = 0;
 };
 

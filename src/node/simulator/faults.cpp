@@ -19,19 +19,20 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
       newestVersion_(1 + timeline_.random.below(3)),
       hasDigest_(!timeline_.oneIn(5)) {
   // Each run leaves out some kinds, so that the others meet more often.
-  for (const Fault kind : {&Faults::crashOne,         &Faults::crashSeveral,
-                           &Faults::crashInJob,       &Faults::crashAllInJobs,
-                           &Faults::crashTwice,       &Faults::stopOne,
-                           &Faults::moveAll,          &Faults::pause,
-                           &Faults::isolate,          &Faults::partition,
-                           &Faults::breakConnections, &Faults::failDisk,
-                           &Faults::fillDisk,         &Faults::slowDisk,
-                           &Faults::jumpClock,        &Faults::addMember,
-                           &Faults::removeMember,     &Faults::transfer,
-                           &Faults::requestSnapshot,  &Faults::upgradeOne,
-                           &Faults::upgradeAll,       &Faults::rollBackOne,
-                           &Faults::corruptOne,       &Faults::slowLinks,
-                           &Faults::applyLong}) {
+  for (const Fault kind : {&Faults::crashOne,          &Faults::crashSeveral,
+                           &Faults::crashInJob,        &Faults::crashAllInJobs,
+                           &Faults::crashTwice,        &Faults::stopOne,
+                           &Faults::moveAll,           &Faults::pause,
+                           &Faults::isolate,           &Faults::partition,
+                           &Faults::breakConnections,  &Faults::failDisk,
+                           &Faults::fillDisk,          &Faults::slowDisk,
+                           &Faults::jumpClock,         &Faults::addMember,
+                           &Faults::removeMember,      &Faults::transfer,
+                           &Faults::requestSnapshot,   &Faults::upgradeOne,
+                           &Faults::upgradeAll,        &Faults::rollBackOne,
+                           &Faults::corruptOne,        &Faults::slowLinks,
+                           &Faults::applyLong,         &Faults::wipeDisk,
+                           &Faults::addVanishingSpares}) {
     if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
   }
   for (SimulatedMember& member : cluster_.members) manage(member);
@@ -57,17 +58,19 @@ void Faults::next() {
 
 void Faults::endFaults() {
   timeline_.note("the faults end");
-  for (SimulatedMember& member : cluster_.members) {
-    member.cancelCrash();
-    member.hasLongTurns = false;
-    // A member that is not admitted yet may know only outdated addresses. A restart gives it new
-    // ones.
-    const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};
-    if (asks && !freeAddresses_.empty()) member.crash(Crash::Kill);
-    const bool isHeld = std::exchange(member.settings.maxVersion, {}).has_value();
-    member.knownVersion = newestVersion_;
-    if (isHeld || member.status().knownVersion != newestVersion_) member.crash(Crash::Kill);
-  }
+  for (SimulatedMember& member : cluster_.members) endFaultsOf(member);
+}
+
+void Faults::endFaultsOf(SimulatedMember& member) {
+  member.cancelCrash();
+  member.hasLongTurns = false;
+  // A member that is not admitted yet may know only outdated addresses. A restart gives it new
+  // ones.
+  const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};
+  if (asks && !freeAddresses_.empty()) member.crash(Crash::Kill);
+  const bool isHeld = std::exchange(member.settings.maxVersion, {}).has_value();
+  member.knownVersion = newestVersion_;
+  if (isHeld || member.status().knownVersion != newestVersion_) member.crash(Crash::Kill);
 }
 
 // The operator.
@@ -92,8 +95,8 @@ void Faults::restartLater(SimulatedMember& member) {
 }
 
 void Faults::start(SimulatedMember& member) {
-  if (member.isUp() || !restarts_) return;
   MemberState& state = states_[member.number()];
+  if (member.isUp() || !restarts_ || state.isLost) return;
   if (!member.settings.join.empty()) {
     member.settings.join = cluster_.addresses();
     std::erase(member.settings.join, member.settings.address);
@@ -116,7 +119,7 @@ void Faults::start(SimulatedMember& member) {
 
 // Members with an empty folder must be given the founders' first addresses.
 bool Faults::mayMove() const {
-  return !isOver() &&
+  return !isOver() && !hasLosses_ &&
          std::ranges::all_of(states_, [](const auto& each) { return each.second.hasOpened; });
 }
 
@@ -157,7 +160,7 @@ void Faults::removeMember() {
   const auto othersStay = std::ranges::any_of(cluster_.members, [&](const SimulatedMember& other) {
     return &other != &member && !other.mayStop && other.status().id != ServerId{0};
   });
-  if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_) return;
+  if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_ || hasLosses_) return;
   member.mayStop = true;
   contact->remove(id, timeline_.upTo(4s));
 }

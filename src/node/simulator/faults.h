@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,7 @@ class Faults {
   struct MemberState {
     bool hasOpened = false;
     bool hasDiskFault = false;
+    bool isLost = false;  // it never starts again
   };
 
   void next();
@@ -39,6 +41,7 @@ class Faults {
   void move(SimulatedMember& member);
   void leaveBehind(SimulatedMember& member);
   void endFaults();
+  void endFaultsOf(SimulatedMember& member);
 
   void crashOne();
   void crashSeveral();
@@ -59,6 +62,15 @@ class Faults {
   void removeMember();
   void transfer();
   void requestSnapshot();
+
+  // faults_of_members.cpp
+  void wipeDisk();
+  void addVanishingSpares();
+  void addVanishingSpare(std::uint32_t left);
+  bool mayLoseMembers(std::uint64_t fewest) const;
+  void retry(Fault fault);
+  void lose(SimulatedMember& member);
+  void keepRemoving(const std::function<bool(const MemberStatus&)>& isLost);
 
   // faults_of_programs.cpp
   void drawProgram(SimulatedMember& member);
@@ -93,6 +105,8 @@ class Faults {
   MachineVersion newestVersion_;
   bool hasDigest_;
   bool hasCorrupted_ = false;
+  bool hasLosses_ = false;
+  std::set<std::string> spares_ = {};  // their addresses
   bool restarts_ = true;
   std::map<std::uint32_t, MemberState> states_ = {};  // by member
   std::vector<std::string> freeAddresses_ = {};

@@ -71,6 +71,7 @@ class SimulatedMember final : private Host, private Endpoint {
   Settings settings;                // of its next start
   MachineVersion knownVersion = 1;  // of its next start
   bool hasDigest = true;            // from its next start on
+  std::string password = {};        // empty: none
   wal::MemoryFolder folder;
   Contents contents = {};
   Duration jobTime = 1ms;                 // most jobs wait at most so long
@@ -128,6 +129,11 @@ class SimulatedMember final : private Host, private Endpoint {
   void run(Worker worker, std::function<void()> work, std::function<void()> then) override;
   void report(const node::Event& event) override;
   DiskUsage diskUsage() override;
+  bool hasPassword() const override { return !password.empty(); }
+  std::string sign(std::string_view text) override {
+    return password.empty() ? "" : std::to_string(hashWith(hashOf(password), hashOf(text)));
+  }
+  std::string nonce() override { return std::to_string(timeline_.random.next()); }
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;
 

@@ -34,7 +34,8 @@ void Network::connect(Connection& connection) {
   if (!dialler.endpoint || dialler.closeNotice != CloseNotice::None) return;
   const auto listener = listeners_.find(connection.address);
   if (listener == listeners_.end()) {
-    return end({&connection, 0}, timeline_.oneIn(8) ? CloseNotice::Never : CloseNotice::Immediate);
+    const bool isDropped = mayDropDials && timeline_.oneIn(8);
+    return end({&connection, 0}, isDropped ? CloseNotice::Never : CloseNotice::Immediate);
   }
   Endpoint& to = *listener->second;
   const Time held = heldUntil(dialler.number, to);

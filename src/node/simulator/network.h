@@ -46,7 +46,8 @@ class Network {
   // Breaks a random connection. Either side may fail to notice.
   void breakOne();
 
-  Duration latency = 1ms;                               // at most
+  bool mayDropDials = true;  // to an address at which nobody listens, in place of a refusal
+  Duration latency = 1ms;    // at most
   std::map<std::uint32_t, Duration> extraLatency = {};  // more latency to and from a member
   // From each member to each other one, for all their connections together. 0: no limit.
   std::uint64_t bytesPerSecond = 0;

@@ -36,6 +36,7 @@ class Run {
                  drawSettings(Random::stream(seed, 2, 0))) {
     constexpr std::array latencies{300us, 3000us, 20'000us};
     cluster_.network.latency = timeline_.oneOf(latencies);
+    if (timeline_.oneIn(3)) cluster_.setPassword("password");
     timeline_.note("seed " + std::to_string(seed));
   }
 
@@ -54,6 +55,7 @@ class Run {
       if (!belongs && member.mayStop) ++timeline_.counters["members removed"];
     }
     faults.endRestarts();
+    checkMajority(members);
     stopAll();
     if (timeline_.failure().empty()) cluster_.checks.finish();
     return {timeline_.failure(), timeline_.story(), timeline_.fingerprint(), timeline_.counters};
@@ -173,6 +175,27 @@ class Run {
     };
     const auto allEqual = [&] { return std::ranges::all_of(members, isEqual); };
     return timeline_.runUntil(allEqual, 1s) ? "" : "the states differ";
+  }
+
+  // The largest minority of the voters fails for good, and all others must serve.
+  void checkMajority(std::vector<SimulatedMember*> members) {
+    const auto isSound = [](const SimulatedMember* member) {
+      const std::vector<MemberStatus> listed = member->status().members;
+      return member->isUp() && !member->mayStop && member->contents.flaw == 0 &&
+             std::ranges::all_of(listed, &MemberStatus::isVoter);
+    };
+    if (!timeline_.failure().empty() || members.size() < 3) return;
+    if (!std::ranges::all_of(members, isSound)) return;
+    for (std::uint64_t left = (members.size() - 1) / 2; left > 0; --left) {
+      SimulatedMember* lost = timeline_.oneOf(members);
+      lost->crash(timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut);
+      std::erase(members, lost);
+    }
+    ++timeline_.counters["bare majorities"];
+    for (SimulatedMember* member : members) {
+      const Result<std::string> reply = cluster_.await(member->call({}, timeToRecover));
+      if (!reply) timeline_.fail("a majority does not serve: " + reply.error().message);
+    }
   }
 
   void noteStatus(const SimulatedMember& member) {

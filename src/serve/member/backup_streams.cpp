@@ -166,7 +166,7 @@ void BackupStreams::begin(const AdminOperation& operation) {
       operation.finish(backupError(std::string("The backup has no thread: ") + error.what() + "."));
     }
   };
-  operation.member.read(freeze, done, {});
+  operation.member.readForBackup(freeze, done, {});
 }
 
 }  // namespace raft::serve

@@ -165,6 +165,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   }
   if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
   member.insecure = settings.insecure;
+  member.password = settings.password;
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   settings.scripts = !flags.noScripts;
   return settings;
@@ -206,6 +207,7 @@ int refuseToServe(const Error& error, bool logsJson) {
 int exitCodeOf(const Status& stopped) {
   // Another start would stop again, and the unit for systemd does not restart after this code.
   if (stopped.problemCode == Error::Code::NeedsUpgrade) return exitBadInput;
+  if (stopped.problemCode == Error::Code::Replaced) return exitFailure;
   const auto isSelf = [&](const MemberStatus& each) { return each.id == stopped.id; };
   const bool isRemoved = stopped.id != ServerId{0} && std::ranges::none_of(stopped.members, isSelf);
   return isRemoved ? exitSuccess : exitFailure;

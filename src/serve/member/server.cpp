@@ -149,6 +149,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     const auto install = [this, fresh = *fresh](const Result<>& reloaded) {
       if (!reloaded) return logFailedReload(reloaded.error());
       shared_.service.password = fresh.password;
+      shared_.member->setPassword(fresh.password);
       if (tls_) {
         *tls_ = std::move(*fresh.tls);
         certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);

@@ -1,0 +1,109 @@
+// Members that are lost for good: a wiped disk, and spares that join and vanish.
+//
+// A run has at most one such fault, in a cluster that is whole, and no removal or move beside it.
+// So the members that are left must be a majority.
+#include <algorithm>
+
+#include "node/simulator/faults.h"
+
+namespace raft::node::simulator {
+
+// Whether all members vote, are connected to each other, and have applied commands.
+bool Faults::mayLoseMembers(std::uint64_t fewest) const {
+  const std::uint64_t size = cluster_.members.size();
+  const auto isWhole = [&](const SimulatedMember& member) {
+    if (!member.isAwake() || member.mayStop || member.contents.commands == 0) return false;
+    const std::vector<MemberStatus> listed = member.status().members;
+    return listed.size() == size && std::ranges::all_of(listed, [](const MemberStatus& each) {
+             return each.isVoter && each.isConnected;
+           });
+  };
+  return !hasLosses_ && !hasCorrupted_ && size >= fewest &&
+         std::ranges::all_of(cluster_.members, isWhole);
+}
+
+// A cluster is seldom whole while other faults go on.
+void Faults::retry(Fault fault) {
+  timeline_.after(100ms, [this, fault] {
+    if (!isOver() && !hasLosses_) (this->*fault)();
+  });
+}
+
+void Faults::lose(SimulatedMember& member) {
+  member.mayStop = true;
+  states_[member.number()].isLost = true;
+  member.crash(anyCrash());
+}
+
+// Another simulated member plays the same machine with its empty disk.
+void Faults::wipeDisk() {
+  if (!mayLoseMembers(3)) return retry(&Faults::wipeDisk);
+  hasLosses_ = true;
+  SimulatedMember& old = victim();
+  timeline_.note(old.name() + " loses its disk");
+  ++timeline_.counters["disks wiped"];
+  const ServerId id = old.status().id;
+  lose(old);
+  timeline_.after(timeline_.upTo(3s), [this, id] {
+    keepRemoving([id](const MemberStatus& each) { return each.id == id; });
+  });
+  // A founder of one would serve for as long as a partition hides it from the others.
+  const bool foundsAgain = old.settings.cluster.size() > 1 && freeAddresses_.empty();
+  SimulatedMember* founder = nullptr;
+  if (foundsAgain && timeline_.oneIn(2)) {
+    founder = &cluster_.newMember();
+    founder->settings = old.settings;
+    founder->isChecked = false;
+    founder->mayStop = true;
+    std::ignore = founder->start();
+  }
+  timeline_.after(std::min(timeline_.upTo(1s), end_ - timeline_.now()), [this, &old, founder] {
+    if (founder != nullptr) lose(*founder);
+    SimulatedMember& joiner = cluster_.newMember();
+    joiner.settings.address = old.settings.address;
+    joiner.settings.join = cluster_.addresses();
+    manage(joiner);
+    if (isOver()) endFaultsOf(joiner);
+  });
+}
+
+// As pods without a volume do. Nobody removes them before the faults end.
+void Faults::addVanishingSpares() {
+  if (!mayLoseMembers(2)) return retry(&Faults::addVanishingSpares);
+  hasLosses_ = true;
+  addVanishingSpare(3);
+  timeline_.at(end_, [this] {
+    keepRemoving([this](const MemberStatus& each) { return spares_.contains(each.address); });
+  });
+}
+
+void Faults::addVanishingSpare(std::uint32_t left) {
+  if (left == 0 || isOver()) return;
+  const std::vector<std::string> others = cluster_.addresses();
+  SimulatedMember& spare = cluster_.newMember();
+  spare.settings.join = others;
+  spare.knownVersion = newestVersion_;
+  spare.hasDigest = hasDigest_;
+  spare.mayStop = true;
+  spares_.insert(spare.settings.address);
+  std::ignore = spare.start();
+  timeline_.after(std::min(timeline_.upTo(1s), end_ - timeline_.now()), [this, &spare, left] {
+    timeline_.note(spare.name() + " vanishes");
+    if (spare.status().id != ServerId{0}) ++timeline_.counters["spares vanished"];
+    lose(spare);
+    addVanishingSpare(left - 1);
+  });
+}
+
+// It never ends, since a spare's admission may still be on its way.
+void Faults::keepRemoving(const std::function<bool(const MemberStatus&)>& isLost) {
+  if (!restarts_) return;
+  if (SimulatedMember* leader = cluster_.leader(); leader != nullptr && leader->isAwake()) {
+    for (const MemberStatus& each : leader->status().members) {
+      if (isLost(each)) leader->remove(each.id, 500ms);
+    }
+  }
+  timeline_.after(500ms, [this, isLost] { keepRemoving(isLost); });
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,349 @@
+// Second clusters, wiped folders, spares that vanish, and the password.
+#include <algorithm>
+
+#include "node/frame.h"
+#include "node/protocol.h"
+#include "node/simulator/fixture.h"
+#include "raft/wire.h"
+
+namespace raft::node::simulator::members_test {
+namespace {
+
+using testing::HasSubstr;
+
+std::int64_t votersAt(const SimulatedMember& member) {
+  return std::ranges::count(member.status().members, true, &MemberStatus::isVoter);
+}
+
+std::int64_t alarmsRaisedAt(const SimulatedMember& member) {
+  return std::ranges::count_if(member.events(), [](const Event& event) {
+    return std::holds_alternative<event::AlarmRaised>(event);
+  });
+}
+
+void wipe(SimulatedMember& member) {
+  member.crash(Crash::Kill);
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+  member.isChecked = false;
+  member.mayStop = true;
+}
+
+void restart(SimulatedMember& member) {
+  member.crash(Crash::Kill);
+  ASSERT_TRUE(member.start());
+}
+
+// Calls `change` with each packet that the member sends.
+void tap(SimulatedMember& member, const std::function<void(Packet&)>& change) {
+  member.onSend = [change](std::string& out) {
+    const std::string sent = std::exchange(out, {});
+    std::string_view rest = sent;
+    while (const auto body = takeFrame(rest, UINT32_MAX).value_or(std::nullopt)) {
+      Packet packet = wire::valueOf<Packet>(*body).value_or(Ping{});
+      change(packet);
+      const std::uint64_t begin = beginFrame(out);
+      out += wire::bytesOf(packet);
+      endFrame(out, begin);
+    }
+  };
+}
+
+class Members : public Simulated {
+ protected:
+  SimulatedMember& joiner() {
+    SimulatedMember& member = cluster.newMember();
+    member.settings.join = {cluster.members[0].settings.address};
+    return member;
+  }
+  bool votes(const SimulatedMember& member) {
+    return eventually([&] {
+      const Status status = member.status();
+      return std::ranges::any_of(status.members, [&](const MemberStatus& each) {
+        return each.id == status.id && each.isVoter;
+      });
+    });
+  }
+};
+
+// Member 1 runs alone, and the other two have not started.
+class FoundedAlone : public Members {
+ protected:
+  void SetUp() override {
+    first.settings.cluster = {first.settings.address};
+    ASSERT_TRUE(first.start());
+    ASSERT_TRUE(write(first));
+  }
+  void startAlone(SimulatedMember& member) {
+    member.isChecked = false;
+    member.settings.cluster = {member.settings.address};
+    ASSERT_TRUE(member.start());
+    ASSERT_TRUE(eventually([&] { return member.status().commitIndex > Index{1}; }));
+  }
+  void grow() {
+    for (SimulatedMember* member : {&second, &third}) {
+      member->settings.cluster = {};
+      member->settings.join = {first.settings.address};
+      ASSERT_TRUE(member->start());
+      ASSERT_TRUE(votes(*member));
+    }
+    ASSERT_TRUE(write(third));
+  }
+  void expectRefusals(SimulatedMember& member) {
+    for (const Result<std::string>& reply : {write(member), read(member)}) {
+      ASSERT_FALSE(reply);
+      EXPECT_EQ(reply.error().code, Error::Code::OtherCluster);
+      EXPECT_EQ(reply.error().kind, Error::Kind::NotDone);
+    }
+  }
+
+  SimulatedMember& first = cluster.members[0];
+  SimulatedMember& second = cluster.members[1];
+  SimulatedMember& third = cluster.members[2];
+};
+
+TEST_F(FoundedAlone, ItServesNobodyBesideAnotherClusterUntilThatOneJoins) {
+  startAlone(second);
+  first.settings.cluster = {first.settings.address, second.settings.address};
+  cluster.isolate(first, 2s);  // longer than its election takes
+  restart(first);
+  expectRefusals(first);
+  timeline.run(1s);
+  EXPECT_THAT(first.status().problem, HasSubstr(second.settings.address));
+
+  second.crash(Crash::Kill);
+  timeline.run(20s);
+  expectRefusals(first);
+  EXPECT_EQ(alarmsRaisedAt(first), 1);
+  EXPECT_TRUE(cluster.await(first.snapshot(5s)));
+
+  wipe(second);
+  second.settings.cluster = {};
+  second.settings.join = {first.settings.address};
+  ASSERT_TRUE(second.start());
+  ASSERT_TRUE(votes(second));
+  EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
+}
+
+TEST_F(FoundedAlone, ItServesIfNobodyOrAWaitingMemberIsAtItsOtherAddresses) {
+  second.settings.cluster = {};
+  ASSERT_TRUE(second.start());
+  first.settings.cluster = cluster.addresses();
+  restart(first);
+  timeline.run(10s);
+  EXPECT_TRUE(write(first));
+  EXPECT_EQ(first.status().problem, "");
+  EXPECT_EQ(second.status().cluster, 0U);
+}
+
+TEST_F(Members, ALargerClusterReportsAnotherOneAndServes) {
+  SimulatedMember& other = cluster.newMember();
+  other.isChecked = false;
+  other.settings.cluster = {other.settings.address};
+  SimulatedMember& member = follower();
+  member.settings.join = {other.settings.address};
+  restart(member);
+  timeline.run(5s);
+  ASSERT_TRUE(other.start());
+  ASSERT_TRUE(eventually([&] { return member.status().problemCode == Error::Code::OtherCluster; }));
+  EXPECT_TRUE(write(member));
+  other.crash(Crash::Kill);
+  EXPECT_TRUE(eventually([&] { return member.status().problem.empty(); }));
+}
+
+TEST_F(FoundedAlone, AWipedFounderStopsBeforeItElectsItself) {
+  cluster.network.mayDropDials = false;
+  grow();
+  for (int i = 0; i < 20; ++i) {
+    wipe(first);
+    timeline.run(timeline.upTo(2s));
+    ASSERT_TRUE(first.start());
+    ASSERT_TRUE(stops(first));
+    EXPECT_EQ(first.status().problemCode, Error::Code::Replaced);
+    EXPECT_EQ(first.status().term, Term{0});
+  }
+}
+
+TEST_F(FoundedAlone, AWipedFounderThatHasElectedItselfStopsForGood) {
+  grow();
+  wipe(first);
+  cluster.isolate(first, 2s);
+  ASSERT_TRUE(first.start());
+  ASSERT_TRUE(eventually([&] { return first.status().commitIndex > Index{0}; }));
+  ASSERT_TRUE(stops(first));
+  EXPECT_EQ(first.status().problemCode, Error::Code::Replaced);
+  const Result<> again = first.start();
+  ASSERT_FALSE(again);
+  EXPECT_EQ(again.error().code, Error::Code::Replaced);
+  EXPECT_TRUE(write(second));
+}
+
+TEST_F(FoundedAlone, AWipedFounderStopsAlsoAfterItsRemoval) {
+  grow();
+  wipe(first);
+  ASSERT_TRUE(write(second));
+  ASSERT_TRUE(cluster.await(second.remove(1, 5s)));
+  timeline.run(5s);
+  ASSERT_TRUE(first.start());
+  EXPECT_TRUE(stops(first));
+}
+
+TEST_F(FoundedAlone, MembersOfAWipedFoundersClusterDoNotStopTheOwnerOfItsId) {
+  grow();
+  for (SimulatedMember* member : {&first, &second, &third}) member->crash(Crash::Kill);
+  SimulatedMember& wiped = cluster.newMember();
+  wiped.settings = first.settings;
+  SimulatedMember& spare = joiner();
+  wiped.isChecked = spare.isChecked = false;
+  ASSERT_TRUE(wiped.start());
+  ASSERT_TRUE(spare.start());
+  ASSERT_TRUE(votes(spare));
+  wiped.crash(Crash::Kill);
+  for (SimulatedMember* member : {&first, &second, &third}) ASSERT_TRUE(member->start());
+  timeline.run(10s);
+  EXPECT_TRUE(write(first));
+  EXPECT_EQ(first.status().problemCode, Error::Code::OtherCluster);
+}
+
+TEST_F(Members, SparesThatVanishInTurnLeaveAClusterThatServesAndRemovesThem) {
+  for (const Crash crash : {Crash::PowerCut, Crash::Kill, Crash::PowerCut}) {
+    SimulatedMember& spare = joiner();
+    ASSERT_TRUE(spare.start());
+    ASSERT_TRUE(eventually([&] { return spare.status().lastApplied > Index{0}; }));
+    timeline.run(300ms);
+    spare.crash(crash);
+  }
+  EXPECT_EQ(votersAt(leader()), 4);
+  restart(cluster.members[1]);
+  ASSERT_TRUE(write(cluster.members[1]));
+  for (const ServerId id : {6, 4, 5}) EXPECT_TRUE(cluster.await(leader().remove(id, 5s)));
+  EXPECT_EQ(leader().status().members.size(), 3U);
+}
+
+TEST_F(Members, WhileAVoterIsSilentOnlyAddPromotes) {
+  SimulatedMember& silent = follower();
+  SimulatedMember& other = cluster.members[silent.number() % 3];
+  silent.crash(Crash::Kill);
+  for (SimulatedMember* asked : {&leader(), &other}) {
+    const std::int64_t before = votersAt(leader());
+    SimulatedMember& member = joiner();
+    member.settings.join = {other.settings.address};
+    ASSERT_TRUE(member.start());
+    timeline.run(5s);
+    ASSERT_TRUE(write(member));
+    EXPECT_EQ(votersAt(leader()), before);
+    EXPECT_TRUE(cluster.await(asked->add(member.settings.address, 5s)));
+  }
+}
+
+TEST_F(Members, AWipedJoinerNamesTheRemedyOnceAndJoinsAfterIt) {
+  SimulatedMember& old = cluster.members[2];
+  old.crash(Crash::Kill);
+  SimulatedMember& member = joiner();
+  member.settings.address = old.settings.address;
+  ASSERT_TRUE(member.start());
+  timeline.run(5s);
+  restart(cluster.members[0]);
+  timeline.run(5s);
+  EXPECT_EQ(member.status().problemCode, Error::Code::AddressTaken);
+  EXPECT_TRUE(member.hasReported("remove member 3"));
+  EXPECT_EQ(alarmsRaisedAt(member), 1);
+  ASSERT_TRUE(cluster.await(leader().remove(3, 5s)));
+  ASSERT_TRUE(votes(member));
+  EXPECT_TRUE(member.status().alarms.empty());
+}
+
+class WithPassword : public Members {
+ protected:
+  void SetUp() override {
+    cluster.setPassword("right");
+    Members::SetUp();
+  }
+  // It gets neither an id, nor data, nor an identity.
+  void expectStaysOut(SimulatedMember& member) {
+    member.isChecked = false;
+    member.onReceive = [unread = std::map<LinkId, std::string>()](LinkId link,
+                                                                  std::string_view bytes) mutable {
+      std::string_view rest = unread[link].append(bytes);
+      while (const auto body = takeFrame(rest, UINT32_MAX).value_or(std::nullopt)) {
+        const Packet packet = wire::valueOf<Packet>(*body).value_or(Ping{});
+        const auto* hello = std::get_if<Hello>(&packet);
+        EXPECT_TRUE(!hello || (hello->from.identity == 0 && hello->members.empty()));
+      }
+      unread[link] = std::string(rest);
+    };
+    ASSERT_TRUE(member.start());
+    timeline.run(5s);
+    EXPECT_EQ(member.status().lastApplied, Index{0});
+    EXPECT_EQ(leader().status().members.size(), 3U);
+  }
+};
+
+TEST_F(WithPassword, AJoinerWithoutItStaysOutAndSaysWhy) {
+  for (const char* password : {"wrong", ""}) {
+    SimulatedMember& member = joiner();
+    member.password = password;
+    expectStaysOut(member);
+    EXPECT_TRUE(member.hasReported("password"));
+  }
+}
+
+TEST_F(WithPassword, AnEarlierReleaseOrAClaimedIdDoesNotOpenTheDoor) {
+  SimulatedMember& old = joiner();
+  tap(old, [](Packet& packet) {
+    if (auto* hello = std::get_if<Hello>(&packet)) hello->version = 3;
+  });
+  expectStaysOut(old);
+
+  SimulatedMember& claimant = joiner();
+  claimant.password = "";
+  tap(claimant, [id = leader().status().cluster](Packet& packet) {
+    auto* hello = std::get_if<Hello>(&packet);
+    if (hello == nullptr) return;
+    hello->cluster = id;
+    hello->from.id = 9;
+  });
+  expectStaysOut(claimant);
+}
+
+TEST_F(WithPassword, AProofServesOnce) {
+  PasswordResponse recorded;
+  SimulatedMember& member = joiner();
+  tap(member, [&](Packet& packet) {
+    auto* response = std::get_if<PasswordResponse>(&packet);
+    if (response == nullptr) return;
+    if (recorded.proof.empty()) {
+      recorded = std::exchange(*response, {});
+    } else {
+      *response = recorded;
+    }
+  });
+  expectStaysOut(member);
+  timeline.run(5s);
+  EXPECT_EQ(member.status().id, ServerId{0});
+}
+
+TEST_F(WithPassword, AddAdmitsOnlyAMemberThatHasIt) {
+  for (const std::string_view password : {"wrong", "", "right"}) {
+    SimulatedMember& member = cluster.newMember();
+    member.password = password;
+    ASSERT_TRUE(member.start());
+    const bool isAdded = cluster.await(leader().add(member.settings.address, 3s)).has_value();
+    EXPECT_EQ(isAdded, password == "right");
+    EXPECT_NE(member.hasReported("password"), isAdded);
+  }
+}
+
+TEST_F(WithPassword, MembersStayTogetherWhileItChanges) {
+  for (SimulatedMember& member : cluster.members) {
+    member.password = "new";
+    restart(member);
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(write(each));
+  }
+  SimulatedMember& member = joiner();
+  member.password = "new";
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(votes(member));
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::members_test
