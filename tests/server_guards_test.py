@@ -111,6 +111,17 @@ class Buffers(SmallBuffers):
         self.assertIn("is slow to read or to send", self.server.run.log.read_text("utf-8"))
         self.assertEqual(len(self.server.call("GET", "big")), len(self.value))
 
+    def test_large_reads_that_fill_it_with_their_requests_take_turns(self):
+        key = "k" * (6 * MIB)
+        self.assertEqual(self.server.call("SET", "medium", "v" * MIB), "OK")
+
+        def read(client):
+            with contextlib.suppress(ConnectionError):  # a busy machine makes it slow
+                self.assertEqual(len(client.call("MGET", key, "medium")[1]), MIB)
+        with concurrent.futures.ThreadPoolExecutor(10) as pool:
+            list(pool.map(read, [self.server.client() for _ in range(10)]))
+        self.assertEqual(len(self.server.call("GET", "medium")), MIB)
+
     def test_halves_of_requests_share_it(self):
         def send_most(connection):
             with contextlib.suppress(OSError):

@@ -117,7 +117,8 @@ void Applier::onSaved(Index index, std::uint64_t size, const Backlog& covered) {
 }
 
 void Applier::onSaveFailed(const wal::Error& error) {
-  saveNotBefore_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
+  const Duration pause = timeoutsUntilSaveRetry * settings_.electionTimeout;
+  saveNotBefore_ = host_.now() + std::max(pause, 4 * lastSaveTook_);
   requested_ = 0;
   if (std::exchange(saveProblem_, error.message).empty()) {
     reportDiskFailure(host_, event::DiskFailed::Operation::SaveSnapshot, error);

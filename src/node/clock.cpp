@@ -98,7 +98,7 @@ void ClusterClock::onReport(ServerId from, const ClockReport& report) {
 void ClusterClock::onEntry(Index index, const Entry& entry) {
   const bool sets =
       entry.type == EntryType::Command && machine::holds<machine::SetTime>(entry.command.bytes());
-  if (sets) maySetTimeAt(index);
+  lastSetTime_ = sets ? index : std::min(lastSetTime_, index - 1);
 }
 
 // A follower takes its leader's time even if that is lower, so that it makes no jump when it leads.

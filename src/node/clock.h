@@ -30,7 +30,7 @@ class ClusterClock {
   bool isBeingSet() const { return applier_.lastApplied() < lastSetTime_; }
 
   void onReport(ServerId from, const ClockReport& report);
-  // The log has got this entry, or has it at the start.
+  // The log has got this entry in place of all from that index on, or has it at the start.
   void onEntry(Index index, const Entry& entry);
   // A snapshot up to that entry will be loaded, which may include a SetTime entry.
   void maySetTimeAt(Index index) { lastSetTime_ = std::max(lastSetTime_, index); }

@@ -19,7 +19,8 @@ std::optional<Index> CommitAnnouncer::announce() {
 }
 
 // The server itself tells only the followers that have no entries in flight. The others get a
-// heartbeat here, which follows those entries on the connection. Its round confirms nothing.
+// heartbeat here, which follows those entries on the connection. Its round is the oldest in which
+// the answer of that follower counts.
 void CommitAnnouncer::send(const Leader& leader) {
   for (const ServerId peer : server_.configuration.members() - ServerSet{server_.id}) {
     const Progress& progress = leader.of(peer);
@@ -34,7 +35,8 @@ void CommitAnnouncer::send(const Leader& leader) {
                                                            .leaderId = server_.id,
                                                            .prevLogIndex = known,
                                                            .prevLogTerm = server_.log.term(known),
-                                                           .leaderCommit = announced_}});
+                                                           .leaderCommit = announced_,
+                                                           .round = progress.beyond.since}});
     sentAfter_.emplace(peer, last);
   }
   links_.flush();

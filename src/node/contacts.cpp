@@ -31,8 +31,12 @@ void Contacts::onNoAnswer(const std::string& address) {
 }
 
 std::string Contacts::alarm() const {
-  if (ofOtherClusters_.empty()) return {};
   const OptionNames& names = settings_.names;
+  if (disputedBy_ && mustNotServe()) {
+    return words("A peer at ", *disputedBy_, " knows member 1 with another data folder, so this ",
+                 "member serves no client. ", howToResolveSecondFounding(names));
+  }
+  if (ofOtherClusters_.empty()) return {};
   const std::string& address = *ofOtherClusters_.begin();
   const std::string& option =
       std::ranges::count(settings_.join, address) != 0 ? names.join : names.cluster;

@@ -100,7 +100,9 @@ void DiskSpace::onMeasured(const Sizes& sizes) {
 void DiskSpace::judgeOwnDisk() {
   const DiskUsage usage = host_.diskUsage();
   const std::uint64_t room = usage.totalBytes == 0 ? UINT64_MAX : usage.bytes + usage.freeBytes;
-  const std::uint64_t needed = neededBytes();
+  // The reserve may be too small for one large command, which would then block all others.
+  const std::uint64_t needed =
+      neededBytes() + std::min(maxCommandBytes, usage.totalBytes / cushionDiskDivisor);
   const bool wasFull =
       std::exchange(isFull_, host_.now() < fullUntil_ || !sizes_.isReserveWhole || room < needed);
   std::uint64_t margin =

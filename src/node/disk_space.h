@@ -1,8 +1,8 @@
 // Keeps the reserve on this member's disk, and finds out whether a majority's disks have room.
 //
-// A disk is full if the reserve is not whole, or if the next snapshot might not fit. Its member
-// goes on with the reserve, and saves a snapshot soon after each change: that frees the disk once
-// the state is smaller.
+// A disk is full if the reserve is not whole, or if the next snapshot and one large command might
+// not fit. Its member goes on with the reserve, and saves a snapshot soon after each change: that
+// frees the disk once the state is smaller.
 #pragma once
 #include <cstdint>
 #include <map>

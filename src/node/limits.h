@@ -88,8 +88,8 @@ constexpr int heartbeatsPerTimeout = 6;
 constexpr int reportsPerTimeout = 2;
 constexpr int timeoutsBetweenDials = 3;  // at most
 constexpr int dialsPerTimeout = 2;       // at least, for member 1
-constexpr int timeoutsBetweenProbes =
-    10;  // of an address of `cluster` or `join` that is no member's
+// Of an address of `cluster` or `join` that is no member's.
+constexpr int timeoutsBetweenProbes = 10;
 constexpr int timeoutsUntilRejectionEnds = 30;
 constexpr int timeoutsUntilUnresponsive = 3;
 constexpr int timeoutsUntilDisconnect = 10;
@@ -101,6 +101,7 @@ constexpr int timeoutsToGatherDigests = 2;  // then a difference without a major
 constexpr int timeoutsUntilRaiseRetry = 3;
 constexpr int timeoutsUntilSetTimeRetry = 3;
 constexpr int timeoutsUntilRoomAgain = 3;  // after the log has met a full disk
+constexpr int timeoutsOfPatience = 20;     // at most, with a peer that may still be applying
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;

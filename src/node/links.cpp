@@ -84,8 +84,7 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
 const char* Links::receiveHello(LinkId id, Link& link, const Hello& hello) {
   if (!link.dialledAddress.empty()) {
     link.hasAnswered = true;
-    const bool isAdmitted = hello.from.id != ServerId{0};
-    contacts_.onAnswer(link.dialledAddress, isAdmitted && isOfOtherCluster(roster_, hello));
+    contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
   }
   if (link.isProbe) return "it has answered";
   if (checkPassword(link, hello)) onHello(id, link, hello);

@@ -28,9 +28,11 @@ std::string acceptorText(std::string_view nonce) { return words("raftlab accepto
 
 }  // namespace
 
-// Returns whether the Hello may be processed now. One of another cluster changes nothing.
+// Returns whether the Hello may be processed now. One of another cluster changes nothing, and
+// neither does an anonymous one without members.
 bool Links::checkPassword(Link& link, const Hello& hello) {
-  if (link.isTrusted || isOfOtherCluster(roster_, hello)) return true;
+  const bool isBare = hello.from.identity == 0 && hello.members.empty();
+  if (link.isTrusted || isBare || isOfOtherCluster(roster_, hello)) return true;
   const bool isDialled = !link.dialledAddress.empty();
   if (host_.hasPassword() && !isDialled && hello.version >= passwordProtocol) {
     link.heldHello = hello;
@@ -49,6 +51,8 @@ bool Links::checkPassword(Link& link, const Hello& hello) {
 void Links::refuseStranger(Link& link, const Hello& hello) {
   link.kind = Handshake::Kind::Refused;
   const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
+  // This member may be a wiped founder. But the word of a stranger must not end its folder.
+  if (hasAlwaysBeenAlone(roster_) && disputesOwnId(roster_, hello)) contacts_.onDispute(address);
   if (hello.version >= passwordProtocol) {
     append(link, PasswordResult{.isRefused = true});
     return reportOnce(event::PeerRefused{

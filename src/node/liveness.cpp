@@ -38,11 +38,14 @@ void Liveness::onLargeFrame(ServerId from) {
   repeat(found->second, updatedAt_);
 }
 
+// The patience has a bound, since this member may only have been paused in that time.
 void Liveness::onApplied(Time began) {
   const Duration atSlowest = slowestPeerFactor * (host_.now() - began);
   if (atSlowest < heartbeatInterval()) return;
-  longestSilence_ = began < peersBusyUntil_ ? std::max(longestSilence_, atSlowest) : atSlowest;
-  peersBusyUntil_ = std::max(peersBusyUntil_, began) + atSlowest;
+  const Duration most = timeoutsOfPatience * settings_.electionTimeout;
+  const Duration silence = std::min(atSlowest, most);
+  longestSilence_ = began < peersBusyUntil_ ? std::max(longestSilence_, silence) : silence;
+  peersBusyUntil_ = std::min(std::max(peersBusyUntil_, began) + atSlowest, host_.now() + most);
 }
 
 // A part of each stall counts as the peers' silence. Else a member whose turns are all long would

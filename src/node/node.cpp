@@ -180,7 +180,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       reads_.onResponse(it.requestId, it.index);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
-      if (!detector_.hasDiverged()) transfers_.receive(link, it);  // a wrong state must not spread
+      onBlockRequest(link, it);
     } else if constexpr (std::same_as<Kind, BlockResponse>) {
       transfers_.receive(link, it);
     } else if constexpr (std::same_as<Kind, Digest> || std::same_as<Kind, ReplyHash>) {
@@ -191,6 +191,12 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     return true;
   };
   return std::visit(handle, packet);
+}
+
+// A wrong state must not spread. And to a follower, blocks are a sign of its leader's life.
+void RunningNode::onBlockRequest(LinkId link, const BlockRequest& request) {
+  if (server_.isLeader() && !detector_.hasDiverged()) return transfers_.receive(link, request);
+  links_.send(link, BlockResponse{request.snapshot, request.number});
 }
 
 bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {

@@ -88,8 +88,8 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
 wal::Result<> persistStart(Recovered& recovered) {
   wal::Folder& folder = *recovered.logFolder;
   Roster& roster = recovered.roster;
-  wal::Result<> result;
-  if (roster.starts == 0) result = writeRosterFile(folder, {roster});
+  wal::Result<> result = wal::removeUnfinishedSnapshots(folder);
+  if (result && roster.starts == 0) result = writeRosterFile(folder, {roster});
   if (result) result = recovered.log.append({});
   ++roster.starts;
   if (result) result = writeRosterFile(folder, {roster});

@@ -133,7 +133,7 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
                                         const Restore& restore) {
   const auto found = earlierRestore(folder, restore.names);
   if (!found) return std::unexpected(found.error());
-  const std::uint64_t identity = Random::stream(restore.seed, 0, 0).next() | 1;
+  const std::uint64_t identity = Random::stream(restore.identitySeed, 0, 0).next() | 1;
   Roster roster = found->value_or(Roster{.self = {.id = 1, .identity = identity}});
   roster.self.address = restore.address;
   if (auto marked = writeRosterFile(folder, {roster, Unfinished::Restore}); !marked) {

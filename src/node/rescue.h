@@ -37,6 +37,8 @@ struct Restore {
   MachineVersion version = 1;  // in force when the backup was taken
   OptionNames names = {};
   std::optional<Duration> time = {};  // the present, since 1970, for Machine::onTimeSet()
+  // The identity is a secret. The cluster's id is none, and tells of `seed`.
+  std::uint64_t identitySeed = seed;
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

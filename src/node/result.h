@@ -57,12 +57,13 @@ struct Error {
     NoRoom,               // on the disks of any majority, so add no data
     OtherCluster,  // `cluster` or `join` leads to one; a member that is alone then refuses calls
     AddressTaken,  // a new member cannot join, because a present one has its address
-    // Of open().
-    AddressUnavailable,  // its own name does not resolve, or the machine lacks that IP address
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it
   Code code = Code::Other;
+  // With CannotListen: the name does not resolve, or the machine lacks that IP address. That may
+  // pass by itself, as while a machine boots.
+  bool isAddressUnavailable = false;
 };
 
 // A value or an Error. Write `if (result) use(*result); else show(result.error().message);`.

@@ -189,6 +189,17 @@ bool isOfOtherCluster(const Roster& roster, const Hello& hello) {
   return hello.cluster != 0 && roster.cluster != 0 && hello.cluster != roster.cluster;
 }
 
+bool isOfSecondCluster(const Roster& roster, const Hello& hello) {
+  if (hello.from.id == ServerId{0}) return false;
+  if (isOfOtherCluster(roster, hello)) return true;
+  const bool isAnother = hello.from.address != roster.self.address;
+  return isAnother && (hasAlwaysBeenAlone(roster) || hello.from.id == roster.self.id);
+}
+
+bool disputesOwnId(const Roster& roster, const Hello& hello) {
+  return hello.cluster == roster.cluster && checkIdentities(roster, hello).kind == Replaced;
+}
+
 bool isPresentMember(const Roster& roster, const MemberRecord& member) {
   const MemberRecord* known = find(roster.members, member.id);
   return known && !isRemoved(*known) && known->identity != 0 && known->identity == member.identity;

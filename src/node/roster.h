@@ -60,6 +60,11 @@ Hello anonymousHelloOf(const Roster& roster);
 // lost its folder, and was removed, that it is not alone.
 Hello probeOf(const Roster& roster);
 bool isOfOtherCluster(const Roster& roster, const Hello& hello);
+// Whether the sender is a member of a second cluster. Machines that were started alone with the
+// same address, such as a default, have founded clusters of the same id.
+bool isOfSecondCluster(const Roster& roster, const Hello& hello);
+// Whether the sender knows another folder under this member's id, in this member's cluster.
+bool disputesOwnId(const Roster& roster, const Hello& hello);
 // Whether the roster has that id with that identity, and not as removed.
 bool isPresentMember(const Roster& roster, const MemberRecord& member);
 // Whether it has founded its cluster alone, and has never admitted anybody. A recovery or a restore

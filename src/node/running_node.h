@@ -91,6 +91,7 @@ class RunningNode final : public Node {
   void dispatchEffects();
   void onEntry(Index index, const Entry& entry);
   bool handlePacket(LinkId link, ServerId from, const Packet& packet);
+  void onBlockRequest(LinkId link, const BlockRequest& request);
   bool handleRpc(LinkId link, ServerId from, const Rpc& rpc);
   void onApplied(Index index, const machine::ReplicatedState::Applied& applied,
                  std::vector<std::string>& replies);

@@ -37,7 +37,8 @@ void RunningNode::yieldId() {
   }
   close({Error::Code::Replaced,
          words("This member has ", isAlone ? "founded its cluster a second time" : "an empty log",
-               ", and ", links_.rejectionReason(), ". ", howToReplace(settings_.names))});
+               ", and ", links_.rejectionReason(), ". ",
+               (isAlone ? howToResolveSecondFounding : howToReplace)(settings_.names))});
 }
 
 // A stopping leader transfers its leadership, or the cluster would have none for an election

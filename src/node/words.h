@@ -47,6 +47,12 @@ inline std::string howToReplace(const OptionNames& names) {
                "join with an empty folder (", names.manual, ", \"Replace a member\").");
 }
 
+inline std::string howToResolveSecondFounding(const OptionNames& names) {
+  return words(howToReplace(names),
+               " But if this folder has the right data, stop the other members, ", "and run ",
+               names.recover, " on it.");
+}
+
 inline std::string needsVersion(std::string_view what, MachineVersion needed,
                                 MachineVersion known) {
   return words(what, " has version ", needed, ", and this program knows only version ", known,

@@ -2,7 +2,7 @@
 //
 //   1   the commands of release 0.5.0
 //   2   adds the rows of the command table that have `.since = 2`, counts all errors alike, and
-//       charges INCRBYFLOAT for its increment and for exponents
+//       charges INCRBYFLOAT for numbers of hundreds of digits or places
 //
 // A released version never changes: not its commands, options, prices or words. Its recorded log in
 // tests/released/ guards that.

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <functional>
 #include <list>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include <asio/steady_timer.hpp>
@@ -27,8 +27,15 @@ inline bool areLoopback(const std::vector<tcp::endpoint>& endpoints) {
                              [](const auto& one) { return one.address().is_loopback(); });
 }
 
-// Whether the machine lacks the address, as it may while it boots.
 inline bool isAddressUnavailable(std::error_code error) { return error.value() == EADDRNOTAVAIL; }
+
+// `error` is that of Listener::listen(), or nothing if the name does not resolve.
+inline std::unexpected<Error> cannotListen(std::string sentence,
+                                           std::optional<std::error_code> error = {}) {
+  return std::unexpected(Error{.message = std::move(sentence),
+                               .code = Error::Code::CannotListen,
+                               .isAddressUnavailable = !error || isAddressUnavailable(*error)});
+}
 
 // It must outlive every handler that its io_context runs.
 class Listener {

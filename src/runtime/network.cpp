@@ -172,22 +172,19 @@ Result<std::vector<tcp::endpoint>> endpointsToListenAt(const std::string& text,
   if (address->isNumeric) return endpointsOf({address->host}, address->port);
   const Ips ips = resolve(address->host);
   if (ips) return endpointsOf(*ips, address->port);
-  return notDone(Error::Code::AddressUnavailable, "Cannot listen at " + text + ": " +
-                                                      ips.error().message +
-                                                      ". Correct the name, or set " + names.listen +
-                                                      " to an IP address of this machine.");
+  return cannotListen("Cannot listen at " + text + ": " + ips.error().message +
+                      ". Correct the name, or set " + names.listen +
+                      " to an IP address of this machine.");
 }
 
-std::unexpected<Error> cannotListen(const std::string& where, std::error_code error,
-                                    const node::OptionNames& names) {
+std::unexpected<Error> cannotListenAt(const std::string& where, std::error_code error,
+                                      const node::OptionNames& names) {
   const std::string advice =
       isAddressUnavailable(error)
           ? "Correct the address, or set " + names.listen + " to one that this machine has."
       : error.value() == EADDRINUSE ? "Stop the program that has this port, or choose another port."
                                     : "Choose another address.";
-  return notDone(
-      isAddressUnavailable(error) ? Error::Code::AddressUnavailable : Error::Code::CannotListen,
-      "Cannot listen at " + where + ": " + error.message() + ". " + advice);
+  return cannotListen("Cannot listen at " + where + ": " + error.message() + ". " + advice, error);
 }
 
 }  // namespace
@@ -212,7 +209,7 @@ Result<std::unique_ptr<Network>> Network::open(const Options& options, Events& e
   }
   auto network = std::make_unique<AsioNetwork>(events, std::move(resolve), std::move(*tls), names);
   if (const std::error_code error = network->listen(*endpoints)) {
-    return cannotListen(where, error, names);
+    return cannotListenAt(where, error, names);
   }
   return network;
 }

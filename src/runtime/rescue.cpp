@@ -71,7 +71,7 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const wal::Result<std::uint64_t> cluster = node::restoreAlone(
       **folder, machine,
       {*backup->blocks, path, member.address, randomSeed(), backup->header.version, member.names,
-       sinceEpochOf<std::chrono::system_clock>()});
+       sinceEpochOf<std::chrono::system_clock>(), randomSeed()});
   if (cluster) return Restored{backup->header, *cluster};
   if (!hadMember && hasFinishedMember(**folder)) {  // only its last step has failed
     return unknown(node::codeOf(cluster.error()), cluster.error().message);

@@ -256,9 +256,8 @@ class LoadClient {
       return {reply.error().kind == Error::Kind::NotDone ? Outcome::NotDone : Outcome::Unknown};
     }
     if (reply->errorCode() == "CLUSTERDOWN") return {Outcome::NotDone};
-    // A full disk beside a member that is down leaves no majority with room.
     const bool isRefused = reply->errorCode() == "OOM" || reply->errorCode() == "EXECABORT";
-    if (isRefused) return {Outcome::NotDone};
+    if (isRefused && env_.run.hadFullDisk()) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
     env_.run.fail(fmt::format("Client {} got a reply to {} on {} that does not fit: {}", name_,

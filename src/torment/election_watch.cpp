@@ -5,6 +5,7 @@
 #include <ctime>
 #include <deque>
 #include <fstream>
+#include <sstream>
 #include <thread>
 
 #include <fcntl.h>
@@ -26,16 +27,30 @@ constexpr Duration maxLap = 200ms;
 constexpr std::size_t lapsPerLoadSample = 5;
 constexpr int foreignLoadDivisor = 4;  // other programs may take one part in this
 
-// Of all processors since the machine's start, with what a hypervisor has taken.
+cpu_set_t usableProcessors() {
+  cpu_set_t set = {};
+  ::sched_getaffinity(0, sizeof set, &set);
+  return set;
+}
+
+// Of the usable processors since the machine's start, with what a hypervisor has taken.
 std::optional<Duration> machineBusyTime() {
+  const cpu_set_t usable = usableProcessors();
   std::ifstream stat("/proc/stat");
-  std::string label;
-  std::array<std::int64_t, 8> ticks = {};
-  stat >> label;
-  for (std::int64_t& each : ticks) stat >> each;
-  if (!stat) return std::nullopt;
-  const auto [user, nice, system, idle, ioWait, irq, softIrq, stolen] = ticks;
-  return Duration(1s) * (user + nice + system + irq + softIrq + stolen) / ::sysconf(_SC_CLK_TCK);
+  std::optional<std::int64_t> busy;
+  for (std::string line; std::getline(stat, line) && line.starts_with("cpu");) {
+    if (line.starts_with("cpu ")) continue;  // the sum of all
+    std::istringstream numbers(line.substr(3));
+    std::size_t processor = 0;
+    std::array<std::int64_t, 8> ticks = {};
+    numbers >> processor;
+    for (std::int64_t& each : ticks) numbers >> each;
+    if (!numbers || !CPU_ISSET(processor, &usable)) continue;
+    const auto [user, nice, system, idle, ioWait, irq, softIrq, stolen] = ticks;
+    busy = busy.value_or(0) + user + nice + system + irq + softIrq + stolen;
+  }
+  if (!busy) return std::nullopt;
+  return Duration(1s) * *busy / ::sysconf(_SC_CLK_TCK);
 }
 
 Duration processorTimeOf(pid_t process) {
@@ -53,11 +68,6 @@ std::optional<Duration> foreignBusyTime(const Testbed& testbed) {
   Duration own = processorTimeOf(::getpid());
   for (const pid_t member : testbed.processes()) own += processorTimeOf(member);
   return *all - own;
-}
-
-int usableProcessors() {
-  cpu_set_t set = {};
-  return ::sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : 1;
 }
 
 }  // namespace
@@ -81,7 +91,8 @@ void watchForOverload(const std::stop_token& stop, const Testbed& testbed, const
   const std::filesystem::path path = folder / "probe";
   const posix::Descriptor probe(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   ::unlink(path.c_str());
-  const int processors = usableProcessors();
+  const cpu_set_t usable = usableProcessors();
+  const int processors = CPU_COUNT(&usable);
   std::deque<Sample> samples = {{run.now(), foreignBusyTime(testbed)}};
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(lapPause);

@@ -117,7 +117,8 @@ std::optional<serve::RespReply> LargeCommand::ask(const Commands& commands) {
   moveOnIfDown();
   std::optional<serve::RespReply> reply = askServer(testbed_, server_, commands, largeReplyTimeout);
   if (!reply || !reply->isError()) return reply;
-  expect(reply->errorCode() == "CLUSTERDOWN" || reply->errorCode() == "UNKNOWN",
+  const bool hasNoRoom = reply->errorCode() == "OOM" && run_.hadFullDisk();
+  expect(hasNoRoom || reply->errorCode() == "CLUSTERDOWN" || reply->errorCode() == "UNKNOWN",
          "the reply to " + commands.back().front() + " is " + text::quoted(reply->text));
   return std::nullopt;
 }

@@ -217,6 +217,7 @@ bool Nemesis::cutPower(ActiveFault& active) {
 
 // A member that has no reserve yet rightly refuses to start on a full disk, so none starts.
 bool Nemesis::fillDisk(ActiveFault& active) {
+  run_.noteFullDisk();
   const std::size_t server = active.victims[0];
   announce(active,
            fmt::format("the disk of {} is full, {}", active.victimNames, forHowLong(active.fault)));

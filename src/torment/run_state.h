@@ -40,11 +40,16 @@ class RunState {
   std::optional<std::string> failure() const;
   std::optional<std::string> inconclusiveReason() const;
 
+  // From now on, members may rightly refuse data: no majority with room may be left.
+  void noteFullDisk() { hadFullDisk_ = true; }
+  bool hadFullDisk() const { return hadFullDisk_; }
+
  private:
   std::FILE* const story_;
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   std::atomic<Duration> end_ = Duration(0);
   std::atomic<bool> hasVerdict_ = false;
+  std::atomic<bool> hadFullDisk_ = false;
   mutable std::mutex mutex_ = {};
   std::optional<std::string> failure_ = {};
   std::optional<std::string> inconclusiveReason_ = {};

@@ -43,8 +43,8 @@ class ReservedFolder::WrittenFile final : public File {
   ReservedFolder& view_;
   std::unique_ptr<File> file_;
   std::uint64_t taken_ = 0;
-  bool wasSynced_ =
-      false;  // a segment gets its checkpoint before its first sync, and records after
+  // A segment gets its checkpoint before its first sync, and its records after that.
+  bool wasSynced_ = false;
 };
 
 bool ReservedFolder::takeWasFull() { return std::exchange(wasFull_, false); }

@@ -147,6 +147,16 @@ Result<> removeSnapshotsBefore(Folder& folder, Index index, std::span<const Inde
   return {};
 }
 
+Result<> removeUnfinishedSnapshots(Folder& folder) {
+  const auto names = folder.list();
+  if (!names) return std::unexpected(names.error());
+  for (const std::string& name : *names) {
+    if (!isSnapshotName(name) || !name.ends_with(unfinishedSuffix)) continue;
+    if (Result<> removed = folder.remove(name); !removed) return removed;
+  }
+  return {};
+}
+
 Result<> keepOnlySnapshot(Folder& folder, Index index) {
   const auto names = folder.list();
   if (!names) return std::unexpected(names.error());

@@ -84,6 +84,34 @@ TEST_F(Busy, ALongApplyAmidOtherCommandsCausesNoElection) {
   expectSameLeader();
 }
 
+// The leader ignores their answers to older rounds.
+TEST_F(Busy, FollowersThatHaveJoinedInThisTermMayBeSlower) {
+  ASSERT_TRUE(read(*first));
+  for (int i = 0; i < 4; ++i) {
+    SimulatedMember& joiner = cluster.newMember();
+    ASSERT_TRUE(joiner.start());
+    ASSERT_TRUE(cluster.await(first->add(joiner.settings.address, 10s)));
+  }
+  for (const SimulatedMember& member : cluster.members)
+    cluster.network.extraLatency[member.number()] = 5ms;
+  timeline.run(1s);
+  applyTakes(2s, 4s);
+  for (int i = 0; i < 100 && first->isAwake(); ++i) {
+    first->call({}, 10s);
+    timeline.run(2ms);
+  }
+  expectSameLeader();
+}
+
+TEST_F(Busy, AFollowerThatFrozeInAnApplyDoesNotWaitAsLongForADeadLeader) {
+  SimulatedMember& frozen = follower();
+  frozen.longApplies = {60s};
+  ASSERT_TRUE(write(*first));
+  timeline.run(61s);
+  first->pause(1h);
+  EXPECT_TRUE(isReplacedWithin(10s));
+}
+
 TEST_F(Busy, TheLeaderAppliesNothingWhileTheNewsWaitsBehindALargeEntry) {
   cluster.network.bytesPerSecond = 100'000;
   applyTakes(2s, 2s);

@@ -147,6 +147,24 @@ TEST_F(Clocks, AMemberThatMissedSetTimeDoesNotBringTheOldTimeBack) {
   EXPECT_TRUE(isNear(0s));
 }
 
+TEST_F(Clocks, ASetTimeThatIsReplacedDoesNotStopTheTime) {
+  putTimeAhead();
+  SimulatedMember& old = leader();
+  cluster.isolate(old, 5s);
+  for (int i = 0; i < 20; ++i) {
+    old.call({.kind = ClientRequest::Kind::Append}, 10ms);
+    timeline.run(1ms);
+  }
+  old.setTime(10ms);
+  timeline.run(4s);
+  old.crash(Crash::Kill);
+  timeline.run(2s);
+  ASSERT_TRUE(old.start());
+  ASSERT_TRUE(write(old));
+  ASSERT_TRUE(cluster.await(old.transfer(old.status().id, 5s)));
+  expectLockToEndOnTime();
+}
+
 TEST_F(Clocks, SetTimeClosesTheWayBackToReleasesThatWouldSkipIt) {
   const auto format = [&] { return follower().folder.files().at("member").at(8); };
   EXPECT_EQ(format(), 1);

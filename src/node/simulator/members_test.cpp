@@ -124,6 +124,36 @@ TEST_F(FoundedAlone, ItServesNobodyBesideAnotherClusterUntilThatOneJoins) {
   EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
 }
 
+// The id of a cluster follows from the addresses of its founders.
+TEST_F(FoundedAlone, ItServesNobodyBesideOneThatWasFoundedAtTheSameDefaultAddress) {
+  first.crash(Crash::Kill);
+  const std::string own = std::exchange(second.settings.address, first.settings.address);
+  startAlone(second);
+  second.crash(Crash::Kill);
+  second.settings.address = own;
+  for (const char* password : {"", "secret"}) {
+    for (SimulatedMember* member : {&first, &second}) {
+      member->password = password;
+      member->settings.cluster = {first.settings.address, own};
+      restart(*member);
+    }
+    timeline.run(5s);
+    ASSERT_EQ(first.status().cluster, second.status().cluster);
+    expectRefusals(first);
+    EXPECT_EQ(second.status().problemCode, Error::Code::OtherCluster);
+  }
+}
+
+TEST_F(FoundedAlone, AWipedFounderServesNobodyBesideMembersThatLackItsPassword) {
+  grow();
+  wipe(first);
+  first.password = "new";
+  ASSERT_TRUE(first.start());
+  timeline.run(2s);
+  EXPECT_EQ(first.status().problemCode, Error::Code::OtherCluster);
+  EXPECT_THAT(first.status().problem, HasSubstr("serves no client"));
+}
+
 TEST_F(FoundedAlone, ItServesIfNobodyOrAWaitingMemberIsAtItsOtherAddresses) {
   second.settings.cluster = {};
   ASSERT_TRUE(second.start());

@@ -132,8 +132,8 @@ ExtendedFloat fromHexadecimal(const FloatLiteral& literal) {
   const BigNumber digits = bigNumberOf(0);
   BIGNUM* number = digits.get();
   requireAllocated(BN_hex2bn(&number, literal.digits.c_str()) != 0);
-  // The glibc of Debian 12 overlooks the 65th bit of a subnormal number (its bug 30220), and stored
-  // entries were applied so. No decimal number is short enough for that to matter.
+  // The glibc of Debian 12 overlooks the 65th bit of a subnormal number, and stored entries were
+  // applied so. No decimal number is short enough for that to matter.
   const int overlooked = BN_num_bits(number) - significandBits - 1;
   if (overlooked >= 0 && literal.exponent + overlooked + 1 < lowestBitPlace) {
     BN_clear_bit(number, overlooked);

@@ -21,9 +21,9 @@ void addInteger(const WriteCall& call, std::optional<std::int64_t> increment) {
 
 // The work of parsing or formatting one digit.
 constexpr std::uint64_t stepsPerDigit = 256;
-// From version 2 on: the work of each digit in digitsToParse(), and of the arithmetic itself.
+// From version 2 on: the work of each digit in digitsToParse(), beyond those of ordinary numbers.
 constexpr std::uint64_t stepsPerParsedDigit = 16;
-constexpr std::uint64_t stepsPerSum = 2048;
+constexpr std::uint64_t freeParsedDigits = 256;
 
 }  // namespace
 
@@ -44,8 +44,8 @@ void incrbyfloat(const WriteCall& call) {
   std::uint64_t steps =
       item != nullptr ? stepsPerDigit * std::min(oldText.size(), maxFloatBytes) : 0;
   if (call.request.version.value >= 2) {
-    steps += stepsPerSum +
-             (stepsPerParsedDigit * (digitsToParse(oldText) + digitsToParse(call.args[2])));
+    const std::uint64_t digits = digitsToParse(oldText) + digitsToParse(call.args[2]);
+    steps += stepsPerParsedDigit * (digits - std::min(digits, freeParsedDigits));
   }
   if (!call.request.spend(steps, call.reply)) return;
   const std::optional<ExtendedFloat> old = parseFloat(oldText);

@@ -22,7 +22,9 @@ inline std::string bareHost(std::string_view host) {
 // member's `addresses`. A request without one comes from no browser.
 inline bool isOwnHost(std::string_view header, const std::vector<std::string>& addresses) {
   const std::string host = bareHost(header);
-  const auto isSame = [&](const std::string& address) { return bareHost(address) == host; };
+  const auto isSame = [&](const std::string& address) {
+    return !address.empty() && bareHost(address) == host;
+  };
   if (header.empty() || host == "localhost" || std::ranges::any_of(addresses, isSame)) return true;
   const Result<runtime::Address> parsed = runtime::parseAddress(host + ":80");
   return parsed && parsed->isNumeric;

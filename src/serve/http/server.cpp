@@ -116,19 +116,14 @@ Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& address)
   const std::string cannot = "Cannot listen for HTTP at " + address + ": ";
   const auto ips =
       parsed->isNumeric ? std::vector{parsed->host} : runtime::resolveHost(parsed->host);
-  if (!ips) {
-    return notDone(Error::Code::AddressUnavailable,
-                   cannot + ips.error().message + ". Correct --http.");
-  }
+  if (!ips) return runtime::cannotListen(cannot + ips.error().message + ". Correct --http.");
   auto server = std::make_unique<RunningHttpServer>();
   const std::error_code error = server->listen(runtime::endpointsOf(*ips, parsed->port));
   if (!error) return server;
-  return notDone(
-      runtime::isAddressUnavailable(error) ? Error::Code::AddressUnavailable : Error::Code::Other,
-      cannot + error.message() +
-          (error.value() == EADDRINUSE
-               ? ". Stop the program that has this port, or give --http another."
-               : ". Give --http another address."));
+  const char* advice = error.value() == EADDRINUSE
+                           ? "Stop the program that has this port, or give --http another."
+                           : "Give --http another address.";
+  return runtime::cannotListen(cannot + error.message() + ". " + advice, error);
 }
 
 }  // namespace raft::serve

@@ -32,10 +32,14 @@ class BufferBudget {
   bool isCrowded() const { return total_ > limit_ / 2; }
   // Large requests wait, and so do reads with large replies.
   bool isFull() const { return total_ > limit_; }
-  // One client at a time may finish its request although the buffers are full. Otherwise, halves of
-  // requests could fill them for ever.
+  // One holder at a time may finish its request and get its reply although the buffers are full.
+  // Otherwise, requests that wait for room could fill them for ever.
   bool mayOverdraw(std::uint64_t client) {
-    if (overdrawing_ == 0) overdrawing_ = client;
+    const auto holder = holders_.find(client);
+    if (overdrawing_ == 0 && holder != holders_.end()) {
+      overdrawing_ = client;
+      heldBeforeOverdraft_ = holder->second.bytes;
+    }
     return overdrawing_ == client;
   }
 
@@ -50,7 +54,7 @@ class BufferBudget {
     holder = freed >= holder.owedBytes ? Holder{bytes, bytes, 0}
                                        : Holder{bytes, holder.owedBytes - freed, holder.slowTicks};
     if (bytes == 0) holders_.erase(client);
-    const bool hasRepaid = freed != 0 && overdrawing_ == client;
+    const bool hasRepaid = overdrawing_ == client && (bytes < heldBeforeOverdraft_ || !isFull());
     if (hasRepaid) overdrawing_ = 0;
     if (hasRepaid || std::pair(isFull(), isCrowded()) < before) eased_();
   }
@@ -63,6 +67,7 @@ class BufferBudget {
   std::map<std::uint64_t, Holder> holders_;  // by the client's id
   std::uint64_t total_ = 0;
   std::uint64_t overdrawing_ = 0;  // 0: nobody
+  std::uint64_t heldBeforeOverdraft_ = 0;
 };
 
 }  // namespace raft::serve

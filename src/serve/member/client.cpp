@@ -188,7 +188,7 @@ void ClientConnection::submit(redis::PendingRequest request) {
 void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
     isLongRead_ = false;
-    if (isReadPostponed_ && shared_.budget->isFull()) return;
+    if (isReadPostponed_ && !hasRoomForRead()) return;
     isLongRead_ = mayBeLongRead_ && storeOf(machine).isLongRead(encodedRequest_, machine.version);
     if (isLongRead_) return;
     takeReadResult(storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
@@ -201,15 +201,21 @@ void ClientConnection::read() {
   shared_.member->read(reader, done, {});
 }
 
+// Only its reply frees a large request.
+bool ClientConnection::hasRoomForRead() const {
+  if (!shared_.budget->isFull()) return true;
+  return session_.inputBytes() > freeBufferBytes && shared_.budget->mayOverdraw(session_.client.id);
+}
+
 // A read can be repeated, so a large reply that finds no room is thrown away.
 void ClientConnection::takeReadResult(std::optional<std::string> result) {
-  isReadPostponed_ = shared_.budget->isFull() && result && result->size() > freeBufferBytes;
+  isReadPostponed_ = result && result->size() > freeBufferBytes && !hasRoomForRead();
   readResult_ = isReadPostponed_ ? std::nullopt : std::move(result);
   updateBudget();
 }
 
 void ClientConnection::postponeRead() {
-  if (!shared_.budget->isFull()) return read();
+  if (hasRoomForRead()) return read();
   mustRepeatRead_ = true;
   waitForRoom();
 }

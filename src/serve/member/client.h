@@ -67,6 +67,7 @@ class ClientConnection {
   bool hasLoggedIn() const { return hasLoggedIn_; }
   // Whether it is the member's doing that the buffers do not empty, and not the client's.
   bool waitsForMember() const;
+  bool hasMovedBytesWithin(Duration time) const { return Clock::now() - activeAt_ < time; }
   redis::ConnectionInfo describe() const;
 
  private:
@@ -88,6 +89,7 @@ class ClientConnection {
   std::uint64_t bufferBytes() const;
   std::uint64_t unsentBytes() const { return isConnected_ ? connection_->unsentBytes() : 0; }
   bool hasRoomForReplies() const;
+  bool hasRoomForRead() const;
 
   Shared& shared_;
   redis::RespSession session_;

@@ -54,6 +54,7 @@ void ClientPool::admit(std::uint64_t id) {
   strangers_.erase(id);
   ++admitted_;
   while (admitted_ >= maxClients_ && !strangers_.empty()) dropOldestStranger(tooManyClients);
+  updateListener();
 }
 
 void ClientPool::remove(std::uint64_t id) {
@@ -96,6 +97,7 @@ void ClientPool::dropSlowClients() {
   }
   for (const auto& [bytes, id] : slow) {
     if (!budget_.isCrowded()) return;
+    if (!budget_.isFull() && clients_.at(id).hasMovedBytesWithin(maxSlowTime)) continue;
     // The page shows the log, so this names no address.
     writeLog({"connection", "slowClientDropped",
               node::words("Client ", id, " is closed: it is slow to read or to send, and holds ",

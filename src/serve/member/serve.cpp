@@ -189,8 +189,7 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
 }
 
 int refuseToServe(const Error& error, bool logsJson) {
-  const bool mayPass =
-      error.code == Error::Code::DiskFull || error.code == Error::Code::AddressUnavailable;
+  const bool mayPass = error.code == Error::Code::DiskFull || error.isAddressUnavailable;
   const int exitCode = mayPass ? exitTryAgain : exitBadInput;
   if (!logsJson) {
     printError(error.message);

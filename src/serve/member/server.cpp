@@ -32,9 +32,8 @@ Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
   const auto ips =
       address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
   if (!ips) {
-    return notDone(
-        Error::Code::AddressUnavailable,
-        "Cannot listen at " + settings.listen + ": " + ips.error().message + ". Correct --listen.");
+    return runtime::cannotListen("Cannot listen at " + settings.listen + ": " +
+                                 ips.error().message + ". Correct --listen.");
   }
   Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
   if (runtime::areLoopback(endpoints) || !settings.password.empty() || settings.insecure) {
@@ -55,7 +54,7 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
 
 // Adds the flag to an error about the port for members.
 Error withPeerFlag(Error error, const Options& member) {
-  if (error.code == Error::Code::CannotListen || error.code == Error::Code::AddressUnavailable) {
+  if (error.code == Error::Code::CannotListen) {
     error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
   }
   return error;
@@ -173,10 +172,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       const char* advice = error.value() == EADDRINUSE
                                ? "Stop the program that has this port, or give --listen another."
                                : "Give --listen another address.";
-      return notDone(runtime::isAddressUnavailable(error) ? Error::Code::AddressUnavailable
-                                                          : Error::Code::Other,
-                     "Cannot listen for clients at " + settings_.listen + ": " + error.message() +
-                         ". " + advice);
+      return runtime::cannotListen("Cannot listen for clients at " + settings_.listen + ": " +
+                                       error.message() + ". " + advice,
+                                   error);
     }
     timer_ = std::make_unique<asio::steady_timer>(loop);
     scheduleTick();
