@@ -52,10 +52,11 @@ bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
   return versions && versions->known >= view.roster.version;
 }
 
+// A voter that has diverged never leads, and its log may keep the others from that.
 bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
   return member.state == State::Present && view.server.configuration.learners.contains(member.id) &&
          knowsVersionInForce(view, member.id) && isCatchingUpByLog(view.server, member.id) &&
-         view.links.answering().contains(member.id);
+         reachable(view).contains(member.id);
 }
 
 // Each new voter may raise the majority. So spares that join and vanish in turn would end the
@@ -185,6 +186,10 @@ AdminRequests::Outcome AdminRequests::advanceAdd(AdminRequest& request, const Cl
   if (member && newcomer && member->identity != newcomer->identity && !request.hasBegun) {
     return notDone(Error::Code::ChangeRefused, words("Member ", member->id, " has the address ",
                                                      request.address, ". Remove it first."));
+  }
+  if (member && (view.diverged & view.server.configuration.learners).contains(member->id)) {
+    return notDone(Error::Code::ChangeRefused,
+                   words("The state of member ", member->id, " has diverged, so it gets no vote."));
   }
   request.hasBegun |= member || newcomer;
   if (!member || view.links.to(member->id) == 0) {

@@ -154,6 +154,30 @@ TEST_F(FoundedAlone, AWipedFounderServesNobodyBesideMembersThatLackItsPassword) 
   EXPECT_THAT(first.status().problem, HasSubstr("serves no client"));
 }
 
+TEST_F(FoundedAlone, ALearnerThatHasDivergedGetsNoVote) {
+  second.settings.cluster = {};
+  second.settings.join = {first.settings.address};
+  ASSERT_TRUE(second.start());
+  ASSERT_TRUE(votes(second));
+  SimulatedMember& silent = joiner();  // so that the next one stays a learner
+  ASSERT_TRUE(silent.start());
+  ASSERT_TRUE(votes(silent));
+  silent.crash(Crash::Kill);
+  SimulatedMember& wrong = joiner();
+  for (SimulatedMember& member : cluster.members) member.mayDiffer = true;
+  ASSERT_TRUE(wrong.start());
+  ASSERT_TRUE(write(wrong));
+  wrong.contents.flaw = 1;
+  ASSERT_TRUE(write(first));
+  ASSERT_TRUE(eventually([&] { return wrong.knowsItIsWrong(); }));
+  ASSERT_TRUE(silent.start());
+  const Result<ServerId> added = cluster.await(first.add(wrong.settings.address, 5s));
+  ASSERT_FALSE(added);
+  EXPECT_EQ(added.error().code, Error::Code::ChangeRefused);
+  timeline.run(5s);
+  EXPECT_EQ(votersAt(first), 3);
+}
+
 TEST_F(FoundedAlone, ItServesIfNobodyOrAWaitingMemberIsAtItsOtherAddresses) {
   second.settings.cluster = {};
   ASSERT_TRUE(second.start());

@@ -123,17 +123,24 @@ class Run {
   // Empty if each member whose state differs from a majority's knows it, and none other does.
   // Without a majority, all must report a difference.
   static std::string whyMisjudged(const std::vector<SimulatedMember*>& members) {
+    std::vector<SimulatedMember*> voters = members;
+    std::erase_if(voters, [](const SimulatedMember* one) {
+      const Status status = one->status();
+      const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);
+      return own == status.members.end() || !own->isVoter;
+    });
     for (const SimulatedMember* member : members) {
-      const auto sameAs = [&](const SimulatedMember* one) {
-        return std::ranges::count_if(members, [&](const SimulatedMember* other) {
+      const auto sameAs = [](const SimulatedMember* one,
+                             const std::vector<SimulatedMember*>& among) {
+        return std::ranges::count_if(among, [&](const SimulatedMember* other) {
           return other->contents.flaw == one->contents.flaw;
         });
       };
       const auto isInMajority = [&](const SimulatedMember* one) {
-        return 2 * sameAs(one) > std::ssize(members);
+        return 2 * sameAs(one, voters) > std::ssize(voters);
       };
       const Status status = member->status();
-      const bool allAgree = sameAs(member) == std::ssize(members);
+      const bool allAgree = sameAs(member, members) == std::ssize(members);
       if (allAgree == (status.problemCode == Error::Code::Diverged)) {
         return member->name() + (allAgree ? " keeps its alarm" : " reports no difference");
       }
