@@ -85,6 +85,8 @@ dev   npm                 npm                      npm
 dev   python3-jsonschema  module:jsonschema        the Python module jsonschema
 dev   libfaketime         /usr/share/doc/libfaketime libfaketime
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4
+dev   libcpp-httplib-dev  <httplib.h>              cpp-httplib, to build release 0.5.0
+dev   pkgconf             pkg-config               pkg-config, to build release 0.5.0
 dev   python3-yaml        module:yaml              the Python module yaml
 "
 # With systemd, installing one of these starts a server that listens on a port. So they are not
