@@ -1,10 +1,7 @@
-// Second clusters, wiped folders, spares that vanish, and the password.
+// Second clusters, wiped folders, and spares that vanish.
 #include <algorithm>
 
-#include "node/frame.h"
-#include "node/protocol.h"
-#include "node/simulator/fixture.h"
-#include "raft/wire.h"
+#include "node/simulator/members_fixture.h"
 
 namespace raft::node::simulator::members_test {
 namespace {
@@ -27,43 +24,6 @@ void wipe(SimulatedMember& member) {
   member.isChecked = false;
   member.mayStop = true;
 }
-
-void restart(SimulatedMember& member) {
-  member.crash(Crash::Kill);
-  ASSERT_TRUE(member.start());
-}
-
-// Calls `change` with each packet that the member sends.
-void tap(SimulatedMember& member, const std::function<void(Packet&)>& change) {
-  member.onSend = [change](std::string& out) {
-    const std::string sent = std::exchange(out, {});
-    std::string_view rest = sent;
-    while (const auto body = takeFrame(rest, UINT32_MAX).value_or(std::nullopt)) {
-      Packet packet = wire::valueOf<Packet>(*body).value_or(Ping{});
-      change(packet);
-      const std::uint64_t begin = beginFrame(out);
-      out += wire::bytesOf(packet);
-      endFrame(out, begin);
-    }
-  };
-}
-
-class Members : public Simulated {
- protected:
-  SimulatedMember& joiner() {
-    SimulatedMember& member = cluster.newMember();
-    member.settings.join = {cluster.members[0].settings.address};
-    return member;
-  }
-  bool votes(const SimulatedMember& member) {
-    return eventually([&] {
-      const Status status = member.status();
-      return std::ranges::any_of(status.members, [&](const MemberStatus& each) {
-        return each.id == status.id && each.isVoter;
-      });
-    });
-  }
-};
 
 // Member 1 runs alone, and the other two have not started.
 class FoundedAlone : public Members {
@@ -304,99 +264,6 @@ TEST_F(Members, AWipedJoinerNamesTheRemedyOnceAndJoinsAfterIt) {
   ASSERT_TRUE(cluster.await(leader().remove(3, 5s)));
   ASSERT_TRUE(votes(member));
   EXPECT_TRUE(member.status().alarms.empty());
-}
-
-class WithPassword : public Members {
- protected:
-  void SetUp() override {
-    cluster.setPassword("right");
-    Members::SetUp();
-  }
-  // It gets neither an id, nor data, nor an identity.
-  void expectStaysOut(SimulatedMember& member) {
-    member.isChecked = false;
-    member.onReceive = [unread = std::map<LinkId, std::string>()](LinkId link,
-                                                                  std::string_view bytes) mutable {
-      std::string_view rest = unread[link].append(bytes);
-      while (const auto body = takeFrame(rest, UINT32_MAX).value_or(std::nullopt)) {
-        const Packet packet = wire::valueOf<Packet>(*body).value_or(Ping{});
-        const auto* hello = std::get_if<Hello>(&packet);
-        EXPECT_TRUE(!hello || (hello->from.identity == 0 && hello->members.empty()));
-      }
-      unread[link] = std::string(rest);
-    };
-    ASSERT_TRUE(member.start());
-    timeline.run(5s);
-    EXPECT_EQ(member.status().lastApplied, Index{0});
-    EXPECT_EQ(leader().status().members.size(), 3U);
-  }
-};
-
-TEST_F(WithPassword, AJoinerWithoutItStaysOutAndSaysWhy) {
-  for (const char* password : {"wrong", ""}) {
-    SimulatedMember& member = joiner();
-    member.password = password;
-    expectStaysOut(member);
-    EXPECT_TRUE(member.hasReported("password"));
-  }
-}
-
-TEST_F(WithPassword, AnEarlierReleaseOrAClaimedIdDoesNotOpenTheDoor) {
-  SimulatedMember& old = joiner();
-  tap(old, [](Packet& packet) {
-    if (auto* hello = std::get_if<Hello>(&packet)) hello->version = 3;
-  });
-  expectStaysOut(old);
-
-  SimulatedMember& claimant = joiner();
-  claimant.password = "";
-  tap(claimant, [id = leader().status().cluster](Packet& packet) {
-    auto* hello = std::get_if<Hello>(&packet);
-    if (hello == nullptr) return;
-    hello->cluster = id;
-    hello->from.id = 9;
-  });
-  expectStaysOut(claimant);
-}
-
-TEST_F(WithPassword, AProofServesOnce) {
-  PasswordResponse recorded;
-  SimulatedMember& member = joiner();
-  tap(member, [&](Packet& packet) {
-    auto* response = std::get_if<PasswordResponse>(&packet);
-    if (response == nullptr) return;
-    if (recorded.proof.empty()) {
-      recorded = std::exchange(*response, {});
-    } else {
-      *response = recorded;
-    }
-  });
-  expectStaysOut(member);
-  timeline.run(5s);
-  EXPECT_EQ(member.status().id, ServerId{0});
-}
-
-TEST_F(WithPassword, AddAdmitsOnlyAMemberThatHasIt) {
-  for (const std::string_view password : {"wrong", "", "right"}) {
-    SimulatedMember& member = cluster.newMember();
-    member.password = password;
-    ASSERT_TRUE(member.start());
-    const bool isAdded = cluster.await(leader().add(member.settings.address, 3s)).has_value();
-    EXPECT_EQ(isAdded, password == "right");
-    EXPECT_NE(member.hasReported("password"), isAdded);
-  }
-}
-
-TEST_F(WithPassword, MembersStayTogetherWhileItChanges) {
-  for (SimulatedMember& member : cluster.members) {
-    member.password = "new";
-    restart(member);
-    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(write(each));
-  }
-  SimulatedMember& member = joiner();
-  member.password = "new";
-  ASSERT_TRUE(member.start());
-  EXPECT_TRUE(votes(member));
 }
 
 }  // namespace
