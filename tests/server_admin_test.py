@@ -13,8 +13,8 @@ def admin(server, *words):
                            *map(str, words)], capture_output=True, text=True, timeout=PATIENCE)
 
 
-def members(server):
-    status = json.loads(admin(server, "--json", "status").stdout)
+def members(server, *flags):
+    status = json.loads(admin(server, *flags, "--json", "status").stdout)
     return {each["id"]: each for each in status["members"]}
 
 
@@ -60,17 +60,20 @@ class Admin(ServerTest):
         known = ("--password-file", self.folder / "password")
         first.call("SET", "a", 1)
         self.expect(admin(first, *known, "remove", 1), 1, "Member 1 is the only voter.")
-        new = self.member("--wait-for-add")
+        new = self.member("--wait-for-add", *known)
+        new.password = "secret"
         self.expect(admin(first, *known, "add", new.peer), 1, "and --wait-for-add")
-        self.expect(admin(new.start(), "status"), 1, "No cluster has admitted this member yet")
+        self.expect(admin(new.start(), *known, "status"), 1, "No cluster has admitted this member")
         until(lambda: admin(first, *known, "--json", "add", new.peer).stdout == '{"added":2}\n',
               "the admission")
-        until(lambda: admin(new, "transfer", 2).stdout == "Member 2 leads.\n", "the transfer")
+        until(lambda: admin(new, *known, "transfer", 2).stdout == "Member 2 leads.\n",
+              "the transfer")
         first.run.asked_to_end = True
-        until(lambda: admin(new, "remove", 1).stdout == "Member 1 is removed.\n", "the removal")
+        until(lambda: admin(new, *known, "remove", 1).stdout == "Member 1 is removed.\n",
+              "the removal")
         self.assertEqual(first.run.child.wait(PATIENCE), 0)
         self.assertIn("Member 1 was removed from its cluster", first.run.log.read_text())
-        self.assertEqual((new.call("GET", "a"), list(members(new))), ("1", [2]))
+        self.assertEqual((new.call("GET", "a"), list(members(new, *known))), ("1", [2]))
 
     def test_add_waits_while_the_new_member_catches_up(self):
         first = self.single("--timeout", "300ms", "--snapshot-after", "1KiB")

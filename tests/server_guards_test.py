@@ -207,8 +207,8 @@ class Hangup(Guards):
                              "--password-file", password).start()
         member.tls, member.password = tls, "old"
         before = member.client()
-        self.shows(member, {"raftlab_problem": 1})
-        until(lambda: "'own.pem' expires at" in member.info()["raft_problem"], "the alarm")
+        self.shows(member, {'raftlab_alarm{name="certificateExpiring"}': 1, "raftlab_problem": 0})
+        until(lambda: "'own.pem' expires at" in member.call("RAFT", "STATUS"), "the alarm")
 
         password.write_text("new\n", "utf-8")
         (self.folder / "own.key").write_text("half a key", "utf-8")
@@ -223,7 +223,7 @@ class Hangup(Guards):
         member.tls, member.password = tls, "new"
         self.assertRegex(member.call("AUTH", "old"), "^-WRONGPASS")
         self.assertEqual(before.call("SET", "a", 1), "OK")
-        self.shows(member, {"raftlab_problem": 0})
+        self.shows(member, {'raftlab_alarm{name="certificateExpiring"}': 0})
 
     def test_the_members_of_cluster_end_with_its_terminal(self):
         port = self.ports(1)

@@ -74,7 +74,7 @@ struct Status {
   std::vector<MemberStatus> members = {};
   bool isStopped = false;
   // A sentence for an operator: why it has stopped, cannot write, differs from another member, or
-  // has no leader; or else its oldest alarm. Empty if all is well.
+  // has no leader; or else its oldest alarm that is no mere warning. Empty if all is well.
   std::string problem = {};
   std::uint64_t cluster = 0;                     // its id; 0: it has none yet
   Error::Code problemCode = Error::Code::Other;  // of `problem`, unless that is empty

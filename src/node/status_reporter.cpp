@@ -8,6 +8,16 @@
 
 namespace raft::node {
 
+namespace {
+
+// Nothing is wrong yet.
+bool isWarning(const Alarm& alarm) {
+  return alarm.code == Error::Code::CertificateExpiring ||
+         alarm.code == Error::Code::DiskNearlyFull;
+}
+
+}  // namespace
+
 std::string sentenceOf(const NoQuorum& count) {
   return words(count.answering, " of ", count.voters, count.hasLearners ? " voters" : " members",
                count.answering == 1 ? " answers" : " answer", "; a majority is ",
@@ -70,8 +80,8 @@ Reason StatusReporter::problem() const {
   if (detector_.hasDiverged()) return whyDiverged();
   if (!routeToLeader(server_, links_).exists()) return whyNoLeader();
   if (detector_.alarm()) return whyDiverged();
-  if (alarms_.all().empty()) return {};
-  return {alarms_.all().front().code, alarms_.all().front().message};
+  const auto oldest = std::ranges::find_if_not(alarms_.all(), isWarning);
+  return oldest == alarms_.all().end() ? Reason() : Reason{oldest->code, oldest->message};
 }
 
 Reason StatusReporter::whyDiverged() const {

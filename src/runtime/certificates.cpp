@@ -26,7 +26,7 @@ sys_seconds secondsOf(Duration now) {
 std::string dateText(sys_seconds time) {
   const std::time_t seconds = time.time_since_epoch().count();
   std::tm parts = {};
-  ::gmtime_r(&seconds, &parts);
+  if (::gmtime_r(&seconds, &parts) == nullptr) return "an invalid time";
   std::array<char, 64> text = {};
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &parts)};
 }

@@ -43,13 +43,26 @@ TEST(Certificates, TheOwnTheIntermediateAndTheAuthoritysHaveAlarms) {
   EXPECT_THAT(whichEndsSoon(all, now + days(360)), HasSubstr("'/CN=ca' in '" + files.ca));
 }
 
+TEST(Certificates, OneThatHasExpiredIsAProblem) {
+  Cluster cluster(1);
+  Authority authority(cluster.scratch / "ca");
+  const Tls files = authority.issue("IP:127.0.0.1");
+  std::ofstream(files.ca, std::ios::app)
+      << std::ifstream(authority.issue("IP:127.0.0.1", -std::chrono::minutes(1)).certificate)
+             .rdbuf();
+  cluster.options[0].tls = files;
+  Replica<Journal>& member = cluster.start(0);
+  EXPECT_TRUE(
+      eventually([&] { return member.status().problemCode == Error::Code::CertificateInvalid; }));
+}
+
 TEST(Certificates, AReloadClearsTheAlarmAndServesNewConnections) {
   Cluster cluster(1);
   const Tls files = Authority(cluster.scratch / "old").issue("IP:127.0.0.1", days(10));
   cluster.options[0].tls = files;
   Replica<Journal>& member = cluster.start(0);
-  EXPECT_TRUE(
-      eventually([&] { return member.status().problemCode == Error::Code::CertificateExpiring; }));
+  ASSERT_TRUE(eventually([&] { return !member.status().alarms.empty(); }));
+  EXPECT_EQ(member.status().alarms.at(0).code, Error::Code::CertificateExpiring);
 
   Authority next(cluster.scratch / "next");
   overwrite(files, next.issue("IP:127.0.0.2"));

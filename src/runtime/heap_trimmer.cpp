@@ -5,6 +5,7 @@
 #include <charconv>
 #include <mutex>
 #include <string_view>
+#include <tuple>
 
 #include <fcntl.h>
 #include <malloc.h>
@@ -34,7 +35,7 @@ void trimHeap() {
   // In a program with another allocator, the first call sets up glibc's, which is not thread-safe.
   static std::mutex mutex;
   const std::lock_guard lock(mutex);
-  ::malloc_trim(0);
+  std::ignore = ::malloc_trim(0);
 #endif
 }
 

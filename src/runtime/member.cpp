@@ -125,7 +125,7 @@ class EventLoop final : public Member,
 
   void reloadTls(Callback<> done, TimeLimit) override {
     submit(Effect::Changes, std::move(done),
-           [this, loaded = credentials_.load()](auto&, auto complete) {
+           [this, loaded = credentials_.load()](auto&, const auto& complete) {
              complete(credentials_.install(*loaded, *network_));
            });
   }

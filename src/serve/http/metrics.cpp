@@ -63,8 +63,9 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.gauge("raftlab_leader_id", status.leader.value_or(0).value, "The leader's number, or 0.");
   out.counter("raftlab_leader_changes_total", counts.leaderChanges,
               "Terms in which this member has known a leader.");
-  out.gauge("raftlab_problem", status.problem.empty() ? 0 : 1,
-            "1 if this member has an alarm or no leader, cannot write, or if states differ.");
+  out.gauge(
+      "raftlab_problem", status.problem.empty() ? 0 : 1,
+      "1 if this member has no leader or an urgent alarm, cannot write, or if states differ.");
   out.begin("raftlab_alarm", "gauge", "1 while this member has that alarm, else 0.");
   for (const Error::Code code : node::alarmCodes()) {
     out.add(fmt::format("{{name=\"{}\"}}", node::alarmNameOf(code)),

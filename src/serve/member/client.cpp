@@ -233,9 +233,10 @@ void ClientConnection::readOnThread() {
 
 void ClientConnection::completeRead() {
   if (isReadPostponed_) return postponeRead();
-  if (!readResult_) return propose();
+  std::optional<std::string> answer = std::exchange(readResult_, std::nullopt);
+  if (!answer) return propose();
   encodedRequest_ = {};
-  complete(*std::exchange(readResult_, std::nullopt));
+  complete(std::move(*answer));
 }
 
 void ClientConnection::propose() {

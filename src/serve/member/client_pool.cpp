@@ -32,7 +32,7 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
   shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
 }
 
-ClientPool::~ClientPool() {
+void ClientPool::disconnectAll() {
   for (auto& [id, client] : clients_) client.disconnect();
 }
 

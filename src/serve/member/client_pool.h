@@ -20,8 +20,9 @@ class ClientPool {
   ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
              std::uint64_t maxClients);
   ClientPool(const ClientPool&) = delete;
-  // Closes all connections. No handler of the loop may run afterwards.
-  ~ClientPool();
+
+  // Call it before the destructor. No handler of the loop may run afterwards.
+  void disconnectAll();
 
   std::error_code listen(const std::vector<asio::ip::tcp::endpoint>& endpoints) {
     return listener_.listen(endpoints);

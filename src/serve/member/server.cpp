@@ -207,6 +207,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_.reset();
     backups_.reset();
     longReads_.reset();
+    if (clients_) clients_->disconnectAll();
     clients_.reset();
   }
 
