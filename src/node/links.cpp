@@ -265,7 +265,9 @@ void Links::send(const Envelope& envelope) {
   const auto found = links_.find(to(envelope.to));
   if (found == links_.end()) return;
   encodeBuffer_.clear();
-  encode(envelope, encodeBuffer_, found->second.codec);
+  const std::optional<Envelope> heartbeat =
+      sentEntries_[envelope.to].replace(found->first, envelope);
+  encode(heartbeat ? *heartbeat : envelope, encodeBuffer_, found->second.codec);
   appendPacket(Rpc{encodeBuffer_}, found->second.out);
 }
 

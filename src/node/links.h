@@ -16,6 +16,7 @@
 #include "node/host.h"
 #include "node/protocol.h"
 #include "node/roster.h"
+#include "node/sent_entries.h"
 
 namespace raft::node {
 
@@ -67,6 +68,8 @@ class Links {
   // These drop the message if there is no such connection.
   void send(LinkId id, const Packet& packet);
   void send(const Envelope& envelope);
+  // That member has refused an AppendEntries.
+  void onRefusal(ServerId peer, Index prevLogIndex) { sentEntries_[peer].onRefusal(prevLogIndex); }
   // Sends it to the connected members whose protocol has StatusReport.
   void broadcast(const StatusReport& report);
   // Passes the buffered packets to the host.
@@ -135,6 +138,7 @@ class Links {
   LinkId lastId_ = 0;
   std::map<LinkId, Link> links_ = {};
   std::map<ServerId, LinkId> sendLinks_ = {};
+  std::map<ServerId, SentEntries> sentEntries_ = {};
   std::map<std::string, Backoff> backoffs_ = {};
   std::vector<Event> reported_ = {};  // since the last successful handshake
   ServerSet lostPeers_ = {};          // the members whose loss was reported

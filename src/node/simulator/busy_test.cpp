@@ -133,6 +133,16 @@ TEST_F(Busy, ALargeCommandCrossesSlowLinksOnce) {
   first->onSend = [](std::string&) {};
 }
 
+TEST_F(Busy, AFollowerThatIsSilentForAWhileGetsNoCopies) {
+  std::uint64_t sent = 0;
+  first->onSend = [&](const std::string& bytes) { sent += bytes.size(); };
+  follower().pause(2s);
+  EXPECT_TRUE(cluster.await(callLarge(*first, 200'000)));
+  expectSameLeader();
+  EXPECT_LT(sent, 3U * 200'000);
+  first->onSend = [](std::string&) {};
+}
+
 // With one follower down, the leader depends on the link that the command fills.
 TEST_F(Busy, AFollowerForwardsALargeCommandOverASlowLink) {
   SimulatedMember& caller = follower();

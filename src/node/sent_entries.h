@@ -1,0 +1,33 @@
+// Keeps a leader from sending entries twice on one connection.
+//
+// The Raft server repeats the entries in flight when a follower is silent or refuses a heartbeat,
+// since a network may lose them. A connection loses nothing, and on a slow one the copies would
+// leave no room for new entries.
+#pragma once
+#include <optional>
+
+#include "node/host.h"
+#include "raft/message.h"
+
+namespace raft::node {
+
+// Of one follower.
+class SentEntries {
+ public:
+  // Notes a message for that connection. Returns the one to send in its place, if any.
+  std::optional<Envelope> replace(LinkId link, const Envelope& envelope);
+  // A follower that refuses an entry which it was sent may lack any of them.
+  void onRefusal(Index prevLogIndex) {
+    if (prevLogIndex <= last_) forget();
+  }
+
+ private:
+  void forget() { last_ = 0; }
+
+  LinkId link_ = 0;
+  Term term_ = 0;
+  Index last_ = 0;  // the last entry that this connection has carried in that term; 0: none
+  Term lastTerm_ = 0;
+};
+
+}  // namespace raft::node
