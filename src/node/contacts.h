@@ -22,6 +22,7 @@ class Contacts {
   void onNoAnswer(const std::string& address);
   // A peer that has not proved the password knows another folder under this member's id.
   void onDispute(const std::string& address) { disputedBy_ = address; }
+  void endDispute() { disputedBy_.reset(); }
 
   // Whether this member has always been alone, and has not tried each address yet.
   bool mustWait() const { return hasAlwaysBeenAlone(roster_) && !untried_.empty(); }

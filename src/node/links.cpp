@@ -313,6 +313,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   std::set<std::string> missing = addressesToDial(joiningAddresses);
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });
   probe(missing);
+  if (now >= disputedUntil_) contacts_.endDispute();
   for (auto& [id, link] : links_) {
     if (!link.isProbe) missing.erase(link.dialledAddress);
     const bool isIdle = link.out.empty() && now - link.lastSentAt >= settings_.electionTimeout;

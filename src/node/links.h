@@ -68,8 +68,10 @@ class Links {
   // These drop the message if there is no such connection.
   void send(LinkId id, const Packet& packet);
   void send(const Envelope& envelope);
-  // That member has refused an AppendEntries.
-  void onRefusal(ServerId peer, Index prevLogIndex) { sentEntries_[peer].onRefusal(prevLogIndex); }
+  // Call it before the server gets the response.
+  void onAppendResponse(ServerId peer, const AppendEntries::Response& response) {
+    sentEntries_[peer].onResponse(response);
+  }
   // Sends it to the connected members whose protocol has StatusReport.
   void broadcast(const StatusReport& report);
   // Passes the buffered packets to the host.
@@ -144,6 +146,7 @@ class Links {
   ServerSet lostPeers_ = {};          // the members whose loss was reported
   std::string rejectionReason_ = {};
   Time rejectedUntil_ = {};
+  Time disputedUntil_ = {};
   Contacts contacts_{settings_, roster_};
   Time probeAt_ = {};
   std::string encodeBuffer_ = {};  // reused, to save allocations

@@ -52,7 +52,10 @@ void Links::refuseStranger(Link& link, const Hello& hello) {
   link.kind = Handshake::Kind::Refused;
   const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
   // This member may be a wiped founder. But the word of a stranger must not end its folder.
-  if (hasAlwaysBeenAlone(roster_) && disputesOwnId(roster_, hello)) contacts_.onDispute(address);
+  if (hasAlwaysBeenAlone(roster_) && disputesOwnId(roster_, hello)) {
+    contacts_.onDispute(address);
+    disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+  }
   if (hello.version >= passwordProtocol) {
     append(link, PasswordResult{.isRefused = true});
     return reportOnce(event::PeerRefused{
@@ -73,7 +76,7 @@ bool Links::isProof(std::string_view proof, const std::string& text) {
 bool Links::onChallenge(Link& link, const PasswordChallenge& challenge) {
   if (link.dialledAddress.empty() || link.hasAnswered) return false;
   link.hasAnswered = true;
-  contacts_.onAnswer(link.dialledAddress, false);  // another cluster would have sent its Hello
+  contacts_.onNoAnswer(link.dialledAddress);  // only a Hello tells the cluster
   link.nonce = host_.nonce();
   const std::uint64_t identity = link.isProbe ? 0 : roster_.self.identity;
   append(link, PasswordResponse{host_.sign(diallerText(identity, challenge.nonce)), link.nonce});

@@ -214,8 +214,8 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
       return true;
     }
   }
-  const auto* response = std::get_if<AppendEntries::Response>(&envelope->message);
-  if (response != nullptr && !response->success) links_.onRefusal(from, response->prevLogIndex);
+  if (const auto* response = std::get_if<AppendEntries::Response>(&envelope->message))
+    links_.onAppendResponse(from, *response);
   if (server_.id != ServerId{0}) liveness_.onMessage(*envelope);
   step(std::move(*envelope));
   return true;

@@ -1,4 +1,4 @@
-// Keeps a leader from sending entries twice on one connection.
+// Keeps a leader from repeating messages whose entries a connection has carried already.
 //
 // The Raft server repeats the entries in flight when a follower is silent or refuses a heartbeat,
 // since a network may lose them. A connection loses nothing, and on a slow one the copies would
@@ -16,9 +16,10 @@ class SentEntries {
  public:
   // Notes a message for that connection. Returns the one to send in its place, if any.
   std::optional<Envelope> replace(LinkId link, const Envelope& envelope);
-  // A follower that refuses an entry which it was sent may lack any of them.
-  void onRefusal(Index prevLogIndex) {
-    if (prevLogIndex <= last_) forget();
+  // A follower that refuses an entry which it was sent may lack any of them. One that has more has
+  // got that on another connection.
+  void onResponse(const AppendEntries::Response& response) {
+    if (response.success ? response.matchIndex > last_ : response.prevLogIndex <= last_) forget();
   }
 
  private:

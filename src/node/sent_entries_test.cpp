@@ -1,22 +1,21 @@
 // Which of a leader's requests go out as they are.
 #include "node/sent_entries.h"
 
-#include <vector>
-
 #include <gtest/gtest.h>
 
 namespace raft::node::sent_entries_test {
 namespace {
 
-// With `count` entries of term 2.
+// With up to five entries of term 2.
 Envelope append(Index previous, std::size_t count, Term term = 3) {
-  const std::vector<Entry> entries(count, Entry{.term = 2});
+  const Entry entry{.term = 2};
+  const Log log = {entry, entry, entry, entry, entry};
   return {1, 2,
           AppendEntries::Request{.term = term,
                                  .leaderId = 1,
                                  .prevLogIndex = previous,
                                  .prevLogTerm = 2,
-                                 .entries = Entries(entries),
+                                 .entries = count == 0 ? Entries() : log.between(1, count),
                                  .leaderCommit = 9}};
 }
 
@@ -38,10 +37,15 @@ TEST_F(Sent, AHeartbeatNamesNoEntryThatWasNotSent) {
 }
 
 TEST_F(Sent, OnlyARefusalOfWhatWasSentAsksForCopies) {
-  sent.onRefusal(50);
+  sent.onResponse({.term = 3, .prevLogIndex = 50});
   EXPECT_TRUE(sent.replace(1, append(10, 5)));
-  sent.onRefusal(10);
+  sent.onResponse({.term = 3, .prevLogIndex = 10});
   EXPECT_FALSE(sent.replace(1, append(10, 5)));
+}
+
+TEST_F(Sent, AFollowerThatHasMoreLearnsOfItsCommit) {
+  sent.onResponse({.term = 3, .success = true, .matchIndex = 50});
+  EXPECT_FALSE(sent.replace(1, append(50, 0)));
 }
 
 TEST_F(Sent, AnotherConnectionOrTermGetsThemAgain) {

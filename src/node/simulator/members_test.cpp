@@ -109,9 +109,12 @@ TEST_F(FoundedAlone, AWipedFounderServesNobodyBesideMembersThatLackItsPassword) 
   wipe(first);
   first.password = "new";
   ASSERT_TRUE(first.start());
-  timeline.run(2s);
-  EXPECT_EQ(first.status().problemCode, Error::Code::OtherCluster);
+  timeline.run(60s);
   EXPECT_THAT(first.status().problem, HasSubstr("serves no client"));
+  EXPECT_EQ(alarmsRaisedAt(first), 1);
+  second.crash(Crash::Kill);
+  third.crash(Crash::Kill);
+  EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
 }
 
 TEST_F(FoundedAlone, ALearnerThatHasDivergedGetsNoVote) {
