@@ -9,7 +9,6 @@
 namespace raft::grade {
 namespace {
 
-constexpr std::int64_t tickMilliseconds = 10;
 constexpr std::uint64_t judgeBytesPerEntry = 160;  // the memory that the judge needs for it
 
 std::int64_t millisecondsOf(Time time) { return time.count() / 1000; }
@@ -181,8 +180,8 @@ void Cluster::scheduleWakeUp(Time now, Step& step) {
   // Without `wake`, it gets regular ticks. Those of different servers are only 1 ms apart, so that
   // they do not hide an election timeout that is not random.
   const std::int64_t phase = tickPhase_ + step.server.value;
-  const std::int64_t wait =
-      (phase + tickMilliseconds - soonest % tickMilliseconds) % tickMilliseconds;
+  const std::int64_t tick = millisecondsOf(traits_.tick);
+  const std::int64_t wait = (phase + tick - soonest % tick) % tick;
   current.deadline = atMillisecond(soonest + wait);
   if (current.wake > now) current.deadline = std::min(current.deadline, current.wake);
 }

@@ -22,6 +22,7 @@ struct Traits {
   Duration suggestedTimeout = std::chrono::milliseconds(300);  // the one in `init`
   bool paperMessages = false;                                  // it sends the RPCs of Figure 2
   bool orderedLinks = false;  // it assumes that messages arrive once and in order
+  Duration tick = std::chrono::milliseconds(10);  // between two `time` lines without a `wake`
 };
 
 class Cluster final : public sim::Foreign {

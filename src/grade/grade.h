@@ -27,6 +27,8 @@ struct Options {
   // Called one at a time, with a test's name or "shrinking", and the runs done of all.
   std::function<void(const std::string& doing, std::uint64_t done, std::uint64_t all)> progress =
       {};
+  bool keepGoing = false;  // runs all tests, also after a failure in the challenge
+  bool strict = false;     // a note fails
 };
 
 enum class Outcome : std::uint8_t {
@@ -39,7 +41,7 @@ enum class Outcome : std::uint8_t {
 
 struct TestResult {
   std::string name;   // "split-vote"
-  std::string part;   // "challenge" or "paper"
+  std::string part;   // "challenge", "paper", "snapshots" or "clients"
   std::string title;  // "A leader is elected after a split vote"
   Outcome outcome = Outcome::NotRun;
   std::uint64_t runs = 0;
