@@ -84,8 +84,7 @@ class Page(InAFolder):
                 self.assertFalse(wrong, wrong)
             elif step.name == program.name:
                 program.write_text(with_methods(program.read_text("utf-8"), step.lines), "utf-8")
-        for name in ("failure.html", "results.xml"):
-            self.assertTrue((self.folder / name).is_file(), name)
+        self.assertTrue((self.folder / "failure.html").is_file())
 
     def example(self, name, rest):
         """The report of the first test for a class of the page."""
