@@ -17,6 +17,7 @@ raftlab_script_test(NAME grade/one_pass_and_one_failure COMMAND ${verdicts} Quic
 
 # These take long, and CI keeps another mistake for each of their rules.
 set(thorough_cases "^Mistakes\\.(7|10|15|16|23|25|26|31|32b|34b)_")
+string(APPEND thorough_cases "|^Cpp\\.prints_")  # a third build of the module
 
 # raftlab_grade_cases(<script> [THREADS]): a slow test for each test that the script lists, such as
 # grade/Mistakes.7_fails_by_its_rule_and_replays. So none can be forgotten here.
@@ -50,4 +51,5 @@ raftlab_grade_cases(tests/grade_kit_test.py THREADS)
 if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_grade_cases(tests/grade_verdicts_test.py)
   raftlab_grade_cases(tests/grade_peers_test.py)
+  raftlab_grade_cases(tests/grade_languages_test.py)
 endif()

@@ -1,4 +1,4 @@
-"""What `raftlab grade --new` writes, and docs/grading.md, under the real grader.
+"""What `raftlab grade --new` writes, and the pages of the manual, under the real grader.
 
 usage: grade_kit_test.py RAFTLAB [unittest's arguments]
 """
@@ -72,11 +72,30 @@ class Skeletons(InAFolder):
 
 
 class Page(InAFolder):
-    def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
+    def install(self):
         (self.folder / "bin").mkdir()
         (self.folder / "bin" / "raftlab").symlink_to(PROGRAM)
         (self.folder / "bin" / "python3").symlink_to(sys.executable)
         readme_test.ENVIRONMENT["PATH"] = f"{self.folder / 'bin'}:{os.environ['PATH']}"
+
+    @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
+    def test_a_teacher_grades_a_folder_into_one_table(self):
+        self.install()
+        sources = {"Ada Lovelace": "reference.py", "bob": "my_raft.py", "carol": None}
+        for name, source in sources.items():
+            folder = self.folder / "submissions" / name
+            folder.mkdir(parents=True)
+            if source:
+                shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
+                shutil.copy(GRADING / "python" / "raftlab.py", folder)
+        (script, command), _ = readme_test.steps(
+            (ROOT / "docs" / "grading-teaching.md").read_text("utf-8"))
+        (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
+        self.assertEqual(readme_test.run(command, self.folder), "")
+        self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())
+
+    def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
+        self.install()
         program = self.folder / "my_raft.py"
         for step in STEPS:
             if isinstance(step, readme_test.Command):

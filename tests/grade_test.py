@@ -39,6 +39,10 @@ def words(text):
     return " ".join(text.split())
 
 
+def points(element, name="points"):
+    return int(element.find(f"properties/property[@name='{name}']").get("value"))
+
+
 class Grading(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -72,6 +76,10 @@ class Grading(unittest.TestCase):
             for count, element in (("tests", "testcase"), ("failures", "failure"),
                                    ("errors", "error"), ("skipped", "skipped")):
                 self.assertEqual(int(suite.get(count)), len(list(suite.iter(element))))
+        for suite in root:
+            for name in ("points", "maxPoints"):
+                self.assertEqual(points(suite, name),
+                                 sum(points(case, name) for case in suite.iter("testcase")))
         return root
 
     def refused(self, done, *parts):
@@ -96,6 +104,7 @@ class Flags(Grading):
                 ("--replay a --seeds 1 -- x", "--replay and --seeds exclude each other"),
                 ("--replay a -- x", "a: "), ("--new pyton", "did you mean 'python'?"),
                 ("--new python --json", "exclude each other"),
+                ("--new go --strict", "exclude each other"),
                 ("--new python -- x", "--new takes no program")):
             with self.subTest(line):
                 self.refused(self.call(*line.split()), part)
@@ -137,13 +146,18 @@ class New(Grading):
     def test_it_writes_the_files_that_ship_and_says_the_next_command(self):
         for language, names, command in (
                 ("python", ("my_raft.py", "raftlab.py"), "python3 my_raft.py"),
-                ("javascript", ("my_raft.js",), "node my_raft.js")):
+                ("javascript", ("my_raft.js",), "node my_raft.js"),
+                ("cpp", ("my_raft.cpp", "raftlab.h"), "./my_raft"),
+                ("go", ("my_raft.go", "raftlab.go"), "./my_raft"),
+                ("java", ("MyRaft.java", "Raftlab.java"),
+                 "java -XX:TieredStopAtLevel=1 -cp classes:/usr/share/java/gson.jar MyRaft")):
             done = self.call("--new", language)
             self.assertEqual((done.returncode, done.stderr), (0, ""))
             self.assertTrue(done.stdout.endswith(f" grade -- {command}\n"), done.stdout)
             for name in names:
                 self.assertEqual(self.text(name), (GRADING / language / name).read_text("utf-8"))
-        self.assertEqual(self.files(), ["my_raft.js", "my_raft.py", "raftlab.py"])
+                (self.folder / name).unlink()
+            self.assertEqual(self.files(), [])
 
     def test_it_overwrites_nothing(self):
         module = (GRADING / "python" / "raftlab.py").read_text("utf-8")
@@ -173,8 +187,44 @@ class Reports(Grading):
         self.assertEqual(self.files(), ["results.xml"])
         [suite] = self.junit()
         self.assertEqual(suite.get("name"), "challenge")
-        self.assertEqual({len(case) for case in suite}, {0})
-        self.assertEqual(len(suite), done.stdout.count("\n  passed  "))
+        self.assertEqual({each.tag for case in suite.iter("testcase") for each in case},
+                         {"properties"})
+        self.assertEqual(points(suite), done.stdout.count("\n  passed  "))
+
+    def test_a_pass_claims_only_what_its_tests_show(self):
+        told = words(self.call("--seeds", "1..3", "--", *REFERENCE).stdout)
+        self.assertRegex(told, r"solves the challenge\. It keeps the rules of Figure 2 in these "
+                               r"runs, as far as level 3 .* more seeds.* snapshots .* clients")
+        done = self.call("--topic", "restart", "--seeds", 1, "--", *REFERENCE)
+        self.assertTrue(done.stdout.endswith(" 1 test passed\n"), done.stdout)
+
+    def test_with_strict_a_note_about_the_program_fails_in_each_form(self):
+        flags = ("--topic", "election", "--seeds", 1, "--junit", "results.xml", "--html", "a.html")
+        self.assertEqual(self.grade(REFERENCE, "--strict", *flags)[0], 0)
+        noted = (sys.executable, self.programs / "noted.py")  # its messages are not the paper's
+        noted[1].write_text(f"import sys; sys.path.insert(0, {str(GRADING / 'python')!r})\n" +
+                            REFERENCE[1].read_text("utf-8").replace(
+                                "from __future__", "#").replace("candidateId", "who").replace(
+                                "lastLogTerm", "last"), "utf-8")
+        done = self.call(*flags, "--", *noted)
+        self.assertEqual((done.returncode, done.stdout.count("\n\nNote: ")), (0, 1), done.stdout)
+        why = "No test failed, but the program got 1 note, and --strict allows none."
+        done = self.call("--strict", *flags, "--", *noted)
+        self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, why))
+        self.assertEqual(self.junit().find(".//failure").get("message"), why)
+        code, report = self.grade(noted, "--strict", *flags)
+        self.assertEqual((code, report["verdict"], report["points"]), (1, "failed", 1))
+        self.assertIn(why, report["notes"])
+
+    def test_keep_going_shows_each_sentence_and_strict_is_repeated(self):
+        flags = ("--keep-going", "--strict", "--topic", "challenge", "--seeds", 1)
+        report = self.grade(self.idle(), *flags)[1]
+        self.assertIn(" --strict -- ", report["failure"]["repeat"])
+        told = words(self.call(*flags, "--", *self.idle()).stdout)
+        for test in report["tests"]:
+            self.assertEqual(test["points"], test["outcome"] == "passed")
+            if test["outcome"] == "failed":
+                self.assertIn(f"{test['title']} {test['sentence']}", told)
 
     def test_the_first_missing_rule_follows_the_praise(self):
         done = self.call("--seeds", "1..2", "--", *CHALLENGE)

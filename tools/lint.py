@@ -20,6 +20,7 @@ from lint_cpp import ROOT, Command, Linter, findings
 
 CPP = (".cpp", ".h")
 LUA_HEADERS = "/usr/include/lua5.1"
+GRADING_MODULE = ROOT / "grading" / "cpp"  # tests/grading/filled.cpp includes it as a student does
 
 
 def exempt() -> set[str]:
@@ -62,7 +63,7 @@ def python_commands(paths: list[str]) -> list[Command]:
 
 
 def main(include: str, commit: str | None = None, *, with_analyzer: bool) -> int:
-    os.environ["CPLUS_INCLUDE_PATH"] = LUA_HEADERS
+    os.environ["CPLUS_INCLUDE_PATH"] = f"{LUA_HEADERS}:{GRADING_MODULE}"
     paths = new_files(commit)
     which = f" that differ from {commit}" if commit else ""
     print(f"lint: new files{which}: {len(paths)}", flush=True)

@@ -49,6 +49,9 @@ peers libraft-dev         <raft.h>                 C-Raft (cowsql/raft)
 peers valgrind            valgrind                 Valgrind
 dev   golang-go           go                       Go 1.19
 dev   golang-etcd-server-dev /usr/share/gocode/src/go.etcd.io/etcd/raft the sources of etcd 3.4
+dev   default-jdk-headless javac                   JDK 17
+dev   libgoogle-gson-java /usr/share/java/gson.jar Gson 2.10
+dev   jq                  jq                       jq
 dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
 clang clang-19             clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19

@@ -7,14 +7,13 @@
 // `io` has name ("n1"), nodes, peers, now, electionTimeout ([min, max]), heartbeatInterval and
 // directory. Times are milliseconds of virtual time: do not use Date, setTimeout or promises.
 // Call io.send(to, message), io.setTimer(name, afterMs), io.cancelTimer(name), io.store({…}),
-// io.apply(index, command) and io.reply(command). Math.random and console.log work as usual.
+// io.apply(index, command) and io.reply(request.id). Math.random and console.log work as usual.
 class MyRaft {
   constructor(io) {
     this.io = io;
   }
 
   onStart(stored) {
-    // The grader's advice calls this hook `on_start`.
     // After a crash, `stored` has what you gave to this.io.store({ key: value }).
     this.role = "follower"; // or "candidate" or "leader"
     this.currentTerm = 0;
@@ -37,9 +36,10 @@ class MyRaft {
     // Then answer the request, or count the response (Figure 2).
   }
 
-  onCommand(command) {
+  onCommand(command, request) {
     // A leader appends the command to its log and sends it to the others (§5.3).
     // Once a majority has the entry, call this.io.apply(index, command).
+    // `request` has an id and a client. Two requests may have the same command.
   }
 
   // What the grader learns after each step. `log` has no dummy, and `committed` counts entries.
@@ -56,6 +56,7 @@ class MyRaft {
 
 // The rest speaks the protocol of the grader (docs/grading-protocol.md in Raftlab).
 
+// For the optional parts, add `snapshots: true`, or `clients: true` and a hook onRead(id, key).
 const READY = { type: "ready", reusable: true };
 const NEVER = 86_400_000; // a day; without a `wake`, an idle server is woken every 10 ms
 
@@ -63,7 +64,7 @@ const NEVER = 86_400_000; // a day; without a `wake`, an idle server is woken ev
 class Io {
   #lines = [];
   #timers = new Map();
-  #clients = new Map();
+  #waiting = []; // the requests without a reply, the oldest first
   #raft;
 
   constructor(init) {
@@ -108,10 +109,18 @@ class Io {
     this.#write({ type: "applied", index, command: command ?? null });
   }
 
-  // Promises that `command` is committed. Does nothing unless onCommand() got it here.
-  reply(command) {
-    if (this.#clients.has(command)) this.#write({ type: "reply", id: this.#clients.get(command) });
-    this.#clients.delete(command);
+  // Promises that the command of a request is committed, or answers a read with its value or null.
+  // A command in place of the id means the oldest request for it that has no reply.
+  reply(id, value) {
+    const at = this.#waiting.findIndex((each) => each.id === id || each.command === id);
+    if (at >= 0) id = this.#waiting.splice(at, 1)[0].id;
+    if (typeof id !== "number") return;
+    this.#write({ type: "reply", id, value: arguments.length > 1 ? value ?? null : undefined });
+  }
+
+  // Tells that the state machine has the state of a snapshot, such as { x: "7" }, up to that index.
+  restored(index, state) {
+    this.#write({ type: "restored", index, state });
   }
 
   // Handles one line of the grader, and returns all lines of the answer.
@@ -122,9 +131,10 @@ class Io {
     if (line.type === "init") this.#raft.onStart(line.stored);
     if (line.type === "message") this.#raft.onMessage(line.from, line.body);
     if (line.type === "command") {
-      this.#clients.set(line.command, line.id);
-      this.#raft.onCommand(line.command);
+      this.#waiting.push(line);
+      this.#raft.onCommand(line.command, { id: line.id, client: line.client });
     }
+    if (line.type === "read") this.#raft.onRead(line.id, line.key);
     for (const [name, at] of due) {
       if (this.#timers.get(name) !== at) continue;
       this.#timers.delete(name);

@@ -95,7 +95,7 @@ inline constexpr const char* gradeExamples = R"(
   raftlab grade -- python3 my_raft.py       all tests, and one failure
   raftlab grade --topic challenge --seeds 1..100 -- ./my-raft
   raftlab grade --replay failure.yaml --html failure.html -- python3 my_raft.py
-  raftlab grade --junit results.xml -- node my_raft.js
+  raftlab grade --keep-going --junit results.xml -- node my_raft.js
 
 The grader starts the program once for each server, and writes a failure to failure.yaml. It is
 no sandbox: the program has your rights. More: docs/grading.md. Exit codes: 0 passed, 1 failed,

@@ -32,7 +32,9 @@ const Choices<check::Judges> judges = {
     {"invariants", {.properties = false}},
     {"specification", {.properties = false, .invariants = false, .specification = true}}};
 const Choices<bool> failedCas = {{"ignored", false}, {"compared", true}};
-const Choices<std::string> languages = {{"python", "python"}, {"javascript", "javascript"}};
+const Choices<std::string> languages = {{"python", "python"}, {"javascript", "javascript"},
+                                        {"cpp", "cpp"},       {"c++", "cpp"},
+                                        {"go", "go"},         {"java", "java"}};
 
 Choices<std::string> gradeTopics() {
   Choices<std::string> out;
@@ -285,12 +287,14 @@ void addGrade(CLI::App& grade, Options& options) {
   // For the help alone: takeProgram() reads these words.
   add(grade, "program", "PROGRAM", options.command, "After --: your program and its arguments");
   addChoice(grade, "--new", "LANGUAGE", options.language, languages,
-            "Write a skeleton into this folder: python or javascript");
+            "Write a skeleton into this folder: python, javascript, cpp, go or java");
   addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
-            "Run only these tests: challenge, paper, or the name of one");
+            "Run only these tests: a part, such as challenge or paper, or the name of one");
   const std::string seeds =
       fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());
+  grade.add_flag("--keep-going", options.keepGoing, "Run all tests, also after a failure");
+  grade.add_flag("--strict", options.strict, "Fail a program that gets a note");
   add(grade, "--replay", "FILE.yaml", options.replay, "Repeat the failure in this file");
   add<scenario::DurationRange>(
       grade, "--election-timeout", "A..B", options.electionTimeout, parseElectionTimeout,

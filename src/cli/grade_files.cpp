@@ -52,22 +52,74 @@ bool outputIsFree(const std::string& path, std::string_view flag, const Options&
   return !input && canWrite(path, flag);
 }
 
+// What --new writes for a language, and how its user goes on.
+struct Kit {
+  std::string skeleton;
+  std::string module;  // empty: the skeleton contains it
+  std::vector<std::string> run;
+  std::string build = {};     // empty: there is nothing to build
+  std::string packages = {};  // of Debian, for the build
+};
+
+Kit kitOf(std::string_view language) {
+  if (language == "python") return {"my_raft.py", "raftlab.py", {"python3", "my_raft.py"}};
+  if (language == "javascript") return {"my_raft.js", "", {"node", "my_raft.js"}};
+  if (language == "cpp") {
+    return {"my_raft.cpp",
+            "raftlab.h",
+            {"./my_raft"},
+            "g++ -std=c++20 -Wall -D_GLIBCXX_ASSERTIONS -o my_raft my_raft.cpp",
+            "g++ nlohmann-json3-dev"};
+  }
+  if (language == "go") {
+    return {"my_raft.go",
+            "raftlab.go",
+            {"./my_raft"},
+            "go build -o my_raft my_raft.go raftlab.go",
+            "golang-go"};
+  }
+  // The processes are short-lived, so Java's second compiler costs more time than it saves.
+  return {"MyRaft.java",
+          "Raftlab.java",
+          {"java", "-XX:TieredStopAtLevel=1", "-cp", "classes:/usr/share/java/gson.jar", "MyRaft"},
+          "javac -cp /usr/share/java/gson.jar -d classes MyRaft.java Raftlab.java",
+          "default-jdk-headless libgoogle-gson-java"};
+}
+
+std::string gradeCommandOf(const Kit& kit, const Options& options) {
+  std::vector<std::string> words = {options.invoked, "grade", "--"};
+  words.insert(words.end(), kit.run.begin(), kit.run.end());
+  return forShell(words);
+}
+
+std::string firstStepsText(const Kit& kit, bool wroteModule, const Options& options) {
+  std::string out = "Wrote " + kit.skeleton;
+  if (wroteModule) {
+    out += fmt::format(", and {} for it to {}", kit.module, kit.build.empty() ? "import" : "use");
+  }
+  out += ". ";
+  if (!kit.build.empty()) {
+    out += fmt::format("On Debian, it needs:\n  sudo apt-get install {}\n", kit.packages);
+    out += fmt::format("Build it, now and after each change:\n  {}\n", kit.build);
+  }
+  return out + fmt::format("Grade it, and it tells you what to write next:\n  {}\n",
+                           gradeCommandOf(kit, options));
+}
+
 }  // namespace
 
 int writeSkeleton(const Options& options) {
   if (!options.command.empty()) {
     return refuse("--new takes no program: raftlab grade --new {}", options.language);
   }
-  const bool isPython = options.language == "python";
-  const std::string skeleton = isPython ? "my_raft.py" : "my_raft.js";
-  const std::string next =
-      forShell({options.invoked, "grade", "--", isPython ? "python3" : "node", skeleton});
-  if (isTaken(skeleton)) {
+  const Kit kit = kitOf(options.language);
+  if (isTaken(kit.skeleton)) {
+    const std::string build = kit.build.empty() ? "" : kit.build + " && ";
     return refuse("{} is there already, so nothing was written. Move it away, or grade it: {}",
-                  skeleton, next);
+                  kit.skeleton, build + gradeCommandOf(kit, options));
   }
-  std::vector<std::string> names = {skeleton};
-  if (isPython) names.emplace_back("raftlab.py");
+  std::vector<std::string> names = {kit.skeleton};
+  if (!kit.module.empty()) names.push_back(kit.module);
   std::vector<std::pair<std::string, std::string>> files;
   for (const std::string& name : names) {
     const auto text = readFile(shippedFolder("grading") / options.language / name);
@@ -84,8 +136,7 @@ int writeSkeleton(const Options& options) {
   for (auto file = files.rbegin(); file != files.rend(); ++file) {
     if (!writeFile(file->first, file->second)) return exitBadInput;
   }
-  print(fmt::format("Wrote {}{}. Grade it, and it tells you what to write next:\n  {}\n", skeleton,
-                    files.size() > 1 ? ", and raftlab.py for it to import" : "", next));
+  print(firstStepsText(kit, files.size() > 1, options));
   return exitHolds;
 }
 

@@ -23,6 +23,10 @@ const char* gradeWord(Grade grade) {
 
 Json textOrNull(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
+int pointsOf(const grade::TestResult& test) {
+  return test.outcome == grade::Outcome::Passed ? 1 : 0;
+}
+
 Json testAsJson(const grade::TestResult& test) {
   return {{"name", test.name},
           {"part", test.part},
@@ -33,7 +37,8 @@ Json testAsJson(const grade::TestResult& test) {
           {"note", textOrNull(test.note)},
           {"rule", test.finding ? Json(test.finding->rule) : Json()},
           {"sentence", test.finding ? Json(test.finding->sentence) : Json()},
-          {"seed", test.finding ? Json(test.seed) : Json()}};
+          {"seed", test.finding ? Json(test.seed) : Json()},
+          {"points", pointsOf(test)}};
 }
 
 Json findingAsJson(const grade::Finding& finding) {
@@ -84,6 +89,8 @@ struct JunitCase {
   std::string message = {};
   std::string type = {};
   std::string text = {};
+  int points = 0;
+  int maxPoints = 0;  // 0: the case is no test
 };
 
 JunitCase junitCaseOf(const grade::TestResult& test, const Graded& graded) {
@@ -101,10 +108,10 @@ JunitCase junitCaseOf(const grade::TestResult& test, const Graded& graded) {
     case grade::Outcome::NotRun: break;
   }
   // Readers count a skipped test as harmless, so it needs a failure beside it.
-  if (gradeOf(report) == Grade::Failed) {
+  if (gradeOf(graded) == Grade::Failed) {
     return {test.name, "skipped", "It was not run, because an earlier test failed."};
   }
-  return {test.name, "error", "It was not run.", gradeWord(gradeOf(report))};
+  return {test.name, "error", "It was not run.", gradeWord(gradeOf(graded))};
 }
 
 std::string junitCounts(const std::vector<JunitCase>& cases) {
@@ -115,20 +122,35 @@ std::string junitCounts(const std::vector<JunitCase>& cases) {
                      count("failure"), count("error"), count("skipped"));
 }
 
-std::string junitSuite(const std::string& part, const std::vector<JunitCase>& cases) {
-  std::string out = fmt::format("  <testsuite name=\"{}\" {}>\n", forXml(part), junitCounts(cases));
-  for (const JunitCase& each : cases) {
-    out +=
-        fmt::format(R"(    <testcase classname="{}" name="{}")", forXml(part), forXml(each.name));
-    if (each.element.empty()) {
-      out += "/>\n";
-      continue;
-    }
+std::string junitPoints(int points, int maxPoints) {
+  return fmt::format(R"(<properties><property name="points" value="{}"/>)"
+                     R"(<property name="maxPoints" value="{}"/></properties>)",
+                     points, maxPoints);
+}
+
+std::string junitCase(const std::string& part, const JunitCase& each) {
+  std::string out =
+      fmt::format("    <testcase classname=\"{}\" name=\"{}\">\n", forXml(part), forXml(each.name));
+  // The outcome comes first, for readers that look only at the first child.
+  if (!each.element.empty()) {
     const std::string type = each.type.empty() ? "" : " type=\"" + forXml(each.type) + "\"";
-    out += fmt::format(">\n      <{0} message=\"{1}\"{2}>{3}</{0}>\n    </testcase>\n",
-                       each.element, forXml(each.message), type, forXml(each.text));
+    out += fmt::format("      <{0} message=\"{1}\"{2}>{3}</{0}>\n", each.element,
+                       forXml(each.message), type, forXml(each.text));
   }
-  return out + "  </testsuite>\n";
+  return out + "      " + junitPoints(each.points, each.maxPoints) + "\n    </testcase>\n";
+}
+
+std::string junitSuite(const std::string& part, const std::vector<JunitCase>& cases) {
+  std::string body;
+  int points = 0;
+  int maxPoints = 0;
+  for (const JunitCase& each : cases) {
+    body += junitCase(part, each);
+    points += each.points;
+    maxPoints += each.maxPoints;
+  }
+  return fmt::format("  <testsuite name=\"{}\" {}>\n    {}\n{}  </testsuite>\n", forXml(part),
+                     junitCounts(cases), junitPoints(points, maxPoints), body);
 }
 
 }  // namespace
@@ -138,15 +160,20 @@ std::string gradedAsJson(const Graded& graded, const Options& options) {
   const Seeds seeds = seedsToGrade(options);
   Json tests = Json::array();
   for (const grade::TestResult& test : report.tests) tests.push_back(testAsJson(test));
+  std::vector<std::string> notes = report.notes;
+  if (std::string why = strictSentence(graded); !why.empty()) notes.push_back(std::move(why));
+  notes.insert(notes.end(), graded.fileNotes.begin(), graded.fileNotes.end());
   const Json out = {
-      {"verdict", gradeWord(gradeOf(report))},
+      {"verdict", gradeWord(gradeOf(graded))},
       {"level", report.cannotStart ? Json() : Json(report.level)},
       {"solvesChallenge", report.solvesChallenge ? Json(*report.solvesChallenge) : Json()},
       {"seeds", options.replay.empty() ? Json::array({seeds.first, seeds.last}) : Json()},
       {"tests", tests},
       {"failure", report.failure ? failureAsJson(*report.failure, graded) : Json()},
       {"cannotStart", report.cannotStart ? findingAsJson(*report.cannotStart) : Json()},
-      {"notes", report.notes}};
+      {"notes", notes},
+      {"points", countOf(report, grade::Outcome::Passed)},
+      {"maxPoints", report.tests.size()}};
   // In ASCII, so that no character of the program can command a terminal.
   return out.dump(2, ' ', /*ensure_ascii=*/true, Json::error_handler_t::replace) + "\n";
 }
@@ -161,7 +188,14 @@ std::string gradedAsJunit(const Graded& graded) {
   }
   for (const grade::TestResult& test : report.tests) {
     if (parts.empty() || parts.back().first != test.part) parts.push_back({test.part, {}});
-    parts.back().second.push_back(junitCaseOf(test, graded));
+    JunitCase& added = parts.back().second.emplace_back(junitCaseOf(test, graded));
+    added.points = pointsOf(test);
+    added.maxPoints = 1;
+  }
+  if (const std::string why = strictSentence(graded); !why.empty()) {
+    std::string notes;
+    for (const std::string& note : report.notes) notes += note + "\n";
+    parts.push_back({"program", {{"notes", "failure", why, "strict", notes}}});
   }
   std::string suites;
   std::vector<JunitCase> all;

@@ -39,11 +39,6 @@ std::string boldParagraph(std::string_view text, const Options& options) {
   return options.style().bold(text::trimmed(paragraph(text, options))) + "\n";
 }
 
-std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome) {
-  return static_cast<std::uint64_t>(
-      std::ranges::count(report.tests, outcome, &TestResult::outcome));
-}
-
 std::string levelText(const grade::Report& report, const Options& options) {
   const char* seen = report.level == 1   ? "commands"
                      : report.level == 2 ? "commands and state"
@@ -63,6 +58,11 @@ std::string inColourOf(grade::Outcome outcome, const std::string& text, const St
   return outcome == grade::Outcome::Skipped ? style.faint(text) : style.bold(text);
 }
 
+std::string headingOf(const std::string& part) {
+  if (part == "snapshots") return "Snapshots (§7)";
+  return part == "clients" ? "Clients (§8)" : "The " + part;
+}
+
 // A table of the tests that have a result, by part.
 std::string testsText(const grade::Report& report, const Options& options) {
   std::vector<TestResult> tests = report.tests;
@@ -78,7 +78,7 @@ std::string testsText(const grade::Report& report, const Options& options) {
   std::string part;
   for (const TestResult& test : tests) {
     if (std::exchange(part, test.part) != test.part) {
-      out += options.style().bold("The " + oneLine(part, options)) + "\n";
+      out += options.style().bold(oneLine(headingOf(part), options)) + "\n";
     }
     const std::string word = fmt::format("{:{}}", outcomeWord(test.outcome), words);
     const std::string head =
@@ -86,6 +86,9 @@ std::string testsText(const grade::Report& report, const Options& options) {
                     oneLine(test.name, options), names);
     out += hanging(head, indent, test.title.empty() ? test.name : test.title, options);
     out += hanging(std::string(indent, ' '), indent, test.note, options);
+    if (options.keepGoing && test.finding) {
+      out += hanging(std::string(indent, ' '), indent, test.finding->sentence, options);
+    }
   }
   const std::uint64_t others = countOf(report, grade::Outcome::NotRun);
   if (others == 0) return out;
@@ -93,15 +96,16 @@ std::string testsText(const grade::Report& report, const Options& options) {
 }
 
 // "✗ 7 tests passed, 1 failed".
-std::string tallyText(const grade::Report& report, const Options& options) {
+std::string tallyText(const Graded& graded, const Options& options) {
   using enum grade::Outcome;
+  const grade::Report& report = graded.report;
   std::string out = text::counted(countOf(report, Passed), "test") + " passed";
   for (const grade::Outcome outcome : {Failed, Inconclusive, Skipped}) {
     const std::uint64_t count = countOf(report, outcome);
     if (count != 0) out += fmt::format(", {} {}", count, outcomeWord(outcome));
   }
   const Style style = options.style();
-  switch (gradeOf(report)) {
+  switch (gradeOf(graded)) {
     case Grade::Passed: return style.good(options.shown("✓ " + out)) + "\n";
     case Grade::Interrupted: return style.bold("Interrupted: " + out) + "\n";
     case Grade::Inconclusive: return style.bold("Inconclusive: " + out) + "\n";
@@ -112,10 +116,64 @@ std::string tallyText(const grade::Report& report, const Options& options) {
 std::string challengeText(const grade::Report& report, const Options& options) {
   if (!report.solvesChallenge.value_or(false)) return {};
   std::string out = "Your program solves the challenge.";
-  const bool breaksRule = report.failure && report.failure->record.finding &&
-                          !report.failure->record.finding->section.empty();
-  if (breaksRule) out += " The challenge leaves out rules that Raft needs. Here is the first.";
+  if (report.failure && report.failure->record.finding &&
+      !report.failure->record.finding->section.empty()) {
+    const auto test = std::ranges::find(report.tests, report.failure->test, &TestResult::name);
+    if (test != report.tests.end() && test->part == "paper") {
+      out += " The challenge leaves out rules that Raft needs. Here is the first.";
+    }
+  }
   return boldParagraph(out, options);
+}
+
+// After a pass of the paper's tests: more seeds, and the optional parts that did not run.
+std::string nextStepsSentence(const grade::Report& report, const Options& options) {
+  const auto lacks = [&](const char* part) {
+    return std::ranges::count(report.tests, part, &TestResult::part) == 0;
+  };
+  const Seeds seeds = seedsToGrade(options);
+  std::string out = "Next, try more seeds";
+  if (seeds.last - seeds.first + 1 < 100) out += ", such as --seeds 1..100";
+  out += ": they find rarer mistakes.";
+  std::string parts = lacks("snapshots") ? "snapshots (§7)" : "";
+  if (lacks("clients")) {
+    parts += parts.empty() ? "" : ", and ";
+    parts += "the reads and retries of clients (§8)";
+  }
+  return parts.empty() ? out : out + " Then add what is optional: " + parts + ".";
+}
+
+// What a pass has shown, and what it has not. Only whole parts show something.
+std::string passText(const grade::Report& report, const Options& options) {
+  const bool ranPaper = options.topic.empty() || options.topic == "paper";
+  if (!options.replay.empty() || (!ranPaper && options.topic != "challenge")) return {};
+  std::string out;
+  if (ranPaper) {
+    out = boldParagraph(
+        fmt::format(
+            "{} keeps the rules of Figure 2 in these runs, as far as level {} shows them{}.",
+            options.topic.empty() ? "It" : "Your program", report.level,
+            report.notes.empty() ? "" : ", and apart from the notes above"),
+        options);
+  }
+  if (const std::uint64_t skipped = countOf(report, grade::Outcome::Skipped); skipped != 0) {
+    out += paragraph(fmt::format("{} skipped, so these runs show less.",
+                                 text::counted(skipped, "test was", "tests were")),
+                     options);
+  }
+  if (ranPaper) out += paragraph(nextStepsSentence(report, options), options);
+  return out;
+}
+
+// Each is followed by an empty line.
+std::string notesText(const Graded& graded, const Options& options) {
+  constexpr std::string_view label = "Note: ";
+  std::string out;
+  for (const std::string& note : graded.report.notes) {
+    out += hanging(options.style().bold(std::string(label)), label.size(), note, options) + "\n";
+  }
+  for (const std::string& note : graded.fileNotes) out += paragraph(note, options) + "\n";
+  return out;
 }
 
 std::string eventsText(const std::vector<grade::StoryLine>& events, const Options& options) {
@@ -169,9 +227,9 @@ std::string failureText(const grade::Failure& failure, const Graded& graded,
 std::string reportText(const Graded& graded, const Options& options) {
   const grade::Report& report = graded.report;
   std::string out = levelText(report, options) + "\n" + testsText(report, options) + "\n";
-  for (const std::string& note : report.notes) out += paragraph(note, options);
-  if (!report.notes.empty()) out += "\n";
-  out += tallyText(report, options) + challengeText(report, options);
+  out += notesText(graded, options) + tallyText(graded, options) + challengeText(report, options);
+  out += paragraph(strictSentence(graded), options);
+  if (gradeOf(graded) == Grade::Passed) out += passText(report, options);
   return report.failure ? out + "\n" + failureText(*report.failure, graded, options) : out;
 }
 

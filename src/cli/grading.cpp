@@ -20,7 +20,9 @@ grade::Options graderOptions(const Options& options, Progress& progress) {
                         .firstSeed = seeds.first,
                         .lastSeed = seeds.last,
                         .threads = history::cores(),
-                        .stop = interrupted};
+                        .stop = interrupted,
+                        .keepGoing = options.keepGoing,
+                        .strict = options.strict};
   if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
   out.progress = [&progress](const std::string& doing, std::uint64_t done, std::uint64_t all) {
     progress.say("{}: {} of {} runs", doing, done, all);
@@ -49,6 +51,7 @@ grade::Replayed runGrader(const Options& options, const std::optional<std::strin
 // The command that grades the same program with these flags.
 std::string commandWith(std::vector<std::string> words, const Options& options) {
   words.insert(words.begin(), {options.invoked, "grade"});
+  if (options.strict) words.emplace_back("--strict");
   if (options.electionTimeout) {
     std::string range = scenario::rangeText(*options.electionTimeout);
     std::erase(range, ' ');
@@ -71,7 +74,7 @@ void explainFailure(const grade::Failure& failure, Graded& graded, const Options
   graded.file = repeats ? writeFailureFile(failure.scenario, ".yaml", options)
                         : writeFailureFile(grade::transcriptOf(failure.record), ".txt", options);
   if (graded.file.empty()) {
-    graded.report.notes.emplace_back("The failure cannot be written into the current folder.");
+    graded.fileNotes.emplace_back("The failure cannot be written into the current folder.");
   }
   if (repeats && !graded.file.empty()) {
     const std::string page = std::filesystem::path(graded.file).replace_extension(".html");
@@ -84,11 +87,12 @@ void explainFailure(const grade::Failure& failure, Graded& graded, const Options
 
 // Writes the page of the failure, or else of `replayed`, and adds a note about it. Returns false if
 // the file cannot be written.
-bool writeGradedPage(grade::Report& report, const grade::Record& replayed, const std::string& text,
+bool writeGradedPage(Graded& graded, const grade::Record& replayed, const std::string& text,
                      const Options& options) {
+  const grade::Report& report = graded.report;
   const std::optional<grade::Failure>& failure = report.failure;
   if (!failure && replayed.events.empty()) {
-    report.notes.push_back(
+    graded.fileNotes.push_back(
         fmt::format("{} is not written: there is no failed run to show.", options.html));
     return true;
   }
@@ -99,7 +103,7 @@ bool writeGradedPage(grade::Report& report, const grade::Record& replayed, const
   const std::string page = failure ? grade::pageOf(failure->record, title, failure->scenario)
                                    : grade::pageOf(replayed, title, text);
   if (!writeFile(options.html, page, "--html: ")) return false;
-  report.notes.push_back(fmt::format("To watch the run, open {} in a browser.", options.html));
+  graded.fileNotes.push_back(fmt::format("To watch the run, open {} in a browser.", options.html));
   return true;
 }
 
@@ -114,17 +118,37 @@ int exitCodeOf(Grade grade) {
   return exitInterrupted;
 }
 
-}  // namespace
-
-Grade gradeOf(const grade::Report& report) {
-  const auto has = [&](grade::Outcome outcome) {
-    return std::ranges::count(report.tests, outcome, &grade::TestResult::outcome) != 0;
-  };
+// The grade without regard to notes.
+Grade gradeOfTests(const grade::Report& report) {
+  const auto has = [&](grade::Outcome outcome) { return countOf(report, outcome) != 0; };
   if (report.interrupted) return Grade::Interrupted;
   if (report.cannotStart) return Grade::CannotStart;
   if (report.failure || has(grade::Outcome::Failed)) return Grade::Failed;
   const bool isOpen = has(grade::Outcome::Inconclusive) || has(grade::Outcome::NotRun);
   return isOpen || !has(grade::Outcome::Passed) ? Grade::Inconclusive : Grade::Passed;
+}
+
+bool failsByNotesAlone(const Graded& graded) {
+  const Grade ofTests = gradeOfTests(graded.report);
+  return graded.strict && !graded.report.notes.empty() &&
+         (ofTests == Grade::Passed || ofTests == Grade::Inconclusive);
+}
+
+}  // namespace
+
+std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome) {
+  return static_cast<std::uint64_t>(
+      std::ranges::count(report.tests, outcome, &grade::TestResult::outcome));
+}
+
+Grade gradeOf(const Graded& graded) {
+  return failsByNotesAlone(graded) ? Grade::Failed : gradeOfTests(graded.report);
+}
+
+std::string strictSentence(const Graded& graded) {
+  if (!failsByNotesAlone(graded)) return {};
+  return fmt::format("No test failed, but the program got {}, and --strict allows none.",
+                     text::counted(graded.report.notes.size(), "note"));
 }
 
 Seeds seedsToGrade(const Options& options) {
@@ -150,11 +174,11 @@ int grade(const Options& options) {
     return exitBadInput;
   }
   // The files come first: a closed pipe ends the program when it prints.
-  Graded graded = {std::move(ran.report)};
-  grade::Report& report = graded.report;
+  Graded graded = {.report = std::move(ran.report), .strict = options.strict};
+  const grade::Report& report = graded.report;
   if (report.failure) explainFailure(*report.failure, graded, options);
   bool written = options.html.empty() || report.cannotStart ||
-                 writeGradedPage(report, ran.record, text.value_or(""), options);
+                 writeGradedPage(graded, ran.record, text.value_or(""), options);
   if (!options.junit.empty()) {
     written = writeFile(options.junit, gradedAsJunit(graded), "--junit: ") && written;
   }
@@ -167,7 +191,7 @@ int grade(const Options& options) {
   } else {
     print(reportText(graded, options));
   }
-  return written ? exitCodeOf(gradeOf(report)) : exitBadInput;
+  return written ? exitCodeOf(gradeOf(graded)) : exitBadInput;
 }
 
 }  // namespace raft::cli

@@ -13,6 +13,8 @@ namespace raft::cli {
 
 struct Graded {
   grade::Report report = {};
+  bool strict = false;                      // a note of the report fails
+  std::vector<std::string> fileNotes = {};  // about the files of this command, not the program
   // The next three belong to the report's failure, and are empty without one.
   std::vector<grade::StoryLine> events = {};
   std::string file = {};    // its scenario or its transcript; empty if none could be written
@@ -22,7 +24,10 @@ struct Graded {
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
 
 // Skipped tests do not prevent a pass, but at least one test must have passed.
-Grade gradeOf(const grade::Report& report);
+Grade gradeOf(const Graded& graded);
+// Why the grade is Failed although no test has failed, as a sentence. Otherwise empty.
+std::string strictSentence(const Graded& graded);
+std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome);
 // The seeds of each test.
 Seeds seedsToGrade(const Options& options);
 

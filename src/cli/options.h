@@ -64,6 +64,8 @@ struct Options {
   std::string replay = {};                // the file of a failure; empty: the tests run
   std::string junit = {};                 // a file for the results; empty: none
   std::optional<scenario::DurationRange> electionTimeout = {};  // instead of the program's word
+  bool keepGoing = false;  // all tests run, also after a failure
+  bool strict = false;     // a note of the grader fails
 
   Style style() const { return {colour}; }
   // Escapes characters that could harm a terminal. With `ascii`, also replaces our signs.

@@ -7,6 +7,7 @@ Object.assign(MyRaft.prototype, {
   onStart(stored) {
     blankStart.call(this, stored);
     Object.assign(this, stored);
+    this.waiting = new Map(); // the ids of requests, by the index and term of their entries
     this.resetTimer();
   },
 
@@ -120,15 +121,17 @@ Object.assign(MyRaft.prototype, {
 
   commit(index) {
     while (this.commitIndex < index) {
-      const { command } = this.log[this.commitIndex++];
+      const { term, command } = this.log[this.commitIndex++];
       this.io.apply(this.commitIndex, command);
-      this.io.reply(command);
+      const id = this.waiting.get(`${this.commitIndex} ${term}`);
+      if (id !== undefined) this.io.reply(id);
     }
   },
 
-  onCommand(command) {
+  onCommand(command, request) {
     if (this.role !== "leader") return;
     this.log.push({ term: this.currentTerm, command });
+    this.waiting.set(`${this.log.length} ${this.currentTerm}`, request.id);
     this.save();
     this.broadcast();
   },
