@@ -52,4 +52,6 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_grade_cases(tests/grade_verdicts_test.py)
   raftlab_grade_cases(tests/grade_peers_test.py)
   raftlab_grade_cases(tests/grade_languages_test.py)
+  raftlab_script_test(NAME grade/the_advice_is_true SLOW
+                      COMMAND ${RAFTLAB_PYTHON} tests/grade_advice_test.py $<TARGET_FILE:raftlab>)
 endif()

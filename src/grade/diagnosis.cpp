@@ -1,236 +1,306 @@
+// The causes of a stall that show in roles, terms and votes.
 #include "grade/diagnosis.h"
 
 #include <algorithm>
 #include <map>
 
+#include "grade/story/phrases.h"
 #include "grade/words.h"
 
 namespace raft::grade {
 namespace {
 
-struct Disruption {  // a follower of a leader starts an election
-  ServerId follower;
-  ServerId leader;
-  Duration silence;
-};
-struct KeptVote {  // a follower enters a new term, and still has its old vote
-  ServerId server;
-  std::uint64_t from = 0;  // terms
-  std::uint64_t to = 0;
-};
+constexpr std::int64_t timeoutsOfIdleness = 10;  // after so many, a timer has surely not run out
 
-// What the group did during a stall.
-struct Elections {
-  std::uint64_t messages = 0;
-  std::map<std::uint64_t, ServerSet> candidates = {};  // by term
-  std::map<std::uint64_t, ServerId> leaders = {};
-  std::map<ServerId, Time> changed = {};                     // the last change of role or term
-  std::map<std::pair<ServerId, ServerId>, Time> heard = {};  // by receiver, sender
-  std::optional<Disruption> disruption = {};                 // the latest
-  std::optional<KeptVote> keptVote = {};
-
-  void note(const Record& record, Time time, const Step& step) {
-    const ReportedState& before = step.before;
-    const ReportedState& after = step.after;
-    const ServerId sender =
-        step.cause == Step::Cause::Message ? record.messages[step.message].from : 0;
-    const std::uint64_t term = after.term.value_or(0);
-    messages += step.sent.size();
-    if (after.role == RoleName::Leader) leaders[term] = step.server;
-    if (before.role != after.role || before.term != after.term) {
-      changed[step.server] = time;
-      if (after.role == RoleName::Candidate) noteCandidate(time, step);
-    }
-    const ServerId vote = after.votedFor.value_or(0);
-    if (!keptVote && before.term < after.term && after.role == RoleName::Follower &&
-        vote != ServerId(0) && before.votedFor == vote && vote != sender) {
-      keptVote = {step.server, before.term.value_or(0), term};
-    }
-    heard[{step.server, sender}] = time;
-  }
-  void noteCandidate(Time time, const Step& step) {
-    candidates[step.after.term.value_or(0)].insert(step.server);
-    const auto leader = leaders.find(step.before.term.value_or(0));
-    if (step.before.role != RoleName::Follower || leader == leaders.end()) return;
-    const auto last = heard.find({step.server, leader->second});
-    if (last != heard.end()) disruption = {step.server, leader->second, time - last->second};
-  }
-};
-
-Elections electionsIn(const Stall& stall) {
-  const Record& record = stall.cluster.record();
-  Elections out;
-  for (const Event& event : record.events) {
-    const auto* step = std::get_if<Step>(&event.what);
-    if (step && event.time >= stall.begin && stall.group.contains(step->server)) {
-      out.note(record, event.time, *step);
-    }
-  }
-  return out;
+Finding noLeader(const Stall& stall, const ServerSet& servers, std::string sentence,
+                 Advice advice) {
+  return findingOf(rule::aLeader, stall.now, servers, std::move(sentence), std::move(advice));
 }
 
-ServerSet inRole(const Stall& stall, RoleName role) {
-  return those(stall.group, [&](ServerId id) { return stall.cluster.state(id).role == role; });
+bool asksForVote(const Seen& seen) {
+  return seen.sending && seen.sender != seen.server && startsElection(*seen.sending);
 }
 
-Finding whyNoLeaderStays(const Stall& stall, const Elections& seen) {
-  const ServerSet leaders = inRole(stall, RoleName::Leader);
+// A leader that does not stay.
+
+// For a server that starts `election`, although `leader` leads its term.
+Finding whyDisrupted(const Stall& stall, const Seen& election, ServerId leader) {
+  const ServerId server = election.server;
+  const Steps heard = where(stepsOf(stall.record(), {server}), [&](const Seen& each) {
+    return each.sender == leader && each.time <= election.time;
+  });
+  const Duration silence = election.time - (heard.empty() ? stall.begin : heard.back().time);
+  if (heard.empty() || silence >= stall.record().timeout / 3) {
+    return findingOf(rule::in("§5.6", rule::aLeader), stall.now, {server, leader},
+                     fmt::format("{} heard nothing from leader {} for {}, although nothing failed.",
+                                 server, leader, spanText(silence)),
+                     "A leader sends heartbeats to all others, again and again: several within "
+                     "the shortest election timeout.");
+  }
+  const std::string sentence =
+      fmt::format("{} started an election {} after it heard from its leader {}.", server,
+                  spanText(silence), leader);
+  if (election.before().role == RoleName::Candidate) {
+    return noLeader(stall, {server, leader}, sentence + " It was still a candidate.",
+                    "A candidate that hears from the leader of its term becomes a follower, and "
+                    "restarts its election timer.");
+  }
+  return noLeader(stall, {server, leader}, sentence,
+                  "Each heartbeat restarts the election timer, for a whole election timeout.");
+}
+
+// Explains the latest step that ended a leader's time.
+std::optional<Finding> whyDeposed(const Stall& stall, const Steps& steps) {
+  std::map<std::uint64_t, ServerId> leaders;
+  std::optional<Seen> latest;
+  for (const Seen& each : steps) {
+    if (each.after().role == RoleName::Leader) leaders[each.term()] = each.server;
+    const bool stepsDown = each.before().role == RoleName::Leader &&
+                           each.after().role == RoleName::Follower && each.after().term &&
+                           each.before().term == each.after().term;
+    const bool disrupts =
+        startsElection(*each.step) && leaders.contains(each.before().term.value_or(0));
+    if (stepsDown || disrupts) latest = each;
+  }
+  if (!latest) return {};
+  const ServerId server = latest->server;
+  const std::uint64_t term = latest->before().term.value_or(0);
+  if (latest->before().role != RoleName::Leader) return whyDisrupted(stall, *latest, leaders[term]);
+  if (startsElection(*latest->step)) {
+    return noLeader(stall, {server},
+                    fmt::format("{} led term {}, and started a new election itself.", server, term),
+                    "A leader has no election timeout. It leads until it sees a newer term.");
+  }
+  return noLeader(
+      stall, {server},
+      fmt::format("{} stepped down within its term {}, although nothing failed.", server, term),
+      "A leader leads until it sees a term that is newer than its own.");
+}
+
+Finding whyNoLeaderStays(const Stall& stall, const Steps& steps) {
+  const ServerSet leaders = stall.inRole(RoleName::Leader);
+  const Steps deaf = where(steps, [&](const Seen& each) {
+    return leaders.contains(each.server) && each.sending && each.after().role == RoleName::Leader &&
+           each.after().term == stall.cluster.state(each.server).term &&
+           each.sending->after.term > each.after().term;
+  });
+  if (deaf.size() >= 3) {
+    const Seen& last = deaf.back();
+    return findingOf(
+        rule::in("§5.1", rule::aLeader), stall.now, {last.server, last.sender},
+        fmt::format("{} still leads term {}, although it got a message from {} in term {}.",
+                    last.server, last.term(), last.sender, last.sending->after.term.value_or(0)),
+        "A server that sees a newer term becomes a follower.");
+  }
   if (leaders.size() > 1) {
     return findingOf(rule::in("§5.1", rule::aLeader), stall.now, leaders,
                      fmt::format("{} still say that they lead, after {} on a good network.",
-                                 namesOf(leaders), spanText(stall.now - stall.begin)),
-                     "A server that sees a newer term becomes a follower.");
+                                 namesOf(leaders), spanText(stall.span())),
+                     "A leader sends heartbeats to all others, and a server that sees a newer "
+                     "term becomes a follower.");
   }
-  if (!seen.disruption) {
-    return findingOf(rule::aLeader, stall.now, {}, "No leader stays, although nothing failed.",
-                     "A leader sends heartbeats, and leads until it sees a newer term.");
-  }
-  const auto& [follower, leader, silence] = *seen.disruption;
-  if (silence < stall.cluster.record().timeout / 3) {
-    return findingOf(rule::aLeader, stall.now, {follower, leader},
-                     fmt::format("{} started an election {} after it heard from its leader {}.",
-                                 follower, spanText(silence), leader),
-                     "A heartbeat resets the election timer.");
-  }
-  return findingOf(rule::in("§5.6", rule::aLeader), stall.now, {follower, leader},
-                   fmt::format("{} heard nothing from leader {} for {}, although nothing failed.",
-                               follower, leader, spanText(silence)),
-                   "Send heartbeats more often: several within the shortest election timeout.");
+  if (std::optional<Finding> finding = whyDeposed(stall, steps)) return *std::move(finding);
+  return noLeader(stall, {}, "No leader stays, although nothing failed.",
+                  "A leader sends heartbeats, and leads until it sees a newer term.");
 }
 
-Finding whyNoCandidateWins(const Stall& stall, Elections seen) {
-  const std::string span = spanText(stall.now - stall.begin);
-  const auto say = [&](const ServerSet& servers, std::string sentence, Advice advice) {
-    return findingOf(rule::aLeader, stall.now, servers, std::move(sentence), std::move(advice));
-  };
-  for (const ServerId id : inRole(stall, RoleName::Candidate)) {
-    const Duration since = stall.now - std::max(seen.changed[id], stall.begin);
-    if (since < stall.cluster.record().timeout * 10) continue;
-    return say({id},
-               fmt::format("{} has been a candidate in term {} for {}.", id,
-                           stall.cluster.state(id).term.value_or(0), spanText(since)),
-               "After a timeout, a candidate starts a new election.");
-  }
-  if (seen.candidates.empty()) {
-    return say({}, fmt::format("Nobody became a candidate in {}.", span),
-               stall.cluster.record().messages.empty()
-                   ? Advice("Set an election timer in `on_start` (§5.2).")
-                   : Advice("A follower that hears nothing from a leader starts an election."));
-  }
-  if (seen.messages == 0) {
-    return say({}, fmt::format("The candidates sent no message in {}.", span),
-               "A candidate asks all other servers for their votes.");
-  }
-  if (const std::optional<KeptVote>& kept = seen.keptVote) {
-    return say({kept->server},
-               fmt::format("{} still has its vote of term {} in term {}, and nobody wins.",
-                           kept->server, kept->from, kept->to),
-               "A new term begins without a vote.");
-  }
-  const auto contested = std::ranges::count_if(
-      seen.candidates, [&](const auto& each) { return each.second.size() > 1; });
-  const auto together = std::ranges::count_if(
-      seen.candidates, [&](const auto& each) { return each.second == stall.group; });
-  if (4 * contested > 3 * std::ssize(seen.candidates)) {
-    const bool areAll = 2 * together > contested;
-    return say({},
-               fmt::format("{} servers became candidates together, {} times.",
-                           areAll ? "All" : "Several", areAll ? together : contested),
-               "Draw each election timeout at random, again for each election.");
-  }
-  return say({},
-             fmt::format("Nobody won any of {} in {}.",
-                         text::counted(seen.candidates.size(), "election"), span),
-             "A server votes for the first candidate of a term, and a candidate with the votes "
-             "of a majority leads.");
+// No leader at all.
+
+// The servers that hear such heartbeats start no election.
+std::optional<Finding> whyLulled(const Stall& stall, const Steps& steps) {
+  const Time lately = stall.now - stall.record().timeout * 3;
+  const Steps strays = where(strayHeartbeatsIn(stall.record()), [&](const Seen& each) {
+    return each.time > lately && stall.group.contains(each.server);
+  });
+  if (strays.size() < 3) return {};
+  const Seen& last = strays.back();
+  const bool areOthersQuiet = std::ranges::none_of(steps, [&](const Seen& each) {
+    return each.time > lately && each.server != last.server && startsElection(*each.step);
+  });
+  if (!areOthersQuiet) return {};
+  return noLeader(stall, {last.server},
+                  strayHeartbeatText(stall.record(), last) +
+                      " It keeps sending, and the others start no election.",
+                  onlyLeadersSend);
 }
 
-// Blames a follower that lacks entries of the leader, or else those that have applied nothing new.
-Finding whyBehind(const Stall& stall, ServerId leader, const ServerSet& behind) {
-  const std::string span = spanText(stall.now - stall.begin);
-  const std::shared_ptr<const Terms>& leaders = stall.cluster.state(leader).log;
-  for (const ServerId id : behind) {
-    const std::shared_ptr<const Terms>& own = stall.cluster.state(id).log;
-    const std::size_t lacks = own && leaders ? leaders->size() - commonLength(*own, *leaders) : 0;
-    if (lacks <= 2) continue;  // the latest may be in flight
-    return findingOf(rule::progress, stall.now, {id, leader},
-                     fmt::format("{} is still {} behind after {} on a good network.", id,
-                                 entriesOrNone(lacks), span),
-                     "After a refusal, send earlier entries (`nextIndex`).");
+// A server that neither starts an election nor votes, for long.
+std::optional<Finding> whyIdle(const Stall& stall, ServerId server) {
+  const Steps own = stepsOf(stall.record(), {server});
+  Time since = stall.begin;
+  std::optional<Seen> change;  // of its role
+  for (const Seen& each : own) {
+    const ServerId vote = each.after().votedFor.value_or(0);
+    const bool votes = each.before().term != each.after().term
+                           ? !each.after().votedFor || vote != ServerId(0)
+                           : each.before().votedFor != each.after().votedFor;
+    if (each.before().role != each.after().role) change = each;
+    if (votes || each.before().role != each.after().role) since = std::max(since, each.time);
   }
-  const std::uint64_t newest = stall.cluster.newestApplied(leader);
-  if (behind.contains(leader)) {
-    return findingOf(rule::progress, stall.now, {},
-                     fmt::format("{} leads, but applied no new command in {}.", leader, span),
-                     "A leader appends a command, sends it to its followers, and applies it when a "
-                     "majority has it.");
+  if (stall.now - since < stall.record().timeout * timeoutsOfIdleness) return {};
+  const std::string span = spanText(stall.now - since);
+  const ReportedState& state = stall.cluster.state(server);
+  if (state.role == RoleName::Candidate) {
+    return noLeader(stall, {server},
+                    fmt::format("{} has been a candidate in term {} for {}.", server,
+                                state.term.value_or(0), span),
+                    "After each timeout, a candidate starts a new election in a new term.");
   }
-  const std::string& command = stall.cluster.record().commands[newest - 1];
-  const ServerSet never =
-      those(behind, [&](ServerId id) { return stall.cluster.newestApplied(id) == 0; });
-  if (behind.size() + 1 == stall.group.size() && (!never.empty() || leaders)) {
-    return findingOf(rule::progress, stall.now, {},
-                     fmt::format("Only the leader {} applied {}.", leader, command),
-                     "Tell the followers what is committed (`leaderCommit`).");
+  const bool hasLed = change && change->before().role == RoleName::Leader;
+  const std::string sentence =
+      hasLed ? fmt::format("{} stepped down at {}, and never stood for election again.", server,
+                           story::timeText(change->time))
+             : fmt::format("{} neither stood for election nor voted in {}.", server, span);
+  const std::optional<Time> wake = own.back().step->wake;
+  if (wake && *wake - stall.now > stall.record().timeout * timeoutsOfIdleness) {
+    return noLeader(stall, {server}, sentence + " Nobody leads, and it has no timer that is due.",
+                    hasLed ? Advice("A leader that steps down starts its election timer again.")
+                           : Advice("A follower's election timer always runs."));
   }
+  return noLeader(stall, {server}, sentence + " Nobody leads.",
+                  "A follower starts an election when a timeout passes in which it neither hears "
+                  "from a leader nor grants a vote.");
+}
+
+std::optional<Finding> whyVoteIsKept(const Stall& stall, const Steps& steps) {
+  const Steps kept = where(steps, [](const Seen& each) {
+    const ServerId vote = each.after().votedFor.value_or(0);
+    return each.sending && each.before().term < each.after().term &&
+           each.after().role == RoleName::Follower && vote != ServerId(0) &&
+           each.before().votedFor == vote && vote != each.sender;
+  });
+  if (kept.empty()) return {};
+  const Seen& last = kept.back();
+  return noLeader(stall, {last.server, last.sender},
+                  fmt::format("{} still has its vote of term {} in term {}, and nobody wins.",
+                              last.server, last.before().term.value_or(0), last.term()),
+                  "A new term begins without a vote.");
+}
+
+// A candidate that hears from a majority of voters, and does not lead.
+std::optional<Finding> whyUncounted(const Stall& stall, const Steps& steps) {
+  std::map<std::pair<std::uint64_t, ServerId>, ServerSet> voters;
+  Steps wins;
+  for (const Seen& each : steps) {
+    if (!each.sending || each.after().role != RoleName::Candidate) continue;
+    const ReportedState& voter = each.sending->after;
+    if (voter.votedFor != each.server || voter.term != each.after().term) continue;
+    ServerSet& all = voters[{each.term(), each.server}];
+    all = all | ServerSet{each.server, each.sender};
+    if (2 * all.size() > stall.record().servers) wins.push_back(each);
+  }
+  if (wins.empty() || wins.front().term() == wins.back().term()) return {};
+  const Seen& last = wins.back();
+  if (last.rpc && last.rpc->kind == Rpc::Kind::VoteResponse && !last.rpc->accepted) {
+    return noLeader(stall, {last.server, last.sender},
+                    fmt::format("{} voted for {} in term {}, but its answer is a refusal.",
+                                last.sender, last.server, last.term()),
+                    "The answer to a candidate says `voteGranted` if it gets the vote.");
+  }
+  const ServerSet& all = voters[{last.term(), last.server}];
+  return noLeader(stall, {last.server, last.sender},
+                  fmt::format("{} voted for {} in term {}: {} of {}. Their answers arrived, but {} "
+                              "did not become leader.",
+                              namesOf(all), last.server, last.term(), all.size(),
+                              stall.record().servers, last.server),
+                  "A voter tells its vote to the candidate. With more than half of the votes, its "
+                  "own included, the candidate leads.");
+}
+
+std::optional<Finding> whyTermIsOld(const Stall& stall, const Steps& steps) {
+  const Steps deaf = where(steps, [](const Seen& each) {
+    return asksForVote(each) && each.receivers.contains(each.sender) && each.after().term &&
+           each.after().term < each.sending->after.term;
+  });
+  if (deaf.size() < 5) return {};
+  const Seen& last = deaf.back();
   return findingOf(
-      rule::progress, stall.now, behind | ServerSet{leader},
-      fmt::format("{} applied {}, but {} applied no new command in {} on a good network.", leader,
-                  command, namesOf(behind), span),
-      "After a refusal, send earlier entries (`nextIndex`). And tell the followers "
-      "what is committed (`leaderCommit`).");
+      rule::in("§5.1", rule::aLeader), stall.now, {last.server, last.sender},
+      fmt::format("{} answered {}, a candidate in term {}, and stayed in term {}.", last.server,
+                  last.sender, last.sending->after.term.value_or(0), last.term()),
+      "A server that sees a newer term adopts it, and becomes a follower.");
 }
 
-bool logsDiffer(const Stall& stall) {
-  const std::shared_ptr<const Terms>& first = stall.cluster.state(*stall.group.begin()).log;
-  return first && !those(stall.group, [&](ServerId id) {
-                     const std::shared_ptr<const Terms>& log = stall.cluster.state(id).log;
-                     return log && *log != *first;
-                   }).empty();
+// A follower that raises its term by itself.
+std::optional<Finding> whyNoCandidate(const Stall& stall, const Steps& steps) {
+  if (!electionsIn(stall.record(), steps).empty()) return {};
+  const Steps raised = where(steps, [](const Seen& each) {
+    return each.step->cause == Step::Cause::Time && each.before().term < each.after().term;
+  });
+  if (raised.size() < 5) return {};
+  const Seen& last = raised.back();
+  return noLeader(stall, {last.server},
+                  fmt::format("Nobody became a candidate in {}. {} was woken and moved to term {}, "
+                              "but says that it is a follower.",
+                              spanText(stall.span()), last.server, last.term()),
+                  "A server that starts an election becomes a candidate.");
+}
+
+Finding whyNoCandidateWins(const Stall& stall, const Steps& steps) {
+  std::optional<Finding> finding = whyLulled(stall, steps);
+  if (!finding) finding = whyVoteIsKept(stall, steps);
+  if (!finding) finding = whyNoExchange(stall);
+  if (!finding) finding = whyNoCandidate(stall, steps);
+  if (!finding) finding = whyUncounted(stall, steps);
+  if (!finding) finding = whyTermIsOld(stall, steps);
+  if (!finding) finding = whyRefused(stall, rule::aLeader);
+  for (const ServerId id : stall.group) {
+    if (!finding) finding = whyIdle(stall, id);
+  }
+  if (finding) return *std::move(finding);
+  const std::size_t elections = electionsIn(stall.record(), steps).size();
+  return noLeader(stall, {},
+                  fmt::format("The servers started {} in {}, and nobody won.",
+                              text::counted(elections, "election"), spanText(stall.span())),
+                  "A server votes for the first candidate of a term, and a candidate with the "
+                  "votes of a majority leads.");
+}
+
+std::pair<std::uint64_t, std::size_t> endOf(const Terms& log) {
+  return {log.empty() ? 0 : log.back(), log.size()};
+}
+
+std::string endText(const Terms& log) {
+  return log.empty() ? "is empty"
+                     : fmt::format("ends with entry {} of term {}", log.size(), log.back());
 }
 
 }  // namespace
 
-Finding whyNoLeader(const Stall& stall) {
-  const Elections seen = electionsIn(stall);
-  const bool hasWon = seen.leaders.size() > 1 || (!seen.leaders.empty() && seen.disruption) ||
-                      !inRole(stall, RoleName::Leader).empty();
-  return hasWon ? whyNoLeaderStays(stall, seen) : whyNoCandidateWins(stall, seen);
+std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
+  const Steps refusals = where(stepsOf(stall), [](const Seen& each) {
+    return asksForVote(each) && each.after().term == each.sending->after.term &&
+           each.after().role == RoleName::Follower && each.after().votedFor == ServerId(0) &&
+           each.after().log && each.sending->after.log &&
+           endOf(*each.sending->after.log) >= endOf(*each.after().log);
+  });
+  if (refusals.size() < 5) return {};
+  const Seen& last = refusals.back();
+  const Terms& own = *last.after().log;
+  const Terms& theirs = *last.sending->after.log;
+  const std::string sentence =
+      fmt::format("{} had not voted in term {}, and did not vote for {}. ", last.server,
+                  last.term(), last.sender) +
+      (own == theirs ? "Their logs are equal."
+                     : fmt::format("Its log {}, and that of {} {}.", endText(own), last.sender,
+                                   endText(theirs)));
+  return findingOf(
+      rule::in("§5.4.1", broken), stall.now, {last.server, last.sender}, sentence,
+      theirs.size() < own.size()
+          ? Advice("Compare the last terms first. Length counts only if they are equal.")
+          : Advice("A server that has not voted in a term votes for a candidate whose log is at "
+                   "least as up to date, and records that in `votedFor`."));
 }
 
-Finding whyNoProgress(const Stall& stall, std::uint64_t earlier) {
-  const Cluster& cluster = stall.cluster;
-  const std::string span = spanText(stall.now - stall.begin);
-  const ServerSet behind =
-      those(stall.group, [&](ServerId id) { return cluster.newestApplied(id) <= earlier; });
-  if (behind != stall.group) {
-    const bool hasApplied = (stall.group - behind).contains(cluster.firstToApply());
-    return whyBehind(stall, hasApplied ? cluster.firstToApply() : (stall.group - behind).last(),
-                     behind);
-  }
-  const Elections seen = electionsIn(stall);
-  const ServerSet leaders = inRole(stall, RoleName::Leader);
-  if (leaders.size() == 1) return whyBehind(stall, leaders.last(), behind);
-  if (seen.leaders.size() <= 1 && !seen.keptVote && seen.candidates.size() > 10 &&
-      logsDiffer(stall)) {
-    return findingOf(
-        rule::in("§5.4.1", rule::progress), stall.now, stall.group,
-        fmt::format("{} are a majority with different logs, but refuse each other for {}.",
-                    namesOf(stall.group), span),
-        "One of two logs is always at least as up to date. Length counts only if the "
-        "last terms are equal.");
-  }
-  if (cluster.state(stall.group.last()).role) return whyNoLeader(stall);
-  if (cluster.record().messages.empty()) {
-    return findingOf(rule::aLeader, stall.now, {},
-                     fmt::format("Nobody sent a message in {}.", span),
-                     "Start an election when a timer runs out (§5.2).");
-  }
-  return findingOf(rule::progress, stall.now, stall.group,
-                   fmt::format("{} are a connected majority, but applied no new command in {}.",
-                               namesOf(stall.group), span),
-                   "A majority elects a leader, which commits and applies commands. Tell your "
-                   "`state` in `done`, and the grader can say more.");
+Finding whyNoLeader(const Stall& stall) {
+  const Steps steps = stepsOf(stall);
+  // A leader at the beginning may be one that was deposed before.
+  const Time lately = stall.now - stall.record().timeout * timeoutsOfIdleness;
+  const bool hasLed = std::ranges::any_of(steps, [&](const Seen& each) {
+    return each.time >= lately && each.after().role == RoleName::Leader;
+  });
+  const bool hasWon = hasLed || !stall.inRole(RoleName::Leader).empty();
+  return hasWon ? whyNoLeaderStays(stall, steps) : whyNoCandidateWins(stall, steps);
 }
 
 }  // namespace raft::grade

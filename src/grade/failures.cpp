@@ -1,10 +1,10 @@
 #include "grade/failures.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <ranges>
 
 #include "grade/cases/cases.h"
+#include "grade/diagnosis.h"
 #include "grade/shrink.h"
 
 namespace raft::grade {
@@ -34,6 +34,22 @@ Rank rankOf(const std::string& testName, const Finding& finding) {
 
 Rank rankOf(const TrialResult& played) { return rankOf(played.script.test, findingIn(played)); }
 
+// Whether what a server did with a message leads to the finding.
+bool leadsTo(const Finding& finding, const Seen& seen, bool isLastStep) {
+  const ReportedState& before = seen.before();
+  const ReportedState& after = seen.after();
+  if (finding.rule == rule::aLeader.name || finding.rule == rule::progress.name) {
+    return before.role == RoleName::Leader && after.role != before.role &&
+           after.term == before.term;
+  }
+  const bool isAboutLogs =
+      0 != std::ranges::count(std::array{rule::success.name, rule::matching.name, rule::keeps.name,
+                                         rule::commit.name, rule::majority.name,
+                                         rule::complete.name, rule::agreement.name},
+                              finding.rule);
+  return isAboutLogs && (isLastStep || before.log != after.log);
+}
+
 }  // namespace
 
 void Failures::add(TrialResult played) {
@@ -62,13 +78,19 @@ bool Failures::shouldStopGrading() const {
 }
 
 void addUsualCause(Failure& failure) {
-  const TestCase* test = testNamed(failure.test);
   std::optional<Finding>& finding = failure.record.finding;
-  if (!test || test->usualCause.empty() || !finding || !rankOf(failure.test, *finding).isSymptom)
+  if (!finding || finding->rule == rule::protocol.name || finding->advice == onlyLeadersSend)
     return;
-  if (finding->rule == rule::protocol.name) return;
-  if (finding->rule == rule::progress.name && test->stage != Stage::Storage) return;
-  finding->advice += fmt::format(" Often the cause is {}.", test->usualCause);
+  const Steps strays = strayHeartbeatsIn(failure.record);
+  if (strays.empty()) return;
+  const Steps steps = stepsOf(failure.record, ServerSet::firstServers(failure.record.servers));
+  for (const Seen& each : std::views::reverse(steps)) {
+    const auto stray = std::ranges::find(strays, each.sending, &Seen::step);
+    if (stray == strays.end() || !leadsTo(*finding, each, &each == &steps.back())) continue;
+    finding->sentence += " " + strayHeartbeatText(failure.record, *stray);
+    finding->advice = onlyLeadersSend;
+    return;
+  }
 }
 
 }  // namespace raft::grade

@@ -28,7 +28,7 @@ class Failures {
   std::vector<Group> groups_;
 };
 
-// If the finding shows only a symptom, adds the usual cause in its test to the advice.
+// If heartbeats of a server that does not lead have caused the finding, says so in it.
 void addUsualCause(Failure& failure);
 
 }  // namespace raft::grade

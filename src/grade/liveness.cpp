@@ -128,7 +128,11 @@ std::optional<Finding> Trial::awaitLeader(const ServerSet& group) {
     wasShutOut_ |= othersAreShutOut;
     return othersAreShutOut;
   };
-  if (runUntil(timeouts(timeoutsToElect), hasOneLeader)) return {};
+  const Time end = begin + timeouts(timeoutsToElect);
+  while (now_ < end) {
+    if (runUntil(std::min(ms(100), end - now_), hasOneLeader)) return {};
+    if (electsInHaste({cluster_, group, begin, now_})) break;
+  }
   return whyNoLeader({cluster_, group, begin, now_});
 }
 
@@ -175,6 +179,7 @@ std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhe
     runUntil(std::max(std::min(timeouts(1), end - now_), Duration(0)),
              [&] { return isDone() || (leader && leaderOf(group) != leader); });
     if (isDone()) return {};
+    if (electsInHaste({cluster_, group, begin, now_})) break;
     if (now_ - begin > timeouts(timeoutsToStayLeader) &&
         areShutOut(group, group - haveApplied(), begin)) {
       wasShutOut_ = true;

@@ -14,7 +14,8 @@ struct Profile {
   bool reportsRoles = false;
   bool runsDiffer = false;       // two runs of one seed gave different output
   std::string formatError = {};  // why its messages are not the paper's, although `ready` says so
-  // The run in which its process failed, if any. Then the members above may not be set.
+  // The run in which its process failed, or a start of a program that reads the real clock. Then
+  // the members above may not be set.
   std::optional<TrialResult> processError = {};
 
   int level() const {
@@ -23,6 +24,7 @@ struct Profile {
 };
 
 // Starts the program to read its `ready`, and plays one short run twice. `test` names these runs.
+// If they differ or end in silence, tries whether it reads the real clock.
 Profile profileOf(Program& program, const Options& options, const std::string& test);
 
 // A run without steps. Its links take 2 to 5 ms, by the seed.

@@ -17,6 +17,69 @@ bool staysInRole(const Step& step) {
   return step.before.role == step.after.role && step.before.term == step.after.term;
 }
 
+// For a leader that has kept its role in a new term.
+Advice adviceOnStayingLeader(const Step& step) {
+  if (step.cause == Step::Cause::Message)
+    return "A server that sees a newer term becomes a follower.";
+  return "A server leads only the term in which it was elected.";
+}
+
+// A vote of an earlier term from a server outside `voters`, which the server of `step` has got in
+// its present term, within the first `events`. Null if there is none.
+const Message* oldVoteFor(const Record& record, std::size_t events, const Step& step,
+                          const ServerSet& voters) {
+  for (std::size_t i = events; i-- > 0;) {
+    const auto* earlier = std::get_if<Step>(&record.events[i].what);
+    if (!earlier || earlier->server != step.server) continue;
+    if (earlier->before.term != step.after.term) break;
+    if (earlier->cause != Step::Cause::Message) continue;
+    const Message& message = record.messages[earlier->message];
+    const Step& sending = record.stepOf(message);
+    const bool answersCandidate =
+        sending.cause == Step::Cause::Message &&
+        record.stepOf(record.messages[sending.message]).after.role == RoleName::Candidate;
+    if (answersCandidate && sending.after.votedFor == step.server &&
+        sending.after.term < step.after.term && !voters.contains(message.from)) {
+      return &message;
+    }
+  }
+  return nullptr;
+}
+
+// A sentence to append and its advice, for a message that has made a leader, although its sender
+// has not voted for it.
+std::pair<std::string, Advice> whyNoVote(const Record& record, const Message& message) {
+  const Step& sending = record.stepOf(message);
+  const ServerId asker =
+      sending.cause == Step::Cause::Message ? record.messages[sending.message].from : message.to;
+  if (asker != message.to) {
+    return {fmt::format(" The last message is what {} sent when it heard from {}.", message.from,
+                        asker),
+            Advice("An answer goes to the sender of the request.")};
+  }
+  const std::string sentence = fmt::format(
+      " The last message came from {}, whose `votedFor` is not {}.", message.from, message.to);
+  const std::optional<Rpc>& rpc = record.lineOf(message).rpc;
+  if (rpc && rpc->accepted) {
+    return {sentence, Advice("A server that grants its vote records it in `votedFor`.")};
+  }
+  return {sentence, Advice("An answer counts only if its sender has voted for the candidate, and "
+                           "has recorded that in `votedFor`.")};
+}
+
+// Whether an earlier step among the first `events` has got the same message in this term.
+bool isRepeated(const Record& record, std::size_t events, const Step& step,
+                const Message& message) {
+  return std::ranges::any_of(std::span(record.events).first(events), [&](const Event& event) {
+    const auto* earlier = std::get_if<Step>(&event.what);
+    if (!earlier || earlier == &step || earlier->cause != Step::Cause::Message) return false;
+    const Message& other = record.messages[earlier->message];
+    return other.to == message.to && other.from == message.from &&
+           earlier->after.term == step.after.term &&
+           record.lineOf(other).body == record.lineOf(message).body;
+  });
+}
+
 }  // namespace
 
 void Judge::trackRoles(const Step& step) {
@@ -106,6 +169,13 @@ void Judge::checkSecondVote(const Step& step, const Vote& first, ServerId second
         "A candidate votes for itself, and a server has one vote in a term.");
   }
   const auto named = [&](ServerId id) { return id == voter ? "itself" : nameOf(id); };
+  if (second == voter && step.cause == Step::Cause::Time && step.before.term == step.after.term) {
+    return reportViolation(
+        rule::oneVote, servers,
+        fmt::format("{} voted for {} in term {}, and then for itself in the same term.", voter,
+                    first.candidate, first.term),
+        "A server that starts an election moves to a new term first.");
+  }
   if (first.forgotten) {
     return reportViolation(
         rule::oneVote, servers,
@@ -157,7 +227,7 @@ void Judge::checkLeader(const Step& step) {
   if (other != ServerId(0) && step.before.role == RoleName::Leader) {
     return reportViolation(rule::in("§5.1", rule::oneLeader), {other, step.server},
                            fmt::format("{} and {} both lead term {}.", other, step.server, term),
-                           "A server that sees a newer term becomes a follower.");
+                           adviceOnStayingLeader(step));
   }
   checkElected(step, term);
   if (other != ServerId(0)) {
@@ -177,30 +247,32 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
                                      votes.size(), record_.servers);
   if (step.before.role == RoleName::Leader) {
     return reportViolation(rule::in("§5.1", rule::elected), votes, sentence,
-                           "A server that sees a newer term becomes a follower.");
+                           adviceOnStayingLeader(step));
   }
   if (const std::string late = lateMessageNote(step); !late.empty()) {
     return reportViolation(rule::in("§5.1", rule::elected), votes, sentence + late,
                            "Only votes of the present term count.");
   }
   const Message* message = received(step);
-  const auto isSameMessage = [&](const Event& event) {
-    const auto* earlier = std::get_if<Step>(&event.what);
-    const Message* other = earlier && earlier != &step ? received(*earlier) : nullptr;
-    return other && other->to == leader && other->from == message->from &&
-           earlier->after.term == term &&
-           record_.lineOf(*other).body == record_.lineOf(*message).body;
-  };
-  const auto begin = record_.events.begin();
-  if (message && std::any_of(begin, begin + static_cast<std::ptrdiff_t>(judged()), isSameMessage)) {
+  if (message && votes.contains(message->from) && isRepeated(record_, judged(), step, *message)) {
     return reportViolation(rule::elected, votes,
                            sentence + fmt::format(" The vote of {} arrived twice.", message->from),
                            "Count the voters, not their messages.");
   }
-  reportViolation(
-      rule::elected, votes, sentence,
-      "A leader needs more than half of the votes, all of this election. A voter records its "
-      "vote in `votedFor`.");
+  if (const Message* old = oldVoteFor(record_, judged(), step, votes)) {
+    return reportViolation(
+        rule::in("§5.1", rule::elected), votes,
+        sentence + fmt::format(" Before that, it got the vote of {} from term {}.", old->from,
+                               record_.stepOf(*old).after.term.value_or(0)),
+        "Only votes of the present term count.");
+  }
+  if (message && !votes.contains(message->from)) {
+    const auto [more, advice] = whyNoVote(record_, *message);
+    return reportViolation(rule::elected, votes, sentence + more, advice);
+  }
+  reportViolation(rule::elected, votes, sentence,
+                  "A leader needs the votes of more than half of all servers, each counted once "
+                  "and all of this election.");
 }
 
 ServerSet Judge::votersOf(ServerId candidate, std::uint64_t term) const {

@@ -40,7 +40,7 @@ std::string entriesPattern(const Terms& log, std::size_t skipped) {
 }
 
 // A key that is reported for the first time is a change only if a new server would differ in it.
-void addRoleAndVote(const Step& step, std::vector<Action>& actions) {
+void addRoleAndVote(const Step& step, ServerId sender, std::vector<Action>& actions) {
   const ReportedState& before = step.before;
   const ReportedState& after = step.after;
   const bool newTerm = after.term && *after.term != before.term.value_or(0);
@@ -71,13 +71,14 @@ void addRoleAndVote(const Step& step, std::vector<Action>& actions) {
   } else if (vote == step.server && startsElection) {
     return;  // every candidate votes for itself
   } else if (newVote || newTerm) {
-    // With an unchanged vote in a new term, the state does not show whether it voted again.
+    // An unchanged vote in a new term is an old one only if another server has brought the term.
+    const bool isKept = !newVote && sender != 0 && sender != vote;
     actions.push_back({ActionKind::Voted,
-                       (newVote ? "votes for " : "still has a vote for ") +
+                       (isKept ? "still has a vote for " : "votes for ") +
                            (vote == step.server ? "itself" : nameOf(vote)) +
                            (newTerm || newRole ? "" : inTerm),
                        {},
-                       patternOf(newVote, vote, newTerm || newRole)});
+                       patternOf(isKept, vote, newTerm || newRole)});
   }
 }
 
@@ -202,7 +203,8 @@ class Narrator {
     std::vector<Action>& actions = passage.actions;
     const bool starts = step.cause == Step::Cause::Start || step.cause == Step::Cause::Restart;
     if (step.answer.done && !step.linesBeforeCrash && !starts) {
-      addRoleAndVote(step, actions);
+      const bool isMessage = step.cause == Step::Cause::Message;
+      addRoleAndVote(step, isMessage ? record_.messages[step.message].from : 0, actions);
       addLogAndCommit(step, actions);
     }
     addLines(step, actions);
@@ -295,6 +297,11 @@ class Narrator {
       } else if (const auto* reply = std::get_if<ReplyLine>(&line)) {
         confirmed.push_back(commandOf(reply->id));
       }
+    }
+    for (const AppliedText& each : appliedIn(step)) {
+      const bool isNoOp = each.command.empty() || each.command == "null";
+      if (each.isString || isNoOp || step.linesBeforeCrash) continue;
+      applied.push_back(fmt::format("{} at index {}", excerpt(each.command, 32), each.index));
     }
     std::ranges::sort(keys);
     keys.erase(std::ranges::unique(keys).begin(), keys.end());

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "grade/process/json_slice.h"
 #include "text/text.h"
 #include "trace/notation.h"
 
@@ -164,6 +166,21 @@ std::string excerpt(std::string_view bytes, std::uint32_t maxColumns) {
 
 const Rpc* rpcOf(const SendLine& line) {
   return line.rpc && line.rpc->formatError.empty() ? &*line.rpc : nullptr;
+}
+
+std::vector<AppliedText> appliedIn(const Step& step) {
+  std::vector<AppliedText> all;
+  if (!step.answer.done || !step.answer.text.contains("applied")) return all;
+  for (const auto part : std::views::split(step.answer.text, '\n')) {
+    const std::string_view text(part);
+    if (findJsonSyntaxError(text)) continue;
+    const JsonMembers line{JsonSlice(text)};
+    if (line["type"].string() != "applied") continue;
+    const JsonSlice command = line["command"];
+    all.push_back({excerpt(line["index"].text(), 24), std::string(command.text()),
+                   command.isString(), command.string()});
+  }
+  return all;
 }
 
 Label labelOf(const SendLine& line) {

@@ -44,6 +44,16 @@ std::string_view roleText(RoleName role);
 // " as a follower in term 3 with a vote for n1 and 4 entries", as far as it is reported.
 std::string stateText(const ReportedState& state);
 
+// An `applied` line as the program wrote it.
+struct AppliedText {
+  std::string index;
+  std::string command;  // JSON; empty if the key is missing
+  bool isString = false;
+  std::string string = {};  // the command, if it is one
+};
+// All of a step, also those that Answer::lines leaves out because their command is no string.
+std::vector<AppliedText> appliedIn(const Step& step);
+
 // Where a crash interrupted a step: "after its send, before its store". Requires
 // Step::linesBeforeCrash.
 std::string crashPointText(const Step& step);

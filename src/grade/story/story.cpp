@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "grade/judge/rules.h"
+#include "grade/story/causes.h"
 #include "grade/story/passages.h"
 #include "text/text.h"
 
@@ -58,7 +59,7 @@ std::optional<std::size_t> earlierVoteOf(const Record& record, const Narration& 
 }
 
 std::vector<Candidate> candidatesOf(const Narration& narration,
-                                    std::optional<std::size_t> trigger) {
+                                    const std::set<std::size_t>& causes) {
   std::vector<Candidate> all;
   for (std::size_t i = 0; i < narration.passages.size(); ++i) {
     const Passage& passage = narration.passages[i];
@@ -70,7 +71,7 @@ std::vector<Candidate> candidatesOf(const Narration& narration,
         add(action, nameOf(passage.server) + " " + action.words);
     }
     const bool isBareStart = passage.kind == ActionKind::Started && i != narration.culprit;
-    if ((!passage.routine && !isBareStart) || i == trigger) {
+    if ((!passage.routine && !isBareStart) || causes.contains(i)) {
       add(*std::ranges::find(passage.actions, passage.kind, &Action::kind), passage.sentence);
     }
     if (i == narration.culprit) break;
@@ -80,7 +81,7 @@ std::vector<Candidate> candidatesOf(const Narration& narration,
 
 // Where a server repeats an action between two faults, keeps only the last repeat.
 void foldRepeats(std::vector<Candidate>& all, std::optional<std::size_t> culprit,
-                 std::optional<std::size_t> trigger) {
+                 const std::set<std::size_t>& causes) {
   std::map<std::tuple<std::size_t, ServerId, ActionKind, std::string>, std::vector<Candidate*>>
       alike;
   std::size_t faults = 0;
@@ -96,7 +97,7 @@ void foldRepeats(std::vector<Candidate>& all, std::optional<std::size_t> culprit
     last->event.line.sentence += fmt::format(" ({} times like this since {})", group.size(),
                                              timeText(group.front()->event.line.time));
     for (Candidate* each : group) {
-      if (each != last && each->event.passage != trigger) each->action = nullptr;
+      if (each != last && !causes.contains(each->event.passage)) each->action = nullptr;
     }
   }
   std::erase_if(all, [](const Candidate& each) { return each.action == nullptr; });
@@ -127,10 +128,10 @@ void assignCosts(std::vector<Candidate>& all, const ServerSet& involved) {
   }
 }
 
-// Makes sure that the violating step is chosen, with its trigger and its debug output, and that a
+// Makes sure that the violating step is chosen, with its causes and its debug output, and that a
 // crash comes with the step that it interrupted.
 void prioritizeCauses(std::vector<Candidate>& all, const Record& record, const Narration& narration,
-                      std::optional<std::size_t> trigger) {
+                      const std::set<std::size_t>& causes) {
   const std::optional<std::size_t> earlierVote = earlierVoteOf(record, narration);
   std::map<ServerId, double> crashCosts;
   for (Candidate& each : std::views::reverse(all)) {
@@ -140,7 +141,7 @@ void prioritizeCauses(std::vector<Candidate>& all, const Record& record, const N
       if (each.event.passage == narration.culprit) each.cost = 0;
     } else if (each.event.passage == narration.culprit) {
       each.cost = -2;
-    } else if (each.event.passage == trigger || each.event.passage == earlierVote) {
+    } else if (causes.contains(each.event.passage) || each.event.passage == earlierVote) {
       each.cost = -1;
     } else if (each.action->kind == ActionKind::Crashed) {
       crashCosts[each.server] = each.cost;
@@ -162,11 +163,13 @@ void appendLines(std::string& out, std::string_view head, std::string_view lines
 
 std::vector<KeyEvent> keyEvents(const Record& record, const Narration& narration,
                                 std::size_t count) {
-  const std::optional<std::size_t> trigger = triggerOf(record, narration);
-  std::vector<Candidate> all = candidatesOf(narration, trigger);
-  foldRepeats(all, narration.culprit, trigger);
+  std::set<std::size_t> causes = evidenceOf(record, narration);
+  if (const std::optional<std::size_t> trigger = triggerOf(record, narration))
+    causes.insert(*trigger);
+  std::vector<Candidate> all = candidatesOf(narration, causes);
+  foldRepeats(all, narration.culprit, causes);
   assignCosts(all, record.finding ? record.finding->servers : ServerSet{});
-  prioritizeCauses(all, record, narration, trigger);
+  prioritizeCauses(all, record, narration, causes);
   std::vector<Candidate*> cheapest;
   for (Candidate& each : std::views::reverse(all)) cheapest.push_back(&each);
   std::ranges::stable_sort(cheapest, {}, &Candidate::cost);

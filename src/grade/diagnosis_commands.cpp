@@ -1,0 +1,208 @@
+// The causes of a stall that show in logs, commits and applied commands.
+#include <algorithm>
+#include <set>
+
+#include "grade/diagnosis.h"
+#include "grade/story/phrases.h"
+#include "grade/words.h"
+
+namespace raft::grade {
+namespace {
+
+constexpr std::size_t fewEntries = 2;
+
+Finding noProgress(const Stall& stall, const ServerSet& servers, std::string sentence,
+                   Advice advice) {
+  return findingOf(rule::progress, stall.now, servers, std::move(sentence), std::move(advice));
+}
+
+// A no-op is not offered either. But it contains no command, and a term has only one.
+std::optional<Finding> whyNotOffered(const Stall& stall, const ServerSet& behind) {
+  const std::vector<std::string>& offered = stall.record().commands;
+  std::set<std::string> indexes;
+  std::set<std::uint64_t> terms;
+  std::optional<std::pair<ServerId, story::AppliedText>> shown;
+  bool containsCommand = false;
+  for (const Seen& each : stepsOf(stall.record(), behind, stall.begin)) {
+    terms.insert(each.term());
+    for (const story::AppliedText& applied : story::appliedIn(*each.step)) {
+      if (applied.isString && std::ranges::count(offered, applied.string) != 0) continue;
+      const bool contains = std::ranges::any_of(
+          offered, [&](const std::string& command) { return applied.command.contains(command); });
+      indexes.insert(applied.index);
+      if (contains || !containsCommand) shown = {each.server, applied};
+      containsCommand = containsCommand || contains;
+    }
+  }
+  if (!shown || (!containsCommand && indexes.size() < terms.size() + 10)) return {};
+  const auto& [server, applied] = *shown;
+  return noProgress(
+      stall, {server},
+      fmt::format("{} applied {} at index {}, which nobody offered.", server,
+                  applied.command.empty() ? "no `command`" : story::excerpt(applied.command, 80),
+                  applied.index),
+      fmt::format("Apply the command itself: the string that the client offered, such as \"{}\".",
+                  story::excerpt(offered.back(), 40)));
+}
+
+// Only the paper's messages show why a follower lacks entries.
+Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
+  const Steps steps = stepsOf(stall);
+  const auto between = [&](ServerId from, ServerId to, Rpc::Kind kind) {
+    return where(steps, [&](const Seen& each) {
+      return each.sender == from && each.server == to && each.rpc && each.rpc->kind == kind;
+    });
+  };
+  const Steps requests = between(leader, follower, Rpc::Kind::AppendEntries);
+  const Steps responses = between(follower, leader, Rpc::Kind::AppendResponse);
+  const auto fits = [](const Seen& each) {
+    const std::shared_ptr<const Terms>& log = each.before().log;
+    const std::uint64_t index = each.rpc->logIndex;
+    return index == 0 || (log && index <= log->size() && (*log)[index - 1] == each.rpc->logTerm);
+  };
+  const bool refuses = !responses.empty() && !responses.back().rpc->accepted;
+  if (refuses && !requests.empty() && std::ranges::none_of(requests, fits)) {
+    return "It refuses, and no request fits its log. After a refusal, send earlier entries "
+           "(`nextIndex`).";
+  }
+  const auto hasEntries = [](const Seen& each) { return !each.rpc->entries.empty(); };
+  if (!requests.empty() && std::ranges::none_of(requests, hasEntries)) {
+    return "It got only requests without entries. A leader sends each follower what it lacks.";
+  }
+  if (refuses && !requests.empty() && std::ranges::all_of(requests, fits)) {
+    return "It refuses requests that fit its log. A follower accepts a request of its leader if "
+           "`prevLogIndex` is 0, or if that entry has the term `prevLogTerm`.";
+  }
+  return "A leader sends each follower all entries that it lacks, also old ones (`nextIndex`), "
+         "and the follower appends them.";
+}
+
+std::optional<Finding> whyLacking(const Stall& stall, ServerId leader, const ServerSet& servers) {
+  const std::shared_ptr<const Terms>& leaders = stall.cluster.state(leader).log;
+  for (const ServerId id : servers) {
+    const std::shared_ptr<const Terms>& own = stall.cluster.state(id).log;
+    const std::size_t lacks = own && leaders ? leaders->size() - commonLength(*own, *leaders) : 0;
+    if (lacks <= fewEntries) continue;  // the latest may be in flight
+    return noProgress(stall, {id, leader},
+                      fmt::format("{} is still {} behind after {} on a good network.", id,
+                                  entriesOrNone(lacks), spanText(stall.span())),
+                      adviceOnLacking(stall, id, leader));
+  }
+  return {};
+}
+
+// The length of the server's log when the stall began, if it tells its log.
+std::optional<std::size_t> firstLengthOf(const Stall& stall, ServerId server) {
+  for (const Seen& each : stepsOf(stall.record(), {server}, stall.begin)) {
+    if (each.before().log) return each.before().log->size();
+  }
+  return {};
+}
+
+bool hasCommittedNew(const Stall& stall, ServerId server) {
+  const std::optional<std::size_t> length = firstLengthOf(stall, server);
+  // A few entries more may be no-ops.
+  return length && stall.cluster.state(server).committed > *length + fewEntries;
+}
+
+Advice adviceOnLeader(const Stall& stall, ServerId leader) {
+  const std::optional<std::size_t> length = firstLengthOf(stall, leader);
+  const ReportedState& state = stall.cluster.state(leader);
+  if (hasCommittedNew(stall, leader)) {
+    return "It has committed new entries. A server applies each entry that is committed.";
+  }
+  if (length && state.log && state.log->size() <= *length + fewEntries) {
+    return "The commands are not in its log. A leader appends each command, sends it to its "
+           "followers, and "
+           "applies it when a majority has it.";
+  }
+  if (length && state.committed && state.committed <= length) {
+    return "Its followers have its entries, but it has committed no new one. A follower "
+           "acknowledges entries, and the leader commits those that a majority has.";
+  }
+  return "A leader appends a command, sends it to its followers, and applies it when a majority "
+         "has it.";
+}
+
+Finding whyLeaderIsBehind(const Stall& stall, ServerId leader) {
+  if (!hasCommittedNew(stall, leader)) {
+    if (std::optional<Finding> finding = whyLacking(stall, leader, stall.group)) return *finding;
+  }
+  return noProgress(
+      stall, {},
+      fmt::format("{} leads, but applied no new command in {}.", leader, spanText(stall.span())),
+      adviceOnLeader(stall, leader));
+}
+
+// For a group in which `ahead` has applied a new command, and those `behind` have not.
+Finding whyOthersAreBehind(const Stall& stall, ServerId ahead, const ServerSet& behind) {
+  if (std::optional<Finding> finding = whyLacking(stall, ahead, behind)) return *finding;
+  const std::string& command = stall.record().commands[stall.cluster.newestApplied(ahead) - 1];
+  const std::string sentence =
+      fmt::format("{} applied {}, but {} applied no new command in {} on a good network.", ahead,
+                  command, namesOf(behind), spanText(stall.span()));
+  const ServerId one = behind.last();
+  const ReportedState& state = stall.cluster.state(one);
+  const auto say = [&](const std::string& more, Advice advice) {
+    return noProgress(stall, behind | ServerSet{ahead}, sentence + more, std::move(advice));
+  };
+  if (hasCommittedNew(stall, one)) {
+    return say(fmt::format(" {} has committed new entries.", one),
+               "Each server applies the entries that are committed, also a follower.");
+  }
+  if (state.log && state.committed) {
+    return say(fmt::format(" {} has {}, and has committed {}.", one,
+                           entriesOrNone(state.log->size()), entriesOrNone(*state.committed)),
+               "The leader tells the followers what is committed (`leaderCommit`), and they "
+               "commit it, too.");
+  }
+  return say("",
+             "Each follower gets all entries, learns what is committed (`leaderCommit`), and "
+             "applies it.");
+}
+
+bool logsDiffer(const Stall& stall) {
+  const std::shared_ptr<const Terms>& first = stall.cluster.state(*stall.group.begin()).log;
+  return first && !those(stall.group, [&](ServerId id) {
+                     const std::shared_ptr<const Terms>& log = stall.cluster.state(id).log;
+                     return log && *log != *first;
+                   }).empty();
+}
+
+// Whether one server has led through the second half of the stall.
+bool hasSteadyLeader(const Stall& stall) {
+  const ServerSet leaders = stall.inRole(RoleName::Leader);
+  return leaders.size() == 1 &&
+         std::ranges::none_of(
+             stepsOf(stall.record(), leaders, stall.now - stall.span() / 2),
+             [](const Seen& each) { return each.before().role != each.after().role; });
+}
+
+}  // namespace
+
+Finding whyNoProgress(const Stall& stall, std::uint64_t earlier) {
+  const Cluster& cluster = stall.cluster;
+  const ServerSet behind =
+      those(stall.group, [&](ServerId id) { return cluster.newestApplied(id) <= earlier; });
+  if (std::optional<Finding> finding = whyNotOffered(stall, behind)) return *finding;
+  const ServerSet leaders = stall.inRole(RoleName::Leader);
+  if (hasSteadyLeader(stall) && behind.contains(leaders.last())) {
+    return whyLeaderIsBehind(stall, leaders.last());
+  }
+  if (const ServerSet ahead = stall.group - behind; !ahead.empty()) {
+    const ServerId first = cluster.firstToApply();
+    return whyOthersAreBehind(stall, ahead.contains(first) ? first : ahead.last(), behind);
+  }
+  if (leaders.empty() && logsDiffer(stall)) {
+    if (std::optional<Finding> finding = whyRefused(stall, rule::progress)) return *finding;
+  }
+  if (cluster.state(stall.group.last()).role) return whyNoLeader(stall);
+  if (std::optional<Finding> finding = whyNoExchange(stall)) return *finding;
+  return noProgress(stall, stall.group,
+                    fmt::format("{} are a connected majority, but applied no new command in {}.",
+                                namesOf(stall.group), spanText(stall.span())),
+                    "A majority elects a leader, which commits and applies commands. Tell your "
+                    "`state` in `done`, and the grader can say more.");
+}
+
+}  // namespace raft::grade
