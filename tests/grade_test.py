@@ -181,7 +181,8 @@ class Reports(Grading):
         done = self.call("--topic", "challenge", "--html", "a.html", "--junit", "results.xml",
                          "--width", 60, "--", *REFERENCE)
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stdout)
-        self.assertTrue(done.stdout.endswith("\nYour program solves the challenge.\n"))
+        self.assertRegex(words(done.stdout),
+                         r"passed Your program solves the challenge\. .* grade without --topic\.$")
         self.assertIn("a.html is not written", words(done.stdout))
         self.assertLessEqual(max(map(len, done.stdout.splitlines())), 60)
         self.assertEqual(self.files(), ["results.xml"])

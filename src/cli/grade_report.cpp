@@ -161,8 +161,10 @@ std::string passText(const grade::Report& report, const Options& options) {
                                  text::counted(skipped, "test was", "tests were")),
                      options);
   }
-  if (ranPaper) out += paragraph(nextStepsSentence(report, options), options);
-  return out;
+  if (ranPaper) return out + paragraph(nextStepsSentence(report, options), options);
+  return out +
+         paragraph("The challenge leaves out rules that Raft needs. Next, grade without --topic.",
+                   options);
 }
 
 // Each is followed by an empty line.
