@@ -50,6 +50,7 @@ raftlab_grade_cases(tests/grade_kit_test.py THREADS)
 # Under sanitizers, these would say no more than the tests above.
 if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_grade_cases(tests/grade_verdicts_test.py)
+  raftlab_grade_cases(tests/grade_course_test.py)
   raftlab_grade_cases(tests/grade_peers_test.py)
   raftlab_grade_cases(tests/grade_languages_test.py)
   raftlab_script_test(NAME grade/the_advice_is_true SLOW

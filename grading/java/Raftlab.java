@@ -175,7 +175,8 @@ public final class Raftlab {
    * Map.of("messages", "paper").
    */
   public static void run(Supplier<Node> newNode, Map<String, ?> options) {
-    if (System.console() != null) {
+    // Later releases of Java have a console even on a pipe.
+    if (Runtime.version().feature() < 22 && System.console() != null) {
       System.err.println("The grader starts this program: raftlab grade -- java ...");
       System.exit(1);
     }

@@ -110,6 +110,8 @@ def run(node_class: type[Node], *, election: tuple[float, float] | None = None,
     os.dup2(2, 1)
     grader.write("\n")  # ends a line that the program began before run()
     ready = {"election": election, "messages": messages, "links": links, "reusable": reusable}
+    for part in ("snapshots", "clients"):  # the classes of raftlab_parts.py announce themselves
+        ready[part] = getattr(node_class, "_announces_" + part, None)
     ready = {key: value for key, value in ready.items() if value is not None}
     atexit.register(gc.freeze)  # the exit is a crash too: no task of the node runs any further
     server = None
@@ -171,6 +173,8 @@ class _Server:
             self.run_hook(self.node.on_start, line["stored"])
         elif line["type"] == "message":
             self.receive(line["from"], line["body"])
+        elif "client" in line or line["type"] == "read":  # only for raftlab_parts.Clients
+            self.run_hook(getattr(self.node, "_on_request"), line)
         elif line["type"] == "command":
             self.clients[line["command"]] = line["id"]
             self.run_hook(self.node.on_command, line["command"])
@@ -327,7 +331,7 @@ class _StateReader:
     def __init__(self, is_new: bool) -> None:
         self.is_new, self.has_role, self.counts_from_zero = is_new, False, False
 
-    def read(self, node: Node) -> dict[str, Any]:
+    def read(self, node: Node, whole: bool = True) -> dict[str, Any]:
         state: dict[str, Any] = {}
         roles = [role for role in map(_role, _values(node, "role", "state")) if role]
         if roles:
@@ -345,7 +349,7 @@ class _StateReader:
         log = getattr(node, "log", None)
         if isinstance(log, (list, tuple)):
             for cut in _values(node, "last_included_index", "lastIncludedIndex", "snapshot_index"):
-                if isinstance(cut, int) and cut > 0:
+                if isinstance(cut, int) and cut > 0 and whole:
                     _unreadable("a log after a snapshot at", cut, "the whole log")
             terms = [_term(entry) for entry in log]
             dummy = terms[:1] == [0]

@@ -128,7 +128,12 @@ std::optional<std::string> readsRealClock(Program& program, const Traits& traits
   for (std::uint32_t seed = 1; seed <= loneServers; ++seed) {
     const double earlier = wakes[seed - 1];
     if (earlier < 10 * longest) return {};
-    if (!hasFollowed(earlier, LoneServer(program, traits, seed).wake(), pause)) return {};
+    const double later = LoneServer(program, traits, seed).wake();
+    if (!hasFollowed(earlier, later, pause)) return {};
+    // A long random timeout may grow by chance. A clock never goes back.
+    for (int i = 0; i < 3; ++i) {
+      if (LoneServer(program, traits, seed).wake() < later) return {};
+    }
   }
   return "The program reads the real clock. With the same `now` and the same seed, the first "
          "`wake` of a server grows as real time passes.";

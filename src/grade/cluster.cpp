@@ -9,22 +9,15 @@
 namespace raft::grade {
 namespace {
 
-constexpr std::uint64_t judgeBytesPerEntry = 160;  // the memory that the judge needs for it
-
 std::int64_t millisecondsOf(Time time) { return time.count() / 1000; }
 Time atMillisecond(std::int64_t count) { return std::chrono::milliseconds(count); }
 
-std::uint64_t idIn(const Envelope& envelope) {
-  return std::get<InstallSnapshot::Request>(envelope.message).offset;
+bool carriesRequest(const Envelope& envelope) {
+  return std::get<InstallSnapshot::Request>(envelope.message).done;
 }
 
-ReportedState mergedState(ReportedState state, const ReportedState& reported) {
-  if (reported.role) state.role = reported.role;
-  if (reported.term) state.term = reported.term;
-  if (reported.votedFor) state.votedFor = reported.votedFor;
-  if (reported.log && (!state.log || *state.log != *reported.log)) state.log = reported.log;
-  if (reported.committed) state.committed = reported.committed;
-  return state;
+std::uint64_t idIn(const Envelope& envelope) {
+  return std::get<InstallSnapshot::Request>(envelope.message).offset;
 }
 
 // Copies role and term, which a scenario needs to resolve `crash: leader`.
@@ -40,7 +33,8 @@ Record emptyRecord(const Script& script, const Traits& traits) {
   return {.servers = script.scenario.world.servers,
           .seed = script.scenario.world.seed,
           .timeout = traits.timeout,
-          .paperMessages = traits.paperMessages};
+          .paperMessages = traits.paperMessages,
+          .parts = traits.parts};
 }
 
 }  // namespace
@@ -52,7 +46,11 @@ Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
       tickPhase_(static_cast<std::int64_t>(seeds_.below(5))),
       nodes_(script.scenario.world.servers),
       record_(emptyRecord(script, traits)),
-      judge_(record_, script.challenge) {}
+      judge_(record_, script.challenge),
+      strict_(script.strict),
+      requests_(record_.servers) {
+  if (!script.challenge) departures_.emplace(record_);
+}
 
 Cluster::~Cluster() {
   for (Node& each : nodes_) release(each);
@@ -63,7 +61,22 @@ Cluster::~Cluster() {
 Envelope Cluster::envelopeOf(const Message& message) {
   InstallSnapshot::Request carrier = {};
   carrier.offset = message.id;
+  carrier.done = false;
   return {message.from, message.to, carrier};
+}
+
+std::optional<Envelope> Cluster::envelopeOf(const Request& request) {
+  if (!traits_.parts.clients) return {};
+  InstallSnapshot::Request carrier = {};
+  carrier.done = true;
+  if (request.kind == Request::Kind::Read) {
+    carrier.offset = firstReadId + record_.reads.size();
+    record_.reads.push_back(request.what);
+  } else {
+    carrier.offset = requests_.idOf(request.what);
+  }
+  if (carrier.offset == 0) return {};
+  return Envelope{request.to, request.to, carrier};
 }
 
 void Cluster::start(Time now, Server& mirror, Effects& out) {
@@ -104,6 +117,7 @@ void Cluster::step(Time now, Server& mirror, const Input& input, Effects& out) {
   judgeBefore(now);
   if (isOver()) return;
   if (const auto* envelope = std::get_if<Envelope>(&input)) {
+    if (carriesRequest(*envelope)) return runRequest(now, idIn(*envelope), mirror, out);
     const Message& message = record_.messages[idIn(*envelope)];
     if (!record_.hasLeft(message)) return;
     arrived_[message.id] = true;
@@ -116,13 +130,27 @@ void Cluster::step(Time now, Server& mirror, const Input& input, Effects& out) {
   } else if (const auto* proposal = std::get_if<Propose>(&input)) {
     const std::string& command = record_.commands.emplace_back(proposal->commands.at(0).bytes());
     const std::uint64_t id = record_.commands.size();
-    runStep(now,
-            {.server = mirror.id,
-             .cause = Step::Cause::Command,
-             .message = id,
-             .input = commandLine(clock, id, command)},
-            mirror, out);
+    requests_.add(id, command);
+    if (id == 1 && traits_.parts.snapshots) {
+      for (const ServerId server : ServerSet::firstServers(record_.servers)) {
+        storedAtFirstCommand_ = std::max(storedAtFirstCommand_, storedBytes(server));
+      }
+    }
+    runRequest(now, id, mirror, out);
   }
+}
+
+void Cluster::runRequest(Time now, std::uint64_t id, Server& mirror, Effects& out) {
+  const std::int64_t clock = millisecondsOf(now);
+  Step step{.server = mirror.id, .cause = Step::Cause::Command, .message = id};
+  if (record_.isRead(id)) {
+    step.cause = Step::Cause::Read;
+    step.input = readKeyLine(clock, id, record_.reads[id - firstReadId]);
+  } else {
+    step.input = commandLine(clock, id, record_.commands[id - 1],
+                             traits_.parts.clients ? requests_.clientOf(id) : "");
+  }
+  runStep(now, std::move(step), mirror, out);
 }
 
 void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
@@ -132,11 +160,13 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
   persistLatestStep(current);
   step.before = step.after = current.state;
   std::optional<ProcessError> processError =
-      current.process->step(step.input, record_.servers, step.answer);
+      current.process->step(step.input, {record_.servers, traits_.parts}, step.answer);
   if (processError) current.process.reset();
+  bool hasKnownLog = true;
   if (step.answer.done) {
     if (step.answer.ready) current.reusable = step.answer.ready->reusable;
-    step.after = current.state = mergedState(current.state, step.answer.state);
+    hasKnownLog = updateState(current, step);
+    if (hasKnownLog) step.after = current.state;
     step.answer.state = {};  // or each step would keep a copy of the log
     mirrorState(current.state, mirror);
     recordOutput(now, step, out);
@@ -146,26 +176,46 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
   }
   addEvent(now, std::move(step));
   if (processError) failWithProcessError(now, mirror.id, *std::move(processError));
+  if (!hasKnownLog) failWithUnknownSnapshot(now, mirror.id);
+}
+
+// Returns false if no log has had the entry with which its snapshot ends.
+bool Cluster::updateState(Node& node, const Step& step) {
+  const ReportedState& reported = step.answer.state;
+  ReportedState& state = node.state;
+  const auto snapshot = std::pair(state.snapshotIndex, state.snapshotTerm);
+  if (reported.role) state.role = reported.role;
+  if (reported.term) state.term = reported.term;
+  if (reported.votedFor) state.votedFor = reported.votedFor;
+  if (reported.committed) state.committed = reported.committed;
+  if (reported.snapshotIndex) state.snapshotIndex = reported.snapshotIndex;
+  if (reported.snapshotTerm) state.snapshotTerm = reported.snapshotTerm;
+  const bool isNewLog = reported.log && (!node.toldLog || *node.toldLog != *reported.log);
+  if (isNewLog) node.toldLog = reported.log;
+  if (!node.toldLog) return true;
+  if (!isNewLog && snapshot == std::pair(state.snapshotIndex, state.snapshotTerm)) return true;
+  if (step.cause == Step::Cause::Start || record_.servers == 1) {
+    wholeLogs_.assume(state.log ? *state.log : Terms(), state.snapshotIndex.value_or(0),
+                      state.snapshotTerm.value_or(0));
+  }
+  const std::shared_ptr<const Terms> log =
+      traits_.parts.snapshots ? wholeLogs_.complete(state.snapshotIndex.value_or(0),
+                                                    state.snapshotTerm.value_or(0), *node.toldLog)
+                              : node.toldLog;
+  if (log && (!state.log || *state.log != *log)) state.log = log;
+  return log != nullptr;
 }
 
 void Cluster::recordOutput(Time now, Step& step, Effects& out) {
-  const std::vector<std::string>& commands = record_.commands;
-  Node& current = node(step.server);
+  requests_.track(record_, step);
   for (std::size_t i = 0; i < step.answer.lines.size(); ++i) {
-    if (const auto* sent = std::get_if<SendLine>(&step.answer.lines[i])) {
-      step.sent.push_back(record_.messages.size());
-      record_.messages.push_back(
-          {step.sent.back(), step.server, sent->to, now, record_.events.size(), i});
-      arrived_.push_back(false);
-      out.send.push_back({.envelope = envelopeOf(record_.messages.back())});
-    } else if (const auto* applied = std::get_if<AppliedLine>(&step.answer.lines[i])) {
-      const auto found = std::ranges::find(commands, applied->command);
-      if (found == commands.end()) continue;
-      const auto id = static_cast<std::uint64_t>(found - commands.begin()) + 1;
-      current.newestApplied = std::max(current.newestApplied, id);
-      if (id > newestApplied_) firstToApply_ = step.server;
-      newestApplied_ = std::max(newestApplied_, id);
-    }
+    const auto* sent = std::get_if<SendLine>(&step.answer.lines[i]);
+    if (!sent) continue;
+    step.sent.push_back(record_.messages.size());
+    record_.messages.push_back(
+        {step.sent.back(), step.server, sent->to, now, record_.events.size(), i});
+    arrived_.push_back(false);
+    out.send.push_back({.envelope = envelopeOf(record_.messages.back())});
   }
 }
 
@@ -186,40 +236,6 @@ void Cluster::scheduleWakeUp(Time now, Step& step) {
   if (current.wake > now) current.deadline = std::min(current.deadline, current.wake);
 }
 
-std::optional<ProcessError> Cluster::checkFloodLimits(Time now, Step& step) {
-  if (now - windowStart_ > traits_.timeout) {
-    windowStart_ = now;
-    messagesInWindow_ = 0;
-  }
-  messagesInWindow_ += step.sent.size();
-  recordBytes_ += sizeof(Event) + step.input.size() + 2 * step.answer.text.size();
-  if (const auto& log = step.after.log; log != step.before.log) {
-    const std::size_t kept = step.before.log ? commonLength(*step.before.log, *log) : 0;
-    recordBytes_ += log->size() * sizeof(std::uint64_t) + (log->size() - kept) * judgeBytesPerEntry;
-  }
-  for (const std::string& line : step.answer.printed)
-    printedBytes_ += sizeof(std::string) + line.size();
-  if (printedBytes_ > maxPrintedBytesPerRun) step.answer.printed = {};
-  if (messagesInWindow_ > maxMessagesPerTimeout) {
-    return ProcessError{.sentence = fmt::format(
-                            "floods the network: the servers sent more than {} messages within {}. "
-                            "Often the cause is an answer to each answer",
-                            maxMessagesPerTimeout, spanText(traits_.timeout))};
-  }
-  if (recordBytes_ <= maxRecordBytes) return {};
-  return ProcessError{
-      .sentence = fmt::format("floods the grader: the record of one run needs more than {} MB",
-                              maxRecordBytes / 1'000'000)};
-}
-
-void Cluster::failWithProcessError(Time now, ServerId server, ProcessError processError) {
-  Finding finding = findingOf(rule::protocol, now, {server},
-                              fmt::format("{} {}.", server, processError.sentence), "");
-  finding.stderrTail = std::move(processError.stderrTail);
-  processError_ = processError.kind;
-  fail(std::move(finding));
-}
-
 void Cluster::stop(Time now, ServerId server, std::optional<std::uint64_t> linesBeforeCrash) {
   judgeBefore(now);
   if (isOver()) return;
@@ -232,6 +248,7 @@ void Cluster::stop(Time now, ServerId server, std::optional<std::uint64_t> lines
   persistLatestStep(current);
   release(current);
   current = {.hasStarted = true, .stored = std::move(current.stored)};
+  requests_.forgetApplied(server);
   addEvent(now, Crash{server});
 }
 
@@ -283,6 +300,12 @@ void Cluster::judgeBefore(Time time) {
   while (!isOver() && judge_.judged() < events.size() && events[judge_.judged()].time < time) {
     judge_.next();
     record_.finding = judge_.finding();
+    if (departures_ && !isOver()) {
+      if (const std::optional<Finding> note = departures_->in(events[judge_.judged() - 1])) {
+        if (strict_) record_.finding = note;
+        if (!strict_) addNote(record_.notes, *note);
+      }
+    }
     if (!isOver()) continue;
     events.resize(judge_.judged());
     std::erase_if(record_.messages,
@@ -293,6 +316,11 @@ void Cluster::judgeBefore(Time time) {
 void Cluster::fail(Finding finding) {
   judgeBefore(Time::max());
   if (!isOver()) record_.finding = std::move(finding);
+}
+
+void Cluster::report(Finding finding) {
+  if (strict_ || !isNote(finding)) return fail(std::move(finding));
+  addNote(record_.notes, finding);
 }
 
 Record Cluster::finish(Time now) {

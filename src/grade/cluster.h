@@ -7,11 +7,14 @@
 #include <string>
 #include <vector>
 
+#include "grade/judge/departures.h"
 #include "grade/judge/judge.h"
 #include "grade/process/program.h"
 #include "grade/process/temp_folder.h"
 #include "grade/record.h"
+#include "grade/requests.h"
 #include "grade/script.h"
+#include "grade/whole_logs.h"
 #include "sim/foreign.h"
 
 namespace raft::grade {
@@ -23,6 +26,7 @@ struct Traits {
   bool paperMessages = false;                                  // it sends the RPCs of Figure 2
   bool orderedLinks = false;  // it assumes that messages arrive once and in order
   Duration tick = std::chrono::milliseconds(10);  // between two `time` lines without a `wake`
+  Parts parts = {};
 };
 
 class Cluster final : public sim::Foreign {
@@ -47,18 +51,23 @@ class Cluster final : public sim::Foreign {
   const ReportedState& state(ServerId server) const { return node(server).state; }
   // The server's latest step since it started, if that happened at `time`. Otherwise null.
   const Step* stepAt(Time time, ServerId server) const;
-  // The highest id of a command that the server has applied; 0: none.
-  std::uint64_t newestApplied(ServerId server) const { return node(server).newestApplied; }
-  // The server that was the first to apply the newest command; 0: none.
-  ServerId firstToApply() const { return firstToApply_; }
+  const Requests& requests() const { return requests_; }
+  std::uint64_t newestApplied(ServerId server) const { return requests_.newestApplied(server); }
+  ServerId firstToApply() const { return requests_.firstToApply(); }
+  // By how many bytes the server's keys and files exceed those of any server at the first command.
+  std::uint64_t storedGrowth(ServerId server) const;
   // The envelope that stands for this message in the simulated network.
   static Envelope envelopeOf(const Message& message);
+  // The same for a client's request, which has to be delivered at once. Absent if it is impossible.
+  std::optional<Envelope> envelopeOf(const Request& request);
 
   // Judges all events before `time`. The steps of the present instant must wait, since a crash may
   // still interrupt them.
   void judgeBefore(Time time);
   // Ends the run with this finding, unless an earlier step has one.
   void fail(Finding finding);
+  // The same, except that a note ends only a strict run.
+  void report(Finding finding);
   // Whether a finding has ended the run. Then no server takes another step.
   bool isOver() const { return record_.finding.has_value(); }
   std::optional<ProcessError::Kind> processError() const { return processError_; }
@@ -72,16 +81,20 @@ class Cluster final : public sim::Foreign {
     bool reusable = false;
     bool hasStarted = false;
     ReportedState state = {};
+    std::shared_ptr<const Terms> toldLog = {};   // it begins after the snapshot
     Store stored = {};                           // without the latest step, which may crash
     std::optional<std::size_t> latestStep = {};  // the index of that step
     Time deadline = Time::max();
     Time wake = {};  // the last `wake` that it asked for
-    std::uint64_t newestApplied = 0;
   };
   Node& node(ServerId server) { return nodes_[server.value - 1]; }
   const Node& node(ServerId server) const { return nodes_[server.value - 1]; }
 
   void runStep(Time now, Step step, Server& mirror, Effects& out);
+  void runRequest(Time now, std::uint64_t id, Server& mirror, Effects& out);
+  bool updateState(Node& node, const Step& step);
+  void failWithUnknownSnapshot(Time now, ServerId server);
+  std::uint64_t storedBytes(ServerId server) const;
   void recordOutput(Time now, Step& step, Effects& out);
   void scheduleWakeUp(Time now, Step& step);
   std::optional<ProcessError> checkFloodLimits(Time now, Step& step);
@@ -99,10 +112,13 @@ class Cluster final : public sim::Foreign {
   std::vector<Node> nodes_;
   Record record_;
   Judge judge_;
+  std::optional<Departures> departures_ = {};  // absent in the challenge
+  bool strict_;
+  Requests requests_;
+  WholeLogs wholeLogs_ = {};
+  std::uint64_t storedAtFirstCommand_ = 0;
   std::optional<ProcessError::Kind> processError_ = {};
   std::vector<bool> arrived_ = {};  // by message
-  std::uint64_t newestApplied_ = 0;
-  ServerId firstToApply_ = 0;
   std::uint64_t recordBytes_ = 0;   // the estimated size of the record
   std::uint64_t printedBytes_ = 0;  // of debug output
   Time windowStart_ = {};           // of the present window of one timeout

@@ -29,7 +29,8 @@ Finding whyDisrupted(const Stall& stall, const Seen& election, ServerId leader) 
   const Steps heard = where(stepsOf(stall.record(), {server}), [&](const Seen& each) {
     return each.sender == leader && each.time <= election.time;
   });
-  const Duration silence = election.time - (heard.empty() ? stall.begin : heard.back().time);
+  const Duration silence =
+      election.time - std::max(stall.begin, heard.empty() ? Time() : heard.back().time);
   if (heard.empty() || silence >= stall.record().timeout / 3) {
     return findingOf(rule::in("§5.6", rule::aLeader), stall.now, {server, leader},
                      fmt::format("{} heard nothing from leader {} for {}, although nothing failed.",
@@ -61,6 +62,7 @@ std::optional<Finding> whyDeposed(const Stall& stall, const Steps& steps) {
     const bool disrupts =
         startsElection(*each.step) && leaders.contains(each.before().term.value_or(0));
     if (stepsDown || disrupts) latest = each;
+    if (stepsDown) leaders.erase(each.term());
   }
   if (!latest) return {};
   const ServerId server = latest->server;

@@ -39,7 +39,7 @@ Finding whySilent(const Stall& stall, const Steps& steps) {
   }
   const Duration wait = first.step->wake.value_or(first.time) - first.time;
   if (wait == wakeWithoutTimer || first.step->wake >= Time(maxWake)) {
-    return say("", "Set an election timer in `on_start` (§5.2).");
+    return say("", "Set an election timer when the server starts (§5.2).");
   }
   return say(fmt::format(" {} asks to be woken only after {}.", first.server, spanText(wait)),
              "Times are milliseconds. " + timeoutsText(stall.record()));

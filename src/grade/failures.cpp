@@ -77,7 +77,7 @@ bool Failures::shouldStopGrading() const {
   });
 }
 
-void addUsualCause(Failure& failure) {
+void addStrayHeartbeats(Failure& failure) {
   std::optional<Finding>& finding = failure.record.finding;
   if (!finding || finding->rule == rule::protocol.name || finding->advice == onlyLeadersSend)
     return;

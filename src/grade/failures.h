@@ -29,6 +29,6 @@ class Failures {
 };
 
 // If heartbeats of a server that does not lead have caused the finding, says so in it.
-void addUsualCause(Failure& failure);
+void addStrayHeartbeats(Failure& failure);
 
 }  // namespace raft::grade

@@ -14,7 +14,10 @@
 namespace raft::grade {
 namespace {
 
-std::string partOf(bool challenge) { return challenge ? "challenge" : "paper"; }
+std::string partOf(Stage stage) {
+  if (stage == Stage::Challenge) return "challenge";
+  return stage == Stage::Snapshots ? "snapshots" : stage == Stage::Clients ? "clients" : "paper";
+}
 bool isOfChallenge(const TestCase& test) { return test.stage == Stage::Challenge; }
 
 void countRun(TestResult& result, const TrialResult& played) {
@@ -36,7 +39,7 @@ void concludeTest(TestResult& result, const char* note) {
 std::optional<bool> solvesChallenge(const std::vector<TestResult>& results) {
   const auto count = [&](Outcome outcome) {
     return std::ranges::count_if(results, [&](const TestResult& each) {
-      return each.part == partOf(true) && each.outcome == outcome;
+      return each.part == partOf(Stage::Challenge) && each.outcome == outcome;
     });
   };
   if (count(Outcome::Failed) != 0) return false;
@@ -51,18 +54,20 @@ class Grader {
       : options_(options), program_(options.command, options.stop) {}
 
   Report grade() {
-    std::vector<const TestCase*> tests;
-    for (const TestCase& test : allTests()) {
-      const std::string part = partOf(isOfChallenge(test));
-      const std::string& topic = options_.topic;
-      if (!topic.empty() && topic != test.name && topic != part) continue;
-      tests.push_back(&test);
-      report_.tests.push_back({std::string(test.name), part, std::string(test.title)});
-      allRuns_ += runsOf(test);
+    profile_ = profileOf(program_, options_, std::string(chosenTests().at(0)->name));
+    const std::vector<const TestCase*> tests = chosenTests();
+    for (const TestCase* test : tests) {
+      report_.tests.push_back(
+          {std::string(test->name), partOf(test->stage), std::string(test->title)});
+      allRuns_ += runsOf(*test);
     }
-    if (!profileProgram()) return finish();
+    if (!hasStarted()) return finish();
     for (std::size_t i = 0; i < tests.size() && shouldContinue(); ++i)
       run(*tests[i], report_.tests[i]);
+    const auto hasFailed = [](const TestResult& each) { return each.finding.has_value(); };
+    if (profile_.processError && std::ranges::none_of(report_.tests, hasFailed)) {
+      countRun(report_.tests.at(0), *profile_.processError);
+    }
     report_.solvesChallenge = solvesChallenge(report_.tests);
     if (const TrialResult* first = failures_.first()) {
       report_.failure = shrinkFailure(program_, traits(), *first, !profile_.runsDiffer, options_);
@@ -71,14 +76,17 @@ class Grader {
     return finish();
   }
 
-  Replayed replay(const Script& script, const std::string& text) {
-    TestResult& result =
-        report_.tests.emplace_back(script.test, partOf(script.challenge), "The run of the file");
-    if (!profileProgram()) return {.report = finish()};
+  Replayed replay(Script script, const std::string& text) {
+    script.strict |= options_.strict;
+    TestResult& result = report_.tests.emplace_back(
+        script.test, script.challenge ? "challenge" : "paper", "The run of the file");
+    profile_ = profileOf(program_, options_, script.test);
+    if (!hasStarted()) return {.report = finish()};
     const TrialResult played =
         profile_.processError ? *profile_.processError : Trial::play(program_, traits(), script);
     if (isStopped()) return {.report = finish()};
-    if (!profile_.processError) countRun(result, played);
+    if (result.runs == 0) countRun(result, played);
+    takeNotes(played);
     concludeTest(result, "The file's demand needs a connected majority on a good network.");
     if (result.finding) report_.failure = {script.test, played.record, text};
     Report report = finish();
@@ -88,17 +96,51 @@ class Grader {
 
  private:
   bool isStopped() const { return options_.stop && options_.stop(); }
-  bool shouldContinue() const { return !isStopped() && !failures_.shouldStopGrading(); }
+  bool shouldContinue() const {
+    return !isStopped() &&
+           ((options_.keepGoing && !profile_.readsRealClock) || !failures_.shouldStopGrading());
+  }
   Traits traits() const {
     Traits traits = profile_.traits;
     traits.paperMessages = profile_.level() == 3;
     return traits;
   }
 
-  // Returns whether the program starts. If its process fails here, the first test fails.
-  bool profileProgram() {
-    TestResult& first = report_.tests.at(0);
-    profile_ = profileOf(program_, options_, first.name);
+  bool isAnnounced(const TestCase& test) const {
+    const Parts& parts = profile_.traits.parts;
+    return test.stage == Stage::Snapshots ? parts.snapshots
+                                          : test.stage != Stage::Clients || parts.clients;
+  }
+
+  std::vector<const TestCase*> chosenTests() const {
+    const std::string& topic = options_.topic;
+    std::vector<const TestCase*> tests;
+    for (const TestCase& test : allTests()) {
+      const bool isChosen =
+          topic.empty() ? isAnnounced(test) : topic == test.name || topic == partOf(test.stage);
+      if (isChosen) tests.push_back(&test);
+    }
+    return tests;
+  }
+
+  void takeNotes(const TrialResult& played) {
+    if (profile_.formatError.empty()) profile_.formatError = played.formatError;
+    wasShutOut_ |= played.wasShutOut;
+    const Record& record = played.record;
+    hasUnannouncedSnapshots_ |=
+        !record.parts.snapshots && std::ranges::any_of(record.messages, [&](const Message& each) {
+          return record.lineOf(each).isNamedSnapshot;
+        });
+    for (const Finding& note : record.notes) {
+      if (!addNote(notes_, note)) continue;
+      report_.notes.push_back(fmt::format("{} {} (Test {}, seed {}; --strict shows the run.)",
+                                          note.sentence, note.advice, played.script.test,
+                                          record.seed));
+    }
+  }
+
+  // Whether the program has started for its profile. If it has failed there, the first test fails.
+  bool hasStarted() {
     if (!profile_.processError || isStopped()) return !isStopped();
     const TrialResult& played = *profile_.processError;
     if (played.processError == ProcessError::Kind::CannotStart &&
@@ -106,7 +148,8 @@ class Grader {
       report_.cannotStart = played.record.finding;
       return false;
     }
-    countRun(first, played);
+    // With `keepGoing`, each test gets a verdict of its own, unless none would repeat.
+    if (!options_.keepGoing || profile_.readsRealClock) countRun(report_.tests.at(0), played);
     failures_.add(played);  // ends the grading, since these runs have the challenge's rules
     return true;
   }
@@ -114,7 +157,7 @@ class Grader {
   Report finish() {
     report_.interrupted = isStopped();
     report_.level = profile_.level();
-    if (report_.failure) addUsualCause(*report_.failure);
+    if (report_.failure) addStrayHeartbeats(*report_.failure);
     if (!profile_.formatError.empty()) {
       report_.notes.push_back(
           fmt::format("{}, so the messages are not the paper's. The program is graded at level {}.",
@@ -131,6 +174,11 @@ class Grader {
           "term. This is no failure, but it can stall a cluster. Answer a request of an older term "
           "with your own term (§5.1).");
     }
+    if (hasUnannouncedSnapshots_) {
+      report_.notes.emplace_back(
+          "The servers send snapshots, and the grader takes these on trust. To have them tested, "
+          "announce `snapshots` in `ready`, and write `restored` (§7).");
+    }
     return std::move(report_);
   }
 
@@ -145,12 +193,16 @@ class Grader {
   TrialResult play(const TestCase& test, std::uint64_t number, const Traits& traits) {
     const std::uint64_t seed = options_.firstSeed + number / sizesOf(test);
     const auto size = static_cast<std::uint32_t>(3 + (seed % 3 + 2 + number % sizesOf(test)) % 3);
-    const Script script = scriptFor(std::string(test.name), isOfChallenge(test),
-                                    test.servers != 0 ? test.servers : size, seed, traits);
+    Script script = scriptFor(std::string(test.name), isOfChallenge(test),
+                              test.servers != 0 ? test.servers : size, seed, traits);
+    script.strict = options_.strict;
     return Trial::play(program_, traits, script, test.run);
   }
 
   std::string whySkipped(const TestCase& test) const {
+    if (!isAnnounced(test)) {
+      return fmt::format("The program does not announce `{}` in `ready`.", partOf(test.stage));
+    }
     if (test.needs == TestCase::Needs::Roles && !profile_.reportsRoles) {
       return "It needs the `role` in `state`.";
     }
@@ -167,8 +219,10 @@ class Grader {
       return;
     }
     std::exception_ptr error;  // such as a full disk; it is rethrown on this thread
+    bool hasHung = false;
     const auto isEnough = [&] {
-      return error || !shouldContinue() || (result.finding && result.runs >= runsOfFailingTest);
+      return error || hasHung || !shouldContinue() ||
+             (result.finding && result.runs >= runsOfFailingTest);
     };
     using Done = std::variant<TrialResult, std::exception_ptr>;
     const auto work = [&, traits = traits()](std::uint64_t number) -> Done {
@@ -183,8 +237,8 @@ class Grader {
       if (isEnough()) return;
       TrialResult& played = std::get<TrialResult>(done);
       countRun(result, played);
-      if (profile_.formatError.empty()) profile_.formatError = played.formatError;
-      wasShutOut_ |= played.wasShutOut;
+      takeNotes(played);
+      hasHung = played.hasHung();
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
     };
@@ -199,7 +253,9 @@ class Grader {
   Profile profile_ = {};
   Failures failures_ = {};
   Report report_ = {};
+  std::vector<Finding> notes_ = {};
   bool wasShutOut_ = false;
+  bool hasUnannouncedSnapshots_ = false;
   std::uint64_t runsDone_ = 0;
   std::uint64_t allRuns_ = 0;
 };
@@ -207,7 +263,7 @@ class Grader {
 }  // namespace
 
 std::vector<std::string> topics() {
-  std::vector<std::string> words = {partOf(true), partOf(false)};
+  std::vector<std::string> words = {"challenge", "paper", "snapshots", "clients"};
   for (const TestCase& test : allTests()) words.emplace_back(test.name);
   return words;
 }

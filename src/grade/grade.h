@@ -13,7 +13,7 @@ namespace raft::grade {
 
 inline constexpr std::uint64_t defaultSeeds = 12;
 
-// The words for Options::topic: "challenge", "paper", then the name of each test.
+// The words for Options::topic: the parts, such as "challenge", then the name of each test.
 std::vector<std::string> topics();
 
 struct Options {
@@ -64,7 +64,8 @@ struct Report {
   std::optional<Finding> cannotStart = {};
   bool interrupted = false;
   int level = 1;  // what the grader sees. 1: commands, 2: also state, 3: also messages
-  std::vector<TestResult> tests = {};        // those of the topic, in order
+  // Those of the topic, in order. Without a topic, only those of the parts that it has announced.
+  std::vector<TestResult> tests = {};
   std::optional<bool> solvesChallenge = {};  // absent: some of its tests have no result
   std::optional<Failure> failure = {};
   std::vector<std::string> notes = {};  // sentences, such as that two runs of one seed differ

@@ -18,6 +18,17 @@ inline constexpr std::chrono::milliseconds maxWake{1'000'000'000'000};  // a lat
 inline constexpr std::int64_t timeoutsToElect = 30;
 inline constexpr std::int64_t timeoutsToStayLeader = 10;
 inline constexpr std::int64_t timeoutsToApply = 40;  // plus one for each earlier command
+// So many messages in one timeout end the wait for a command after timeoutsToStayLeader.
+inline constexpr std::size_t stormMessages = 3'000;
+
+// Notes about waste. A leader needs 12 messages for each follower in an election timeout.
+inline constexpr std::uint64_t maxCalmMessages = 48;
+inline constexpr std::uint64_t maxCalmBytesGrowth = 3;  // times as many with a longer log
+
+// Snapshots and clients.
+inline constexpr std::uint32_t maxEntriesBetweenSnapshots = 100;
+inline constexpr std::uint64_t maxStoredGrowth = 32'000;  // bytes, once all is applied
+inline constexpr std::uint64_t firstReadId = 1'000'001;   // no record has room for so many commands
 
 // One step of a process, in real time.
 

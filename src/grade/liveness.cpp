@@ -19,37 +19,14 @@ bool hasLateMessage(const Record& record, Time begin) {
   });
 }
 
-}  // namespace
-
-ServerId Trial::demand(Demand demand) {
-  const ServerSet group = connectedMajority();
-  if (group.empty()) throw RunEnded();
-  const Time begin = now_;
-  const std::size_t steps = script_.scenario.steps.size();
-  const std::uint64_t commands = record().commands.size();
-  std::optional<Finding> finding;
-  if (demand == Demand::Leader && reportsRoles()) {
-    finding = awaitLeader(group);
-  } else if (demand == Demand::StableLeader && reportsRoles()) {
-    finding = awaitStableLeader(group);
-  } else {
-    finding = awaitCommand(group, demand == Demand::Progress);
-  }
-  if (!finding) {
-    const bool hasApplied = record().commands.size() > commands && !leaderOf(group);
-    return hasApplied && group.contains(cluster_.firstToApply()) ? cluster_.firstToApply()
-                                                                 : likelyLeader(group);
-  }
-  cluster_.judgeBefore(Time::max());
-  throwIfOver();
-  cluster_.fail(*std::move(finding));
-  // The script records the demand instead of the commands that it proposed. If the shrinker removed
-  // some of those, a correct program might fail, too.
-  script_.scenario.steps.resize(steps);
-  script_.scenario.until = begin;
-  script_.demand = demand;
-  throw RunEnded();
+// Whether the servers answer each other without end, which would take minutes of real time.
+bool isStorm(const Record& record, Time now) {
+  const std::vector<Message>& messages = record.messages;
+  return messages.size() > stormMessages &&
+         messages[messages.size() - stormMessages].sent > now - record.timeout;
 }
+
+}  // namespace
 
 // A majority of running servers with fast, reliable links among them, and no link to any other
 // running server. Empty if there is none.
@@ -185,6 +162,7 @@ std::optional<Finding> Trial::awaitCommand(const ServerSet& group, bool everywhe
       wasShutOut_ = true;
       return {};
     }
+    if (now_ - begin > timeouts(timeoutsToStayLeader) && isStorm(record(), now_)) break;
   }
   return whyNoProgress({cluster_, group, begin, now_}, earlier);
 }

@@ -90,6 +90,7 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   if (!options.longestTimeout) traits.timeout = ready.longestTimeout.value_or(traits.timeout);
   traits.paperMessages = ready.paperMessages;
   traits.orderedLinks = ready.orderedLinks;
+  traits.parts = ready.parts;
   traits.tick = tickFor(program, traits, start.record);
   const TrialResult first = play(electAndPropose);
   profile.formatError = first.formatError;
@@ -101,6 +102,7 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   if (std::optional<std::string> evidence = readsRealClock(program, traits)) {
     profile.processError = withRealClock(start, *std::move(evidence));
     profile.runsDiffer = false;
+    profile.readsRealClock = true;
   }
   return profile;
 }

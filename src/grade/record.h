@@ -27,10 +27,10 @@ struct Message {
 
 // One input line from the grader, and the program's answer to it.
 struct Step {
-  enum class Cause : std::uint8_t { Start, Restart, Message, Time, Command };
+  enum class Cause : std::uint8_t { Start, Restart, Message, Time, Command, Read };
   ServerId server;
   Cause cause = Cause::Start;
-  std::uint64_t message = 0;  // the id of the message or of the command
+  std::uint64_t message = 0;  // the id of the message, the command or the read
   std::string input = {};     // the grader's line
   Answer answer = {};         // not `done` if the process failed in this step
   // The server's state, merged from all its reports since it last started.
@@ -42,6 +42,10 @@ struct Step {
   // and `after` never became its state.
   std::optional<std::size_t> linesBeforeCrash = {};
 
+  bool restores() const {
+    return std::ranges::any_of(
+        answer.lines, [](const Line& line) { return std::holds_alternative<RestoredLine>(line); });
+  }
   std::span<const Line> effectiveLines() const {
     return std::span(answer.lines)
         .first(std::min(linesBeforeCrash.value_or(SIZE_MAX), answer.lines.size()));
@@ -94,9 +98,21 @@ struct Record {
   std::vector<std::string> commands = {};  // [0] has the id 1
   std::optional<Finding> finding = {};     // the violation that ended the run
   Time end = {};
+  Parts parts = {};
+  std::vector<std::string> reads = {};  // their keys; [0] has the id firstReadId
+  std::vector<Finding> notes = {};      // departures that have not ended the run
 
+  bool isCommand(std::uint64_t id) const { return id >= 1 && id <= commands.size(); }
+  bool isRead(std::uint64_t id) const {
+    return id >= firstReadId && id - firstReadId < reads.size();
+  }
   const Step& stepOf(const Message& message) const {
     return std::get<Step>(events[message.step].what);
+  }
+  // Whether the step gets a snapshot, in a program that cannot tell what it restores from it.
+  bool getsUnannouncedSnapshot(const Step& step) const {
+    return !parts.snapshots && step.cause == Step::Cause::Message &&
+           lineOf(messages[step.message]).isNamedSnapshot;
   }
   // Whether the message has left its sender: a crash may have come first.
   bool hasLeft(const Message& message) const {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 
 #include "grade/limits.h"
 #include "grade/record.h"
@@ -17,16 +16,30 @@ namespace {
 using scenario::Mistakes;
 using scenario::Value;
 
-const std::vector<std::string> demandWords = {"a leader", "a stable leader", "a command",
-                                              "progress"};
+const std::vector<std::string> demandWords = {"a leader",      "a stable leader",  "a command",
+                                              "progress",      "the last command", "few messages",
+                                              "a small store", "answers"};
+const std::vector<std::string> requestWords = {"read", "retry"};
 const std::vector<std::string> scriptKeys = {"title",   "about", "servers", "seed",
                                              "network", "steps", "until",   "grader"};
 const std::vector<std::string> scriptStepKeys = {
-    "at",  "propose", "crash", "restart", "pause",   "resume", "partition",
-    "cut", "mend",    "heal",  "network", "message", "copies"};
+    "at",   "propose", "crash",   "restart", "pause",  "resume", "partition", "cut",
+    "mend", "heal",    "network", "message", "copies", "read",   "retry"};
 
 Value* memberOf(Value& mapping, std::string_view key) {
   return const_cast<Value*>(mapping.find(key));
+}
+
+struct RequestText {
+  Request::Kind kind;
+  std::string rest;  // "x -> n1"
+};
+std::optional<RequestText> takeRequestWord(const std::string& note) {
+  const std::size_t space = note.find(' ');
+  const auto word = std::ranges::find(requestWords, note.substr(0, space));
+  if (word == requestWords.end() || space == std::string::npos) return {};
+  return RequestText{static_cast<Request::Kind>(word - requestWords.begin()),
+                     note.substr(space + 1)};
 }
 
 // Calls visit(key, value) for each member of each step.
@@ -66,7 +79,9 @@ void readGraderKey(const Value& grader, Script& script, Mistakes& mistakes) {
   }
   if (const Value* test = grader.find("test")) script.test = test->text;
   if (const Value* rules = grader.find("rules")) {
-    script.challenge = choice(*rules, {"challenge", "paper"}) == 0;
+    const auto chosen = choice(*rules, {"challenge", "paper", "strict"});
+    script.challenge = chosen == 0;
+    script.strict = chosen == 2;
   }
   if (const Value* demand = grader.find("demands")) {
     script.demand = static_cast<Demand>(choice(*demand, demandWords));
@@ -78,7 +93,9 @@ void translateTree(Value& root, Script& script, Mistakes& mistakes) {
   for (const scenario::Key& key : root.keys) rejectUnknownKey(key, scriptKeys, mistakes);
   forEachStepMember(root, [&](scenario::Key& key, Value& value) {
     rejectUnknownKey(key, scriptStepKeys, mistakes);
-    if (key.text == "copies") key.text = "note";
+    const bool isRequest = std::ranges::count(requestWords, key.text) != 0;
+    if (isRequest) value.text.insert(0, key.text + " ");
+    if (isRequest || key.text == "copies") key.text = "note";
     if (key.text == "crash") setTornUnit(value, "entry", "entries");
   });
   const Value* grader = root.find("grader");
@@ -90,22 +107,16 @@ void translateTree(Value& root, Script& script, Mistakes& mistakes) {
 }
 
 void checkPlayable(const scenario::Scenario& scenario, Mistakes& mistakes) {
-  std::set<std::string> commands;
   for (const scenario::Step& step : scenario.steps) {
     if (!step.time || step.spread != Duration(0) || step.actions.size() != 1) {
       mistakes.add(step.at, "expected one time and one action, such as {at: 1 s, crash: n1}");
     }
     for (const scenario::Action& action : step.actions) {
-      if (action.what.is<scenario::Note>() && !copiesIn(action)) {
-        mistakes.add(action.at, "expected who gets copies, such as n2 -> n1 or all -> n1");
-      }
-      const auto* proposal = action.what.as<scenario::Propose>();
-      if (!proposal) continue;
-      for (const std::string& command : proposal->commands) {
-        if (commands.insert(command).second) continue;
-        mistakes.add(action.at,
-                     text::quoted(command) + " is proposed twice: expected a new command");
-      }
+      const auto* note = action.what.as<scenario::Note>();
+      if (!note || copiesIn(action) || requestIn(action)) continue;
+      mistakes.add(action.at, takeRequestWord(note->text)
+                                  ? "expected a key or a command and a server, such as x -> n1"
+                                  : "expected who gets copies, such as n2 -> n1 or all -> n1");
     }
   }
 }
@@ -136,8 +147,24 @@ std::optional<Copies> copiesIn(const scenario::Action& action) {
   const auto* note = action.what.as<scenario::Note>();
   for (std::uint32_t from = 0; note && from <= maxServers; ++from) {
     for (std::uint32_t to = 1; to <= maxServers; ++to) {
-      if (noteOf({to, from}).text == note->text) return Copies{to, from};
+      if (noteOf(Copies{to, from}).text == note->text) return Copies{to, from};
     }
+  }
+  return {};
+}
+
+scenario::Note noteOf(const Request& request) {
+  return {fmt::format("{} {} -> {}", requestWords[static_cast<std::size_t>(request.kind)],
+                      request.what, request.to)};
+}
+
+std::optional<Request> requestIn(const scenario::Action& action) {
+  const auto* note = action.what.as<scenario::Note>();
+  const std::optional<RequestText> text = note ? takeRequestWord(note->text) : std::nullopt;
+  for (std::uint32_t to = 1; text && to <= maxServers; ++to) {
+    const std::string end = " -> " + nameOf(to);
+    if (!text->rest.ends_with(end)) continue;
+    return Request{text->kind, text->rest.substr(0, text->rest.size() - end.size()), to};
   }
   return {};
 }
@@ -159,12 +186,19 @@ std::string textOf(const Script& script, const std::string& about) {
   if (described.until == Time()) described.until.reset();
   Value root = scenario::parseYaml(scenario::textOf(described)).root.value_or(Value());
   forEachStepMember(root, [](scenario::Key& key, Value& value) {
-    if (key.text == "note") key.text = "copies";
+    if (key.text == "note") {
+      const std::optional<RequestText> request = takeRequestWord(value.text);
+      key.text = request ? requestWords[static_cast<std::size_t>(request->kind)] : "copies";
+      if (request) value.text = request->rest;
+    }
     if (key.text == "crash") setTornUnit(value, "line", "lines");
   });
   Value grader{.kind = Value::Kind::Mapping};
   addMember(grader, "test", scenario::scalar(script.test));
-  addMember(grader, "rules", scenario::scalar(script.challenge ? "challenge" : "paper"));
+  addMember(grader, "rules",
+            scenario::scalar(script.challenge ? "challenge"
+                             : script.strict  ? "strict"
+                                              : "paper"));
   if (script.demand) {
     addMember(grader, "demands",
               scenario::scalar(demandWords[static_cast<std::size_t>(*script.demand)]));

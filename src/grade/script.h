@@ -15,6 +15,10 @@ enum class Demand : std::uint8_t {
   StableLeader,  // it elects one and keeps it
   Command,       // one of its servers applies a new command
   Progress,      // all of them do
+  LastCommand,   // all of them apply the last command, and get no further one
+  FewMessages,   // they apply commands without much more traffic than they need
+  SmallStore,    // they apply a new command, and then store little
+  Answers,       // they answer a command, its retry, and a read
 };
 
 // A fault: earlier messages to a server are delivered again, including those that were lost.
@@ -26,6 +30,16 @@ struct Copies {
 scenario::Note noteOf(const Copies& copies);
 std::optional<Copies> copiesIn(const scenario::Action& action);
 
+// A request to a program that has announced clients. A note encodes it, too.
+struct Request {
+  enum class Kind : std::uint8_t { Read, Retry };
+  Kind kind = Kind::Read;
+  std::string what;  // a key, or a command that is offered again with its id
+  ServerId to;
+};
+scenario::Note noteOf(const Request& request);
+std::optional<Request> requestIn(const scenario::Action& action);
+
 struct Script {
   std::string test;
   bool challenge = false;  // only the challenge's rules are checked
@@ -33,6 +47,7 @@ struct Script {
   // effect.
   scenario::Scenario scenario = {};
   std::optional<Demand> demand = {};  // checked after the scenario's `until`
+  bool strict = false;                // a note ends the run
 
   enum class RandomStream : std::uint8_t {
     Test,

@@ -72,7 +72,7 @@ TEST(Script, WhatTheGraderCannotPlayIsAMistakeWithItsLine) {
       {begin + "  - when: there is a leader\n    crash: n1\n", "3: the grader cannot play 'when'"},
       {begin + "  - {at: 1 s, crash: n1, pause: n2}\n", "3: expected one time and one action"},
       {begin + "  - {at: 1 s, copies: n1}\n", "3: expected who gets copies"},
-      {begin + "  - {at: 1 s, propose: [x=1, x=1]}\n", "3: 'x=1' is proposed twice"}};
+      {begin + "  - {at: 1 s, read: x}\n", "3: expected a key or a command and a server"}};
   for (const auto& [text, mistake] : cases) EXPECT_THAT(firstMistakeIn(text), HasSubstr(mistake));
 }
 

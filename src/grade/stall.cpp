@@ -12,7 +12,7 @@ constexpr std::ptrdiff_t hastyElections = 100;
 constexpr std::int64_t hastyTimeouts = 4;  // a sound server starts about six elections in them
 
 bool isBroadcast(const Record& record, const Seen& seen) {
-  return seen.step->cause == Step::Cause::Time &&
+  return seen.step->cause == Step::Cause::Time && !seen.step->sent.empty() &&
          (seen.receivers | ServerSet{seen.server}).size() == record.servers;
 }
 
@@ -94,7 +94,10 @@ Steps strayHeartbeatsIn(const Record& record) {
       return false;
     if (role != RoleName::Leader && sendsAppendEntries(record, *each.step)) return true;
     if (!isBroadcast(record, each)) return false;
-    int& byLeaders = ofLeaders[messageKindOf(lastSendOf(record, each))];
+    const std::string kind = messageKindOf(lastSendOf(record, each));
+    // A pre-candidate is a follower that may repeat its request.
+    if (kind.contains("vote") || kind.contains("Vote") || kind.contains("VOTE")) return false;
+    int& byLeaders = ofLeaders[kind];
     if (role == RoleName::Leader) {
       ++byLeaders;
       return false;

@@ -1,6 +1,7 @@
 #include "grade/trial.h"
 
 #include <algorithm>
+#include <bit>
 #include <set>
 
 #include "grade/limits.h"
@@ -109,6 +110,10 @@ void Trial::performSteps() {
     throwIfOver();
     if (const std::optional<Copies> copies = copiesIn(steps[next].actions[0])) {
       performRedelivery(*copies);
+    } else if (const std::optional<Request> request = requestIn(steps[next].actions[0])) {
+      if (!running().contains(request->to)) continue;
+      if (const auto envelope = cluster_.envelopeOf(*request)) run_.deliver(*envelope);
+      throwIfOver();
     }
   }
 }
@@ -141,14 +146,34 @@ bool Trial::redeliver(const Copies& copies) {
   return copies_ != before;
 }
 
-void Trial::propose(ServerId server, std::uint32_t commands) {
-  scenario::Propose proposal{.to = scenario::serverAlone(server)};
-  while (proposal.commands.size() < commands) {
-    std::string command = fmt::format("x={}", ++commands_);
-    if (std::ranges::count(record().commands, command) != 0) continue;  // a replayed step used it
-    proposal.commands.push_back(std::move(command));
+// With snapshots, the key changes whenever the number of commands doubles. So no later command
+// repairs a state that is lost, and the state stays small.
+std::string Trial::newCommand(std::string_view key) {
+  while (true) {
+    const auto letter = static_cast<char>('a' + std::bit_width(++commands_) - 1);
+    const std::string chosen(1, traits_.parts.snapshots ? letter : 'x');
+    std::string command = fmt::format("{}={}", key.empty() ? chosen : key, commands_);
+    if (cluster_.requests().idOf(command) == 0) return command;
   }
-  act(std::move(proposal));
+}
+
+void Trial::propose(ServerId server, std::uint32_t commands) {
+  std::vector<std::string> fresh;
+  while (fresh.size() < commands) fresh.push_back(newCommand());
+  offer(server, std::move(fresh));
+}
+
+void Trial::offer(ServerId server, std::vector<std::string> commands) {
+  if (commands.empty()) return;
+  act(scenario::Propose{.commands = std::move(commands), .to = scenario::serverAlone(server)});
+}
+
+void Trial::read(ServerId server, std::string_view key) {
+  act(noteOf(Request{Request::Kind::Read, std::string(key), server}));
+}
+
+void Trial::retry(ServerId server, const std::string& command) {
+  act(noteOf(Request{Request::Kind::Retry, command, server}));
 }
 
 void Trial::actOn(ServerVerb verb, const ServerSet& servers) {
@@ -195,9 +220,8 @@ void Trial::changeLinks(const scenario::LinkPatch& patch) {
 }
 
 void Trial::restoreLinks() {
-  const Duration latency = script_.scenario.world.link.latencyMax;
-  changeLinks({.latencyMin = latency,
-               .latencyMax = latency,
+  changeLinks({.latencyMin = latency(),
+               .latencyMax = latency(),
                .lossPerMillion = 0,
                .duplicatePerMillion = 0});
 }

@@ -39,6 +39,7 @@ class Trial {
   // Durations scale with the program's election timeout. ms() is exact for one of 300 ms.
   Duration timeouts(std::int64_t count) const { return traits_.timeout * count; }
   Duration ms(std::int64_t count) const { return traits_.timeout * count / 300; }
+  Duration latency() const { return script_.scenario.world.link.latencyMax; }  // of a good link
   Time now() const { return now_; }
   Random& random() { return random_; }
   const Cluster& cluster() const { return cluster_; }
@@ -57,8 +58,14 @@ class Trial {
   bool runUntil(Duration limit, const std::function<bool()>& holds);
   void wait(Duration span);
 
+  // A command that has not been offered yet. Without `key`, the trial chooses one.
+  std::string newCommand(std::string_view key = {});
+
   // Actions. One that is impossible, such as a crash of a server that is down, is skipped.
   void propose(ServerId server, std::uint32_t commands = 1);
+  void offer(ServerId server, std::vector<std::string> commands);
+  void read(ServerId server, std::string_view key);
+  void retry(ServerId server, const std::string& command);
   void stop(const ServerSet& servers);
   void resume(const ServerSet& servers);
   void crash(const ServerSet& servers);
@@ -84,6 +91,14 @@ class Trial {
   void performSteps();
   void performRedelivery(const Copies& copies);
   void throwIfOver();
+
+  // demands.cpp
+  std::optional<Finding> await(Demand demand, const ServerSet& group);
+  std::optional<Finding> awaitLastCommand(const ServerSet& group);
+  std::optional<Finding> awaitFewMessages(const ServerSet& group);
+  std::optional<Finding> awaitSmallStore(const ServerSet& group);
+  std::optional<Finding> awaitAnswers(const ServerSet& group);
+  bool awaitReply(const ServerSet& group, const std::function<bool(ServerId)>& ask);
 
   // liveness.cpp
   ServerSet connectedMajority() const;

@@ -156,7 +156,7 @@ MISTAKES = {
         "neither term nor vote is stored", "stored", "Figure 2",
         ("self.store(currentTerm=self.current_term, votedFor=self.voted_for)", "pass")),
     "33": mistake(
-        "the log is not stored", "stored first, complete", "Figure 2",
+        "the log is not stored", "stored first, durable", "Figure 2",
         ("self.store(log=self.log)", "pass")),
     "34": mistake(
         "a vote leaves before its store", "stored first", "Figure 2",
@@ -179,20 +179,21 @@ NO_STATE = ("    # All servers\n", "    def report(self):\n        return {}\n\n
 LEVELS = {1: (FREE_MESSAGES, NO_STATE), 2: (FREE_MESSAGES,), 3: ()}
 
 
-def source_with(changes):
+def source_with(changes, name="reference.py"):
     """Returns the text of the reference after the changes. Each must fit exactly one place."""
-    source = (KIT / "reference.py").read_text(encoding="utf-8")
+    source = (KIT / name).read_text(encoding="utf-8")
     for old, new in changes:
         if source.count(old) != 1:
-            sys.exit(f"mistakes.py: reference.py has this text {source.count(old)} times, "
+            sys.exit(f"mistakes.py: {name} has this text {source.count(old)} times, "
                      f"not once. Adapt the mistake.\n{old}")
         source = source.replace(old, new)
     return source
 
 
-def run_with(changes):
+def run_with(changes, name="reference.py"):
     sys.path.insert(0, str(KIT))
-    exec(compile(source_with(changes), "the changed reference", "exec"), {"__name__": "__main__"})
+    code = compile(source_with(changes, name), "the changed reference", "exec")
+    exec(code, {"__name__": "__main__"})
 
 
 def main():

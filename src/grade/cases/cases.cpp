@@ -33,9 +33,6 @@ void letCandidateStartFirst(Trial& trial, ServerId candidate, const ServerSet& v
 const std::vector<TestCase>& allTests() {
   using enum Stage;
   using enum TestCase::Needs;
-  constexpr std::string_view noLogCheck = "a vote for a log that is not up to date (§5.4.1)";
-  constexpr std::string_view noMatch = "a missing check of the previous entry (§5.3)";
-  constexpr std::string_view late = "a message that counts although it is late or repeated (§5.1)";
   static const std::vector<TestCase> tests = {
       {"election", "A leader is elected", Challenge, testElection},
       {.name = "stable-leader",
@@ -47,26 +44,35 @@ const std::vector<TestCase>& allTests() {
       {"stopped-leader", "A stopped leader is replaced, and returns", Challenge, testStoppedLeader},
       {"split-vote", "A leader is elected after a split vote", Challenge, testSplitVote},
       {"minority", "A leader in a minority applies nothing", Challenge, testMinority},
-      {"log-check", "A server that lacks entries does not win", LogCheck, testLogCheck, noLogCheck},
-      {"last-term", "A newer log wins over a longer one", LogCheck, testLastTerm, noLogCheck},
-      {"conflict", "A deposed leader's entries are replaced", PreviousEntry, testConflict, noMatch},
-      {"catch-up", "A follower catches up with a new leader", Commit, testCatchUp, noMatch},
-      {"stale-tail", "A follower commits none of its stale entries", Commit, testStaleTail,
-       "a follower that commits beyond the last entry of the request (§5.3)"},
+      {"log-check", "A server that lacks entries does not win", LogCheck, testLogCheck},
+      {"last-term", "A newer log wins over a longer one", LogCheck, testLastTerm},
+      {"conflict", "A deposed leader's entries are replaced", PreviousEntry, testConflict},
+      {"catch-up", "A follower catches up with a new leader", Commit, testCatchUp},
+      {"stale-tail", "A follower commits none of its stale entries", Commit, testStaleTail},
+      {"last-command", "All servers apply the last command", Commit, testLastCommand},
+      {"equal-commands", "Clients offer the same command again", Commit, testEqualCommands},
       {"partitions", "Partitions come and go", Commit, testPartitions},
       {"loss", "The network loses messages", Commit, testLoss},
-      {"disorder", "The network duplicates and reorders", Commit, testDisorder, late, 0, Disorder},
-      {"old-messages", "Copies of old messages arrive", Commit, testOldMessages, late, 0, Disorder},
-      {"late-request", "A rival's request for votes is late", Commit, testLateRequest, late, 5,
+      {"disorder", "The network duplicates and reorders", Commit, testDisorder, 0, Disorder},
+      {"old-messages", "Copies of old messages arrive", Commit, testOldMessages, 0, Disorder},
+      {"late-request", "A rival's request for votes is late", Commit, testLateRequest, 5, Disorder},
+      {"late-success", "A success of an earlier term is late", Commit, testLateSuccess, 5,
        Disorder},
-      {"late-success", "A success of an earlier term is late", Commit, testLateSuccess, late, 5,
-       Disorder},
-      {"restart", "Servers crash and restart", Storage, testRestart,
-       "a term, a vote or a log that is not stored (Figure 2)"},
-      {"crash-in-step", "Servers crash inside a step", Storage, testCrashInStep,
-       "an answer that leaves before its `store` (Figure 2)"},
-      {"figure-8", "Copies do not commit an old entry", Figure8, testFigure8,
-       "a leader that commits an entry of an earlier term by its copies (§5.4.2)", 5},
+      {"restart", "Servers crash and restart", Storage, testRestart},
+      {"crash-in-step", "Servers crash inside a step", Storage, testCrashInStep},
+      {"counted-copy", "A committed entry survives its holders' crash", Storage, testCountedCopy},
+      {"figure-8", "Copies do not commit an old entry", Figure8, testFigure8, 5},
+      {"timers", "Timers run out among useless messages", Notes, testTimers},
+      {"traffic", "A calm cluster sends few messages", Notes, testTraffic, 3},
+      {"snapshot", "A follower catches up from a snapshot", Snapshots, testSnapshot},
+      {"snapshot-restart", "Servers crash around a snapshot", Snapshots, testSnapshotRestart},
+      {"late-snapshot", "A snapshot brings nothing new", Snapshots, testLateSnapshot},
+      {"long-conflict", "A hundred entries are replaced", Snapshots, testLongConflict, 3},
+      {"long-log", "A thousand commands need little room", Snapshots, testLongLog, 3},
+      {"read", "A read sees the last write", Clients, testRead},
+      {"deposed-read", "A deposed leader answers no read", Clients, testDeposedRead},
+      {"retry", "A command that is retried is applied once", Clients, testRetry},
+      {"many-clients", "Clients read and retry among faults", Clients, testManyClients},
   };
   return tests;
 }
@@ -78,6 +84,23 @@ ServerSet randomSubset(Trial& trial, const ServerSet& servers, std::uint32_t cou
     if (trial.random().below(left--) < count - chosen.size()) chosen.insert(id);
   }
   return chosen;
+}
+
+std::uint32_t randomBetween(Trial& trial, std::uint32_t min, std::uint32_t max) {
+  return min + static_cast<std::uint32_t>(trial.random().below(max - min + 1));
+}
+
+ServerSet isolateLeader(Trial& trial, ServerId leader, std::uint32_t commands) {
+  const std::uint32_t followers = trial.all().size() - trial.majority() - 1;
+  const ServerSet minority =
+      randomSubset(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
+  trial.partition({minority, trial.all() - minority});
+  trial.propose(leader, commands);
+  return trial.all() - minority;
+}
+
+ServerSet majorityWith(Trial& trial, const ServerSet& members, const ServerSet& others) {
+  return members | randomSubset(trial, others - members, trial.majority() - members.size());
 }
 
 ServerId replicate(Trial& trial) {

@@ -15,8 +15,7 @@ struct TestCase {
   Stage stage = Stage::Challenge;  // the part of Raft that it tests
   // Returns whether it produced the situation that it aims at.
   bool (*run)(Trial& trial) = nullptr;
-  std::string_view usualCause = {};  // added to a finding that shows only a symptom
-  std::uint32_t servers = 0;         // 0: 3, 4 or 5, by the seed
+  std::uint32_t servers = 0;  // 0: 3, 4 or 5, by the seed
   enum class Needs : std::uint8_t { Nothing, Roles, Disorder } needs = Needs::Nothing;
 };
 
@@ -28,6 +27,12 @@ ServerSet randomSubset(Trial& trial, const ServerSet& servers, std::uint32_t cou
 inline ServerId randomServer(Trial& trial, const ServerSet& servers) {
   return randomSubset(trial, servers, 1).last();
 }
+std::uint32_t randomBetween(Trial& trial, std::uint32_t min, std::uint32_t max);
+// Cuts the leader off with the largest minority, and gives it commands that cannot commit. Returns
+// the other servers.
+ServerSet isolateLeader(Trial& trial, ServerId leader, std::uint32_t commands);
+// The smallest majority that has all of `members`. The rest comes from `others`.
+ServerSet majorityWith(Trial& trial, const ServerSet& members, const ServerSet& others);
 // Runs until a new command is applied, and gives the followers time to get it. Returns the leader.
 ServerId replicate(Trial& trial);
 // Connects only `group`, and lets `candidate` start its election first. Returns true at the instant
@@ -55,6 +60,7 @@ bool testStaleTail(Trial& trial);
 bool testFigure8(Trial& trial);
 
 // network.cpp
+void changePartition(Trial& trial);  // at random
 bool testPartitions(Trial& trial);
 bool testLoss(Trial& trial);
 bool testDisorder(Trial& trial);
@@ -62,7 +68,36 @@ bool testOldMessages(Trial& trial);
 bool testLateRequest(Trial& trial);
 bool testLateSuccess(Trial& trial);
 
+// calm.cpp
+bool testLastCommand(Trial& trial);
+bool testEqualCommands(Trial& trial);
+bool testTimers(Trial& trial);
+bool testTraffic(Trial& trial);
+
+// snapshots.cpp
+// Lets the others go on without `laggard` until it needs a snapshot. Returns their leader.
+ServerId leaveBehindSnapshot(Trial& trial, ServerId laggard);
+bool testSnapshot(Trial& trial);
+bool testSnapshotRestart(Trial& trial);
+bool testLateSnapshot(Trial& trial);
+bool testLongConflict(Trial& trial);
+bool testLongLog(Trial& trial);
+
+// clients.cpp
+bool testRead(Trial& trial);
+bool testDeposedRead(Trial& trial);
+bool testRetry(Trial& trial);
+bool testManyClients(Trial& trial);
+
+// copies.cpp
+bool testCountedCopy(Trial& trial);
+
 // crashes.cpp
+// Crashes and restarts those of `servers` that next take such a step, inside that step. Waits one
+// timeout for it, and returns whether it came.
+bool crashInNextStep(Trial& trial, const ServerSet& servers,
+                     const std::function<bool(const Step&)>& isWanted);
+void reboot(Trial& trial, const ServerSet& servers, Duration down);
 bool testRestart(Trial& trial);
 bool testCrashInStep(Trial& trial);
 

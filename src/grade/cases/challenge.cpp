@@ -85,7 +85,7 @@ bool testMinority(Trial& trial) {
   const ServerId first = trial.demand(Demand::Leader);
   trial.wait(trial.timeouts(1));
   const ServerId leader = trial.leaderOf(trial.all()).value_or(first);
-  const std::uint32_t followers = trial.all().size() - trial.majority() - 1;
+  const std::uint32_t followers = trial.all().size() / 2 - 1;
   const ServerSet minority =
       randomSubset(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
   const bool leads = trial.state(leader).role.value_or(RoleName::Leader) == RoleName::Leader;
@@ -93,6 +93,10 @@ bool testMinority(Trial& trial) {
   trial.wait(trial.ms(20));
   trial.propose(leader);
   trial.wait(trial.timeouts(2));
+  if (2 * minority.size() == trial.all().size()) {  // half are no majority, on either side
+    if (!trial.reportsRoles()) return leads;
+    trial.partition({trial.all() - ServerSet{leader}});
+  }
   trial.demand(Demand::Leader);
   if (trial.reportsRoles()) {  // otherwise the demand has proposed commands
     trial.heal();

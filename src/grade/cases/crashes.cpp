@@ -114,12 +114,6 @@ void crashVoterBetweenRivals(Trial& trial, Crasher& crasher, ServerId voter) {
   trial.heal();
 }
 
-void reboot(Trial& trial, const ServerSet& servers, Duration down) {
-  trial.crash(servers);
-  trial.wait(down);
-  trial.restart(servers);
-}
-
 // A deposed leader replaces its entries by as many or by fewer, and then crashes.
 void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
   const ServerId deposed = replicate(trial);
@@ -132,6 +126,32 @@ void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
 }
 
 }  // namespace
+
+void reboot(Trial& trial, const ServerSet& servers, Duration down) {
+  trial.crash(servers);
+  trial.wait(down);
+  trial.restart(servers);
+}
+
+bool crashInNextStep(Trial& trial, const ServerSet& servers,
+                     const std::function<bool(const Step&)>& isWanted) {
+  const auto stepOf = [&](ServerId id) { return trial.cluster().stepAt(trial.now(), id); };
+  const auto victims = [&] {
+    return those(servers, [&](ServerId id) { return stepOf(id) && isWanted(*stepOf(id)); });
+  };
+  if (!trial.runUntil(trial.timeouts(1), [&] { return !victims().empty(); })) return false;
+  for (const ServerId id : victims()) {
+    const std::vector<Line>& lines = stepOf(id)->answer.lines;
+    // The last `store` is lost, if there are several.
+    const auto last = std::find_if(lines.rbegin(), lines.rend(), isStoreLine);
+    const bool hasSeveral = std::ranges::count_if(lines, isStoreLine) > 1;
+    trial.crashInStep(id, hasSeveral ? static_cast<std::size_t>(lines.rend() - last) - 1
+                                     : worstCrashPoint(trial, lines));
+  }
+  trial.wait(trial.ms(10));
+  trial.restart(servers);
+  return true;
+}
 
 bool testRestart(Trial& trial) {
   const ServerSet all = trial.all();

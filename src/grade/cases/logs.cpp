@@ -4,21 +4,6 @@
 namespace raft::grade {
 namespace {
 
-std::uint32_t randomBetween(Trial& trial, std::uint32_t min, std::uint32_t max) {
-  return min + static_cast<std::uint32_t>(trial.random().below(max - min + 1));
-}
-
-// Cuts the leader off with the largest minority, and gives it commands that cannot commit. Returns
-// the other servers.
-ServerSet isolateLeader(Trial& trial, ServerId leader, std::uint32_t commands) {
-  const std::uint32_t followers = trial.all().size() - trial.majority() - 1;
-  const ServerSet minority =
-      randomSubset(trial, trial.all() - ServerSet{leader}, followers) | ServerSet{leader};
-  trial.partition({minority, trial.all() - minority});
-  trial.propose(leader, commands);
-  return trial.all() - minority;
-}
-
 // Whether the server has applied less than the newest command.
 bool lags(const Trial& trial, ServerId server) {
   const Cluster& cluster = trial.cluster();

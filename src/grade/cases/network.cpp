@@ -13,25 +13,9 @@ void proposeToLeaders(Trial& trial) {
   }
 }
 
-void changePartition(Trial& trial) {
-  const ServerSet all = trial.all();
-  const std::optional<ServerId> leader = trial.leaderOf(all);
-  const ServerSet victim = {leader.value_or(randomServer(trial, all))};
-  const ServerSet some = randomSubset(trial, all, 2);
-  switch (trial.random().below(5)) {
-    case 0: return trial.heal();
-    case 1: return trial.partition({some, all - some});
-    case 2: return trial.cut(victim.last(), randomServer(trial, all - victim));
-    case 3: return trial.partition({all - victim});
-    default:  // cuts off the next leader just after its election
-      if (const std::optional<ServerId> next = electAny(trial, all - victim)) {
-        trial.partition({all - ServerSet{*next}});
-      }
-  }
-}
-
 void changePartitionsAtRandom(Trial& trial, int rounds) {
   for (int round = 0; round < rounds; ++round) {
+    trial.propose(randomServer(trial, trial.all()));  // which need not lead
     changePartition(trial);
     for (int i = 0; i < 2; ++i) {
       proposeToLeaders(trial);
@@ -104,6 +88,23 @@ void askLoserLate(Trial& trial) {
 }
 
 }  // namespace
+
+void changePartition(Trial& trial) {
+  const ServerSet all = trial.all();
+  const std::optional<ServerId> leader = trial.leaderOf(all);
+  const ServerSet victim = {leader.value_or(randomServer(trial, all))};
+  const ServerSet some = randomSubset(trial, all, 2);
+  switch (trial.random().below(5)) {
+    case 0: return trial.heal();
+    case 1: return trial.partition({some, all - some});
+    case 2: return trial.cut(victim.last(), randomServer(trial, all - victim));
+    case 3: return trial.partition({all - victim});
+    default:  // cuts off the next leader just after its election
+      if (const std::optional<ServerId> next = electAny(trial, all - victim)) {
+        trial.partition({all - ServerSet{*next}});
+      }
+  }
+}
 
 bool testPartitions(Trial& trial) {
   replicate(trial);

@@ -8,8 +8,13 @@ namespace raft::grade {
 
 void Judge::checkCommands(const Step& step) {
   if (step.cause == Step::Cause::Command) {
-    proposals_[record_.commands[step.message - 1]] = {.server = step.server, .step = judged()};
+    Proposal& proposal = proposals_[record_.commands[step.message - 1]];
+    proposal.steps.push_back(judged());
+    proposal.ids.insert(step.message);
+    trackAppended(step);
   }
+  trackCall(step);
+  ServerHistory& history = historyOf(step.server);
   const std::vector<Line>& lines = step.answer.lines;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const bool counts = i < step.effectiveLines().size();
@@ -17,18 +22,21 @@ void Judge::checkCommands(const Step& step) {
       const auto proposal = proposals_.find(line->command);
       if (proposal == proposals_.end()) continue;
       proposal->second.applied = true;
-      historyOf(step.server).applied.insert(line->index);
+      history.applied.insert(line->index);
       if (counts) checkApplied(step.server, *line, proposal->second);
-    } else if (const auto* reply = std::get_if<ReplyLine>(&lines[i])) {
-      const bool isProposed = 1 <= reply->id && reply->id <= proposals_.size();
-      if (counts && isProposed) {
-        replied_.push_back({record_.commands[reply->id - 1], step.server, judged()});
-      }
+      if (!counts) appliedInCrash_.try_emplace(line->index, line->command);
+    } else if (const auto* restored = std::get_if<RestoredLine>(&lines[i])) {
+      history.restored = std::max(history.restored.value_or(restored->index), restored->index);
+      if (counts) checkRestoredState(step, *restored);
+    } else if (const auto* reply = std::get_if<ReplyLine>(&lines[i]); reply && counts) {
+      checkReply(step, *reply);
+      if (!record_.isCommand(reply->id)) continue;
+      replied_.push_back({record_.commands[reply->id - 1], step.server, judged()});
     }
   }
 }
 
-void Judge::checkApplied(ServerId server, const AppliedLine& line, const Proposal& proposal) {
+void Judge::checkApplied(ServerId server, const AppliedLine& line, Proposal& proposal) {
   ServerHistory& history = historyOf(server);
   checkMajority(server, line.command, proposal);
   const auto [first, isNew] = applied_.try_emplace(line.index, line.command, server);
@@ -46,24 +54,33 @@ void Judge::checkApplied(ServerId server, const AppliedLine& line, const Proposa
   }
   history.lastApplied = line.index;
   history.highestApplied = std::max(history.highestApplied.value_or(line.index), line.index);
-  for (const ServerId id : isNew ? allServers() : ServerSet{server}) checkNoGaps(id);
+  if (isNew) {
+    proposal.indexes.push_back(line.index);
+    checkOnce(server, line, proposal);
+    checkCommittedCommands(server, line.command, proposal);
+  }
+  for (const ServerId id : isNew ? allServers() : ServerSet{server}) checkNoGaps(id, line.index);
   checkRepliedCommands(server, line.command, proposal);
 }
 
-// By the vector clocks, the command must have reached a majority, and that must have happened
-// before this step.
-void Judge::checkMajority(ServerId server, const std::string& command, const Proposal& proposal) {
-  const ServerSet informed = those(allServers(), [&](ServerId id) {
-    return vectorClock()[id] != 0 &&
-           clocks_[vectorClock()[id] - 1][proposal.server] >= proposal.step;
+// The servers that a command can have reached before this step, by the vector clocks.
+ServerSet Judge::informedOf(const Proposal& proposal) const {
+  return those(allServers(), [&](ServerId id) {
+    return vectorClock()[id] != 0 && std::ranges::any_of(proposal.steps, [&](std::size_t offer) {
+             return clocks_[vectorClock()[id] - 1][stepAt(offer).server] >= offer;
+           });
   });
+}
+
+void Judge::checkMajority(ServerId server, const std::string& command, const Proposal& proposal) {
+  const ServerSet informed = informedOf(proposal);
   if (isMajority(informed)) return;
   ServerSet reached = groups_.empty() ? allServers() : ServerSet();
   for (const ServerSet& group : groups_) {
     if (group.contains(server)) reached = reached | group;
   }
   const Advice advice = "Apply only what is committed: what a majority has acknowledged.";
-  if (!isMajority(reached) && partitionStep_ < proposal.step) {
+  if (!isMajority(reached) && partitionStep_ < proposal.steps.front()) {
     const ServerSet others = reached - ServerSet{server};
     return reportViolation(
         rule::evenInChallenge(rule::majority), reached,
@@ -79,11 +96,16 @@ void Judge::checkMajority(ServerId server, const std::string& command, const Pro
                   advice);
 }
 
-void Judge::checkNoGaps(ServerId server) {
-  const ServerHistory& history = historyOf(server);
-  for (const auto& [index, other] : applied_) {
-    if (!history.highestApplied || index >= *history.highestApplied) return;
-    if (history.applied.contains(index)) continue;
+// `latest` has just been applied. A long log would make it slow to look at all indexes each time.
+void Judge::checkNoGaps(ServerId server, std::int64_t latest) {
+  ServerHistory& history = historyOf(server);
+  if (!history.highestApplied) return;
+  const std::int64_t from = std::min(latest, history.checkedBelow);
+  history.checkedBelow = *history.highestApplied;
+  for (auto each = applied_.lower_bound(from); each != applied_.end(); ++each) {
+    const auto& [index, other] = *each;
+    if (index >= *history.highestApplied) return;
+    if (history.applied.contains(index) || index <= history.restored) continue;
     return reportViolation(
         rule::agreement, {server, other.server},
         fmt::format("{} applied index {}, but not {}, which {} has applied at index {}.", server,
@@ -92,12 +114,43 @@ void Judge::checkNoGaps(ServerId server) {
   }
 }
 
+// A log tells only terms. The new entry has the command if the step also sends or stores it.
+void Judge::trackAppended(const Step& step) {
+  const std::string& command = record_.commands[step.message - 1];
+  const std::shared_ptr<const Terms>& log = step.after.log;
+  const bool appendsOne = log && step.before.log && log->size() == step.before.log->size() + 1;
+  const bool forwards = std::ranges::any_of(
+      step.sent, [&](std::uint64_t id) { return record_.messages[id].to == step.server; });
+  if (!appendsOne || forwards || step.before.role != RoleName::Leader) return;
+  if (step.answer.text.contains(text::inQuotes(command))) {
+    appended_.push_back({command, log->size(), log->back()});
+  }
+}
+
+// Finds a command that all servers leave out alike.
+void Judge::checkCommittedCommands(ServerId server, const std::string& command,
+                                   const Proposal& proposal) {
+  std::erase_if(appended_, [&](const Appended& each) {
+    return proposals_[each.command].applied ||
+           (each.index <= committed_.size() && committed_[each.index - 1].term != each.term);
+  });
+  for (const Appended& each : appended_) {
+    if (each.index > committed_.size()) continue;
+    if (proposals_[each.command].steps.back() >= proposal.steps.front()) continue;
+    reportViolation(rule::agreement, {server},
+                    fmt::format("{} applied {}, but nobody has applied the earlier {}, which is "
+                                "committed as entry {}.",
+                                server, command, each.command, each.index),
+                    "Apply each committed entry, from the first on, and leave none out.");
+  }
+}
+
 // A command that has got its reply must be applied before any command that is proposed later.
 void Judge::checkRepliedCommands(ServerId server, const std::string& command,
                                  const Proposal& proposal) {
   std::erase_if(replied_, [&](const Replied& each) { return proposals_[each.command].applied; });
   for (const Replied& each : replied_) {
-    if (each.step >= proposal.step) continue;
+    if (each.step >= proposal.steps.front()) continue;
     reportViolation(
         rule::reply, {each.server},
         fmt::format("{} confirmed {} at {}, but nobody applied it, and {} has now applied the "

@@ -146,7 +146,21 @@ void Judge::checkVote(const Step& step) {
   if (!isNewVote(step, term, candidate)) return;
   if (history.vote.candidate != ServerId(0)) return checkSecondVote(step, history.vote, candidate);
   history.vote.candidate = candidate;
-  if (candidate != step.server) checkUpToDate(step, term, candidate);
+  if (candidate == step.server) return;
+  checkTermOfCandidate(step, term, candidate);
+  checkUpToDate(step, term, candidate);
+}
+
+// By the vector clock, the voter has heard from the candidate only in older terms.
+void Judge::checkTermOfCandidate(const Step& step, std::uint64_t term, ServerId candidate) {
+  const std::size_t known = vectorClock()[candidate];
+  if (known == 0 || step.before.term != term) return;
+  const std::uint64_t theirs = stepAt(known).after.term.value_or(term);
+  if (theirs >= term) return;
+  reportViolation(rule::oldTerm, {step.server, candidate},
+                  fmt::format("{}, in term {}, voted for the candidate {} of term {}.", step.server,
+                              term, candidate, theirs),
+                  "Refuse requests of older terms.");
 }
 
 // Some programs put the known leader into `votedFor`, and some leave an old vote there.

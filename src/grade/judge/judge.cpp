@@ -38,24 +38,32 @@ void Judge::judge(const Step& step) {
     history.highestTermHeard =
         std::max(history.highestTermHeard, record_.stepOf(*message).after.term.value_or(0));
   }
-  clock[step.server] = history.latestStep = judged();
+  const std::size_t previous = std::exchange(history.latestStep, judged());
+  clock[step.server] = judged();
   if (step.cause == Step::Cause::Restart) history.restartStep = judged();
   trackRoles(step);
+  trackLostEntries(step);
   trackEntries(step);
+  trackUnannouncedSnapshot(step);
   checkResponses(step);
   if (step.linesBeforeCrash) {
     possiblyCommitted_ = std::max(possiblyCommitted_, step.after.committed.value_or(0));
   } else {
     checkRestored(step);
+    checkLostEntries(step);
     checkTerm(step);
     checkVote(step);
     checkLeader(step);
+    checkLateSnapshot(step);
     checkDeleted(step);
     checkAppended(step);
     checkCommit(step);
+    checkSnapshotIndex(step);
   }
   trackDurableState(step);
   checkCommands(step);
+  if (step.cause == Step::Cause::Restart && previous != 0)
+    blameTornSnapshot(step, stepAt(previous));
 }
 
 const Message* Judge::received(const Step& step) const {

@@ -67,6 +67,8 @@ class Judge {
     std::optional<std::int64_t> lastApplied = {};     // since it started
     std::set<std::int64_t> applied = {};              // indexes, also from steps that crashed
     std::optional<std::int64_t> highestApplied = {};  // the highest index that it certainly applied
+    std::optional<std::int64_t> restored = {};        // the highest index of its snapshots
+    std::int64_t checkedBelow = INT64_MIN;            // by checkNoGaps()
   };
   struct TermFacts {
     ServerId leader = 0;
@@ -79,19 +81,33 @@ class Judge {
     std::optional<std::uint64_t> prevTerm = {};  // of the entry before it
     ServerId witness = 0;                        // the server whose log showed prevTerm
     StepByServer heldSince = {};                 // the first step in which each server had it
+    StepByServer keptSince = {};                 // the same since it last restarted without it
   };
   struct Committed {
     std::uint64_t term = 0;
     std::optional<std::uint64_t> inTerm = {};  // committed in this term or earlier
+    std::size_t step = 0;                      // the first that told of the commit
   };
-  struct Proposal {
-    ServerId server;
-    std::size_t step = 0;
-    bool applied = false;  // also in a step that crashed
+  struct Proposal {                       // of one string, which may be offered again
+    std::vector<std::size_t> steps = {};  // in which it was offered
+    std::set<std::uint64_t> ids = {};
+    bool applied = false;                    // also in a step that crashed
+    std::vector<std::int64_t> indexes = {};  // at which it was certainly applied
+  };
+  struct Call {               // of a client: a command or a read
+    std::size_t step = 0;     // in which it was first offered
+    std::uint32_t begin = 0;  // places in one order of all calls and replies
+    std::optional<std::uint32_t> end = {};
+    std::optional<std::string> value = {};  // that a read has returned
   };
   struct Applied {
     std::string command;
     ServerId server;
+  };
+  struct Appended {  // a command that a leader has put into this entry
+    std::string command;
+    std::size_t index = 0;
+    std::uint64_t term = 0;
   };
   struct Replied {
     std::string command;
@@ -118,6 +134,7 @@ class Judge {
   void checkVote(const Step& step);
   bool isNewVote(const Step& step, std::uint64_t term, ServerId candidate);
   void checkSecondVote(const Step& step, const Vote& first, ServerId second);
+  void checkTermOfCandidate(const Step& step, std::uint64_t term, ServerId candidate);
   void checkUpToDate(const Step& step, std::uint64_t term, ServerId candidate);
   void checkLeader(const Step& step);
   void checkElected(const Step& step, std::uint64_t term);
@@ -142,11 +159,39 @@ class Judge {
   void trackDurableState(const Step& step);
   void checkRestored(const Step& step);
 
+  // copies.cpp
+  void checkLostEntries(const Step& step);
+  void trackLostEntries(const Step& step);
+  void checkCopiesKept(std::size_t index);
+
+  // snapshots.cpp
+  void checkLateSnapshot(const Step& step);
+  void reportStaleTail(const Step& step, std::size_t index);
+  void blameTornSnapshot(const Step& step, const Step& crashed);
+  void checkCompaction(const Step& step, std::size_t deleted);
+  void reportDiscardedTail(const Step& step, std::size_t deleted, ServerId leader);
+  void checkSnapshotIndex(const Step& step);
+  void trackUnannouncedSnapshot(const Step& step);
+  void checkRestoredState(const Step& step, const RestoredLine& line);
+
+  // clients.cpp
+  void trackCall(const Step& step);
+  void checkReply(const Step& step, const ReplyLine& line);
+  void checkOnce(ServerId server, const AppliedLine& line, const Proposal& proposal);
+  void checkRead(const Step& step, std::uint64_t id);
+  bool isLinearizable(std::string_view key) const;
+  std::string outdatedBy(std::uint64_t read) const;
+  void reportStaleRead(const Step& step, std::uint64_t id, const std::string& answered);
+
   // commands.cpp
   void checkCommands(const Step& step);
-  void checkApplied(ServerId server, const AppliedLine& line, const Proposal& proposal);
+  void checkApplied(ServerId server, const AppliedLine& line, Proposal& proposal);
+  ServerSet informedOf(const Proposal& proposal) const;
   void checkMajority(ServerId server, const std::string& command, const Proposal& proposal);
-  void checkNoGaps(ServerId server);
+  void checkNoGaps(ServerId server, std::int64_t latest);
+  void trackAppended(const Step& step);
+  void checkCommittedCommands(ServerId server, const std::string& command,
+                              const Proposal& proposal);
   void checkRepliedCommands(ServerId server, const std::string& command, const Proposal& proposal);
 
   const Record& record_;
@@ -163,10 +208,18 @@ class Judge {
   std::uint64_t possiblyCommitted_ = 0;  // the highest commit index of a step that crashed
   std::map<std::string, Proposal, std::less<>> proposals_ = {};
   std::map<std::int64_t, Applied> applied_ = {};
-  std::vector<Replied> replied_ = {};  // replied to, but not yet applied
+  std::map<std::int64_t, std::string> appliedInCrash_ = {};  // by lines that came too late
+  std::vector<Appended> appended_ = {};                      // until they are applied or replaced
+  std::vector<Replied> replied_ = {};                        // replied to, but not yet applied
+  std::map<std::uint64_t, Call> calls_ = {};  // by id; only of a program that has announced clients
+  std::uint32_t callsAndReplies_ = 0;
 };
 
 // The length of the common prefix of two logs.
 std::size_t commonLength(const Terms& one, const Terms& other);
+
+inline bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
+  return index <= log.size() && log[index - 1] == term;
+}
 
 }  // namespace raft::grade

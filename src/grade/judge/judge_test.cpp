@@ -207,10 +207,32 @@ TEST(Judge, ALeaderDeletesNothingAndHasWhatIsCommitted) {
   Steps deleting = run;
   deleting.wakes(1, state("leader", 1, "n1", ""));
   EXPECT_EQ(deleting.broken(), "matching");
-  run.reboots(1, follower(1, "n1", ""));
-  run.reboots(2, follower(1, "n1", ""));
-  run.n1Wins(2);
+  // n3 never shows its log as a candidate, so no rule about votes comes first.
+  run.wakes(3, follower(2, "null", ""), {send(2U)});
+  run.hears(2, 3, follower(2, "n3", "1"), {send(3U)});
+  run.hears(3, 2, state("leader", 2, "n3", ""));
   EXPECT_EQ(run.broken(), "complete");
+}
+
+TEST(Judge, AServerMayLoseOnlyACopyThatTheCommitDidNotNeed) {
+  Steps run;
+  run.n1Wins(1);
+  run.isOffered(1, "x=1", state("leader", 1, "n1", "1"), {send(2U), send(3U)});
+  run.hears(2, 1, follower(1, "n1", "1"), {send(1U)});
+  run.hears(3, 1, follower(1, "null", "1"), {send(1U)});
+  run.hears(1, 2, state("leader", 1, "n1", "1"));
+  Steps byTwo = run;
+  byTwo.wakes(1, state("leader", 1, "n1", "1", 1));
+  byTwo.reboots(1, follower(1, "n1", ""));
+  EXPECT_EQ(byTwo.broken(), "durable");
+  Steps beforeCommit = run;
+  beforeCommit.reboots(2, follower(1, "n1", ""));
+  EXPECT_EQ(beforeCommit.broken(), "");
+  beforeCommit.wakes(1, state("leader", 1, "n1", "1", 1));
+  EXPECT_EQ(beforeCommit.broken(), "durable");
+  run.hears(1, 3, state("leader", 1, "n1", "1", 1));
+  run.reboots(1, follower(1, "n1", ""));
+  EXPECT_EQ(run.broken(), "");
 }
 
 }  // namespace

@@ -13,18 +13,15 @@ std::size_t unchangedBy(const Step& step) {
   return step.before.log ? commonLength(*step.before.log, *step.after.log) : 0;
 }
 
-bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
-  return index <= log.size() && log[index - 1] == term;
-}
-
 }  // namespace
 
 void Judge::trackEntries(const Step& step) {
   if (!step.after.log) return;
   const Terms& log = *step.after.log;
   for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
-    std::size_t& heldSince = entries_[{index, log[index - 1]}].heldSince[step.server];
-    if (heldSince == 0) heldSince = judged();
+    EntryFacts& entry = entries_[{index, log[index - 1]}];
+    if (entry.heldSince[step.server] == 0) entry.heldSince[step.server] = judged();
+    if (entry.keptSince[step.server] == 0) entry.keptSince[step.server] = judged();
   }
 }
 
@@ -35,6 +32,7 @@ void Judge::checkDeleted(const Step& step) {
     return;
   const std::size_t index = unchangedBy(step) + 1;
   if (index > before.log->size()) return;
+  checkCompaction(step, index);
   if (before.role == RoleName::Leader && after.role == before.role && after.term == before.term) {
     return reportViolation(rule::matching, {step.server},
                            fmt::format("{}, the leader of term {}, deleted its entry {}.",
@@ -52,6 +50,7 @@ void Judge::checkDeleted(const Step& step) {
   }
   if (leader == ServerId(0) || leader == step.server) return;
   const std::string late = lateMessageNote(step);
+  if (late.empty() && step.restores()) return reportDiscardedTail(step, index, leader);
   reportViolation(late.empty() ? rule::keeps : rule::in("§5.1", rule::keeps), {step.server, leader},
                   fmt::format("{} deleted entry {}, which its leader {} has.{}", step.server, index,
                               leader, late),
@@ -65,6 +64,9 @@ void Judge::checkAppended(const Step& step) {
   for (std::size_t index = unchangedBy(step) + 1; index <= log.size(); ++index) {
     const std::uint64_t term = log[index - 1];
     if (index > 1 && term < log[index - 2] && !terms_[term].mayHaveLed.empty()) {
+      if (step.after.snapshotIndex == index - 1 && step.before.snapshotIndex < index - 1) {
+        return reportStaleTail(step, index);
+      }
       return reportViolation(
           rule::matching, {step.server},
           fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server, index,
@@ -104,6 +106,11 @@ void Judge::checkCreatedByLeader(const Step& step, std::size_t index, std::uint6
                     step.server, term, index, leaderLog[index - 1]),
         "Refuse entries unless the log has the entry before them (`prevLogIndex`, "
         "`prevLogTerm`).");
+  } else if (index > leaderLog.size() && !facts.mayBeLonger && step.cause == Step::Cause::Command) {
+    reportViolation(rule::matching, servers,
+                    fmt::format("{} appended a client's command in term {}, which {} leads.",
+                                step.server, term, facts.leader),
+                    "Only the leader appends a command. Another server ignores or forwards it.");
   } else if (index > leaderLog.size() && !facts.mayBeLonger) {
     reportViolation(
         rule::matching, servers,
@@ -130,7 +137,8 @@ void Judge::checkLeaderCompleteness(const Step& step, std::uint64_t term) {
     });
     if (lostIt.empty()) {
       return reportViolation(rule::complete, {}, sentence,
-                             "Vote only for a log that is at least as up to date.");
+                             "Each majority has a server with a committed entry, and that server "
+                             "votes only for a log that is at least as up to date.");
     }
     return reportViolation(rule::in("Figure 2", rule::complete), {},
                            sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
@@ -144,8 +152,11 @@ void Judge::checkCommit(const Step& step) {
   const std::uint64_t count = *step.after.committed;
   if (step.before.committed == count && unchangedBy(step) >= count) return;
   const Advice advice =
-      "A follower commits only up to the last entry of a request, and only after it has checked "
-      "the previous entry and replaced conflicting ones.";
+      step.after.role == RoleName::Leader
+          ? Advice("A leader commits only entries of its log that a majority has.")
+          : Advice(
+                "A follower commits only up to the last entry of a request, and only after it "
+                "has checked the previous entry and replaced conflicting ones.");
   if (count > log.size()) {
     return reportViolation(rule::commit, {step.server},
                            fmt::format("{} committed {}, but has {}.", step.server,
@@ -163,7 +174,10 @@ void Judge::checkCommit(const Step& step) {
   }
   const bool isNew = count > std::max(committed_.size(), possiblyCommitted_);
   if (isNew && step.cause != Step::Cause::Start) checkFirstCommit(step, count);
-  while (committed_.size() < count) committed_.push_back({log[committed_.size()], step.after.term});
+  while (committed_.size() < count) {
+    committed_.push_back({log[committed_.size()], step.after.term, judged()});
+    checkCopiesKept(committed_.size());
+  }
 }
 
 // Checks the step that is the first in the cluster to commit `count` entries.
@@ -202,8 +216,8 @@ void Judge::checkFirstCommit(const Step& step, std::size_t count) {
       fmt::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
                   step.server, count, holders.size(), record_.servers,
                   holders.size() == 1 ? "is" : "are", namesOf(holders), late),
-      late.empty() ? fmt::format("It needs {}. A success covers only the entries of its request, "
-                                 "and each election resets `matchIndex`.",
+      late.empty() ? fmt::format("It needs {}: servers that have acknowledged this very entry, in "
+                                 "the present term.",
                                  record_.servers / 2 + 1)
                    : "Only a success of the present term counts.");
 }

@@ -1,5 +1,6 @@
 // The rules by which a program may fail (docs/grading-protocol.md).
 #pragma once
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <source_location>
@@ -18,7 +19,9 @@ enum class Stage : std::uint8_t {
   Commit,
   Storage,
   Figure8,
-  Clients
+  Snapshots,
+  Clients,
+  Notes,  // its rules cost only time or traffic, and fail only a strict run
 };
 
 struct Rule {
@@ -51,11 +54,27 @@ inline constexpr Rule ownTerm{"own term", "§5.4.2", Stage::Figure8};
 inline constexpr Rule reply{"reply", "§8", Stage::Clients};
 inline constexpr Rule agreement{"agreement", "§5.4.3", Stage::LogCheck, false, true};
 inline constexpr Rule order{"order", "§5.3", Stage::LogCheck, false, true};
+inline constexpr Rule durable{"durable", "Figure 2", Stage::Storage};
+inline constexpr Rule lastCommand{"last command", "§5.3", Stage::Commit};
+// A wrong snapshot breaks many of the rules above a moment later.
+inline constexpr Rule snapshot{"snapshot", "§7", Stage::LogCheck};
+inline constexpr Rule size{"size", "§7", Stage::Snapshots};
+inline constexpr Rule freshRead{"fresh read", "§8", Stage::Clients};
+inline constexpr Rule once{"once", "§8", Stage::Clients};
+inline constexpr Rule answers{"answers", "§8", Stage::Clients};
+inline constexpr Rule timer{"timer", "Figure 2", Stage::Notes};
+inline constexpr Rule stepsDown{"steps down", "Figure 2", Stage::Notes};
+inline constexpr Rule firstHeartbeat{"first heartbeat", "Figure 2", Stage::Notes};
+inline constexpr Rule sameVote{"same vote", "Figure 2", Stage::Notes};
+inline constexpr Rule commitGrows{"commit grows", "Figure 2", Stage::Notes};
+inline constexpr Rule traffic{"traffic", "§5.3", Stage::Notes};
 
-inline constexpr std::array all = {protocol, aLeader,   oneLeader, oneVote,     elected,  termsGrow,
-                                   upToDate, oldTerm,   success,   matching,    keeps,    commit,
-                                   majority, progress,  stored,    storedFirst, complete, ownTerm,
-                                   reply,    agreement, order};
+inline constexpr std::array all = {
+    protocol, aLeader,     oneLeader,      oneVote,  elected,     termsGrow, upToDate,
+    oldTerm,  success,     matching,       keeps,    commit,      majority,  progress,
+    stored,   storedFirst, complete,       ownTerm,  reply,       agreement, order,
+    durable,  lastCommand, snapshot,       size,     freshRead,   once,      answers,
+    timer,    stepsDown,   firstHeartbeat, sameVote, commitGrows, traffic};
 
 // The same rule, for a case that another section explains.
 constexpr Rule in(std::string_view section, Rule rule) {
@@ -90,6 +109,18 @@ inline Finding findingOf(const Rule& rule, Time time, const ServerSet& servers,
           .time = time,
           .servers = servers,
           .cause = advice.place.file_name() + std::to_string(advice.place.line())};
+}
+
+// Whether it ends only a strict run.
+inline bool isNote(const Finding& finding) {
+  return std::ranges::find(rule::all, finding.rule, &Rule::name)->stage == Stage::Notes;
+}
+
+// Adds the note, unless there is one of the same cause. Returns whether it is new.
+inline bool addNote(std::vector<Finding>& notes, const Finding& note) {
+  if (std::ranges::count(notes, note.cause, &Finding::cause) != 0) return false;
+  notes.push_back(note);
+  return true;
 }
 
 }  // namespace raft::grade

@@ -139,12 +139,12 @@ class PipedProcess final : public Process {
     }
   }
 
-  std::optional<ProcessError> step(std::string_view line, std::uint32_t servers,
+  std::optional<ProcessError> step(std::string_view line, Dialect dialect,
                                    Answer& answer) override {
     if (!tree_) return failure_;
     // A reused process must not show the standard error of an earlier run.
     if (line.starts_with(R"({"type":"init")")) stderr_.clearTail();
-    Step step = {*tree_, line, servers, answer,
+    Step step = {*tree_, line, dialect, answer,
                  StepWatchdog(hasAnswered_ ? limits_.later : limits_.first)};
     answer.done = false;
     sleeps_.begin(!hasAnswered_);
@@ -166,7 +166,7 @@ class PipedProcess final : public Process {
   struct Step {
     const ProcessTree& tree;
     std::string_view unwritten;
-    std::uint32_t servers;
+    Dialect dialect;
     Answer& answer;
     StepWatchdog watchdog;
     std::size_t bytes = 0;            // read from both streams
@@ -227,7 +227,7 @@ class PipedProcess final : public Process {
         if (!output_.rest().starts_with("{\"")) output_.truncateLongLine(keptLineBytes);
         break;
       }
-      if (std::string problem = readLine(*line, step.servers, answer); !problem.empty())
+      if (std::string problem = readLine(*line, step.dialect, answer); !problem.empty())
         return problem;
       if (answer.lines.size() > limits_.lines) {
         return tooMuch(fmt::format("{} lines of the protocol", limits_.lines));

@@ -35,7 +35,7 @@ class Process {
   virtual ~Process() = default;
   // Writes `line` and reads up to `done`. Returns in bounded time, whatever the program does. After
   // an error, `answer` has the lines that came before it, and the process takes no further step.
-  virtual std::optional<ProcessError> step(std::string_view line, std::uint32_t servers,
+  virtual std::optional<ProcessError> step(std::string_view line, Dialect dialect,
                                            Answer& answer) = 0;
 };
 

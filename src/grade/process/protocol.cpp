@@ -1,3 +1,4 @@
+// Reads the lines that a program writes.
 #include "grade/process/protocol.h"
 
 #include <algorithm>
@@ -161,6 +162,22 @@ std::optional<Rpc> rpcIn(JsonSlice value) {
   return std::nullopt;
 }
 
+// Whether a string at the top of the body names a snapshot, or the body's only key does.
+bool isNamedSnapshot(JsonSlice body) {
+  if (!body.text().contains("nap") && !body.text().contains("NAP")) return false;
+  const std::vector<JsonSlice> parts = body.parts();
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const bool isOneOfManyKeys = body.isObject() && i % 2 == 0 && parts.size() > 2;
+    if (!isOneOfManyKeys && lettersIn(parts[i]).contains("snap")) return true;
+  }
+  return false;
+}
+
+// A value of the state machine. A program may have turned it into a number.
+std::string valueIn(JsonSlice value) {
+  return value.isString() ? value.string() : std::string(value.text());
+}
+
 // Each of these reads one type of line, and returns what is wrong with it.
 
 std::string readReadyLine(const JsonMembers& line, Answer& answer) {
@@ -180,10 +197,13 @@ std::string readReadyLine(const JsonMembers& line, Answer& answer) {
                       maxElectionTimeout.count()));
     }
     ready.longestTimeout = Duration(std::llround(longest * 1000));
+    ready.shortestTimeout = Duration(std::llround(std::min(first, second) * 1000));
   }
   ready.paperMessages |= lettersIn(line["messages"]) == "paper";
   ready.reusable |= line["reusable"].text() == "true";
   ready.orderedLinks |= lettersIn(line["links"]) == "ordered";
+  ready.parts.snapshots |= line["snapshots"].text() == "true";
+  ready.parts.clients |= line["clients"].text() == "true";
   answer.ready = ready;
   return {};
 }
@@ -194,7 +214,8 @@ std::string readSendLine(const JsonMembers& line, std::uint32_t servers, Answer&
   const JsonSlice body = line["body"];
   if (body.isMissing())
     return invalidValueError("send", "body", body, "the message, as any JSON value");
-  answer.lines.emplace_back(SendLine{*to, std::string(body.text()), rpcIn(body)});
+  answer.lines.emplace_back(
+      SendLine{*to, std::string(body.text()), rpcIn(body), isNamedSnapshot(body)});
   return {};
 }
 
@@ -235,7 +256,35 @@ std::string readReplyLine(const JsonMembers& line, Answer& answer) {
   if (!number || std::floor(*number) != *number) {
     return invalidValueError("reply", "id", id, "the `id` of a command");
   }
-  answer.lines.emplace_back(ReplyLine{countIn(id).value_or(UINT64_MAX)});  // which no command has
+  ReplyLine reply{countIn(id).value_or(UINT64_MAX)};  // which no command has
+  if (!line["value"].isMissingOrNull()) reply.value = valueIn(line["value"]);
+  answer.lines.emplace_back(std::move(reply));
+  return {};
+}
+
+std::string readRestoredLine(const JsonMembers& line, Answer& answer) {
+  const std::optional<std::int64_t> index = line["index"].integer();
+  if (!index) return invalidValueError("restored", "index", line["index"], "a whole number");
+  const JsonSlice state = line["state"];
+  if (!state.isObject() && !isEmptyCollection(state)) {
+    return invalidValueError("restored", "state", state, R"(the keys' values, such as {"x":"7"})");
+  }
+  RestoredLine restored{*index};
+  const std::vector<JsonSlice> parts = state.parts();
+  for (std::size_t i = 0; i < parts.size(); i += 2) {
+    restored.state[parts[i].string()] = valueIn(parts[i + 1]);
+  }
+  answer.lines.emplace_back(std::move(restored));
+  return {};
+}
+
+std::string readReportedSnapshot(const JsonMembers& reported, ReportedState& state) {
+  for (auto [key, member] : {std::pair("snapshotIndex", &state.snapshotIndex),
+                             std::pair("snapshotTerm", &state.snapshotTerm)}) {
+    if (reported[key].isMissingOrNull()) continue;
+    *member = countIn(reported[key]);
+    if (!*member) return invalidValueError("state", key, reported[key], "a whole number from 0");
+  }
   return {};
 }
 
@@ -276,7 +325,7 @@ std::string readReportedState(const JsonMembers& reported, std::uint32_t servers
   return readReportedVote(reported["votedFor"], servers, state);
 }
 
-std::string readDoneLine(const JsonMembers& line, std::uint32_t servers, Answer& answer) {
+std::string readDoneLine(const JsonMembers& line, Dialect dialect, Answer& answer) {
   std::optional<double> wake;
   if (const JsonSlice value = line["wake"]; !value.isMissingOrNull()) {
     wake = value.number();
@@ -289,7 +338,9 @@ std::string readDoneLine(const JsonMembers& line, std::uint32_t servers, Answer&
                              R"(an object such as {"role":"leader","term":2})");
   }
   ReportedState state;
-  std::string problem = readReportedState(JsonMembers(reported), servers, state);
+  const JsonMembers members(reported);
+  std::string problem = readReportedState(members, dialect.servers, state);
+  if (problem.empty() && dialect.parts.snapshots) problem = readReportedSnapshot(members, state);
   if (!problem.empty()) return problem;
   answer.wake = wake;
   answer.state = std::move(state);
@@ -298,15 +349,15 @@ std::string readDoneLine(const JsonMembers& line, std::uint32_t servers, Answer&
 }
 
 // Nothing if the line has no type of the protocol.
-std::optional<std::string> readTypedLine(const JsonMembers& line, std::uint32_t servers,
-                                         Answer& answer) {
+std::optional<std::string> readTypedLine(const JsonMembers& line, Dialect dialect, Answer& answer) {
   const std::string type = line["type"].string();
-  if (type == "done") return readDoneLine(line, servers, answer);
-  if (type == "send") return readSendLine(line, servers, answer);
+  if (type == "done") return readDoneLine(line, dialect, answer);
+  if (type == "send") return readSendLine(line, dialect.servers, answer);
   if (type == "store") return readStoreLine(line, answer);
   if (type == "applied") return readAppliedLine(line, answer);
   if (type == "reply") return readReplyLine(line, answer);
   if (type == "ready") return readReadyLine(line, answer);
+  if (type == "restored" && dialect.parts.snapshots) return readRestoredLine(line, answer);
   return std::nullopt;
 }
 
@@ -324,54 +375,11 @@ std::string whyLineIsNoJson(std::string_view line, std::size_t offset) {
 
 }  // namespace
 
-std::string nameOf(ServerId server) { return "n" + std::to_string(server.value); }
-
-std::string initLine(std::int64_t now, const Init& init, const Store& stored) {
-  std::string nodes;
-  for (std::uint32_t server = 1; server <= init.servers; ++server) {
-    nodes += fmt::format(R"({}"{}")", nodes.empty() ? "" : ",", nameOf(server));
-  }
-  std::string members;
-  for (const auto& [key, value] : stored) {
-    members += fmt::format(R"({}"{}":{})", members.empty() ? "" : ",", key, value);
-  }
-  return fmt::format(R"({{"type":"init","now":{},"node":"{}","nodes":[{}],"seed":{},)"
-                     R"("election":[{},{}],"heartbeat":{},"stored":{{{}}},"directory":{}}})"
-                     "\n",
-                     now, nameOf(init.server), nodes, init.seed, init.electionMin, init.electionMax,
-                     init.heartbeat, members, text::inQuotes(init.directory));
-}
-
-std::string messageLine(std::int64_t now, ServerId from, std::string_view body) {
-  return fmt::format("{{\"type\":\"message\",\"now\":{},\"from\":\"{}\",\"body\":{}}}\n", now,
-                     nameOf(from), body);
-}
-
-std::string timeLine(std::int64_t now) {
-  return fmt::format("{{\"type\":\"time\",\"now\":{}}}\n", now);
-}
-
-std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command) {
-  return fmt::format("{{\"type\":\"command\",\"now\":{},\"id\":{},\"command\":{}}}\n", now, id,
-                     text::inQuotes(command));
-}
-
-void keepPrinted(std::string_view line, std::vector<std::string>& printed) {
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  if (line.empty() || printed.size() > maxPrintedLines) return;
-  if (printed.size() == maxPrintedLines) line = "… and more lines";
-  std::size_t length = std::min(line.size(), maxPrintedLineBytes);
-  // Not in the middle of a character.
-  for (int i = 0; i < 3 && length < line.size() && (line[length] & 0xc0) == 0x80; ++i) --length;
-  printed.emplace_back(line.substr(0, length));
-  if (length < line.size()) printed.back() += "…";
-}
-
-std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer) {
+std::string readLine(std::string_view line, Dialect dialect, Answer& answer) {
   if (line.starts_with("{\"")) {
     if (line.ends_with('\r')) line.remove_suffix(1);
     if (const auto offset = findJsonSyntaxError(line)) return whyLineIsNoJson(line, *offset);
-    if (auto problem = readTypedLine(JsonMembers(JsonSlice(line)), servers, answer)) {
+    if (auto problem = readTypedLine(JsonMembers(JsonSlice(line)), dialect, answer)) {
       answer.text.append(line) += '\n';
       return std::move(*problem);
     }

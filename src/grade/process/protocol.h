@@ -35,7 +35,14 @@ struct Init {
 std::string initLine(std::int64_t now, const Init& init, const Store& stored);
 std::string messageLine(std::int64_t now, ServerId from, std::string_view body);
 std::string timeLine(std::int64_t now);
-std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command);
+// `client` is empty for a program that has not announced clients.
+std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command,
+                        std::string_view client = {});
+std::string readKeyLine(std::int64_t now, std::uint64_t id, std::string_view key);
+
+// The two sides of a command `key=value`. Any other command is a key, with an empty value.
+std::string_view keyOf(std::string_view command);
+std::string_view valueOf(std::string_view command);
 
 // The program's lines.
 
@@ -48,13 +55,31 @@ struct ReportedState {
   std::optional<ServerId> votedFor = {};  // 0: nobody
   std::shared_ptr<const Terms> log = {};
   std::optional<std::uint64_t> committed = {};
+  // In an Answer, `log` begins after the snapshot. In a record, it is the whole log.
+  std::optional<std::uint64_t> snapshotIndex = {};
+  std::optional<std::uint64_t> snapshotTerm = {};
+};
+
+// The optional parts of the protocol that a program has announced.
+struct Parts {
+  bool snapshots = false;
+  bool clients = false;
+};
+
+// What the lines of a program may contain. Those of a part that it has not announced are its own.
+struct Dialect {
+  Dialect(std::uint32_t servers, Parts parts = {}) : servers(servers), parts(parts) {}
+  std::uint32_t servers;
+  Parts parts;
 };
 
 struct Ready {
   std::optional<Duration> longestTimeout = {};
+  std::optional<Duration> shortestTimeout = {};
   bool paperMessages = false;
   bool reusable = false;
   bool orderedLinks = false;
+  Parts parts = {};
 };
 
 // A body that names one of Figure 2's four messages in its `type`.
@@ -77,6 +102,7 @@ struct SendLine {
   ServerId to;
   std::string body = {};  // JSON, as the program wrote it
   std::optional<Rpc> rpc = {};
+  bool isNamedSnapshot = false;  // such as by the `type` InstallSnapshot
 };
 struct StoreLine {
   Store set = {};
@@ -87,8 +113,14 @@ struct AppliedLine {
 };
 struct ReplyLine {
   std::uint64_t id = 0;
+  std::optional<std::string> value = {};  // of a read; absent: the key has none
 };
-using Line = std::variant<SendLine, StoreLine, AppliedLine, ReplyLine>;
+using KeyValues = std::map<std::string, std::string, std::less<>>;
+struct RestoredLine {
+  std::int64_t index = 0;
+  KeyValues state = {};
+};
+using Line = std::variant<SendLine, StoreLine, AppliedLine, ReplyLine, RestoredLine>;
 
 // All that a program writes in one step.
 struct Answer {
@@ -107,6 +139,6 @@ void keepPrinted(std::string_view line, std::vector<std::string>& printed);
 
 // Adds a line of a program, without its line break, to `answer`. Returns what is wrong with it, as
 // a sentence without its subject: "wrote a `send` whose `to` is …". Empty if nothing is.
-std::string readLine(std::string_view line, std::uint32_t servers, Answer& answer);
+std::string readLine(std::string_view line, Dialect dialect, Answer& answer);
 
 }  // namespace raft::grade

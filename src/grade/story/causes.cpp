@@ -44,7 +44,8 @@ bool hasAction(const Passage& passage, ActionKind kind) {
 bool hasDoneHarm(const Delivery& each, const Passage& passage) {
   if (each.isOfOlderTerm) return passage.kind < ActionKind::Stored;
   if (each.isCopy && hasAction(passage, ActionKind::Appended)) return true;
-  return (each.isCopy || each.isOvertaken) && hasAction(passage, ActionKind::Truncated);
+  return (each.isCopy || each.isOvertaken) &&
+         (hasAction(passage, ActionKind::Truncated) || hasAction(passage, ActionKind::Snapshot));
 }
 
 // How much a stale message could add to a count of votes, or of entries. 0: nothing.

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "grade/story/changes.h"
 #include "grade/words.h"
 #include "text/text.h"
 
@@ -26,87 +27,9 @@ std::string shortList(std::vector<std::string> words) {
   return text::andList(words);
 }
 
-// An Action::pattern from the values that distinguish an action from others of its kind.
-std::string patternOf(const auto&... values) { return (fmt::format("{}\n", values) + ...); }
-
 // Distinguishes the lengths of lists, except of those that shortList() shortens.
 std::string listPattern(const std::vector<std::string>& items) {
   return patternOf(std::min(items.size(), maxListed + 2));
-}
-
-// Distinguishes one entry from several, and one term from several.
-std::string entriesPattern(const Terms& log, std::size_t skipped) {
-  return patternOf(log.size() - skipped == 1, log[skipped] == log.back());
-}
-
-// A key that is reported for the first time is a change only if a new server would differ in it.
-void addRoleAndVote(const Step& step, ServerId sender, std::vector<Action>& actions) {
-  const ReportedState& before = step.before;
-  const ReportedState& after = step.after;
-  const bool newTerm = after.term && *after.term != before.term.value_or(0);
-  const std::string inTerm = after.term ? fmt::format(" in term {}", *after.term) : "";
-  const bool newRole = after.role && *after.role != before.role.value_or(RoleName::Follower);
-  const bool startsElection = after.role == RoleName::Candidate && (newRole || newTerm);
-  if (startsElection) {
-    actions.push_back({ActionKind::BecameCandidate, "becomes a candidate" + inTerm});
-  } else if (after.role == RoleName::Leader && (newRole || newTerm)) {
-    actions.push_back({ActionKind::BecameLeader,
-                       (newRole ? "becomes leader" : "stays leader") + inTerm,
-                       {},
-                       patternOf(newRole)});
-  } else if (newRole) {
-    actions.push_back({ActionKind::BecameFollower, "becomes a follower" + inTerm});
-  } else if (newTerm) {
-    const bool back = *after.term < before.term.value_or(0);
-    actions.push_back({ActionKind::TermChanged,
-                       fmt::format("moves {}to term {}", back ? "back " : "", *after.term),
-                       {},
-                       patternOf(back)});
-  }
-  if (!after.votedFor) return;
-  const ServerId vote = *after.votedFor;
-  const bool newVote = vote != before.votedFor.value_or(0);
-  if (vote == 0) {
-    if (newVote && !newTerm) actions.push_back({ActionKind::Voted, "clears its vote"});
-  } else if (vote == step.server && startsElection) {
-    return;  // every candidate votes for itself
-  } else if (newVote || newTerm) {
-    // An unchanged vote in a new term is an old one only if another server has brought the term.
-    const bool isKept = !newVote && sender != 0 && sender != vote;
-    actions.push_back({ActionKind::Voted,
-                       (isKept ? "still has a vote for " : "votes for ") +
-                           (vote == step.server ? "itself" : nameOf(vote)) +
-                           (newTerm || newRole ? "" : inTerm),
-                       {},
-                       patternOf(isKept, vote, newTerm || newRole)});
-  }
-}
-
-void addLogAndCommit(const Step& step, std::vector<Action>& actions) {
-  const ReportedState& before = step.before;
-  const ReportedState& after = step.after;
-  const std::size_t common = commonEntries(before, after);
-  if (before.log && after.log && common < before.log->size()) {
-    actions.push_back({ActionKind::Truncated,
-                       "deletes " + entriesAfter(*before.log, common),
-                       {},
-                       entriesPattern(*before.log, common)});
-  }
-  if (after.log && common < after.log->size()) {
-    actions.push_back({ActionKind::Appended,
-                       "appends " + entriesAfter(*after.log, common),
-                       {},
-                       entriesPattern(*after.log, common)});
-  }
-  const std::uint64_t was = before.committed.value_or(0);
-  const std::uint64_t now = after.committed.value_or(was);
-  if (now == was) return;
-  actions.push_back({ActionKind::Committed,
-                     now < was       ? fmt::format("lowers its commit from {} to {}", was, now)
-                     : now - was > 1 ? fmt::format("commits entries {} to {}", was + 1, now)
-                                     : fmt::format("commits entry {}", now),
-                     {},
-                     patternOf(now < was, now == was + 1)});
 }
 
 // The step that broke the rule. A liveness rule is broken by no step.
@@ -204,8 +127,7 @@ class Narrator {
     const bool starts = step.cause == Step::Cause::Start || step.cause == Step::Cause::Restart;
     if (step.answer.done && !step.linesBeforeCrash && !starts) {
       const bool isMessage = step.cause == Step::Cause::Message;
-      addRoleAndVote(step, isMessage ? record_.messages[step.message].from : 0, actions);
-      addLogAndCommit(step, actions);
+      addChanges(step, isMessage ? record_.messages[step.message].from : 0, actions);
     }
     addLines(step, actions);
     const bool changes = std::ranges::min(actions, {}, &Action::kind).kind < ActionKind::Sent;
@@ -222,6 +144,7 @@ class Narrator {
       arrived_[step.message] = true;
       if (changes || isCulprit) out_.quiet[step.message] = false;
     }
+    if (step.cause == Step::Cause::Command) offered_ = std::max(offered_, step.message);
     for (const std::string& line : step.answer.printed) {
       const std::string shown = excerpt(line, wholeBodyColumns);
       actions.push_back({ActionKind::Printed, "prints: " + shown, {}, withoutDigits(shown)});
@@ -252,8 +175,12 @@ class Narrator {
   }
 
   std::string commandOf(std::uint64_t id) const {
-    const bool isKnown = id >= 1 && id <= record_.commands.size();
-    return isKnown ? record_.commands[id - 1] : fmt::format("command {}", id);
+    return record_.isCommand(id) ? excerpt(record_.commands[id - 1], 32)
+                                 : fmt::format("command {}", id);
+  }
+  std::string readOf(std::uint64_t id) const {
+    return fmt::format("read {} of {}", id - firstReadId + 1,
+                       excerpt(record_.reads[id - firstReadId], 32));
   }
 
   Action causeOf(const Step& step, std::uint32_t columns) const {
@@ -265,9 +192,11 @@ class Narrator {
       case Step::Cause::Time: return {ActionKind::Woken, "is woken"};
       case Step::Cause::Command:
         return {ActionKind::Command,
-                "is offered " + commandOf(step.message),
+                fmt::format("is offered {}{}", commandOf(step.message),
+                            step.message <= offered_ ? " again, as a retry" : ""),
                 {},
-                withoutDigits(commandOf(step.message))};
+                patternOf(withoutDigits(commandOf(step.message)), step.message <= offered_)};
+      case Step::Cause::Read: return {ActionKind::Command, "is asked for " + readOf(step.message)};
       case Step::Cause::Message: break;
     }
     const Message& message = record_.messages[step.message];
@@ -279,6 +208,11 @@ class Narrator {
                         contentOf(step.message, columns),
                         isLate ? ", sent at " + timeText(message.sent) : ""),
             step.message, patternOf(isCopy, isLate, message.from, messagePattern(step.message))};
+  }
+
+  Action answerOf(const ReplyLine& reply) const {
+    return {ActionKind::Replied, fmt::format("answers {} with {}", readOf(reply.id),
+                                             excerpt(reply.value.value_or("no value"), 32))};
   }
 
   // Adds the step's lines except its sends. A store that changes no value is left out.
@@ -295,7 +229,13 @@ class Narrator {
       } else if (const auto* entry = std::get_if<AppliedLine>(&line)) {
         applied.push_back(fmt::format("{} at index {}", excerpt(entry->command, 32), entry->index));
       } else if (const auto* reply = std::get_if<ReplyLine>(&line)) {
-        confirmed.push_back(commandOf(reply->id));
+        if (!record_.isRead(reply->id)) confirmed.push_back(commandOf(reply->id));
+        if (record_.isRead(reply->id)) actions.push_back(answerOf(*reply));
+      } else if (const auto* restored = std::get_if<RestoredLine>(&line)) {
+        actions.push_back({ActionKind::Snapshot,
+                           fmt::format("restores its state up to index {}", restored->index),
+                           {},
+                           "restores"});
       }
     }
     for (const AppliedText& each : appliedIn(step)) {
@@ -382,6 +322,7 @@ class Narrator {
   bool hasCrash_;
   std::vector<bool> arrived_;  // of each message
   std::size_t event_ = 0;
+  std::uint64_t offered_ = 0;              // the highest id of a command so far
   std::vector<trace::LinkChanged> links_;  // of this instant, not yet described
   std::map<ServerId, const Step*> lastSteps_;
   std::map<std::pair<ServerId, std::string_view>, std::string_view> stored_;

@@ -24,6 +24,7 @@ enum class ActionKind : std::uint8_t {
   Truncated,
   Replied,
   Applied,
+  Snapshot,
   Committed,
   Appended,
   BecameCandidate,

@@ -102,7 +102,7 @@ std::string typeIn(const nlohmann::json& body) {
 }
 
 std::string_view lineName(const Line& line) {
-  constexpr std::string_view names[] = {"send", "store", "applied", "reply"};
+  constexpr std::string_view names[] = {"send", "store", "applied", "reply", "restored"};
   return names[line.index()];
 }
 
@@ -258,7 +258,12 @@ std::string stateText(const ReportedState& state) {
   if (state.votedFor) {
     has.push_back(*state.votedFor == 0 ? "no vote" : "a vote for " + nameOf(*state.votedFor));
   }
-  if (state.log) has.push_back(state.log->empty() ? "an empty log" : entriesAfter(*state.log, 0));
+  const std::uint64_t covered = state.snapshotIndex.value_or(0);
+  if (covered != 0) has.push_back(fmt::format("a snapshot up to entry {}", covered));
+  if (state.log) {
+    has.push_back(state.log->size() <= covered ? "an empty log"
+                                               : entriesAfter(*state.log, covered));
+  }
   return has.empty() ? out : out + " with " + text::andList(has);
 }
 

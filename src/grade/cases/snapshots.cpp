@@ -1,0 +1,187 @@
+// The tests of a program that has announced snapshots (§7).
+#include <algorithm>
+
+#include "grade/cases/cases.h"
+
+namespace raft::grade {
+namespace {
+
+constexpr std::uint32_t commandsAtOnce = 5;
+
+bool installsSnapshot(const Step& step) {
+  return step.cause != Step::Cause::Start && step.cause != Step::Cause::Restart && step.restores();
+}
+
+bool hasInstalledSnapshot(const Trial& trial) {
+  return std::ranges::any_of(trial.record().events, [](const Event& event) {
+    const auto* step = std::get_if<Step>(&event.what);
+    return step && installsSnapshot(*step);
+  });
+}
+
+// Offers commands of at least `bytes`, a few at a time.
+void offerMany(Trial& trial, ServerId leader, std::uint32_t count, std::size_t bytes = 0) {
+  for (std::uint32_t offered = 0; offered < count; offered += commandsAtOnce) {
+    std::vector<std::string> commands;
+    while (commands.size() < commandsAtOnce) {
+      std::string& command = commands.emplace_back(trial.newCommand());
+      command.resize(std::max(command.size(), bytes), '.');
+    }
+    leader = trial.leaderOf(trial.running()).value_or(leader);
+    trial.offer(leader, std::move(commands));
+    trial.runUntil(trial.timeouts(1), [&] {
+      return trial.cluster().newestApplied(leader) == trial.record().commands.size();
+    });
+  }
+}
+
+// Offers commands until the leader has a snapshot beyond `index`, or must have one. Some seeds go
+// on, for programs that keep some of the entries that a snapshot covers, or take it on a timer.
+void awaitSnapshot(Trial& trial, ServerId leader, std::optional<std::uint64_t> index) {
+  const auto hasOne = [&] { return index && trial.state(leader).snapshotIndex > index; };
+  if (trial.record().seed % 12 == 1) {
+    offerMany(trial, leader, 2 * maxEntriesBetweenSnapshots);
+    trial.runUntil(trial.timeouts(timeoutsToStayLeader), hasOne);
+  }
+  for (std::uint32_t count = 0; count <= maxEntriesBetweenSnapshots && !hasOne();
+       count += commandsAtOnce) {
+    offerMany(trial, leader, commandsAtOnce);
+  }
+}
+
+// So that a program that sends snapshots in chunks needs several.
+void writeLargeValue(Trial& trial) {
+  trial.offer(replicate(trial), {trial.newCommand("large") + std::string(3000, '.')});
+}
+
+ServerId followerOf(Trial& trial, ServerId leader) {
+  return randomServer(trial, trial.all() - ServerSet{leader});
+}
+
+// A follower gets a few entries, and its acknowledgement is lost. Then the others commit the first.
+// If the leader now takes a snapshot, it sends the follower one that ends within its log.
+// Some leaders send entries only after the response to a heartbeat, so `letsOnePass`.
+void hideAcknowledgement(Trial& trial, bool letsOnePass) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerId follower = followerOf(trial, leader);
+  const ServerSet others = trial.all() - ServerSet{leader, follower};
+  trial.stop(others);
+  trial.partition({trial.all() - ServerSet{follower}});
+  trial.propose(leader, randomBetween(trial, 2, 5));
+  trial.wait(trial.ms(6));
+  trial.heal();
+  if (!letsOnePass) trial.cut(follower, leader);
+  trial.runUntil(trial.ms(70), [&] {
+    const Step* step = trial.cluster().stepAt(trial.now(), follower);
+    return step && !step->sent.empty();
+  });
+  trial.wait(trial.latency());
+  if (letsOnePass) trial.cut(follower, leader);
+  trial.resume(others);
+  trial.wait(trial.ms(70));
+  trial.heal();
+}
+
+}  // namespace
+
+ServerId leaveBehindSnapshot(Trial& trial, ServerId laggard) {
+  trial.partition({trial.all() - ServerSet{laggard}});
+  const ServerId leader = replicate(trial);
+  const std::shared_ptr<const Terms>& log = trial.state(leader).log;
+  awaitSnapshot(trial, leader, log ? std::optional(log->size()) : std::nullopt);
+  return leader;
+}
+
+// The server that has caught up then leads, and passes its state on to another.
+bool testSnapshot(Trial& trial) {
+  const ServerId first = followerOf(trial, replicate(trial));
+  leaveBehindSnapshot(trial, first);
+  trial.heal();
+  const ServerId second = followerOf(trial, trial.demand(Demand::Progress));
+  if (second != first) elect(trial, first, trial.all() - ServerSet{second}, 2);
+  leaveBehindSnapshot(trial, second);
+  recover(trial);
+  return hasInstalledSnapshot(trial);
+}
+
+bool testSnapshotRestart(Trial& trial) {
+  writeLargeValue(trial);
+  const ServerId laggard = followerOf(trial, replicate(trial));
+  leaveBehindSnapshot(trial, laggard);
+  // Each log may be empty now, so its last term is that of the snapshot.
+  reboot(trial, trial.all(), trial.ms(20));
+  trial.heal();
+  trial.demand(Demand::Leader);
+  if (trial.record().seed % 2 == 0) {
+    crashInNextStep(trial, {laggard}, installsSnapshot);
+  } else if (trial.runUntil(trial.timeouts(2), [&] { return hasInstalledSnapshot(trial); })) {
+    reboot(trial, {laggard}, trial.ms(20));
+  }
+  const ServerId leader = trial.demand(Demand::Progress);
+  trial.propose(leader, 3 * commandsAtOnce);
+  crashInNextStep(trial, trial.all(), [](const Step& step) {
+    return step.before.term && step.before.snapshotIndex != step.after.snapshotIndex;
+  });
+  // The snapshots after a restart must still have the earlier state.
+  leaveBehindSnapshot(trial, followerOf(trial, replicate(trial)));
+  trial.heal();
+  trial.demand(Demand::Progress);
+  reboot(trial, trial.all(), trial.ms(20));
+  recover(trial);
+  return hasInstalledSnapshot(trial);
+}
+
+// A follower whose messages are lost stays in its term, so the late snapshots are of that term.
+bool testLateSnapshot(Trial& trial) {
+  for (int i = 0; i < 6; ++i) hideAcknowledgement(trial, i % 2 == 0);
+  writeLargeValue(trial);
+  const ServerId laggard = followerOf(trial, replicate(trial));
+  leaveBehindSnapshot(trial, laggard);
+  trial.heal();
+  const ServerId leader = trial.demand(Demand::Progress);
+  if (!trial.assumesOrder()) {
+    const ServerId follower = followerOf(trial, leader);
+    trial.cut(follower, leader);
+    awaitSnapshot(trial, leader, trial.state(leader).snapshotIndex);
+    trial.wait(trial.ms(60));
+    trial.heal();
+    trial.demand(Demand::Progress);
+    trial.demand(Demand::Progress);
+    for (const ServerId id : ServerSet{follower, laggard}) trial.redeliver({id});
+    trial.wait(trial.ms(60));
+  }
+  recover(trial);
+  return hasInstalledSnapshot(trial);
+}
+
+// The snapshot that ends the conflict covers a part of the stale entries, or all.
+bool testLongConflict(Trial& trial) {
+  constexpr std::uint32_t stale = 100;
+  const ServerId deposed = replicate(trial);
+  isolateLeader(trial, deposed, stale);
+  const ServerId leader = leaveBehindSnapshot(trial, deposed);
+  if (trial.record().seed % 3 == 0) offerMany(trial, leader, stale);
+  // A third leader begins to look for the match at the end of its log.
+  if (trial.record().seed % 2 == 0) {
+    trial.partition({trial.all() - ServerSet{leader}});
+    trial.demand(Demand::Progress);
+  }
+  recover(trial);
+  return hasInstalledSnapshot(trial);
+}
+
+// The size is checked on the way, since a program that keeps all would soon flood the grader.
+bool testLongLog(Trial& trial) {
+  constexpr std::size_t commandBytes = 2 * maxStoredGrowth / 1000;
+  const ServerId laggard = followerOf(trial, replicate(trial));
+  for (int i = 0; i < 4; ++i) {
+    if (i == 1) trial.partition({trial.all() - ServerSet{laggard}});
+    if (i == 3) trial.heal();
+    offerMany(trial, replicate(trial), 250, commandBytes);
+    trial.demand(Demand::SmallStore);
+  }
+  recover(trial);
+  return true;
+}
+
+}  // namespace raft::grade

@@ -1,0 +1,52 @@
+// The rule that a server restarts with each entry for which its copy was counted.
+//
+// The grader cannot see whose copies a leader has counted. But a correct leader has counted a
+// majority of copies that it could know of, and these survive every later crash.
+#include "grade/judge/judge.h"
+#include "grade/words.h"
+
+namespace raft::grade {
+namespace {
+
+bool isFirstWithLog(const Step& step) { return step.after.log && !step.before.log; }
+
+}  // namespace
+
+void Judge::trackLostEntries(const Step& step) {
+  if (!isFirstWithLog(step)) return;
+  for (auto& [place, entry] : entries_) {
+    if (!hasEntry(*step.after.log, place.first, place.second)) entry.keptSince[step.server] = 0;
+  }
+}
+
+void Judge::checkLostEntries(const Step& step) {
+  if (!isFirstWithLog(step)) return;
+  for (std::size_t index = 1; index <= committed_.size() && !finding_; ++index) {
+    checkCopiesKept(index);
+  }
+}
+
+void Judge::checkCopiesKept(std::size_t index) {
+  const Committed& committed = committed_[index - 1];
+  const EntryFacts& entry = entries_[{index, committed.term}];
+  const auto knownBy = [&](const StepByServer& since) {
+    return those(allServers(), [&](ServerId id) {
+      return since[id] != 0 && since[id] <= clocks_[committed.step - 1][id];
+    });
+  };
+  const ServerSet holders = knownBy(entry.heldSince);
+  const ServerSet kept = knownBy(entry.keptSince);
+  if (!isMajority(holders) || isMajority(kept)) return;
+  const ServerSet lost = holders - kept;
+  const ServerId committer = stepAt(committed.step).server;
+  reportViolation(
+      rule::durable, lost | ServerSet{committer},
+      fmt::format("{} committed entry {} of term {} when {} had it, but {} restarted without it.",
+                  committer, index, committed.term, namesOf(holders), namesOf(lost)),
+      lost == ServerSet{terms_[committed.term].leader}
+          ? Advice("A leader stores its own entries, too, before it counts its copy.")
+          : Advice("Store each change of the log before you acknowledge it, and read the log at "
+                   "a start."));
+}
+
+}  // namespace raft::grade
