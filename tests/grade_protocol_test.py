@@ -123,6 +123,12 @@ class Page(unittest.TestCase):
         self.assertEqual(re.findall(r"^\| `([a-z0-9-]+)` \| [A-Z]", page.split("## Tests")[1]
                                     .split("## The file")[0], re.M),
                          [test["name"] for test in report["tests"]])
+        parts = (ROOT / "docs" / "grading-parts.md").read_text()
+        optional = [test["name"] for topic in ("snapshots", "clients")
+                    for test in grade([sys.executable, GRADING / "python" / "my_raft.py"],
+                                      "--topic", topic)[1]["tests"]]
+        self.assertEqual(re.findall(r"^\| `([a-z-]+)` \| [A-Z]", parts, re.M), optional)
+        page += parts
         rules = re.findall(r'Rule \w+\{"([^"]+)", "§?([^"]+)"',
                            (ROOT / "src" / "grade" / "judge" / "rules.h").read_text())
         self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", page, re.M)),
