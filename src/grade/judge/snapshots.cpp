@@ -83,7 +83,8 @@ void Judge::blameTornSnapshot(const Step& step, const Step& crashed) {
   const auto isStore = [](const Line& line) { return std::holds_alternative<StoreLine>(line); };
   const auto stores = std::ranges::count_if(crashed.effectiveLines(), isStore);
   if (stores == 0 || stores == std::ranges::count_if(crashed.answer.lines, isStore)) return;
-  const std::string sentence = std::exchange(finding_, {})->sentence;
+  const std::string sentence = finding_->sentence;
+  finding_.reset();
   reportViolation(
       rule::snapshot, {step.server},
       fmt::format("{} {} had crashed between two `store` lines, in the step that "
