@@ -56,7 +56,8 @@ class MyRaft {
 
 // The rest speaks the protocol of the grader (docs/grading-protocol.md in Raftlab).
 
-// For the optional parts, add `snapshots: true`, or `clients: true` and a hook onRead(id, key).
+// For the optional parts, add `snapshots: true` and call io.restored(index, state), or add
+// `clients: true` and a hook onRead(id, key).
 const READY = { type: "ready", reusable: true };
 const NEVER = 86_400_000; // a day; without a `wake`, an idle server is woken every 10 ms
 

@@ -18,6 +18,12 @@ std::string partOf(Stage stage) {
   if (stage == Stage::Challenge) return "challenge";
   return stage == Stage::Snapshots ? "snapshots" : stage == Stage::Clients ? "clients" : "paper";
 }
+std::string partOf(const Script& script) {
+  if (script.challenge) return partOf(Stage::Challenge);
+  const auto test = std::ranges::find(allTests(), script.test, &TestCase::name);
+  return test == allTests().end() || test->stage == Stage::Challenge ? "paper"
+                                                                     : partOf(test->stage);
+}
 bool isOfChallenge(const TestCase& test) { return test.stage == Stage::Challenge; }
 
 void countRun(TestResult& result, const TrialResult& played) {
@@ -78,8 +84,8 @@ class Grader {
 
   Replayed replay(Script script, const std::string& text) {
     script.strict |= options_.strict;
-    TestResult& result = report_.tests.emplace_back(
-        script.test, script.challenge ? "challenge" : "paper", "The run of the file");
+    TestResult& result =
+        report_.tests.emplace_back(script.test, partOf(script), "The run of the file");
     profile_ = profileOf(program_, options_, script.test);
     if (!hasStarted()) return {.report = finish()};
     const TrialResult played =

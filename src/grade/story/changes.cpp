@@ -1,5 +1,7 @@
 #include "grade/story/changes.h"
 
+#include <algorithm>
+
 #include "grade/words.h"
 
 namespace raft::grade::story {
@@ -63,11 +65,12 @@ void addLogAndCommit(const Step& step, std::vector<Action>& actions) {
                        {},
                        entriesPattern(*before.log, common)});
   }
-  if (after.log && common < after.log->size()) {
+  const std::size_t covered = std::max<std::size_t>(common, after.snapshotIndex.value_or(0));
+  if (after.log && covered < after.log->size()) {
     actions.push_back({ActionKind::Appended,
-                       "appends " + entriesAfter(*after.log, common),
+                       "appends " + entriesAfter(*after.log, covered),
                        {},
-                       entriesPattern(*after.log, common)});
+                       entriesPattern(*after.log, covered)});
   }
   const std::uint64_t was = before.committed.value_or(0);
   const std::uint64_t now = after.committed.value_or(was);
