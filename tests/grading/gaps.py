@@ -48,6 +48,9 @@ GAPS = {
         "matching", "partitions", "Only the leader appends",
         ('        if self.role != "leader":\n            return\n' + APPEND,
          APPEND + '        if self.role != "leader":\n            return\n')),
+    "a-command-waits-for-the-next": (
+        "last command", "last-command", "until a further command",
+        ("self.term_at(index) == self.current", "self.term_at(index - 1) == self.current")),
     "the-first-entry-is-never-applied": (
         "agreement", "log-check", "nobody has applied the earlier",
         ("self.last_applied = 0", "self.last_applied = 1")),

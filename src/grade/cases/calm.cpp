@@ -51,9 +51,9 @@ void hideNewTermFromLeader(Trial& trial) {
 
 // A follower is cut off too briefly for an election, and misses one command or many.
 bool testLastCommand(Trial& trial) {
-  ServerId leader = replicate(trial);
   for (const std::uint32_t missed : {0U, 1U, 20U}) {
-    leader = trial.demand(Demand::Progress);
+    // The first round has the first command of its term.
+    const ServerId leader = trial.demand(missed == 0 ? Demand::Leader : Demand::Progress);
     trial.wait(trial.ms(randomBetween(trial, 1, 120)));
     const ServerId follower = randomServer(trial, trial.all() - ServerSet{leader});
     if (missed != 0) trial.partition({trial.all() - ServerSet{follower}});
