@@ -55,7 +55,7 @@ inline constexpr Rule reply{"reply", "§8", Stage::Clients};
 inline constexpr Rule agreement{"agreement", "§5.4.3", Stage::LogCheck, false, true};
 inline constexpr Rule order{"order", "§5.3", Stage::LogCheck, false, true};
 inline constexpr Rule durable{"durable", "Figure 2", Stage::Storage};
-inline constexpr Rule lastCommand{"last command", "§5.3", Stage::Commit};
+inline constexpr Rule lastCommand{"last command", "§5.3", Stage::Commit, false, true};
 // A wrong snapshot breaks many of the rules above a moment later.
 inline constexpr Rule snapshot{"snapshot", "§7", Stage::LogCheck};
 inline constexpr Rule size{"size", "§7", Stage::Snapshots};
