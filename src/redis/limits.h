@@ -40,6 +40,11 @@ constexpr std::uint64_t maxWork = 1'000'000'000;
 constexpr std::uint64_t maxCheapWork = 4096;
 constexpr std::uint64_t workPerInstruction = 40;  // of Lua
 
+// The work of visiting one element of a list, a hash, a set, a sorted set or a stream, besides its
+// bytes; and that of looking one up, adding or removing it.
+constexpr std::uint64_t workPerVisit = 64;
+constexpr std::uint64_t workPerLookup = 1024;
+
 // The steps for the pattern of one KEYS or SCAN, beyond the free ones for each byte of a key.
 constexpr std::uint64_t globStepBudget = 30'000'000;
 constexpr std::uint64_t freeGlobStepsPerByte = 8;
@@ -47,12 +52,19 @@ constexpr std::uint64_t freeGlobStepsPerByte = 8;
 // The memory overhead of one key and of one cached script, as Limits::memoryBytes counts it.
 constexpr std::uint64_t keyOverheadBytes = 96;
 constexpr std::uint64_t scriptOverheadBytes = 256;
+// The same of a value that is no string, and of each of its elements.
+constexpr std::uint64_t collectionOverheadBytes = 64;
+constexpr std::uint64_t elementOverheadBytes = 4;
 // A transaction, or a script that has written, may exceed memoryBytes by this times requestBytes.
 // That covers all values in its request, but not an unbounded number of copies.
 constexpr std::uint64_t memoryOverdraftFactor = 4;
 
 // The size of a key, and of a value.
 constexpr std::uint64_t maxItemBytes = std::numeric_limits<std::uint32_t>::max();
+// The size of an element's two parts.
+constexpr std::uint64_t maxElementBytes = maxItemBytes - 16;
+// As in Redis by default.
+constexpr std::size_t databaseCount = 16;
 // The size of a number for INCRBYFLOAT, as in Redis.
 constexpr std::size_t maxFloatBytes = 5119;
 // How much of a client's words an error quotes.

@@ -1,13 +1,17 @@
 // A request, in the encodings of raft/wire.h:
 //
-//   number   the format, 1
+//   number   the format: 1, or 2 if the header has what only that holds
 //   number   the protocol: 2 or 3
 //   numbers  the five Limits, in their order
 //   bool     isTransaction
 //   vector   the watches: key, revision, existed
+//   in format 2:
+//     number   the selected database
+//     numbers  the database of each watch
 //   then, to the end, commands: the number of words, and each word as bytes
 #include "redis/request.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "raft/wire.h"
@@ -16,7 +20,7 @@ namespace raft::redis {
 
 namespace {
 
-constexpr std::uint64_t requestFormat = 1;
+constexpr std::uint64_t latestFormat = 2;
 using ReplyLength = std::uint64_t;  // in native byte order: an answer never leaves its process
 
 void forEachLimit(auto& limits, const auto& visit) {
@@ -24,6 +28,22 @@ void forEachLimit(auto& limits, const auto& visit) {
                       &limits.scriptInstructions, &limits.scriptBytes}) {
     visit(*limit);
   }
+}
+
+void readWatches(wire::Reader& reader, std::vector<Watch>& watches) {
+  const std::uint64_t count = reader.number(wire::mostElements);
+  while (watches.size() < count && reader.problem == nullptr) {
+    Watch& watch = watches.emplace_back();
+    reader.take(watch.key);
+    reader.take(watch.revision);
+    reader.take(watch.existed);
+  }
+}
+
+void readDatabases(wire::Reader& reader, RequestHeader& header) {
+  const auto next = [&] { return static_cast<DatabaseIndex>(reader.number(databaseCount - 1)); };
+  header.database = next();
+  for (Watch& watch : header.watches) watch.database = next();
 }
 
 void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
@@ -35,14 +55,28 @@ void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
 
 }  // namespace
 
+MachineVersion RequestHeader::since() const {
+  const auto isElsewhere = [](const Watch& watch) { return watch.database != 0; };
+  return database != 0 || std::ranges::any_of(watches, isElsewhere) ? 2 : 1;
+}
+
 std::string beginRequest(const RequestHeader& header) {
   std::string request;
   wire::Writer writer{request, UINT8_MAX};
-  writer.put(requestFormat);
+  const MachineVersion format = header.since();
+  writer.put(format);
   writer.put(std::uint64_t{header.protocol == Protocol::Resp3 ? 3U : 2U});
   forEachLimit(header.limits, [&](std::uint64_t limit) { writer.put(limit); });
   writer.put(header.isTransaction);
-  writer.put(header.watches);
+  writer.put(header.watches.size());
+  for (const Watch& watch : header.watches) {
+    writer.put(watch.key);
+    writer.put(watch.revision);
+    writer.put(watch.existed);
+  }
+  if (format == 1) return request;
+  writer.put(header.database);
+  for (const Watch& watch : header.watches) writer.put(watch.database);
   return request;
 }
 
@@ -54,23 +88,25 @@ void appendCommand(std::string& request, Args args) {
 
 std::optional<std::uint64_t> laterFormatOf(std::string_view request) {
   const std::uint64_t format = wire::Reader{.rest = request}.number();
-  return format > requestFormat ? std::optional(format) : std::nullopt;
+  return format > latestFormat ? std::optional(format) : std::nullopt;
 }
 
 std::optional<RequestReader> RequestReader::open(std::string_view request) {
   RequestReader opened;
   RequestHeader& header = opened.header_;
   wire::Reader reader{.rest = request, .version = UINT8_MAX};
-  if (reader.number() != requestFormat) return std::nullopt;
+  const std::uint64_t format = reader.number(latestFormat);
   const std::uint64_t protocol = reader.number(3);
   header.protocol = protocol == 3 ? Protocol::Resp3 : Protocol::Resp2;
   forEachLimit(header.limits, [&](std::uint64_t& limit) { limit = reader.number(INT64_MAX); });
   reader.take(header.isTransaction);
-  reader.take(header.watches);
+  readWatches(reader, header.watches);
+  if (format == 2) readDatabases(reader, header);
   opened.commands_ = opened.rest_ = reader.rest;
   opened.words_.reserve(8);
   while (!reader.rest.empty() && reader.problem == nullptr) readCommand(reader, opened.words_);
-  if (protocol < 2 || reader.problem != nullptr) return std::nullopt;
+  if (format != header.since().value || protocol < 2 || reader.problem != nullptr)
+    return std::nullopt;
   return opened;
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "redis/keyspace/dataset.h"
 #include "redis/limits.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
@@ -17,6 +18,7 @@ struct Watch {
   std::string key = {};
   std::uint64_t revision = 0;
   bool existed = false;
+  DatabaseIndex database = 0;
 };
 
 // A request is stored data, since it is the payload of a log entry. It has a format, this header,
@@ -26,6 +28,10 @@ struct RequestHeader {
   Limits limits = {};
   bool isTransaction = false;
   std::vector<Watch> watches = {};
+  DatabaseIndex database = 0;  // selected for the first command
+
+  // The first version of the store that can apply it. That is also the number of its format.
+  MachineVersion since() const;
 };
 
 std::string beginRequest(const RequestHeader& header);

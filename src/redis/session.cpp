@@ -36,13 +36,17 @@ bool looksLikeHttp(Args args) {
 }  // namespace
 
 std::optional<Rejection> ServerContext::checkInForce(const CommandSpec& command) {
-  if (command.since <= seenInForce || neverReachesStore(command)) return std::nullopt;
-  std::string reason = whyNotInForce(command.since);
+  return neverReachesStore(command) ? std::nullopt : checkInForce(command.since, command.name);
+}
+
+std::optional<Rejection> ServerContext::checkInForce(MachineVersion version,
+                                                     std::string_view what) {
+  if (version <= seenInForce) return std::nullopt;
+  std::string reason = whyNotInForce(version);
   if (!reason.empty()) {
-    return Rejection{RejectionCode::NotInForce, command.name, command.since.value,
-                     std::move(reason)};
+    return Rejection{RejectionCode::NotInForce, what, version.value, std::move(reason)};
   }
-  seenInForce = command.since;
+  seenInForce = version;
   return std::nullopt;
 }
 
@@ -96,11 +100,13 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
 // Adds the command that was just parsed to the batch. Returns false if it cannot be batched.
 bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request) {
   // A stateless command such as PING joins a batch that has begun, so it does not split a pipeline.
-  const bool joinsBatch =
-      isWaiting() && std::holds_alternative<CommandSpec::StatelessHandler>(command.handler);
+  // SELECT does not, since the session must know its outcome.
+  const bool joinsBatch = isWaiting() && command.name != "select" &&
+                          std::holds_alternative<CommandSpec::StatelessHandler>(command.handler);
   if (!(needsStore(command) || joinsBatch) || transaction || checkAllowed(command)) return false;
   if (!isWaiting()) {
-    request.bytes = beginRequest({.protocol = client.protocol, .limits = server_.limits});
+    request.bytes = beginRequest(
+        {.protocol = client.protocol, .limits = server_.limits, .database = client.database});
     request.bytes.reserve(request.bytes.size() + std::min(unansweredBytes(), batchBudgetBytes));
   }
   appendCommand(request.bytes, parser_.words());
@@ -135,7 +141,8 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   } else if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&(*command)->handler)) {
     (*handler)(*this, args, reply);
   } else {
-    std::get<CommandSpec::StatelessHandler>((*command)->handler)({args, reply, latestVersion});
+    std::get<CommandSpec::StatelessHandler>((*command)->handler)(
+        {args, reply, latestVersion, client.database});
   }
 }
 
@@ -154,7 +161,19 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
       (mayAddData(command) || (command.name == "exec" && transaction && transaction->mayAddData))) {
     return Rejection{.code = RejectionCode::NoRoom, .reason = server_.whyNoRoom};
   }
+  if (server_.seenInForce < 2 && usesOtherDatabase(command)) {
+    if (auto rejection = server_.checkInForce(2, "a database other than 0")) return rejection;
+  }
   return server_.checkInForce(command);
+}
+
+// Some clients go on after a SELECT that was refused, and would then use database 0. So SELECT
+// succeeds under any version, and the commands after it are refused.
+bool RespSession::usesOtherDatabase(const CommandSpec& command) const {
+  if (transaction && command.name == "select") {
+    return parseDatabase(parser_.words()[1], latestVersion).value_or(0) != 0;
+  }
+  return client.database != 0 && (needsStore(command) || command.name == "exec");
 }
 
 void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& reply) const {
@@ -172,6 +191,9 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
     appendCommand(multi.commands, args);
     if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) multi.writes = true;
     if (command.visitedBytes != nullptr) multi.visitsData = true;
+    if (command.name == "select") {
+      if (const auto database = parseDatabase(args[1], latestVersion)) multi.selects = *database;
+    }
     multi.mayAddData = multi.mayAddData || mayAddData(command);
   }
   reply.status("QUEUED");
@@ -191,7 +213,8 @@ std::optional<PendingRequest> RespSession::makeSingleRequest(const CommandSpec& 
   const RequestHeader header = {.protocol = client.protocol,
                                 .limits = server_.limits,
                                 .isTransaction = true,
-                                .watches = watches};
+                                .watches = watches,
+                                .database = client.database};
   // In the log, a search would keep all members busy.
   const bool isSearch = transaction->visitsData && !transaction->writes && watches.empty();
   return PendingRequest{.bytes = beginRequest(header) + transaction->commands,
@@ -233,13 +256,14 @@ void RespSession::complete(std::string_view answer, std::string& out) {
 }
 
 void RespSession::completeExec(std::string_view answer, std::string& out) {
-  const auto queued = std::move(transaction).value_or(Transaction()).queued;
+  const Transaction multi = std::move(transaction).value_or(Transaction());
   endTransaction(*this);
   const std::string_view first = takeReply(answer);
   if (!isStatusReply(first)) return Reply(out, client.protocol).raw(first);
-  Reply(out, client.protocol).array(queued.size());
+  client.database = multi.selects.value_or(client.database);
+  Reply(out, client.protocol).array(multi.queued.size());
   const std::size_t outputEnd = out.size() + server_.limits.replyBytes;
-  for (const std::vector<std::string>& words : queued) {
+  for (const std::vector<std::string>& words : multi.queued) {
     Reply reply(out, client.protocol);
     const std::vector<std::string_view> args(words.begin(), words.end());
     if (args.empty()) {
@@ -264,6 +288,8 @@ void RespSession::fail(bool mayHappen, std::string_view reason, std::string& out
     const bool isExec = command.name == "exec";
     const bool writes =
         isExec || std::holds_alternative<CommandSpec::WriteHandler>(command.handler);
+    // Nobody knows which database such a transaction has left selected.
+    if (isExec && mayHappen && transaction && transaction->selects) close();
     if (isExec) endTransaction(*this);
     if (command.name == "watch") hasFailedWatch = true;
     reply.error((mayHappen && writes ? "UNKNOWN " : "CLUSTERDOWN ") + std::string(reason));

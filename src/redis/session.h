@@ -59,6 +59,8 @@ struct ServerContext {
 
   // Returns nothing if the command can run under the version in force.
   std::optional<Rejection> checkInForce(const CommandSpec& command);
+  // Returns nothing if this version is in force. The rejection names `what`.
+  std::optional<Rejection> checkInForce(MachineVersion version, std::string_view what);
   bool offers(const CommandSpec& command) { return !checkInForce(command); }
 };
 
@@ -72,6 +74,7 @@ struct Transaction {
   bool writes = false;
   bool visitsData = false;  // a command has CommandSpec::visitedBytes
   bool mayAddData = false;
+  std::optional<DatabaseIndex> selects = {};  // the database of its last valid SELECT
 };
 
 // What a session asks its server to carry out.
@@ -92,6 +95,7 @@ struct ClientInfo {
   std::string libraryVersion = {};
   Protocol protocol = Protocol::Resp2;
   bool isAuthenticated = false;
+  DatabaseIndex database = 0;
   std::string_view lastCommand = "NULL";  // its name in the command table
 };
 
@@ -146,6 +150,7 @@ class RespSession {
   bool addToBatch(const CommandSpec& command, PendingRequest& request);
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;
+  bool usesOtherDatabase(const CommandSpec& command) const;
   void queue(const CommandSpec& command, Transaction& multi, Reply& reply) const;
   std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
   std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);

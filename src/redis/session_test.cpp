@@ -258,7 +258,7 @@ TEST(Requests, ThatAreCutOrOfNoFormatChangeNothing) {
     EXPECT_THAT(store.apply({}, request.substr(0, size)), HasSubstr("cannot read"));
   }
   EXPECT_THAT(store.apply({}, '\0' + request.substr(1)), HasSubstr("cannot read"));
-  EXPECT_EQ(store.data().keys.size(), 0U);
+  EXPECT_EQ(store.data().keyCount(), 0U);
 }
 
 }  // namespace

@@ -23,7 +23,8 @@ class AnswerBuilder {
       : protocol_(header.protocol), limit_(header.limits.replyBytes), version_(version) {}
 
   // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
-  void add(const auto& write) {
+  // `write` may set `wasUnchanged`.
+  void add(const auto& write, const bool& wasUnchanged = false) {
     const std::size_t before = bytes_.size();
     const std::size_t offset = beginReply(bytes_);
     written_ += offset - before;
@@ -33,7 +34,8 @@ class AnswerBuilder {
     if (reply.isTruncated()) {
       bytes_.resize(offset);
       Reply instead(bytes_, protocol_, INT64_MAX, errorSizeIn(version_));
-      instead.error("ERR the command has run, but its reply passes the limit of " +
+      const char* outcome = wasUnchanged ? "has taken nothing, since" : "has run, but";
+      instead.error("ERR the command " + std::string(outcome) + " its reply passes the limit of " +
                     std::to_string(limit_) + " bytes (--max-reply)");
       written_ += instead.countedBytes();
     }
@@ -41,11 +43,14 @@ class AnswerBuilder {
   }
 
   // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
-  void add(Args args, const auto& handle) {
+  void add(Args args, RequestState& request, const auto& handle) {
+    request.wasUnchanged = false;
     const auto command = resolve(args, version_);
-    add([&](Reply& reply) {
-      command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
-    });
+    add(
+        [&](Reply& reply) {
+          command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
+        },
+        request.wasUnchanged);
   }
 
   std::uint64_t written() const { return written_; }
@@ -87,12 +92,12 @@ bool mayNeedMemory(RequestReader& reader, MachineVersion version) {
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(RequestReader& reader, const Database& data, MachineVersion version,
+bool beginTransaction(RequestReader& reader, const Dataset& data, MachineVersion version,
                       AnswerBuilder& answer) {
   const bool isOutOfMemory =
       isOverMemoryLimit(data, reader.header().limits) && mayNeedMemory(reader, version);
   const bool hasChanged = std::ranges::any_of(reader.header().watches, [&](const Watch& watch) {
-    return data.keys.hasChanged(watch.key, watch.revision, watch.existed);
+    return data.database(watch.database).hasChanged(watch.key, watch.revision, watch.existed);
   });
   answer.add([&](Reply& reply) {
     if (!isOutOfMemory) return hasChanged ? reply.nullArray() : reply.ok();
@@ -109,17 +114,21 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   if (std::exchange(currentEntry_, context.index) != context.index) entryWork_ = 0;
   if (entryWork_ >= entryWorkBudget) return {};
   std::optional<RequestReader> reader = RequestReader::open(bytes);
-  if (!reader) return answerToInvalidRequest(version);
+  if (!reader || reader->header().since() > version) return answerToInvalidRequest(version);
   const RequestHeader& header = reader->header();
-  RequestState request = {
-      .version = version, .limits = header.limits, .random = {.seed = context.seed}};
-  data_.keys.advance(millisOf(context.time), request.random.next());
+  RequestState request = {.version = version,
+                          .limits = header.limits,
+                          .random = {.seed = context.seed},
+                          .database = header.database,
+                          .observer = observer_};
+  const std::uint64_t salt = request.random.next();
+  for (Keyspace& keys : data_.databasesInUse()) keys.advance(millisOf(context.time), salt);
   AnswerBuilder answer(header, version);
   if (header.isTransaction && !beginTransaction(*reader, data_, version, answer)) {
     return answer.take();
   }
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
-    answer.add(args, [&](const CommandSpec& command, Reply& reply) {
+    answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
       execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
     });
     if (header.isTransaction) continue;
@@ -134,14 +143,16 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
                                        MachineVersion version) const {
   std::optional<RequestReader> reader = RequestReader::open(bytes);
   if (!reader) return answerToInvalidRequest(version);
-  RequestState request = {
-      .version = version, .limits = reader->header().limits, .random = {.seed = seed}};
+  RequestState request = {.version = version,
+                          .limits = reader->header().limits,
+                          .random = {.seed = seed},
+                          .database = reader->header().database};
   if (!reader->header().watches.empty()) return std::nullopt;
   const bool isTransaction = reader->header().isTransaction;
   AnswerBuilder answer(reader->header(), version);
   if (isTransaction) answer.add([](Reply& reply) { reply.ok(); });
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
-    answer.add(args, [&](const CommandSpec& command, Reply& reply) {
+    answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});
     });
     if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
@@ -158,24 +169,23 @@ bool Store::isLongRead(std::string_view bytes, MachineVersion version) const {
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
     const auto command = resolve(args, version);
     if (command && (*command)->visitedBytes != nullptr)
-      visited += (*command)->visitedBytes(args, data_);
+      visited += (*command)->visitedBytes(args, data_.database(reader->header().database));
   }
   return visited > maxShortReadVisitedBytes;
 }
 
 void Store::onTimeSet(Duration from, Duration to) {
-  data_.keys.setTimeBack(millisOf(from), millisOf(to));
+  for (Keyspace& keys : data_.databasesInUse()) keys.setTimeBack(millisOf(from), millisOf(to));
 }
 
 void Store::Frozen::save(SnapshotSink& sink) const {
   sink.write(snapshotMagic);
-  keys.save(sink);
-  scripts.save(sink);
+  data.save(sink);
 }
 
 bool Store::load(SnapshotSource& source) {
-  return source.read(snapshotMagic.size()) == snapshotMagic && data_.keys.load(source) &&
-         data_.scripts.load(source) && source.left() == 0;
+  if (observer_ != nullptr) observer_->onLoad();
+  return source.read(snapshotMagic.size()) == snapshotMagic && data_.load(source);
 }
 
 }  // namespace raft::redis

@@ -7,7 +7,7 @@
 
 #include "machine/state_machine.h"
 #include "redis/commands/command.h"
-#include "redis/keyspace/database.h"
+#include "redis/keyspace/dataset.h"
 
 namespace raft::redis {
 
@@ -15,6 +15,10 @@ namespace raft::redis {
 class Store {
  public:
   static constexpr std::uint32_t machineVersion = latestVersion.value;
+
+  Store() = default;
+  // The observer must outlive the store.
+  explicit Store(const Observer* observer) : observer_(observer) {}
 
   // Runs a request by Context::version, and returns its answer. An invalid request changes nothing,
   // and gets one error. For one of a later format it throws std::runtime_error, which stops the
@@ -33,21 +37,21 @@ class Store {
   // Each key keeps the time that it has left.
   void onTimeSet(Duration from, Duration to);
 
-  const Database& data() const { return data_; }
+  const Dataset& data() const { return data_; }
 
   // A point-in-time copy for a snapshot, which another thread may save.
   struct Frozen {
-    Keyspace::Frozen keys;
-    ScriptCache scripts;
+    Dataset::Frozen data;
     void save(SnapshotSink& sink) const;
   };
-  Frozen freeze() const { return {data_.keys.freeze(), data_.scripts}; }
+  Frozen freeze() const { return {data_.freeze()}; }
   void save(SnapshotSink& sink) const { freeze().save(sink); }
   bool load(SnapshotSource& source);
-  std::uint64_t digest() const { return data_.keys.digest() ^ data_.scripts.digest(); }
+  std::uint64_t digest() const { return data_.digest(); }
 
  private:
-  Database data_ = {};
+  Dataset data_ = {};
+  const Observer* observer_ = nullptr;
   // For entryWorkBudget. Snapshots leave these out, since they are taken between entries.
   Index currentEntry_ = 0;
   std::uint64_t entryWork_ = 0;

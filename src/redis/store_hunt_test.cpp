@@ -38,7 +38,7 @@ class SimulatedStore : public Store {
   std::string apply(Context context, std::string_view text) {
     if (hasOwnChance_) context.seed = chance_.next();
     const bool expires =
-        data().keys.nextLiveDeadline() < context.time / std::chrono::milliseconds(1);
+        data().database(0).nextLiveDeadline() < context.time / std::chrono::milliseconds(1);
     std::string answer = Store::apply(context, requestOf(text));
     if (isLoaded_) note(text, answer, expires);
     return answer;
@@ -46,7 +46,7 @@ class SimulatedStore : public Store {
 
   bool load(SnapshotSource& source) {
     isLoaded_ = Store::load(source) && source.left() == 0;
-    seen_->snapshots += data().keys.size() > 0 && data().scripts.size() > 0;
+    seen_->snapshots += data().keyCount() > 0 && data().scripts.size() > 0;
     return isLoaded_;
   }
   std::uint64_t digest() const { return hashWith(Store::digest(), data().bytes()); }
@@ -56,7 +56,7 @@ class SimulatedStore : public Store {
     RequestHeader header = {.limits = {.memoryBytes = 1500}};
     std::vector<std::string_view> commands = partsOf(text, ';');
     if (text.starts_with("WATCH ")) {
-      const std::uint64_t revision = std::max<std::uint64_t>(data().keys.revision(), 9) - 9;
+      const std::uint64_t revision = std::max<std::uint64_t>(data().database(0).revision(), 9) - 9;
       header.isTransaction = true;
       header.watches = {{std::string(partsOf(commands[0])[1]), revision, false}};
       commands.erase(commands.begin());

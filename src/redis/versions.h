@@ -1,8 +1,8 @@
 // The versions of the store. An entry is applied by the version in force at its index, for ever.
 //
 //   1   the commands of release 0.5.0
-//   2   adds the rows of the command table that have `.since = 2`, counts all errors alike, and
-//       charges INCRBYFLOAT for numbers of hundreds of digits or places
+//   2   adds the rows of the command table that have `.since = 2` and databases 1 to 15, counts all
+//       errors alike, and charges INCRBYFLOAT for numbers of hundreds of digits or places
 //
 // A released version never changes: not its commands, options, prices or words. Its recorded log in
 // tests/released/ guards that.

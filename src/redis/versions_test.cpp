@@ -52,9 +52,9 @@ TEST_F(StoreVersions, AReadGoesByTheVersionInForce) {
 }
 
 TEST_F(StoreVersions, ARequestOfALaterFormatStopsTheMember) {
-  EXPECT_THAT([&] { store.apply(context, '\2' + beginRequest({}).substr(1)); },
+  EXPECT_THAT([&] { store.apply(context, '\3' + beginRequest({}).substr(1)); },
               testing::ThrowsMessage<std::runtime_error>(
-                  HasSubstr("has format 2, which needs a later release")));
+                  HasSubstr("has format 3, which needs a later release")));
 }
 
 TEST(CommandTable, HasNoRowOfALaterVersionThanTheStoreNames) {
@@ -135,10 +135,10 @@ std::string costOf(const std::string& ending, MachineVersion version, std::strin
       "end "
       "redis.call('set', 'address', tostring({})) " +
       ending;
-  Database data;
-  data.keys.advance(1, 1);
+  Dataset data;
+  data.open(0).advance(1, 1);
   const auto which = std::ranges::find(wrongOptions, option) - wrongOptions.begin();
-  data.keys.set("which", std::string(static_cast<std::size_t>(which) + 1, '.'));
+  data.open(0).set("which", std::string(static_cast<std::size_t>(which) + 1, '.'));
   const Words words = {"EVAL", script, "0", wrongOptions[0], wrongOptions[1], wrongOptions[2]};
   RequestState request = {.version = version};
   std::string out;
@@ -146,7 +146,7 @@ std::string costOf(const std::string& ending, MachineVersion version, std::strin
   execute(*resolve(words, version).value(), WriteCall{words, reply, data, request});
   EXPECT_THAT(out, HasSubstr("-ERR Unsupported option " + std::string(option)));
   return std::to_string(request.scriptInstructions) + ' ' + std::to_string(reply.countedBytes()) +
-         ' ' + std::string(data.keys.find("address")->value());
+         ' ' + std::string(data.open(0).find("address")->value());
 }
 
 TEST(ErrorWords, ChangeNeitherThePriceNorTheMemoryOfAScript) {

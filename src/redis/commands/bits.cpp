@@ -4,7 +4,7 @@
 #include <bit>
 #include <cstring>
 
-#include "redis/commands/command.h"
+#include "redis/commands/groups.h"
 
 namespace raft::redis {
 namespace {
@@ -37,7 +37,9 @@ std::uint8_t byteAt(std::string_view value, std::uint64_t index) {
 void getbitCommand(const ReadCall& call) {
   const std::optional<BitPosition> bit = parseBitOffset(call.args[2], call.request.limits);
   if (!bit) return call.reply.error(badBitOffset);
-  const std::string_view value = valueOrEmpty(call.find(call.args[1]));
+  const auto item = call.findString(call.args[1]);
+  if (!item) return;
+  const std::string_view value = valueOrEmpty(*item);
   call.reply.integer((byteAt(value, bit->byte) & bit->mask) != 0 ? 1 : 0);
 }
 
@@ -48,7 +50,9 @@ void setbitCommand(const WriteCall& call) {
   if (!isOne && call.args[3] != "0") {
     return call.reply.error("ERR bit is not an integer or out of range");
   }
-  const Item* item = call.data.keys.find(call.args[1]);
+  const auto found = call.findString(call.args[1]);
+  if (!found) return;
+  const Item* item = *found;
   const std::string_view value = valueOrEmpty(item);
   const std::uint64_t growth = std::max<std::uint64_t>(bit->byte + 1, value.size()) - value.size();
   if (!call.request.spend(growth, call.reply)) return;
@@ -58,8 +62,8 @@ void setbitCommand(const WriteCall& call) {
   // As in Redis, a SETBIT that changes nothing aborts no transaction that watches the key.
   if (wasOne == isOne && growth == 0) return;
   const auto changed = static_cast<char>(isOne ? old | bit->mask : old & ~bit->mask);
-  if (item == nullptr) call.data.keys.set(call.args[1], "");
-  call.data.keys.write(call.args[1], bit->byte, {&changed, 1});
+  if (item == nullptr) call.keys().set(call.args[1], "");
+  call.keys().write(call.args[1], bit->byte, {&changed, 1});
 }
 
 // The bits from `begin` on, and before `end`.
@@ -106,7 +110,9 @@ int countOnesBefore(std::string_view value, std::uint64_t bit) {
 }
 
 void bitcountCommand(const ReadCall& call) {
-  const Item* item = call.find(call.args[1]);
+  const auto found = call.findString(call.args[1]);
+  if (!found) return;
+  const Item* item = *found;
   if (item == nullptr) return call.reply.integer(0);  // Redis 7.2 does not look at the range then
   const std::string_view value = item->value();
   const auto range = parseBitRange(call.args.subspan(2), value.size());

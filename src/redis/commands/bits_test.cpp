@@ -35,9 +35,9 @@ TEST_F(Bits, EndWithTheLargestValue) {
 
 TEST_F(Bits, ThatStayTheSameAreNoWrite) {
   say({"SET", "k", "\x80", "PX", "50"});
-  const std::uint64_t revision = store.data().keys.revision();
+  const std::uint64_t revision = store.data().database(0).revision();
   EXPECT_EQ(say({"SETBIT", "k", "0", "1"}), ":1");
-  EXPECT_EQ(store.data().keys.revision(), revision);
+  EXPECT_EQ(store.data().database(0).revision(), revision);
   EXPECT_EQ(say({"SETBIT", "k", "8", "0"}), ":0");
   EXPECT_EQ(say({"STRLEN", "k"}), ":2");
   EXPECT_EQ(say({"PTTL", "k"}), ":50");

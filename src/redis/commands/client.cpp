@@ -2,6 +2,7 @@
 #include <array>
 
 #include "redis/commands/client_name.h"
+#include "redis/commands/groups.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -46,7 +47,8 @@ std::string clientListLine(RespSession& session) {
          " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
          " name=" + client.name + " age=" + to_string(connection.ageSeconds) +
          " idle=" + to_string(connection.idleSeconds) + " flags=" + (multi ? "x" : "N") +
-         " db=0 sub=0 psub=0 ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
+         " db=" + to_string(client.database) +
+         " sub=0 psub=0 ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
          " qbuf=" + to_string(session.unansweredBytes()) +
          " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
          " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +

@@ -3,6 +3,8 @@
 #include <array>
 #include <functional>
 
+#include "redis/commands/groups.h"
+
 namespace raft::redis {
 
 namespace {
@@ -12,7 +14,7 @@ bool isContainer(const CommandSpec& command) {
 }
 
 void help(const StatelessCall& call) {
-  const auto& [args, reply, version] = call;
+  const auto& [args, reply, version, database] = call;
   const std::vector<const CommandSpec*> rows =
       subcommandsOf(*findCommand(args[0], version), version);
   reply.array(1 + 2 * rows.size());
@@ -27,10 +29,33 @@ constexpr CommandSpec helpSpec = {.name = "help", .arity = 2, .handler = help};
 
 }  // namespace
 
+std::optional<const Item*> ReadCall::findString(std::string_view key) const {
+  const Item* item = find(key);
+  if (item == nullptr || item->type() == ValueType::String) return item;
+  reply.error(wrongType);
+  return std::nullopt;
+}
+
+const Elements* ReadCall::findElements(std::string_view key, ValueType type) const {
+  static const Elements none;
+  const Item* item = find(key);
+  if (item == nullptr) return &none;
+  if (item->type() == type) return &item->elements();
+  reply.error(wrongType);
+  return nullptr;
+}
+
 std::span<const CommandGroup> commandGroups() {
   static const std::array groups = {CommandGroup{"string", stringCommands()},
                                     CommandGroup{"bitmap", bitmapCommands()},
+                                    CommandGroup{"list", listCommands()},
+                                    CommandGroup{"list", listPopCommands()},
+                                    CommandGroup{"hash", hashCommands()},
+                                    CommandGroup{"set", setCommands()},
+                                    CommandGroup{"set", setAlgebraCommands()},
                                     CommandGroup{"generic", keyCommands()},
+                                    CommandGroup{"generic", databaseCommands()},
+                                    CommandGroup{"generic", objectCommands()},
                                     CommandGroup{"generic", expiryCommands()},
                                     CommandGroup{"transactions", transactionCommands()},
                                     CommandGroup{scriptingGroup, scriptCommands()},
@@ -102,9 +127,29 @@ ResolvedCommand resolve(Args args, MachineVersion version) {
   return command;
 }
 
-bool isOverMemoryLimit(const Database& data, const Limits& limits, bool mayOverdraw) {
+bool isOverMemoryLimit(const Dataset& data, const Limits& limits, bool mayOverdraw) {
   const std::uint64_t excess = mayOverdraw ? memoryOverdraftFactor * limits.requestBytes : 0;
   return limits.memoryBytes != 0 && data.bytes() > limits.memoryBytes + excess;
+}
+
+bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
+  const Limits& limits = call.request.limits;
+  const std::uint64_t available =
+      limits.memoryBytes - std::min(limits.memoryBytes, call.data.bytes());
+  return limits.memoryBytes == 0 || bytes <= available || bytes - available <= limits.requestBytes;
+}
+
+std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view word,
+                                                             MachineVersion version) {
+  const std::optional<std::int64_t> index = parseInteger(word);
+  if (!index) return std::unexpected(notAnInteger);
+  if (*index < INT32_MIN || *index > INT32_MAX) {
+    return std::unexpected(
+        "ERR value is out of range, value must between -2147483648 and 2147483647");
+  }
+  const std::int64_t count = version.value >= 2 ? databaseCount : 1;
+  if (*index < 0 || *index >= count) return std::unexpected(noSuchDatabase);
+  return static_cast<DatabaseIndex>(*index);
 }
 
 void replyOutOfMemory(const WriteCall& call) {
@@ -115,7 +160,7 @@ void replyOutOfMemory(const WriteCall& call) {
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw) {
   const auto* write = std::get_if<CommandSpec::WriteHandler>(&command.handler);
   if (write == nullptr) {
-    return execute(command, ReadCall{call.args, call.reply, call.data, call.request});
+    return execute(command, call.asRead());
   }
   if (command.has(CommandSpec::DenyOom) &&
       isOverMemoryLimit(call.data, call.request.limits, mayOverdraw)) {
@@ -129,7 +174,7 @@ void execute(const CommandSpec& command, const ReadCall& call) {
     return (*read)(call);
   }
   if (const auto* stateless = std::get_if<CommandSpec::StatelessHandler>(&command.handler)) {
-    return (*stateless)({call.args, call.reply, call.request.version});
+    return (*stateless)({call.args, call.reply, call.request.version, call.request.database});
   }
   call.reply.error("ERR '" + std::string(command.name) + "' cannot run here");
 }

@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,8 +12,9 @@
 
 #include "raft/random.h"
 #include "redis/commands/rejection.h"
-#include "redis/keyspace/database.h"
+#include "redis/keyspace/dataset.h"
 #include "redis/limits.h"
+#include "redis/observer.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
 #include "redis/versions.h"
@@ -33,6 +35,10 @@ struct RequestState {
   std::uint64_t work = 0;
   // Set by replyOutOfMemory(). A script clears it before each command that it calls.
   bool wasOutOfMemory = false;
+  // Set by noteUnchanged(). The store clears it before each command.
+  bool wasUnchanged = false;
+  DatabaseIndex database = 0;          // the selected one
+  const Observer* observer = nullptr;  // of Store::apply(), if it has one
 
   // Charges the steps that a command is about to take. If it returns false, it has replied with an
   // error, and the command must do nothing.
@@ -53,25 +59,37 @@ struct StatelessCall {
   Args args;
   Reply& reply;
   MachineVersion version;
+  DatabaseIndex& database;  // the selected one
 };
+
+constexpr std::string_view wrongType =
+    "WRONGTYPE Operation against a key holding the wrong kind of value";
+constexpr std::string_view noSuchKey = "ERR no such key";
+constexpr std::string_view noSuchDatabase = "ERR DB index is out of range";
 
 // One call of a command that only reads. Its arity is already checked.
 struct ReadCall {
   Args args;
   Reply& reply;
-  const Database& data;
+  const Dataset& data;
   RequestState& request;
 
+  const Keyspace& keys() const { return data.database(request.database); }
   // Returns the key's item, or null. The reply is valid only until the item expires.
   const Item* find(std::string_view key) const {
-    const Item* item = data.keys.find(key);
+    const Item* item = keys().find(key);
     if (item != nullptr) request.validUntil = std::min(request.validUntil, item->deadline());
     return item;
   }
+  // As find(). If it returns nothing, the key has another type, and it has replied with an error.
+  std::optional<const Item*> findString(std::string_view key) const;
+  // Returns the key's elements, of which a missing key has none. They are valid until the next
+  // change. If it returns null, the key has another type, and it has replied with an error.
+  const Elements* findElements(std::string_view key, ValueType type) const;
   // Returns the time, for a reply that depends on it. The request then has to go through the log.
   Millis now() const {
     request.validUntil = 0;
-    return data.keys.now();
+    return data.now();
   }
 };
 
@@ -80,8 +98,18 @@ struct ReadCall {
 struct WriteCall {
   Args args;
   Reply& reply;
-  Database& data;
+  Dataset& data;
   RequestState& request;
+
+  Keyspace& keys() const { return data.open(request.database); }
+  ReadCall asRead() const { return {args, reply, data, request}; }
+  // These two are as those of a ReadCall.
+  std::optional<const Item*> findString(std::string_view key) const {
+    return asRead().findString(key);
+  }
+  const Elements* findElements(std::string_view key, ValueType type) const {
+    return asRead().findElements(key, type);
+  }
 };
 
 // The positions of a command's keys among its words, as COMMAND INFO reports them.
@@ -89,6 +117,7 @@ struct KeyRange {
   int first = 0;  // 0: there are no keys
   int last = 0;   // -1: the last word
   int step = 0;
+  int countAt = 0;  // the position of a number of further keys, which follow it; 0: there is none
 };
 constexpr KeyRange oneKey = {.first = 1, .last = 1, .step = 1};
 constexpr KeyRange twoKeys = {.first = 1, .last = 2, .step = 1};
@@ -107,14 +136,16 @@ struct CommandSpec {
   struct AdminHandler {};  // in the server, which answers later
 
   // These are Redis's command flags.
-  enum Flag : std::uint8_t {
+  enum Flag : std::uint16_t {
     Write = 1,
     ReadOnly = 2,
     DenyOom = 4,  // it may need more memory
     Fast = 8,
     NoScript = 16,
     NoAuth = 32,
-    MovableKeys = 64,  // its second argument is the number of keys that follow
+    MovableKeys = 64,  // the positions of its keys depend on its words
+    Blocking = 128,    // it may let a client wait; in the store it never does
+    PubSub = 256,
   };
 
   std::string_view name = {};  // in lower case; a subcommand is `script|load`
@@ -131,24 +162,11 @@ struct CommandSpec {
   // SessionHandler or an AdminHandler never goes there, so a session takes it under any version.
   MachineVersion since = 1;
   // For a read whose time grows with the data: about how many bytes of it the call visits, as
-  // Database::bytes() counts them. It only decides where the read runs, so it is not stored data.
-  std::uint64_t (*visitedBytes)(Args, const Database&) = nullptr;
+  // Item::bytes() counts them. It only decides where the read runs, so it is not stored data.
+  std::uint64_t (*visitedBytes)(Args, const Keyspace&) = nullptr;
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
 };
-
-// The parts of the table. A new data type is a new file with such a function. Each stands beside
-// its handlers: scriptCommands() in lua/eval.cpp, and the others in this folder.
-std::span<const CommandSpec> stringCommands();
-std::span<const CommandSpec> bitmapCommands();
-std::span<const CommandSpec> keyCommands();
-std::span<const CommandSpec> expiryCommands();
-std::span<const CommandSpec> scriptCommands();
-std::span<const CommandSpec> transactionCommands();
-std::span<const CommandSpec> connectionCommands();
-std::span<const CommandSpec> clientCommands();
-std::span<const CommandSpec> serverCommands();
-std::span<const CommandSpec> introspectionCommands();
 
 struct CommandGroup {
   std::string_view name;  // Redis's, such as "string"
@@ -179,7 +197,15 @@ void execute(const CommandSpec& command, const ReadCall& call);
 
 // Whether the data exceeds Limits::memoryBytes. `mayOverdraw` raises that limit by
 // memoryOverdraftFactor, so that a transaction or a script does not fail halfway.
-bool isOverMemoryLimit(const Database& data, const Limits& limits, bool mayOverdraw = false);
+bool isOverMemoryLimit(const Dataset& data, const Limits& limits, bool mayOverdraw = false);
+
+// Whether this many new bytes exceed the memory limit by no more than a single large value could.
+// A command that may need far more memory than its request has bytes checks that in advance.
+bool fitsInMemory(const WriteCall& call, std::uint64_t bytes);
+
+// Reads the number of a database that this version has, or returns the error reply.
+std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view word,
+                                                             MachineVersion version);
 
 // Replies with the OOM error, and sets RequestState::wasOutOfMemory.
 void replyOutOfMemory(const WriteCall& call);

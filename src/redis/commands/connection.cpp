@@ -2,6 +2,7 @@
 #include <array>
 
 #include "redis/commands/client_name.h"
+#include "redis/commands/groups.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -19,9 +20,11 @@ void ping(const StatelessCall& call) {
 void echo(const StatelessCall& call) { call.reply.bulk(call.args[1]); }
 
 void selectDatabase(const StatelessCall& call) {
-  const std::optional<std::int64_t> database = parseInteger(call.args[1]);
-  if (!database) return call.reply.error(notAnInteger);
-  *database == 0 ? call.reply.ok() : call.reply.error("ERR DB index is out of range");
+  const auto database = parseDatabase(call.args[1], call.version);
+  if (!database)
+    return call.reply.error(parseInteger(call.args[1]) ? noSuchDatabase : notAnInteger);
+  call.database = *database;
+  call.reply.ok();
 }
 
 void quit(RespSession& session, Args, Reply& reply) {
@@ -32,6 +35,7 @@ void quit(RespSession& session, Args, Reply& reply) {
 void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
   session.client.name.clear();
+  session.client.database = 0;
   session.client.protocol = Protocol::Resp2;
   session.client.isAuthenticated = session.server().password.empty();
   reply.status("RESET");
@@ -133,7 +137,7 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
      .arity = 2,
      .flags = CommandSpec::Fast,
      .handler = selectDatabase,
-     .summary = "Accepts database 0, the only one."},
+     .summary = "Chooses the database of this connection, from 0 to 15."},
     {.name = "quit",
      .arity = -1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,

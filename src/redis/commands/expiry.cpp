@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "redis/commands/groups.h"
+
 namespace raft::redis {
 namespace {
 
@@ -50,11 +52,11 @@ void expireGeneric(const WriteCall& call, TimeFormat format) {
   if (!options) return call.reply.error(options.error());
   const auto deadline = parseDeadline(call, call.args[2], format, INT64_MIN);
   if (!deadline) return call.reply.error(deadline.error());
-  const Item* item = call.data.keys.find(call.args[1]);
+  const Item* item = call.keys().find(call.args[1]);
   if (item == nullptr || !options->allows(item->deadline(), *deadline)) {
     return call.reply.integer(0);
   }
-  expireKey(call.data.keys, call.args[1], *deadline);
+  expireKey(call.keys(), call.args[1], *deadline);
   call.reply.integer(1);
 }
 
@@ -68,9 +70,9 @@ void ttlGeneric(const ReadCall& call, TimeFormat format) {
 }
 
 void persistCommand(const WriteCall& call) {
-  const Item* item = call.data.keys.find(call.args[1]);
+  const Item* item = call.keys().find(call.args[1]);
   if (item == nullptr || item->deadline() == never) return call.reply.integer(0);
-  call.data.keys.setDeadline(call.args[1], never);
+  call.keys().setDeadline(call.args[1], never);
   call.reply.integer(1);
 }
 
@@ -149,7 +151,7 @@ std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::str
   if (!number) return std::unexpected(std::string(notAnInteger));
   Millis deadline = 0;
   if (*number < minimum || __builtin_mul_overflow(*number, format.unit, &deadline) ||
-      __builtin_add_overflow(deadline, format.isAbsolute ? 0 : call.data.keys.now(), &deadline)) {
+      __builtin_add_overflow(deadline, format.isAbsolute ? 0 : call.keys().now(), &deadline)) {
     return std::unexpected("ERR invalid expire time in '" + lowerCase(call.args[0]) + "' command");
   }
   return std::min(deadline, never - 1);

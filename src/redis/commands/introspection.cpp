@@ -2,6 +2,7 @@
 #include <array>
 
 #include "redis/commands/glob.h"
+#include "redis/commands/groups.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -40,8 +41,9 @@ Rows offeredSubcommands(ServerContext& server, const CommandSpec& container) {
 }
 
 void writeFlags(const CommandSpec& row, Reply& reply) {
-  constexpr std::array names = {"write",    "readonly", "denyoom",    "fast",
-                                "noscript", "no_auth",  "movablekeys"};  // as CommandSpec::Flag
+  // In the order of CommandSpec::Flag.
+  constexpr std::array names = {"write",   "readonly",    "denyoom",  "fast",  "noscript",
+                                "no_auth", "movablekeys", "blocking", "pubsub"};
   std::vector<std::string_view> present;
   for (std::size_t bit = 0; bit < names.size(); ++bit) {
     if ((row.flags & (1 << bit)) != 0) present.emplace_back(names.at(bit));
@@ -118,6 +120,21 @@ void commandList(RespSession& session, Args args, Reply& reply) {
   for (const CommandSpec* row : rows) reply.bulk(row->name);
 }
 
+// Returns nothing if the words do not say where the keys are.
+std::optional<std::vector<std::string_view>> keysAmong(Args words, const KeyRange& range) {
+  std::vector<std::string_view> keys;
+  const std::int64_t last = range.last < 0 ? std::ssize(words) + range.last : range.last;
+  for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
+    keys.push_back(words[index]);
+  }
+  if (range.countAt == 0) return keys;
+  const Args rest = words.subspan(range.countAt + 1);
+  const std::int64_t count = parseInteger(words[range.countAt]).value_or(-1);
+  if (count < 0 || count > std::ssize(rest)) return std::nullopt;
+  keys.insert(keys.end(), rest.begin(), rest.begin() + count);
+  return keys;
+}
+
 void commandGetKeys(RespSession& session, Args args, Reply& reply) {
   const Args words = args.subspan(2);
   if (offeredRow(session.server(), words[0]) == nullptr) {
@@ -125,21 +142,13 @@ void commandGetKeys(RespSession& session, Args args, Reply& reply) {
   }
   const auto row = resolve(words, latestVersion);
   if (!row) return reply.error("ERR Invalid number of arguments specified for command");
-  std::int64_t first = (*row)->keys.first;
-  std::int64_t last =
-      (*row)->keys.last < 0 ? std::ssize(words) + (*row)->keys.last : (*row)->keys.last;
-  if ((*row)->has(CommandSpec::MovableKeys)) {
-    const std::int64_t count = parseInteger(words[2]).value_or(-1);
-    if (count < 0 || count > std::ssize(words) - 3) {
-      return reply.error("ERR Invalid arguments specified for command");
-    }
-    first = 3;
-    last = 2 + count;
+  if ((*row)->keys.first == 0 && !(*row)->has(CommandSpec::MovableKeys)) {
+    return reply.error("ERR The command has no key arguments");
   }
-  if (first == 0) return reply.error("ERR The command has no key arguments");
-  const std::int64_t step = std::max((*row)->keys.step, 1);
-  reply.array((last - first + step) / step);
-  for (std::int64_t index = first; index <= last; index += step) reply.bulk(words[index]);
+  const auto keys = keysAmong(words, (*row)->keys);
+  if (!keys) return reply.error("ERR Invalid arguments specified for command");
+  reply.array(keys->size());
+  for (const std::string_view key : *keys) reply.bulk(key);
 }
 
 constexpr auto introspectionRows = std::to_array<CommandSpec>({

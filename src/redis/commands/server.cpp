@@ -2,6 +2,7 @@
 #include <array>
 
 #include "redis/commands/glob.h"
+#include "redis/commands/groups.h"
 #include "redis/session.h"
 
 namespace raft::redis {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "redis/commands/groups.h"
+
 namespace raft::redis {
 namespace strings {
 
@@ -15,16 +17,22 @@ namespace {
 
 std::int64_t lengthOf(const Item* item) { return item != nullptr ? std::ssize(item->value()) : 0; }
 
-void get(const ReadCall& call) { replyWithValue(call.reply, call.find(call.args[1])); }
+void get(const ReadCall& call) {
+  if (const auto item = call.findString(call.args[1])) replyWithValue(call.reply, *item);
+}
 
 void mget(const ReadCall& call) {
   call.reply.array(call.args.size() - 1);
   for (const std::string_view key : call.args.subspan(1)) {
-    replyWithValue(call.reply, call.find(key));
+    const Item* item = call.find(key);
+    replyWithValue(call.reply,
+                   item != nullptr && item->type() == ValueType::String ? item : nullptr);
   }
 }
 
-void length(const ReadCall& call) { call.reply.integer(lengthOf(call.find(call.args[1]))); }
+void length(const ReadCall& call) {
+  if (const auto item = call.findString(call.args[1])) call.reply.integer(lengthOf(*item));
+}
 
 // Both ends are inclusive. A negative index counts from the end.
 std::string_view rangeOf(std::string_view value, std::int64_t first, std::int64_t last) {
@@ -42,36 +50,35 @@ void getrange(const ReadCall& call) {
   const std::optional<std::int64_t> first = parseInteger(call.args[2]);
   const std::optional<std::int64_t> last = parseInteger(call.args[3]);
   if (!first || !last) return call.reply.error(notAnInteger);
-  const Item* item = call.find(call.args[1]);
-  call.reply.bulk(item != nullptr ? rangeOf(item->value(), *first, *last) : "");
+  const auto item = call.findString(call.args[1]);
+  if (item) call.reply.bulk(*item != nullptr ? rangeOf((*item)->value(), *first, *last) : "");
 }
 
 void setnx(const WriteCall& call) {
-  if (call.data.keys.find(call.args[1]) != nullptr) return call.reply.integer(0);
-  call.data.keys.set(call.args[1], call.args[2]);
+  if (call.keys().find(call.args[1]) != nullptr) return call.reply.integer(0);
+  call.keys().set(call.args[1], call.args[2]);
   call.reply.integer(1);
 }
 
 void getset(const WriteCall& call) {
-  replyWithValue(call.reply, call.data.keys.find(call.args[1]));
-  call.data.keys.set(call.args[1], call.args[2]);
+  const auto item = call.findString(call.args[1]);
+  if (!item) return;
+  replyWithValue(call.reply, *item);
+  call.keys().set(call.args[1], call.args[2]);
 }
 
 void getdel(const WriteCall& call) {
-  replyWithValue(call.reply, call.data.keys.find(call.args[1]));
-  call.data.keys.erase(call.args[1]);
+  const auto item = call.findString(call.args[1]);
+  if (!item) return;
+  replyWithValue(call.reply, *item);
+  call.keys().erase(call.args[1]);
 }
 
-// Many small keys need far more memory than their request has bytes. So MSET checks in advance that
-// it exceeds the memory limit by no more than a single large value could.
+// Many small keys need far more memory than their request has bytes.
 bool pairsFit(const WriteCall& call) {
-  const Limits& limits = call.request.limits;
   std::uint64_t needed = call.args.size() / 2 * keyOverheadBytes;
   for (const std::string_view word : call.args.subspan(1)) needed += word.size();
-  const std::uint64_t available =
-      limits.memoryBytes - std::min(limits.memoryBytes, call.data.bytes());
-  return limits.memoryBytes == 0 || needed <= available ||
-         needed - available <= limits.requestBytes;
+  return fitsInMemory(call, needed);
 }
 
 // Checks the arguments of MSET and MSETNX. If it returns false, it has replied with an error.
@@ -84,7 +91,7 @@ bool checkPairs(const WriteCall& call) {
 
 void setPairs(const WriteCall& call) {
   for (std::size_t i = 1; i < call.args.size(); i += 2) {
-    call.data.keys.set(call.args[i], call.args[i + 1]);
+    call.keys().set(call.args[i], call.args[i + 1]);
   }
 }
 
@@ -97,7 +104,7 @@ void mset(const WriteCall& call) {
 void msetnx(const WriteCall& call) {
   if (!checkPairs(call)) return;
   for (std::size_t i = 1; i < call.args.size(); i += 2) {
-    if (call.data.keys.find(call.args[i]) != nullptr) return call.reply.integer(0);
+    if (call.keys().find(call.args[i]) != nullptr) return call.reply.integer(0);
   }
   setPairs(call);
   call.reply.integer(1);
@@ -112,22 +119,23 @@ void writeAt(const WriteCall& call, const Item* item, std::int64_t offset, std::
   const std::int64_t gap = std::max<std::int64_t>(offset - lengthOf(item), 0);
   if (!call.request.spend(static_cast<std::uint64_t>(gap), call.reply)) return;
   call.reply.integer(std::max(lengthOf(item), static_cast<std::int64_t>(end)));
-  if (item == nullptr) call.data.keys.set(call.args[1], "");
-  call.data.keys.write(call.args[1], static_cast<std::uint64_t>(offset), bytes);
+  if (item == nullptr) call.keys().set(call.args[1], "");
+  call.keys().write(call.args[1], static_cast<std::uint64_t>(offset), bytes);
 }
 
 void append(const WriteCall& call) {
-  const Item* item = call.data.keys.find(call.args[1]);
-  writeAt(call, item, lengthOf(item), call.args[2]);
+  const auto item = call.findString(call.args[1]);
+  if (item) writeAt(call, *item, lengthOf(*item), call.args[2]);
 }
 
 void setrange(const WriteCall& call) {
   const std::optional<std::int64_t> offset = parseInteger(call.args[2]);
   if (!offset) return call.reply.error(notAnInteger);
   if (*offset < 0) return call.reply.error("ERR offset is out of range");
-  const Item* item = call.data.keys.find(call.args[1]);
-  if (call.args[3].empty()) return call.reply.integer(lengthOf(item));
-  writeAt(call, item, *offset, call.args[3]);
+  const auto item = call.findString(call.args[1]);
+  if (!item) return;
+  if (call.args[3].empty()) return call.reply.integer(lengthOf(*item));
+  writeAt(call, *item, *offset, call.args[3]);
 }
 
 constexpr auto rows = std::to_array<CommandSpec>({

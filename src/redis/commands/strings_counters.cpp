@@ -1,29 +1,22 @@
 // INCR and its relatives. A missing key counts as 0, and an existing key keeps its deadline.
-#include <cstdlib>
-
-#include "redis/commands/extended_float.h"
+#include "redis/commands/counters.h"
 #include "redis/commands/strings.h"
 
 namespace raft::redis::strings {
 namespace {
 
 void addInteger(const WriteCall& call, std::optional<std::int64_t> increment) {
-  const Item* item = call.data.keys.find(call.args[1]);
+  if (!increment) return call.reply.error(notAnInteger);
+  const auto found = call.findString(call.args[1]);
+  if (!found) return;
+  const Item* item = *found;
   const std::optional<std::int64_t> old = item != nullptr ? parseInteger(item->value()) : 0;
-  if (!increment || !old) return call.reply.error(notAnInteger);
+  if (!old) return call.reply.error(notAnInteger);
   std::int64_t sum = 0;
-  if (__builtin_add_overflow(*old, *increment, &sum)) {
-    return call.reply.error("ERR increment or decrement would overflow");
-  }
-  call.data.keys.set(call.args[1], std::to_string(sum), item != nullptr ? item->deadline() : never);
+  if (__builtin_add_overflow(*old, *increment, &sum)) return call.reply.error(incrementOverflows);
+  call.keys().set(call.args[1], std::to_string(sum), item != nullptr ? item->deadline() : never);
   call.reply.integer(sum);
 }
-
-// The work of parsing or formatting one digit.
-constexpr std::uint64_t stepsPerDigit = 256;
-// From version 2 on: the work of each digit in digitsToParse(), beyond those of ordinary numbers.
-constexpr std::uint64_t stepsPerParsedDigit = 16;
-constexpr std::uint64_t freeParsedDigits = 256;
 
 }  // namespace
 
@@ -39,26 +32,21 @@ void decrby(const WriteCall& call) {
 }
 
 void incrbyfloat(const WriteCall& call) {
-  const Item* item = call.data.keys.find(call.args[1]);
+  const auto found = call.findString(call.args[1]);
+  if (!found) return;
+  const Item* item = *found;
   const std::string_view oldText = item != nullptr ? item->value() : "0";
   std::uint64_t steps =
-      item != nullptr ? stepsPerDigit * std::min(oldText.size(), maxFloatBytes) : 0;
-  if (call.request.version.value >= 2) {
-    const std::uint64_t digits = digitsToParse(oldText) + digitsToParse(call.args[2]);
-    steps += stepsPerParsedDigit * (digits - std::min(digits, freeParsedDigits));
-  }
+      item != nullptr ? workPerDigit * std::min(oldText.size(), maxFloatBytes) : 0;
+  if (call.request.version.value >= 2) steps += workOfParsingFloats(oldText, call.args[2]);
   if (!call.request.spend(steps, call.reply)) return;
   const std::optional<ExtendedFloat> old = parseFloat(oldText);
   const std::optional<ExtendedFloat> increment = parseFloat(call.args[2]);
-  if (!old || !increment) return call.reply.error("ERR value is not a valid float");
-  const std::optional<ExtendedFloat> sum = finiteSum(*old, *increment);
-  if (!sum) return call.reply.error("ERR increment would produce NaN or Infinity");
-  // Three bits make about one digit, before the point or after it.
-  const auto newDigits = static_cast<std::uint64_t>(std::abs(binaryExponent(*sum)) / 3);
-  if (!call.request.spend(stepsPerDigit * newDigits, call.reply)) return;
-  const std::string text = formatFloat(*sum);
-  call.data.keys.set(call.args[1], text, item != nullptr ? item->deadline() : never);
-  call.reply.bulk(text);
+  if (!old || !increment) return call.reply.error(notAFloat);
+  const std::optional<std::string> sum = formatSum(call, *old, *increment);
+  if (!sum) return;
+  call.keys().set(call.args[1], *sum, item != nullptr ? item->deadline() : never);
+  call.reply.bulk(*sum);
 }
 
 }  // namespace raft::redis::strings

@@ -51,6 +51,10 @@ std::optional<bool> meetsCondition(const WriteCall& call, const Item* item, Cond
       condition == IfMissing || condition == IfNotEqual || condition == IfDigestNotEqual;
   if (item == nullptr) return isNegated;
   if (condition < IfEqual) return !isNegated;
+  if (item->type() != ValueType::String) {
+    call.reply.error(wrongType);
+    return std::nullopt;
+  }
   if (condition < IfDigestEqual) return (item->value() == word) != isNegated;
   const auto isEqual = hasDigest(call, *item, word);
   if (!isEqual) return std::nullopt;
@@ -109,7 +113,8 @@ void setWithOptions(const WriteCall& call, std::string_view value, const Options
     if (!given) return call.reply.error(given.error());
     deadline = *given;
   }
-  const Item* old = call.data.keys.find(call.args[1]);
+  if (options.returnsOldValue && !call.findString(call.args[1])) return;
+  const Item* old = call.keys().find(call.args[1]);
   const auto isMet = meetsCondition(call, old, options.condition, options.operand);
   if (!isMet) return;
   if (options.returnsOldValue) {
@@ -118,20 +123,20 @@ void setWithOptions(const WriteCall& call, std::string_view value, const Options
     *isMet ? call.reply.ok() : call.reply.null();
   }
   if (options.hasTtlKeyword && old != nullptr) deadline = old->deadline();
-  if (*isMet) call.data.keys.set(call.args[1], value, deadline);
+  if (*isMet) call.keys().set(call.args[1], value, deadline);
 }
 
 void deleteIf(const WriteCall& call, Condition condition, std::string_view word) {
-  const auto isMet = meetsCondition(call, call.data.keys.find(call.args[1]), condition, word);
+  const auto isMet = meetsCondition(call, call.keys().find(call.args[1]), condition, word);
   if (!isMet) return;
-  call.reply.integer(*isMet && call.data.keys.erase(call.args[1]) ? 1 : 0);
+  call.reply.integer(*isMet && call.keys().erase(call.args[1]) ? 1 : 0);
 }
 
 }  // namespace
 
 void set(const WriteCall& call) {
   if (call.args.size() == 3) {  // the usual case need not look at the old value
-    call.data.keys.set(call.args[1], call.args[2]);
+    call.keys().set(call.args[1], call.args[2]);
     return call.reply.ok();
   }
   const std::optional<Options> options = parseOptions(call.args.subspan(3), "keepttl");
@@ -152,8 +157,10 @@ void getex(const WriteCall& call) {
   if (!options || options->condition != Condition::None || options->returnsOldValue) {
     return call.reply.error(syntaxError);
   }
-  Keyspace& keys = call.data.keys;
-  const Item* item = keys.find(call.args[1]);
+  Keyspace& keys = call.keys();
+  const auto found = call.findString(call.args[1]);
+  if (!found) return;
+  const Item* item = *found;
   if (item == nullptr) return call.reply.null();
   if (const std::optional<TimeFormat> format = options->format) {
     const auto deadline = parseDeadline(call, options->time, *format, 1);
@@ -169,7 +176,7 @@ void delex(const WriteCall& call) {
   if (call.args.size() == 2) return deleteIf(call, Condition::None, "");
   if (call.args.size() != 4) return call.reply.error(wrongArityText("delex"));
   const Condition condition = parseCondition(call.args[2]);
-  if (condition < Condition::IfEqual && call.data.keys.find(call.args[1]) != nullptr) {
+  if (condition < Condition::IfEqual && call.keys().find(call.args[1]) != nullptr) {
     return call.reply.error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
   }
   deleteIf(call, condition, call.args[3]);

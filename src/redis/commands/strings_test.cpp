@@ -15,7 +15,7 @@ namespace {
 
 class DataCommands : public testing::Test {
  protected:
-  DataCommands() { data.keys.advance(1'000'000, 1); }
+  DataCommands() { data.open(0).advance(1'000'000, 1); }
 
   // The replies to commands between semicolons, with a space for each line's end.
   std::string say(std::string_view commands) {
@@ -34,9 +34,9 @@ class DataCommands : public testing::Test {
     say(command);
     return run.validUntil;
   }
-  void wait(Millis time) { data.keys.advance(data.keys.now() + time, 1); }
+  void wait(Millis time) { data.open(0).advance(data.open(0).now() + time, 1); }
 
-  Database data;
+  Dataset data;
   Limits limits;
   std::uint64_t workSoFar = 0;
   redis::RequestState run;
@@ -154,14 +154,14 @@ TEST_F(DataCommands, ACostlyPatternGetsAnError) {
 
 TEST_F(DataCommands, BeyondTheLimitOfWorkOnlyCostlyCommandsAreRefused) {
   say("SETRANGE big 5000 x;INCRBYFLOAT long 1e100;SET small 1;SET gone 1 PXAT 5");
-  const std::uint64_t revision = data.keys.revision();
+  const std::uint64_t revision = data.open(0).revision();
   workSoFar = redis::maxWork;
   for (const char* costly : {"COPY big b", "RENAME big b", "RENAMENX big b", "SETRANGE b 5000 x",
                              "DELEX big IFDNE 0123456789abcdef", "INCRBYFLOAT long -1e100",
                              "INCRBYFLOAT b 1e4000", "KEYS b", "SCAN 0", "RANDOMKEY"}) {
     EXPECT_TRUE(say(costly).ends_with("searching keys: split it")) << costly;
   }
-  EXPECT_EQ(data.keys.revision(), revision);
+  EXPECT_EQ(data.open(0).revision(), revision);
   EXPECT_EQ(say("RENAME small b;INCRBYFLOAT b .5;APPEND big y;DEL big"), "+OK $3 1.5 :5002 :1");
 }
 

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "raft/wire.h"
+#include "redis/commands/groups.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -30,13 +31,20 @@ void discard(RespSession& session, Args, Reply& reply) {
   reply.ok();
 }
 
+// The size of its encoding is stored data, since it counts against the budget of an answer.
+struct WatchReply {
+  std::string key = {};
+  std::uint64_t revision = 0;
+  bool existed = false;
+};
+
 // The reply is internal: a plus and the encoded watches. completeWatch() makes the client's from
 // it.
 void watch(const ReadCall& call) {
   if (call.args.size() > maxWatches + 1) return call.reply.error(tooManyWatches);
-  std::vector<Watch> watches;
+  std::vector<WatchReply> watches;
   for (const std::string_view key : call.args.subspan(1)) {
-    watches.push_back({std::string(key), call.data.keys.revision(), call.find(key) != nullptr});
+    watches.push_back({std::string(key), call.keys().revision(), call.find(key) != nullptr});
   }
   call.reply.raw('+' + wire::bytesOf(watches));
 }
@@ -47,14 +55,18 @@ void unwatch(RespSession& session, Args, Reply& reply) {
   reply.ok();
 }
 
-bool addWatches(std::vector<Watch>& watches, std::vector<Watch> added) {
+bool addWatches(std::vector<Watch>& watches, std::vector<WatchReply> added,
+                DatabaseIndex database) {
   std::size_t bytes = 0;
   for (const Watch& old : watches) bytes += old.key.size();
-  for (Watch& one : added) {
-    if (std::ranges::find(watches, one.key, &Watch::key) != watches.end()) continue;
+  for (WatchReply& one : added) {
+    const auto isSame = [&](const Watch& old) {
+      return old.database == database && old.key == one.key;
+    };
+    if (std::ranges::any_of(watches, isSame)) continue;
     bytes += one.key.size();
     if (watches.size() == maxWatches || bytes > maxWatchedBytes) return false;
-    watches.push_back(std::move(one));
+    watches.push_back({std::move(one.key), one.revision, one.existed, database});
   }
   return true;
 }
@@ -91,9 +103,10 @@ constexpr auto transactionRows = std::to_array<CommandSpec>({
 }  // namespace
 
 void completeWatch(RespSession& session, std::string_view stored, Reply& reply) {
-  auto added =
-      isStatusReply(stored) ? wire::valueOf<std::vector<Watch>>(stored.substr(1)) : std::nullopt;
-  if (added && addWatches(session.watches, std::move(*added))) return reply.ok();
+  auto added = isStatusReply(stored) ? wire::valueOf<std::vector<WatchReply>>(stored.substr(1))
+                                     : std::nullopt;
+  if (added && addWatches(session.watches, std::move(*added), session.client.database))
+    return reply.ok();
   session.hasFailedWatch = true;
   added ? reply.error(tooManyWatches) : reply.raw(stored);
 }

@@ -1,7 +1,10 @@
 #include "redis/keyspace/item.h"
 
 #include <algorithm>
+#include <array>
+#include <memory>
 #include <new>
+#include <utility>
 
 #include <xxhash.h>
 
@@ -10,6 +13,17 @@
 #include "redis/limits.h"
 
 namespace raft::redis {
+namespace {
+
+// The bytes between a key of this size and its Elements.
+std::uint64_t paddingAfterKey(std::uint64_t size) { return (0 - size) % alignof(Elements); }
+
+}  // namespace
+
+std::string_view nameOf(ValueType type) {
+  constexpr std::array names = {"string", "list", "hash", "set", "zset", "stream"};
+  return names.at(std::to_underlying(type));
+}
 
 std::uint64_t xxh3(std::string_view bytes, std::uint64_t seed) {
   return XXH3_64bits_withSeed(bytes.empty() ? "" : bytes.data(), bytes.size(), seed);
@@ -21,10 +35,31 @@ ItemPointer Item::make(std::string_view key, std::string_view value) {
   return item;
 }
 
+ItemPointer Item::make(std::string_view key, ValueType type, Elements elements) {
+  ItemPointer item = allocate(key, {}, paddingAfterKey(key.size()) + sizeof(Elements));
+  item->type_ = std::to_underlying(type);
+  std::construct_at(item->elementsPlace(), std::move(elements));
+  return item;
+}
+
+Elements& Item::editElements(ItemPointer& item) {
+  makeUnique(item, 0);
+  return *item->elementsPlace();
+}
+
+Elements* Item::elementsPlace() {
+  return static_cast<Elements*>(static_cast<void*>(text() + keySize_ + paddingAfterKey(keySize_)));
+}
+
+std::uint64_t Item::bytes() const {
+  return keyOverheadBytes + keySize_ +
+         (type() == ValueType::String ? valueSize_ : collectionOverheadBytes + elements().bytes());
+}
+
 void Item::setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision) {
   makeUnique(item, item->valueSize_);
   item->deadline_ = deadline;
-  item->revision_ = revision;
+  item->revision_ = revision & maxRevision;
 }
 
 void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes) {
@@ -42,7 +77,9 @@ void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes
 }
 
 std::uint64_t Item::digest() const {
-  return hashWith(hashWith(valueHash_, static_cast<std::uint64_t>(deadline_)), revision_);
+  const std::uint64_t contents =
+      type() == ValueType::String ? valueHash_ : hashWith(elements().digest(), type_);
+  return hashWith(hashWith(contents, static_cast<std::uint64_t>(deadline_)), revision_);
 }
 
 ItemPointer Item::allocate(std::string_view key, std::string_view value, std::uint64_t capacity) {
@@ -57,7 +94,10 @@ ItemPointer Item::allocate(std::string_view key, std::string_view value, std::ui
   return item;
 }
 
-void Item::destroy(Item* item) { ::operator delete(item); }
+void Item::destroy(Item* item) {
+  if (item->type() != ValueType::String) std::destroy_at(item->elementsPlace());
+  ::operator delete(item);
+}
 
 // Makes the item unshared, with capacity for a value of this size.
 void Item::makeUnique(ItemPointer& item, std::uint64_t valueSize) {
@@ -66,7 +106,9 @@ void Item::makeUnique(ItemPointer& item, std::uint64_t valueSize) {
   const std::uint64_t grown = std::min(maxItemBytes, std::uint64_t{item->valueSize_} * 5 / 4);
   const std::uint64_t capacity =
       valueSize > item->valueSize_ ? std::max(valueSize, grown) : valueSize;
-  ItemPointer copy = allocate(item->key(), item->value(), capacity);
+  ItemPointer copy = item->type() == ValueType::String
+                         ? allocate(item->key(), item->value(), capacity)
+                         : make(item->key(), item->type(), item->elements());
   copy->deadline_ = item->deadline_;
   copy->revision_ = item->revision_;
   copy->valueHash_ = item->valueHash_;

@@ -1,11 +1,11 @@
-// A key with its value, in one allocation.
+// A key with its value. A string shares one allocation with its key.
 #pragma once
 #include <cstdint>
 #include <limits>
 #include <string_view>
-#include <utility>
 
-#include "raft/reference_count.h"
+#include "redis/keyspace/elements.h"
+#include "redis/keyspace/intrusive_pointer.h"
 
 namespace raft::redis {
 
@@ -16,36 +16,12 @@ constexpr Millis never = std::numeric_limits<Millis>::max();
 // XXH3, 64 bits.
 std::uint64_t xxh3(std::string_view bytes, std::uint64_t seed);
 
-// A pointer to a T that has its own reference count. Different threads may point to the same T.
-template <class T>
-class IntrusivePointer {
- public:
-  IntrusivePointer() = default;
-  // Takes over the first reference.
-  explicit IntrusivePointer(T* object) : object_(object) {}
-  IntrusivePointer(const IntrusivePointer& other) : object_(other.object_) {
-    if (object_ != nullptr) object_->references.acquire();
-  }
-  IntrusivePointer(IntrusivePointer&& other) noexcept
-      : object_(std::exchange(other.object_, nullptr)) {}
-  IntrusivePointer& operator=(IntrusivePointer other) noexcept {
-    std::swap(object_, other.object_);
-    return *this;
-  }
-  ~IntrusivePointer() {
-    if (object_ != nullptr) object_->references.release([this] { T::destroy(object_); });
-  }
+// The numbers are stored data. A value that is no string has Elements, of which there is at least
+// one. In a list their keys are empty. The other types have a header each in this folder.
+enum class ValueType : std::uint8_t { String, List, Hash, Set, SortedSet, Stream };
 
-  explicit operator bool() const { return object_ != nullptr; }
-  T* get() const { return object_; }
-  T* operator->() const { return object_; }
-  T& operator*() const { return *object_; }
-  // A shared object must be copied before it is changed.
-  bool isShared() const { return object_->references.shared(); }
-
- private:
-  T* object_ = nullptr;
-};
+// The name that TYPE gives.
+std::string_view nameOf(ValueType type);
 
 class Item;
 using ItemPointer = IntrusivePointer<Item>;
@@ -54,16 +30,27 @@ class Item {
  public:
   // The key and the value each have at most maxItemBytes.
   static ItemPointer make(std::string_view key, std::string_view value);
-  // These two copy on write: they replace the item with a copy if it is shared or too small.
+  static ItemPointer make(std::string_view key, ValueType type, Elements elements);
+  // These three copy on write: they replace the item with a copy if it is shared or too small.
   static void setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision);
-  // Zeros fill a gap between the value and `offset`.
+  // Requires a string. Zeros fill a gap between the value and `offset`.
   static void write(ItemPointer& item, std::uint64_t offset, std::string_view bytes);
+  // Requires another type.
+  static Elements& editElements(ItemPointer& item);
+
+  static constexpr std::uint64_t maxRevision = (std::uint64_t{1} << 56) - 1;
 
   Item(const Item&) = delete;
   Item& operator=(const Item&) = delete;
 
   std::string_view key() const { return {text(), keySize_}; }
+  ValueType type() const { return static_cast<ValueType>(type_); }
+  // It is empty unless the type is String.
   std::string_view value() const { return {text() + keySize_, valueSize_}; }
+  // Requires another type.
+  const Elements& elements() const { return *const_cast<Item*>(this)->elementsPlace(); }
+  // The memory usage, by a formula that is the same on all members.
+  std::uint64_t bytes() const;
   // The expiry time, or `never`. The key exists up to this time, inclusive.
   Millis deadline() const { return deadline_; }
   // The keyspace's revision at the item's last write.
@@ -79,8 +66,9 @@ class Item {
   static void destroy(Item* item);
   static void makeUnique(ItemPointer& item, std::uint64_t valueSize);
   std::uint64_t hashOfBlocks(std::uint64_t begin, std::uint64_t end) const;
+  Elements* elementsPlace();
 
-  // The key and the value follow the object.
+  // The key follows the object, and then the string or the Elements.
   const char* text() const { return reinterpret_cast<const char*>(this + 1); }
   char* text() { return reinterpret_cast<char*>(this + 1); }
 
@@ -89,8 +77,9 @@ class Item {
   std::uint32_t valueSize_ = 0;
   std::uint32_t capacity_ = 0;  // for the value
   Millis deadline_ = never;
-  std::uint64_t revision_ = 0;
-  std::uint64_t valueHash_ = 0;
+  std::uint64_t revision_ : 56 = 0;
+  std::uint64_t type_ : 8 = 0;
+  std::uint64_t valueHash_ = 0;  // of a string
 };
 
 }  // namespace raft::redis

@@ -4,20 +4,19 @@
 #include <string>
 #include <utility>
 
+#include "raft/assert.h"
+
 namespace raft::redis {
 namespace {
 
-// About the number of keys that one call of ItemTree::freeSome() frees.
+// About the number of keys in a leaf, and fewer than the bytes in a leaf of elements.
 constexpr std::uint64_t keysPerLeaf = 16;
+constexpr std::uint64_t bytesPerLeaf = 128;
 // A cursor is the upper 53 bits of a hash, since some clients keep it in a double.
 constexpr int cursorShift = 11;
 
 std::uint64_t timeRank(Millis time) {
   return static_cast<std::uint64_t>(std::max<Millis>(time, 0));
-}
-
-std::uint64_t bytesOfItem(const Item& item) {
-  return keyOverheadBytes + item.key().size() + item.value().size();
 }
 
 std::uint64_t digestOfBucket(const Tombstones::Bucket& bucket) {
@@ -39,7 +38,6 @@ void Tombstones::put(const Bucket& bucket) {
 }
 
 bool Tombstones::mayBeWrittenAfter(std::uint64_t hash, std::uint64_t revision) const {
-  if (horizon > revision) return true;
   if (buckets.empty()) return false;
   const Bucket& bucket = buckets[hash % tombstoneBuckets];
   return bucket.horizon > revision || (bucket.hash == hash && bucket.revision > revision);
@@ -52,9 +50,7 @@ void Keyspace::advance(Millis now, std::uint64_t seed) {
   for (std::uint64_t i = 0; i < maxFreed && nextDeadline() < state_.now; ++i) {
     remove(sortKeyOf(byDeadline_.at(0).key()));
   }
-  for (std::uint64_t i = 0; i < maxFreed && !garbage_.empty(); i += keysPerLeaf) {
-    ItemTree::freeSome(garbage_);
-  }
+  garbage_.freeLeaves(maxFreed / keysPerLeaf);
 }
 
 // A key that moves does not pass those before it, so the next one is always at the same place.
@@ -112,6 +108,48 @@ void Keyspace::set(std::string_view key, std::string_view value, Millis deadline
   put(sortKeyOf(key), Item::make(key, value), deadline);
 }
 
+void Keyspace::set(std::string_view key, ValueType type, Elements elements, Millis deadline) {
+  if (elements.empty()) return void(erase(key));
+  freeGarbageFor(elements.bytes());
+  put(sortKeyOf(key), Item::make(key, type, std::move(elements)), deadline);
+}
+
+void Keyspace::copy(std::string_view key, const Item& item) {
+  put(sortKeyOf(key),
+      item.type() == ValueType::String ? Item::make(key, item.value())
+                                       : Item::make(key, item.type(), item.elements()),
+      item.deadline());
+}
+
+Keyspace::Edit Keyspace::beginEdit(std::string_view key, ValueType type) {
+  const ItemTree::SortKey sortKey = sortKeyOf(key);
+  const Item* old = state_.items.find(sortKey);
+  if (old == nullptr || !isLive(*old)) return {sortKey.rank, Item::make(key, type, {})};
+  RAFT_ASSERT(old->type() == type, "A command has checked the type.");
+  const std::uint64_t bytes = old->bytes();
+  return {sortKey.rank, exchange(sortKey, {}), bytes};
+}
+
+void Keyspace::endEdit(Edit& edit, bool hasChanged) {
+  const ItemTree::SortKey sortKey = {edit.rank, edit.item->key()};
+  if (edit.item->elements().empty()) {
+    if (edit.oldBytes == 0) return;
+    state_.tombstones.add(edit.rank, edit.item->revision());
+    ++state_.revision;
+  } else if (hasChanged) {
+    freeGarbageFor(edit.item->bytes() - std::min(edit.item->bytes(), edit.oldBytes));
+    const Millis deadline = edit.item->deadline();
+    put(sortKey, std::move(edit.item), deadline);
+  } else {
+    exchange(sortKey, edit.item);
+  }
+}
+
+// So garbage is freed faster than new elements can turn into it.
+void Keyspace::freeGarbageFor(std::uint64_t newBytes) {
+  garbage_.freeLeaves(newBytes / bytesPerLeaf);
+}
+
 // The item leaves the trees first, so that it can change in place unless a copy of them holds it.
 void Keyspace::write(std::string_view key, std::uint64_t offset, std::string_view bytes) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
@@ -145,14 +183,23 @@ void Keyspace::clear() {
       return true;
     });
   }
-  garbage_.push_back(std::exchange(state_.items, {}));
-  garbage_.push_back(std::exchange(byDeadline_, {}));
+  garbage_.add(std::exchange(state_.items, {}));
+  garbage_.add(std::exchange(byDeadline_, {}));
   bytes_ = 0;
   itemsDigest_ = 0;
   ++state_.revision;
 }
 
+void Keyspace::swap(Keyspace& one, Keyspace& other) {
+  if (&one == &other) return;
+  std::swap(one, other);
+  const std::uint64_t revision = std::max(one.revision(), other.revision()) + 1;
+  for (Keyspace* keys : {&one, &other})
+    keys->state_.tombstones.horizon = keys->state_.revision = revision;
+}
+
 bool Keyspace::hasChanged(std::string_view key, std::uint64_t revision, bool existed) const {
+  if (state_.tombstones.horizon > revision) return true;
   const ItemTree::SortKey sortKey = sortKeyOf(key);
   const Item* item = state_.items.find(sortKey);
   if (item != nullptr) return item->revision() > revision || isLive(*item) != existed;
@@ -174,14 +221,14 @@ std::uint64_t Keyspace::expiredCount() const { return byDeadline_.countBelow(tim
 ItemPointer Keyspace::exchange(ItemTree::SortKey sortKey, const ItemPointer& item) {
   ItemPointer old = state_.items.exchange(sortKey, item);
   if (old) {
-    bytes_ -= bytesOfItem(*old);
+    bytes_ -= old->bytes();
     itemsDigest_ -= hashWith(sortKey.rank, old->digest());
     if (old->deadline() != never) {
       byDeadline_.exchange({timeRank(old->deadline()), sortKey.key}, {});
     }
   }
   if (item) {
-    bytes_ += bytesOfItem(*item);
+    bytes_ += item->bytes();
     itemsDigest_ += hashWith(sortKey.rank, item->digest());
     if (item->deadline() != never) {
       byDeadline_.exchange({timeRank(item->deadline()), sortKey.key}, item);
@@ -192,15 +239,17 @@ ItemPointer Keyspace::exchange(ItemTree::SortKey sortKey, const ItemPointer& ite
 
 void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline) {
   Item::setMetadata(item, std::max<Millis>(deadline, 0), ++state_.revision);
-  exchange({sortKey.rank, item->key()}, item);
+  if (const ItemPointer old = exchange({sortKey.rank, item->key()}, item)) garbage_.add(*old);
   // A write adds to at most two trees, so two steps free garbage faster than writes can create it.
-  for (int i = 0; i < 2 && !garbage_.empty(); ++i) ItemTree::freeSome(garbage_);
+  garbage_.freeLeaves(2);
 }
 
 // The tombstone has the revision of the key's last write, not of its deletion. So freeing a key
 // that had expired before a WATCH does not abort the transaction.
 void Keyspace::remove(ItemTree::SortKey sortKey) {
-  state_.tombstones.add(sortKey.rank, exchange(sortKey, {})->revision());
+  const ItemPointer old = exchange(sortKey, {});
+  state_.tombstones.add(sortKey.rank, old->revision());
+  garbage_.add(*old);
 }
 
 }  // namespace raft::redis

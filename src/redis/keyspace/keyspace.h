@@ -1,4 +1,5 @@
-// The keys and their values. Every result depends only on the state that a snapshot holds.
+// The keys of one database, and their values. Every result depends only on the state that a
+// snapshot holds.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -7,6 +8,7 @@
 
 #include "machine/state_machine.h"
 #include "raft/random.h"
+#include "redis/keyspace/garbage.h"
 #include "redis/keyspace/item.h"
 #include "redis/keyspace/tree.h"
 #include "redis/limits.h"
@@ -28,7 +30,7 @@ struct Tombstones {
   bool mayBeWrittenAfter(std::uint64_t hash, std::uint64_t revision) const;
 
   std::vector<Bucket> buckets = {};  // none before the first deletion
-  std::uint64_t horizon = 0;         // the revision of the last clear() that left no tombstones
+  std::uint64_t horizon = 0;         // the revision of the last change to all keys that left none
   std::uint64_t digest = 0;          // of the buckets
 };
 
@@ -42,6 +44,7 @@ class Keyspace {
   // that has a deadline. It does nothing unless `from` or now() is after `to`.
   void setTimeBack(Millis from, Millis to);
   Millis now() const { return state_.now; }
+  std::uint64_t salt() const { return state_.salt; }
   // The earliest deadline of a key that is not freed yet, or `never`.
   Millis nextDeadline() const;
   // The same among the keys that have not expired.
@@ -58,13 +61,27 @@ class Keyspace {
 
   // Keys and values have at most maxItemBytes. `value` may point into an item.
   void set(std::string_view key, std::string_view value, Millis deadline = never);
-  // These two require that find() finds the key. Zeros fill a gap before `offset`.
+  // Replaces the key's value, whatever its type. Without elements, it deletes the key.
+  void set(std::string_view key, ValueType type, Elements elements, Millis deadline = never);
+  // Gives the key the item's value and deadline. Only a string takes time to copy.
+  void copy(std::string_view key, const Item& item);
+  // Calls `change(Elements&)`, which returns whether it has changed them, and must not use the
+  // keyspace. Requires that the key is missing or has this type. A missing key has no elements, and
+  // a key that is left without any is deleted.
+  void edit(std::string_view key, ValueType type, const auto& change) {
+    Edit edit = beginEdit(key, type);
+    endEdit(edit, change(Item::editElements(edit.item)));
+  }
+  // Requires that find() finds a string. Zeros fill a gap before `offset`.
   void write(std::string_view key, std::uint64_t offset, std::string_view bytes);
+  // Requires that find() finds the key.
   void setDeadline(std::string_view key, Millis deadline);
   // Returns whether the key existed.
   bool erase(std::string_view key);
   // Deletes all keys. Later changes free their memory incrementally.
   void clear();
+  // Exchanges all keys of two databases. For WATCH, each key of both has changed then.
+  static void swap(Keyspace& one, Keyspace& other);
 
   // A counter that grows with each change.
   std::uint64_t revision() const { return state_.revision; }
@@ -96,6 +113,16 @@ class Keyspace {
   bool load(SnapshotSource& source);
 
  private:
+  // An item that is outside the trees, so that it can change in place unless a copy holds it.
+  struct Edit {
+    std::uint64_t rank = 0;
+    ItemPointer item = {};
+    std::uint64_t oldBytes = 0;  // 0: the key was missing
+  };
+  Edit beginEdit(std::string_view key, ValueType type);
+  void endEdit(Edit& edit, bool hasChanged);
+  void freeGarbageFor(std::uint64_t newBytes);
+
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
   bool isLive(const Item& item) const { return item.deadline() >= now(); }
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
@@ -110,7 +137,7 @@ class Keyspace {
   std::uint64_t bytes_ = 0;
   std::uint64_t itemsDigest_ = 0;
 
-  std::vector<ItemTree> garbage_ = {};  // what clear() has left to free
+  Garbage garbage_ = {};
 };
 
 }  // namespace raft::redis

@@ -94,7 +94,7 @@ TEST(ItemTree, IsFreedInSmallSteps) {
   }
   std::int64_t held = std::ssize(items);
   while (!trees.empty()) {
-    ItemTree::freeSome(trees);
+    ItemTree::freeSome(trees, [](const Item&) {});
     const std::int64_t left = std::ranges::count_if(items, &ItemPointer::isShared);
     ASSERT_LT(left, held);
     ASSERT_LE(held - left, 32);

@@ -13,24 +13,33 @@
 //
 // The items follow, in the order of XXH3(key, salt), and then of the keys:
 //
-// | 1     | the type: 0 is a string; a new type takes the next number           |
+// | 1     | the ValueType (item.h); version 1 of the store has only 0, a string |
 // | 8     | the deadline; 2^63 - 1: none                                        |
 // | 8     | the revision of its last write                                      |
 // | 4     | the size of the key                                                 |
-// | 4     | the size of the value                                               |
-// |       | the key, then the value                                             |
+// | 4     | the size of the string; 0 for another type                          |
+// |       | the key, then the string                                            |
+//
+// An item of another type goes on with its elements, in their order:
+//
+// | 8     | their number                                                        |
+// | 4     | for each: the size of its key                                       |
+// | 4     | the size of its value                                               |
+// |       | its key, then its value                                             |
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "raft/little_endian.h"
+#include "redis/keyspace/hashed.h"
 #include "redis/keyspace/keyspace.h"
 
 namespace raft::redis {
 namespace {
 
 constexpr std::uint64_t keyspaceVersion = 1;
-constexpr std::uint64_t stringItemType = 0;
 
 // Buffers small writes, since each call of the sink has a cost.
 class KeyspaceWriter {
@@ -45,6 +54,12 @@ class KeyspaceWriter {
     if (buffer_.size() + bytes.size() > bufferBytes) flush();
     if (bytes.size() > bufferBytes) return sink_.write(bytes);
     buffer_ += bytes;
+  }
+  void pair(std::string_view key, std::string_view value) {
+    number<4>(key.size());
+    number<4>(value.size());
+    text(key);
+    text(value);
   }
   void flush() {
     sink_.write(buffer_);
@@ -108,18 +123,62 @@ bool loadTombstones(SnapshotSource& source, std::uint64_t revision, Tombstones& 
   return tombstones.horizon <= revision;
 }
 
-// Returns null if the bytes are invalid.
-ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
-  RecordReader head(source, 1 + 8 + 8 + 4 + 4);
-  if (!head.isComplete() || head.number<1>() != stringItemType) return {};
-  const auto deadline = static_cast<Millis>(head.number());
-  const std::uint64_t revision = head.number();
+// Reads what KeyspaceWriter::pair() wrote. The result is valid until the source's next read.
+std::optional<Element> loadPair(SnapshotSource& source) {
+  RecordReader head(source, 4 + 4);
+  if (!head.isComplete()) return std::nullopt;
   const std::uint64_t keySize = head.number<4>();
   const std::uint64_t size = keySize + head.number<4>();
-  if (deadline < 0 || revision == 0 || revision > lastRevision || size > source.left()) return {};
+  if (size > source.left()) return std::nullopt;
   const std::string_view text = source.read(size);
-  if (text.size() != size) return {};
-  ItemPointer item = Item::make(text.substr(0, keySize), text.substr(keySize));
+  if (text.size() != size) return std::nullopt;
+  return Element{text.substr(0, keySize), text.substr(keySize)};
+}
+
+bool keysAscend(const Elements& elements) {
+  std::optional<std::string_view> last;
+  return elements.visit(
+      [&](Element element) { return std::exchange(last, element.key) < element.key; });
+}
+
+// Whether commands could have made these elements. The commands rely on that.
+bool isWellFormed(ValueType type, const Elements& elements) {
+  if (elements.empty() || (type != ValueType::List && !keysAscend(elements))) return false;
+  switch (type) {
+    case ValueType::List: return elements.visit([](Element one) { return one.key.empty(); });
+    case ValueType::Hash: return elements.visit(hashed::hasValidKey);
+    case ValueType::Set:
+      return elements.visit(
+          [](Element one) { return hashed::hasValidKey(one) && one.value.empty(); });
+    default: return false;
+  }
+}
+
+bool loadElements(SnapshotSource& source, ValueType type, Elements& elements) {
+  RecordReader head(source, 8);
+  if (!head.isComplete()) return false;
+  for (const std::uint64_t count = head.number(); elements.size() < count;) {
+    const std::optional<Element> element = loadPair(source);
+    if (!element || element->key.size() + element->value.size() > maxElementBytes) return false;
+    elements.insert(elements.size(), *element);
+  }
+  return isWellFormed(type, elements);
+}
+
+// Returns null if the bytes are invalid.
+ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
+  RecordReader head(source, 1 + 8 + 8);
+  if (!head.isComplete()) return {};
+  const auto type = static_cast<ValueType>(head.number<1>());
+  const auto deadline = static_cast<Millis>(head.number());
+  const std::uint64_t revision = head.number();
+  const std::optional<Element> pair = loadPair(source);
+  if (!pair || deadline < 0 || revision == 0 || revision > lastRevision) return {};
+  const bool isString = type == ValueType::String;
+  if (!isString && !pair->value.empty()) return {};
+  ItemPointer item =
+      isString ? Item::make(pair->key, pair->value) : Item::make(pair->key, type, {});
+  if (!isString && !loadElements(source, type, Item::editElements(item))) return {};
   Item::setMetadata(item, deadline, revision);
   return item;
 }
@@ -135,14 +194,16 @@ void Keyspace::Frozen::save(SnapshotSink& sink) const {
   saveTombstones(out, tombstones);
   out.number(items.size());
   items.visitFrom(0, [&](std::uint64_t, const Item& item) {
-    out.number<1>(stringItemType);
+    out.number<1>(std::to_underlying(item.type()));
     out.number(static_cast<std::uint64_t>(item.deadline()));
     out.number(item.revision());
-    out.number<4>(item.key().size());
-    out.number<4>(item.value().size());
-    out.text(item.key());
-    out.text(item.value());
-    return true;
+    out.pair(item.key(), item.value());
+    if (item.type() == ValueType::String) return true;
+    out.number(item.elements().size());
+    return item.elements().visit([&](Element element) {
+      out.pair(element.key, element.value);
+      return true;
+    });
   });
   out.flush();
 }
@@ -153,7 +214,8 @@ bool Keyspace::load(SnapshotSource& source) {
   state_.salt = head.number();
   state_.now = static_cast<Millis>(head.number());
   state_.revision = head.number();
-  return now() >= 0 && loadTombstones(source, revision(), state_.tombstones) && loadItems(source);
+  return now() >= 0 && revision() <= Item::maxRevision &&
+         loadTombstones(source, revision(), state_.tombstones) && loadItems(source);
 }
 
 bool Keyspace::loadItems(SnapshotSource& source) {

@@ -257,13 +257,17 @@ ItemPointer ItemTree::exchange(SortKey sortKey, ItemPointer item) {
   return old;
 }
 
-void ItemTree::freeSome(std::vector<ItemTree>& trees) {
+void ItemTree::freeSome(std::vector<ItemTree>& trees,
+                        const std::function<void(const Item&)>& beforeFree) {
   while (!trees.empty()) {
     const NodePointer root = std::move(trees.back().root_);
     trees.pop_back();
     if (!root) continue;
     Node& node = Node::of(root);
-    if (node.isLeaf) return;
+    if (node.isLeaf) {
+      for (std::uint32_t i = 0; i < node.size; ++i) beforeFree(*node.leaf().slots[i].pointer);
+      return;
+    }
     for (std::uint32_t i = 0; i < node.size; ++i) {
       trees.emplace_back().root_ = node.branch().slots[i].pointer;
     }

@@ -36,8 +36,9 @@ class ItemTree {
   ItemPointer exchange(SortKey sortKey, ItemPointer item);
 
   // Frees one leaf of the last tree, so that a large tree can be freed incrementally. It takes the
-  // trees apart, so they must not be used for anything else.
-  static void freeSome(std::vector<ItemTree>& trees);
+  // trees apart, so they must not be used for anything else. `beforeFree` gets the leaf's items.
+  static void freeSome(std::vector<ItemTree>& trees,
+                       const std::function<void(const Item&)>& beforeFree);
 
  private:
   struct Node;

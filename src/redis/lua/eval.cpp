@@ -3,7 +3,7 @@
 #include <array>
 #include <expected>
 
-#include "redis/commands/command.h"
+#include "redis/commands/groups.h"
 #include "redis/lua/lua.h"
 
 namespace raft::redis {
@@ -75,7 +75,10 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
   script.source = parsed->source;
   script.isReadOnly = script.isReadOnly || parsed->noWrites;
   script.mayOverdraw = parsed->allowsOom;
-  return lua::run(script, call);
+  const DatabaseIndex database = call.request.database;
+  const bool hasCompiled = lua::run(script, call);
+  call.request.database = database;  // a script's SELECT ends with it
+  return hasCompiled;
 }
 
 enum class ScriptBy : std::uint8_t { Text, Sha };
@@ -144,21 +147,25 @@ constexpr auto scriptRows = std::to_array<CommandSpec>({
     {.name = "eval",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, false>,
      .summary = "Runs a Lua script as one step."},
     {.name = "evalsha",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Sha, false>,
      .summary = "Runs the loaded script that has this SHA-1."},
     {.name = "eval_ro",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, true>,
      .summary = "Runs a Lua script, and refuses its writes."},
     {.name = "evalsha_ro",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Sha, true>,
      .summary = "Runs the loaded script that has this SHA-1, and refuses its writes."},
     {.name = "script", .arity = -2, .summary = "Manages the loaded scripts."},

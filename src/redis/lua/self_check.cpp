@@ -46,7 +46,7 @@ std::string describeRun(std::string_view reply, std::uint64_t price) {
 std::optional<std::string> checkLua() {
   std::string result;
   Reply reply(result, Protocol::Resp2);
-  Database data;
+  Dataset data;
   RequestState request = {.version = 1};
   try {
     lua::runInNewInterpreter({.source = checkScript}, {{}, reply, data, request});

@@ -21,7 +21,7 @@ Outcome play(std::string_view bytes, std::size_t piece, bool hasPassword) {
   for (std::size_t at = 0; at < bytes.size(); at += piece) {
     replies += member.talk(session, bytes.substr(at, piece));
   }
-  return {replies, member.store.data().keys.size()};
+  return {replies, member.store.data().keyCount()};
 }
 
 // Their replies depend on an entry's seed, or on how much input waits.

@@ -147,7 +147,7 @@ void BackupStreams::begin(const AdminOperation& operation) {
   const auto freeze = [frozen](const machine::Machine& machine) {
     const redis::Store& store = storeOf(machine);
     frozen->state = store.freeze();
-    frozen->header.keys = store.data().keys.size();
+    frozen->header.keys = store.data().keyCount();
     frozen->header.version = machine.version.value;
     frozen->header.milliseconds = static_cast<std::uint64_t>(wallClockMillis());
   };

@@ -12,7 +12,7 @@ class CheckedStore final : public machine::Machine {
   explicit CheckedStore(bool loads = true) : loads_(loads) {}
 
   bool isForeign() const { return isForeign_; }
-  std::uint64_t keys() const { return store_.state().data().keys.size(); }
+  std::uint64_t keys() const { return store_.state().data().keyCount(); }
 
   std::string apply(const Context& context, std::string_view command) override;
   bool load(SnapshotSource& source) override;

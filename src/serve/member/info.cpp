@@ -46,16 +46,22 @@ Fields raftFields(const Status& status) {
   return fields;
 }
 
-Fields memoryFields(const ServerSettings& settings, const redis::Database& data) {
+Fields memoryFields(const ServerSettings& settings, const redis::Dataset& data) {
   return {{"used_memory", to_string(data.bytes())},
           {"maxmemory", to_string(settings.limits.memoryBytes)},
           {"maxmemory_policy", "noeviction"},
           {"number_of_cached_scripts", to_string(data.scripts.size())}};
 }
 
-Fields keyspaceFields(const redis::Keyspace& keys) {
-  if (keys.size() == 0) return {};
-  return {{"db0", fmt::format("keys={},expires={},avg_ttl=0", keys.size(), keys.expiringCount())}};
+Fields keyspaceFields(const redis::Dataset& data) {
+  Fields fields;
+  for (redis::DatabaseIndex index = 0; index < redis::databaseCount; ++index) {
+    const redis::Keyspace& keys = data.database(index);
+    if (keys.size() == 0) continue;
+    fields.emplace_back("db" + to_string(index), fmt::format("keys={},expires={},avg_ttl=0",
+                                                             keys.size(), keys.expiringCount()));
+  }
+  return fields;
 }
 
 }  // namespace
@@ -86,14 +92,14 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
           {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
           {"Cluster", {{"cluster_enabled", "0"}}},
           {"Raft", raftFields(status)},
-          {"Keyspace", store != nullptr ? keyspaceFields(store->data().keys) : Fields()}};
+          {"Keyspace", store != nullptr ? keyspaceFields(store->data()) : Fields()}};
 }
 
 Fields configParameters(const ServerSettings& settings) {
   return {{"appendfsync", "always"},
           {"appendonly", "yes"},
           {"cluster-enabled", "no"},
-          {"databases", "1"},
+          {"databases", to_string(redis::databaseCount)},
           {"maxclients", to_string(settings.maxClients)},
           {"maxmemory", to_string(settings.limits.memoryBytes)},
           {"maxmemory-policy", "noeviction"},

@@ -114,7 +114,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   }
 
   Result<> start() {
-    const auto make = [] { return std::make_unique<machine::MachineOf<redis::Store>>(); };
+    const auto make = [this] {
+      return std::make_unique<machine::MachineOf<redis::Store>>(
+          [this] { return redis::Store(&observer_); });
+    };
     Options options = settings_.member;
     if (!settings_.http.empty()) {
       Result<std::unique_ptr<HttpServer>> http = HttpServer::open(settings_.http);
@@ -234,8 +237,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   void expireKeys() {
     const redis::Store* store = peekAtStore();
     if (isExpiring_ || store == nullptr) return;
-    const redis::Keyspace& keys = store->data().keys;
-    if (keys.nextDeadline() >= std::max(shared_.clusterTime(), keys.now())) return;
+    const redis::Dataset& data = store->data();
+    if (data.nextDeadline() >= std::max(shared_.clusterTime(), data.now())) return;
     if (shared_.member->status().role != RoleName::Leader) return;
     isExpiring_ = true;
     const auto done = [this](const Result<std::string>& answer) {
@@ -248,7 +251,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   // While another thread saves or loads the store, the sample keeps its last values.
   void publishSample() {
     if (const redis::Store* store = peekAtStore()) {
-      sample_.keys = store->data().keys.size();
+      sample_.keys = store->data().keyCount();
       sample_.dataBytes = store->data().bytes();
     }
     sample_.maxDataBytes = settings_.limits.memoryBytes;
@@ -287,6 +290,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   const std::unique_ptr<asio::ssl::context> tls_;
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   ClientConnection::Shared shared_ = {};
+  redis::Observer observer_ = {};
   GetMachine peek_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};

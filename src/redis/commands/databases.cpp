@@ -1,0 +1,168 @@
+// The commands that move keys, or act on whole databases.
+#include <array>
+#include <utility>
+
+#include "redis/commands/collections.h"
+#include "redis/commands/groups.h"
+
+namespace raft::redis {
+namespace {
+
+constexpr std::string_view sameObjects = "ERR source and destination objects are the same";
+
+// If it returns false, it has replied with an error.
+bool copyItem(const WriteCall& call, const Item& item, Keyspace& target, std::string_view key) {
+  if (!call.request.spend(item.value().size(), call.reply)) return false;
+  target.copy(key, item);
+  return true;
+}
+
+void renameCommand(const WriteCall& call) {
+  const Item* item = call.keys().find(call.args[1]);
+  if (item == nullptr) return call.reply.error(noSuchKey);
+  if (call.args[1] == call.args[2]) return call.reply.ok();
+  if (!copyItem(call, *item, call.keys(), call.args[2])) return;
+  call.keys().erase(call.args[1]);
+  call.reply.ok();
+}
+
+// Replies with 1 if it has moved the item of the first key, and with 0 if `key` is taken.
+void moveIfMissing(const WriteCall& call, const Item& item, Keyspace& target,
+                   std::string_view key) {
+  if (target.find(key) != nullptr) return call.reply.integer(0);
+  if (!copyItem(call, item, target, key)) return;
+  call.keys().erase(call.args[1]);
+  call.reply.integer(1);
+}
+
+void renamenxCommand(const WriteCall& call) {
+  const Item* item = call.keys().find(call.args[1]);
+  if (item == nullptr) return call.reply.error(noSuchKey);
+  moveIfMissing(call, *item, call.keys(), call.args[2]);
+}
+
+void moveCommand(const WriteCall& call) {
+  const auto database = parseDatabase(call.args[2], call.request.version);
+  if (!database) return call.reply.error(database.error());
+  if (*database == call.request.database) return call.reply.error(sameObjects);
+  const Item* item = call.keys().find(call.args[1]);
+  if (item == nullptr) return call.reply.integer(0);
+  moveIfMissing(call, *item, call.data.open(*database), call.args[1]);
+}
+
+struct CopyOptions {
+  DatabaseIndex database = 0;
+  bool replaces = false;
+};
+
+Parsed<CopyOptions> parseCopyOptions(Args words, const RequestState& request) {
+  CopyOptions options = {.database = request.database};
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (equalsIgnoreCase(words[i], "replace")) {
+      options.replaces = true;
+      continue;
+    }
+    if (!equalsIgnoreCase(words[i], "db") || i + 1 == words.size()) {
+      return std::unexpected(syntaxError);
+    }
+    const auto database = parseDatabase(words[++i], request.version);
+    if (!database) return std::unexpected(database.error());
+    options.database = *database;
+  }
+  return options;
+}
+
+void copyCommand(const WriteCall& call) {
+  const auto options = parseCopyOptions(call.args.subspan(3), call.request);
+  if (!options) return call.reply.error(options.error());
+  if (call.args[1] == call.args[2] && options->database == call.request.database) {
+    return call.reply.error(sameObjects);
+  }
+  const Item* item = call.keys().find(call.args[1]);
+  Keyspace& target = call.data.open(options->database);
+  if (item == nullptr || (!options->replaces && target.find(call.args[2]) != nullptr)) {
+    return call.reply.integer(0);
+  }
+  if (item->type() != ValueType::String && !fitsInMemory(call, item->bytes())) {
+    return replyOutOfMemory(call);
+  }
+  if (copyItem(call, *item, target, call.args[2])) call.reply.integer(1);
+}
+
+bool isInt32(std::string_view word) {
+  const std::optional<std::int64_t> number = parseInteger(word);
+  return number && std::in_range<std::int32_t>(*number);
+}
+
+void swapdbCommand(const WriteCall& call) {
+  const auto one = parseDatabase(call.args[1], call.request.version);
+  const auto other = parseDatabase(call.args[2], call.request.version);
+  if (!isInt32(call.args[1])) return call.reply.error("ERR invalid first DB index");
+  if (!isInt32(call.args[2])) return call.reply.error("ERR invalid second DB index");
+  if (!one || !other) return call.reply.error(noSuchDatabase);
+  Keyspace::swap(call.data.open(*one), call.data.open(*other));
+  call.reply.ok();
+}
+
+void flush(const WriteCall& call, std::span<Keyspace> databases) {
+  const Args args = call.args;
+  if (args.size() > 2 || (args.size() == 2 && !equalsIgnoreCase(args[1], "sync") &&
+                          !equalsIgnoreCase(args[1], "async"))) {
+    return call.reply.error(syntaxError);
+  }
+  for (Keyspace& keys : databases) keys.clear();
+  call.reply.ok();
+}
+
+void flushdbCommand(const WriteCall& call) { flush(call, {&call.keys(), 1}); }
+void flushallCommand(const WriteCall& call) { flush(call, call.data.databasesInUse()); }
+
+constexpr auto databaseRows = std::to_array<CommandSpec>({
+    {.name = "rename",
+     .arity = 3,
+     .flags = CommandSpec::Write,
+     .keys = twoKeys,
+     .handler = renameCommand,
+     .summary = "Moves a value and its deadline to another key."},
+    {.name = "renamenx",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = twoKeys,
+     .handler = renamenxCommand,
+     .summary = "Moves a value and its deadline to a key that is missing."},
+    {.name = "copy",
+     .arity = -3,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = twoKeys,
+     .handler = copyCommand,
+     .summary = "Gives another key the same value and deadline."},
+    {.name = "flushdb",
+     .arity = -1,
+     .flags = CommandSpec::Write,
+     .handler = flushdbCommand,
+     .summary = "Deletes every key of the selected database."},
+    {.name = "flushall",
+     .arity = -1,
+     .flags = CommandSpec::Write,
+     .handler = flushallCommand,
+     .summary = "Deletes every key of all databases."},
+    {.name = "move",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = moveCommand,
+     .summary = "Moves a key to a database in which it is missing.",
+     .since = 2},
+    {.name = "swapdb",
+     .arity = 3,
+     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .handler = swapdbCommand,
+     .summary = "Exchanges all keys of two databases.",
+     .since = 2},
+});
+
+}  // namespace
+
+std::span<const CommandSpec> databaseCommands() { return databaseRows; }
+
+}  // namespace raft::redis

@@ -1,0 +1,28 @@
+// The parts of the command table. A new data type is a new file with such a function. Each stands
+// beside its handlers: scriptCommands() in lua/eval.cpp, and the others in this folder.
+#pragma once
+#include <span>
+
+#include "redis/commands/command.h"
+
+namespace raft::redis {
+
+std::span<const CommandSpec> stringCommands();
+std::span<const CommandSpec> bitmapCommands();
+std::span<const CommandSpec> listCommands();
+std::span<const CommandSpec> listPopCommands();
+std::span<const CommandSpec> hashCommands();
+std::span<const CommandSpec> setCommands();
+std::span<const CommandSpec> setAlgebraCommands();
+std::span<const CommandSpec> keyCommands();
+std::span<const CommandSpec> databaseCommands();
+std::span<const CommandSpec> objectCommands();
+std::span<const CommandSpec> expiryCommands();
+std::span<const CommandSpec> scriptCommands();
+std::span<const CommandSpec> transactionCommands();
+std::span<const CommandSpec> connectionCommands();
+std::span<const CommandSpec> clientCommands();
+std::span<const CommandSpec> serverCommands();
+std::span<const CommandSpec> introspectionCommands();
+
+}  // namespace raft::redis

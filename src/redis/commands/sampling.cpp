@@ -1,0 +1,90 @@
+#include "redis/commands/sampling.h"
+
+#include <algorithm>
+#include <set>
+
+#include "redis/keyspace/hashed.h"
+
+namespace raft::redis {
+namespace {
+
+// The members that one call may repeat: as many as the work of a transaction allows.
+constexpr std::uint64_t maxRepeatedMembers = maxWork / workPerLookup;
+
+struct Sample {
+  std::uint64_t count = 0;
+  bool mayRepeat = false;
+  bool hasValues = false;
+};
+
+Parsed<Sample> parseSample(Args words, std::string_view valuesOption) {
+  if (valuesOption.empty() && words.size() > 1) return std::unexpected(syntaxError);
+  const std::optional<std::int64_t> count = parseInteger(words[0]);
+  if (!count) return std::unexpected(notAnInteger);
+  if (*count == INT64_MIN) return std::unexpected(notNegatable);
+  const Sample sample = {static_cast<std::uint64_t>(std::abs(*count)), *count<0, words.size()> 1};
+  if (words.size() > 2 || (sample.hasValues && !equalsIgnoreCase(words[1], valuesOption))) {
+    return std::unexpected(syntaxError);
+  }
+  if (sample.hasValues && sample.count > INT64_MAX / 2)
+    return std::unexpected("ERR value is out of range");
+  return sample;
+}
+
+std::uint64_t countNames(const Elements& elements) {
+  return elements.countBelow(hashed::lowestKey(hashed::maxHash + 1));
+}
+
+void replyWithSample(const ReadCall& call, const Elements& elements, const Sample& sample,
+                     const RandomMembers& kind) {
+  const std::uint64_t size = countNames(elements);
+  const std::uint64_t count =
+      sample.mayRepeat && size > 0 ? sample.count : std::min(sample.count, size);
+  if (sample.mayRepeat && count > maxRepeatedMembers) {
+    return call.reply.error("ERR value is out of range: ask for at most " +
+                            std::to_string(maxRepeatedMembers) + " members that may repeat");
+  }
+  if (!call.request.spend(workPerLookup * count, call.reply)) return;
+  Random& random = call.request.random;
+  const auto indexes =
+      sample.mayRepeat ? std::vector<std::uint64_t>() : sampleIndexes(random, size, count);
+  const bool hasPairs = sample.hasValues && call.reply.protocol() == Protocol::Resp3;
+  call.reply.array(sample.hasValues && !hasPairs ? 2 * count : count);
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const Element element = elements.at(sample.mayRepeat ? random.below(size) : indexes[i]);
+    if (hasPairs) call.reply.array(2);
+    call.reply.bulk(hashed::nameOf(element));
+    if (sample.hasValues) kind.writeValue(call.reply, element.value);
+  }
+}
+
+}  // namespace
+
+// Robert Floyd's algorithm.
+std::vector<std::uint64_t> sampleIndexes(Random& random, std::uint64_t size, std::uint64_t count) {
+  std::set<std::uint64_t> chosen;
+  for (std::uint64_t last = size - count; last < size; ++last) {
+    if (!chosen.insert(random.below(last + 1)).second) chosen.insert(chosen.end(), last);
+  }
+  return {chosen.begin(), chosen.end()};
+}
+
+void replyWithRandomMembers(const ReadCall& call, const RandomMembers& kind) {
+  const bool hasCount = call.args.size() > 2;
+  const auto sample = hasCount ? parseSample(call.args.subspan(2), kind.valuesOption) : Sample();
+  if (!sample) return call.reply.error(sample.error());
+  const Elements* elements = call.findElements(call.args[1], kind.type);
+  if (elements == nullptr) return;
+  if (hasCount) return replyWithSample(call, *elements, *sample, kind);
+  if (elements->empty()) return call.reply.null();
+  call.reply.bulk(hashed::nameOf(elements->at(call.request.random.below(countNames(*elements)))));
+}
+
+std::uint64_t bytesOfRandomMembers(Args args, const Keyspace& keys) {
+  const auto sample = args.size() > 2 ? parseSample(args.subspan(2, 1), {}) : Sample();
+  if (!sample) return 0;
+  return std::min(sample->count, maxRepeatedMembers) *
+         (workPerLookup + bytesOfElements(keys, args[1], 1));
+}
+
+}  // namespace raft::redis

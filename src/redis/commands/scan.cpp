@@ -1,0 +1,116 @@
+#include "redis/commands/scan.h"
+
+#include <charconv>
+#include <string>
+
+#include "redis/commands/glob.h"
+#include "redis/keyspace/hashed.h"
+
+namespace raft::redis {
+namespace {
+
+// As in Redis, one call returns all of a small value.
+constexpr std::uint64_t maxScannedAtOnce = 128;
+
+// Redis accepts what strtoul() accepts: a sign, leading zeros, and the empty string.
+std::optional<std::uint64_t> parseScanCursor(std::string_view word) {
+  if (word.empty()) return 0;
+  const bool isNegative = word.starts_with('-');
+  if (isNegative || word.starts_with('+')) word.remove_prefix(1);
+  std::uint64_t cursor = 0;
+  const auto [end, error] = std::from_chars(word.begin(), word.end(), cursor);
+  if (error != std::errc() || end != word.end()) return std::nullopt;
+  return isNegative ? 0 - cursor : cursor;
+}
+
+std::uint64_t countBelowHash(const Elements& elements, std::uint64_t hash) {
+  const std::uint64_t bounded = std::min(hash, std::uint64_t{hashed::maxHash} + 1);
+  return elements.countBelow(hashed::lowestKey(static_cast<std::uint32_t>(bounded)));
+}
+
+struct ScanStep {
+  IndexRange range = {};
+  std::uint64_t nextCursor = 0;
+};
+
+ScanStep nextScanStep(const Elements& elements, const ScanOptions& options) {
+  const std::uint64_t size = countBelowHash(elements, UINT64_MAX);
+  if (size <= maxScannedAtOnce) return {{0, size}};
+  const std::uint64_t begin = countBelowHash(elements, options.cursor);
+  if (options.count >= size - begin) return {{begin, size}};
+  // Names that share a hash must be returned by the same call.
+  const std::uint64_t next =
+      hashed::hashOf(elements.at(begin + options.count - 1)) + std::uint64_t{1};
+  const std::uint64_t end = countBelowHash(elements, next);
+  return {{begin, end}, end < size ? next : 0};
+}
+
+// If it returns nothing, it has replied with an error.
+std::optional<std::vector<Element>> matchingElements(const ReadCall& call, const Elements& elements,
+                                                     IndexRange range, std::string_view pattern) {
+  // The cost is known only afterwards, so a search always counts as expensive.
+  if (!call.request.spend(maxCheapWork + 1, call.reply)) return std::nullopt;
+  std::vector<Element> found;
+  std::uint64_t stepBudget = globStepBudget;
+  const bool isComplete = elements.visit(range.begin, range.end, [&](Element element) {
+    call.request.work += workPerVisit + freeGlobStepsPerByte * element.key.size();
+    const auto isMatch = globMatchesWithin(pattern, hashed::nameOf(element), stepBudget);
+    if (isMatch.value_or(false)) found.push_back(element);
+    return isMatch.has_value();
+  });
+  call.request.work += 4 * (globStepBudget - stepBudget);
+  if (isComplete) return found;
+  call.reply.error(patternTooCostly);
+  return std::nullopt;
+}
+
+}  // namespace
+
+Parsed<ScanOptions> parseScanOptions(Args words, bool takesType) {
+  const std::optional<std::uint64_t> cursor = parseScanCursor(words[0]);
+  if (!cursor) return std::unexpected("ERR invalid cursor");
+  ScanOptions search = {.cursor = *cursor};
+  for (Args rest = words.subspan(1); !rest.empty(); rest = rest.subspan(2)) {
+    if (rest.size() < 2) return std::unexpected(syntaxError);
+    if (equalsIgnoreCase(rest[0], "match")) {
+      search.pattern = rest[1];
+    } else if (takesType && equalsIgnoreCase(rest[0], "type")) {
+      search.type = rest[1];
+    } else if (equalsIgnoreCase(rest[0], "count")) {
+      const std::optional<std::int64_t> count = parseInteger(rest[1]);
+      if (!count || *count < 1) return std::unexpected(count ? syntaxError : notAnInteger);
+      search.count = static_cast<std::uint64_t>(*count);
+    } else {
+      return std::unexpected(syntaxError);
+    }
+  }
+  return search;
+}
+
+void scanElements(const ReadCall& call, ValueType type,
+                  void (*writeValue)(Reply& reply, std::string_view value)) {
+  const auto onlyCursor = parseScanOptions(call.args.subspan(2, 1), false);
+  if (!onlyCursor) return call.reply.error(onlyCursor.error());
+  const Elements* elements = call.findElements(call.args[1], type);
+  if (elements == nullptr) return;
+  const auto options =
+      elements->empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false);
+  if (!options) return call.reply.error(options.error());
+  const ScanStep step = nextScanStep(*elements, *options);
+  const auto found = matchingElements(call, *elements, step.range, options->pattern);
+  if (!found) return;
+  call.reply.array(2);
+  call.reply.bulk(std::to_string(step.nextCursor));
+  call.reply.array(found->size() * (writeValue != nullptr ? 2 : 1));
+  for (const Element& element : *found) {
+    call.reply.bulk(hashed::nameOf(element));
+    if (writeValue != nullptr) writeValue(call.reply, element.value);
+  }
+}
+
+std::uint64_t bytesOfElementScan(Args args, const Keyspace& keys) {
+  const auto options = parseScanOptions(args.subspan(2), false);
+  return options ? bytesOfElements(keys, args[1], std::max(options->count, maxScannedAtOnce)) : 0;
+}
+
+}  // namespace raft::redis

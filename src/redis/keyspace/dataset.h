@@ -1,0 +1,55 @@
+// The replicated state of the store: Redis's numbered databases, and the scripts.
+#pragma once
+#include <array>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "redis/keyspace/keyspace.h"
+#include "redis/keyspace/script_cache.h"
+
+namespace raft::redis {
+
+// Below databaseCount.
+using DatabaseIndex = std::uint8_t;
+
+class Dataset {
+ public:
+  const Keyspace& database(DatabaseIndex index) const { return databases_[index]; }
+  // Returns a database for a change. It is in use from then on, as are those before it.
+  Keyspace& open(DatabaseIndex index) {
+    while (index >= inUse_) databases_[inUse_++].advance(now(), databases_[0].salt() + index);
+    return databases_[index];
+  }
+  // The others are empty. Under version 1 of the store, only database 0 is in use.
+  std::span<const Keyspace> databasesInUse() const { return {databases_.data(), inUse_}; }
+  std::span<Keyspace> databasesInUse() { return {databases_.data(), inUse_}; }
+
+  Millis now() const { return databases_[0].now(); }
+  // These three are as those of a Keyspace, over all databases.
+  Millis nextDeadline() const;
+  std::uint64_t keyCount() const;
+  std::uint64_t digest() const;
+  // The memory usage that counts against Limits::memoryBytes.
+  std::uint64_t bytes() const;
+
+  // A point-in-time copy, which another thread may save. The stored format is database 0, the
+  // scripts, and then the other databases in use, to the end.
+  struct Frozen {
+    void save(SnapshotSink& sink) const;
+
+    std::vector<Keyspace::Frozen> databases = {};
+    ScriptCache scripts = {};
+  };
+  Frozen freeze() const;
+  // Reads what save() wrote. Requires a new dataset. Returns false if the bytes are invalid.
+  bool load(SnapshotSource& source);
+
+  ScriptCache scripts = {};
+
+ private:
+  std::array<Keyspace, databaseCount> databases_ = {};
+  DatabaseIndex inUse_ = 1;
+};
+
+}  // namespace raft::redis
