@@ -100,6 +100,9 @@ constexpr std::uint64_t maxMetatableChain = 100;  // as Lua follows for one key
 constexpr int maxReplyDepth = 500;                // of nested tables in a script's result
 constexpr int maxPatternDepth = 200;              // of the pattern matcher's recursion
 constexpr int maxJsonDepth = 1000;                // of nested tables in cjson.encode()
+constexpr int maxPackDepth = 16;                  // cmsgpack.pack() writes deeper tables as nil
+constexpr int maxUnpackDepth = 1000;              // of nested tables in cmsgpack.unpack()
+constexpr std::size_t maxStructIntegerBytes = 32;
 constexpr std::size_t maxShebangBytes = 1024;
 constexpr std::size_t maxCompileErrorBytes = 1024;
 

@@ -294,7 +294,7 @@ void pushAsString(lua_State* state, int index) {
   }
 }
 
-void openLibraries(lua_State* state) {
+void openLibraries(lua_State* state, MachineVersion version) {
   static constexpr LibraryFunction nextIndexFunction = {"ipairs"};
   pushLibrary(state, luaopen_base, basicFunctions);
   meterIterator(state, "pairs", nextFunction);
@@ -314,6 +314,12 @@ void openLibraries(lua_State* state) {
   lua_setfield(state, -2, "cjson");
   pushRedisLibrary(state);
   lua_setfield(state, -2, "redis");
+  if (version.value >= 2) {
+    pushMessagePackLibrary(state);
+    lua_setfield(state, -2, "cmsgpack");
+    pushStructLibrary(state);
+    lua_setfield(state, -2, "struct");
+  }
   lua_pushstring(state, LUA_VERSION);
   lua_setfield(state, -2, "_VERSION");
   lua_pushvalue(state, -1);

@@ -1,6 +1,7 @@
 // The libraries that scripts can call. Every function is metered and deterministic.
 #pragma once
 #include <array>
+#include <cmath>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -62,14 +63,16 @@ inline int callOriginal(lua_State* state) {
   return lua_tocfunction(state, lua_upvalueindex(3))(state);
 }
 
-// Sets the globals of a new state.
-void openLibraries(lua_State* state);
+// Sets the globals of a new state to those of this version of the store.
+void openLibraries(lua_State* state, MachineVersion version);
 // Each of these pushes a library.
 void pushMathLibrary(lua_State* state);
 void pushBitLibrary(lua_State* state);
 void pushStringLibrary(lua_State* state);
 void pushJsonLibrary(lua_State* state);
 void pushRedisLibrary(lua_State* state);
+void pushMessagePackLibrary(lua_State* state);
+void pushStructLibrary(lua_State* state);
 
 // string.find, match, gmatch and gsub. Lua's versions cannot be stopped, and overflow the stack.
 int findPattern(lua_State* state);
@@ -97,6 +100,12 @@ void pushAsString(lua_State* state, int index);
 
 constexpr std::uint64_t atLeastZero(std::int64_t number) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(number, 0));
+}
+
+// Drops the fraction. A number out of range becomes the lowest integer, as in Redis on x86.
+inline std::int64_t truncated(double number) {
+  return std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number)
+                                   : std::numeric_limits<std::int64_t>::min();
 }
 
 inline void pushString(lua_State* state, std::string_view text) {

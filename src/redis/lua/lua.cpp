@@ -11,13 +11,15 @@ namespace {
 // A state with the libraries. It is never closed: it owns nothing outside its heap.
 class Interpreter {
  public:
-  Interpreter() : state_(lua_newstate(allocateUnmetered, &heap_)) {
+  explicit Interpreter(MachineVersion version)
+      : version_(version), state_(lua_newstate(allocateUnmetered, &heap_)) {
     lua_gc(state_, LUA_GCSTOP, 0);
     checkLayout(state_);
-    openLibraries(state_);
+    openLibraries(state_, version);
     heap_.saveImage();
   }
 
+  MachineVersion version() const { return version_; }
   Heap& heap() { return heap_; }
   lua_State* state() const { return state_; }
 
@@ -26,6 +28,7 @@ class Interpreter {
     return size == 0 ? nullptr : static_cast<Heap*>(heap)->resize(block, oldSize, size);
   }
 
+  MachineVersion version_;
   Heap heap_;
   lua_State* state_;
 };
@@ -187,9 +190,10 @@ struct Outcome {
 };
 
 // An interpreter keeps no state between scripts, so all stores of a thread can share one.
-Interpreter& interpreterOfThread() {
-  thread_local Interpreter interpreter;
-  return interpreter;
+Interpreter& interpreterOfThread(MachineVersion version) {
+  thread_local std::optional<Interpreter> interpreter;
+  if (interpreter && interpreter->version() == version) return *interpreter;
+  return interpreter.emplace(version);
 }
 
 Outcome runInFreshState(Interpreter& interpreter, lua_CFunction function, const Script& script,
@@ -224,15 +228,16 @@ bool runAndReply(Interpreter& interpreter, const Script& script, const WriteCall
 }  // namespace
 
 std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call) {
-  return runInFreshState(interpreterOfThread(), compile, {.source = source}, call).error;
+  Interpreter& interpreter = interpreterOfThread(call.request.version);
+  return runInFreshState(interpreter, compile, {.source = source}, call).error;
 }
 
 bool run(const Script& script, const WriteCall& call) {
-  return runAndReply(interpreterOfThread(), script, call);
+  return runAndReply(interpreterOfThread(call.request.version), script, call);
 }
 
 bool runInNewInterpreter(const Script& script, const WriteCall& call) {
-  Interpreter interpreter;
+  Interpreter interpreter(call.request.version);
   return runAndReply(interpreter, script, call);
 }
 

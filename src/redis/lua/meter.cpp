@@ -241,6 +241,14 @@ void Meter::chargeLength(const layout::Table& table) {
   }
 }
 
+void Meter::setField(lua_State* state) {
+  const layout::Table& table = layout::valueAt(state, -3).table();
+  chargeLookup(table, layout::valueAt(state, -2));
+  expectGrowth(table);
+  lua_rawset(state, -3);
+  growingCount_ = 0;
+}
+
 // Follows __index or __newindex from table to table, as Lua is about to.
 void Meter::chargeIndexing(lua_State* state, Value object, Value key, bool isWrite) {
   for (std::uint64_t i = 0; i < maxMetatableChain && object.type == LUA_TTABLE; ++i) {

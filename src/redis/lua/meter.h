@@ -87,6 +87,9 @@ class Meter {
     growingCount_ = 1;
   }
 
+  // As lua_rawset(state, -3), and charges for the lookup and for a rehash.
+  void setField(lua_State* state);
+
   Limit exceededLimit() const { return exceeded_; }
   std::uint64_t spent() const { return instructionLimit_ - remaining_; }
   std::uint64_t memoryLeft() const { return memoryLimit_ - std::min(memoryLimit_, heap_.used()); }

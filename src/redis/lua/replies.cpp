@@ -27,12 +27,6 @@ void pushAggregate(lua_State* state, char type, std::int64_t size, std::string_v
   if (type != '*') tagTop(state, type == '%' ? "map" : "set");
 }
 
-// Drops the fraction. A number out of range becomes the lowest integer, as in Redis on x86.
-std::int64_t truncated(double number) {
-  return std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number)
-                                   : std::numeric_limits<std::int64_t>::min();
-}
-
 class ReplyWriter {
  public:
   ReplyWriter(lua_State* state, Reply& reply)
