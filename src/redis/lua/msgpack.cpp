@@ -1,4 +1,4 @@
-// The library `cmsgpack`: MessagePack as Redis reads and writes it, without binaries and extensions.
+// The library `cmsgpack`: MessagePack as Redis has it, without binaries and extensions.
 #include <bit>
 #include <cmath>
 

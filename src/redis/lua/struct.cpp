@@ -13,8 +13,8 @@ constexpr std::string_view integerOptions = "bBhHlLTiI";
 // A letter of a format, with its size and the bytes that align it.
 struct Field {
   char option = 0;
-  std::size_t size = 0;
-  std::size_t padding = 0;
+  std::uint64_t size = 0;
+  std::uint64_t padding = 0;
 
   bool isInteger() const { return integerOptions.contains(option); }
   bool isFloat() const { return option == 'f' || option == 'd'; }
@@ -35,7 +35,7 @@ class Format {
     rest_.remove_prefix(1);
     field.size = takeSize(field.option);
     if (field.size > 0 && field.option != 'c') {
-      const std::size_t unit = std::min(field.size, alignment_);
+      const std::uint64_t unit = std::min(field.size, alignment_);
       field.padding = (unit - (position & (unit - 1))) & (unit - 1);
     }
     return field;
@@ -56,18 +56,18 @@ class Format {
   }
 
  private:
-  std::size_t takeNumber(std::size_t otherwise) {
+  std::uint64_t takeNumber(std::uint64_t otherwise) {
     if (rest_.empty() || rest_[0] < '0' || rest_[0] > '9') return otherwise;
     std::int32_t number = 0;
     const auto [end, error] = std::from_chars(rest_.begin(), rest_.end(), number);
-    const auto digits = static_cast<std::size_t>(end - rest_.begin());
+    const auto digits = static_cast<std::uint64_t>(end - rest_.begin());
     charge(state_, price::compare(digits));
     if (error != std::errc()) luaL_error(state_, "integral size overflow");
     rest_.remove_prefix(digits);
     return atLeastZero(number);
   }
 
-  std::size_t takeSize(char option) {
+  std::uint64_t takeSize(char option) {
     const auto isOneOf = [&](std::string_view options) { return options.contains(option); };
     if (isOneOf("bBx")) return 1;
     if (isOneOf("hH")) return 2;
@@ -75,7 +75,7 @@ class Format {
     if (isOneOf("lLTd")) return 8;
     if (isOneOf("c")) return takeNumber(1);
     if (!isOneOf("iI")) return 0;
-    const std::size_t size = takeNumber(4);
+    const std::uint64_t size = takeNumber(4);
     if (size > maxStructIntegerBytes) {
       luaL_error(state_, "integral size %d is larger than limit of %d", static_cast<int>(size),
                  static_cast<int>(maxStructIntegerBytes));
@@ -86,7 +86,7 @@ class Format {
   lua_State* state_;
   std::string_view rest_;
   std::endian order_ = std::endian::little;
-  std::size_t alignment_ = 1;
+  std::uint64_t alignment_ = 1;
 };
 
 // A negative number becomes its two's complement, and one from 2^64 on becomes 0.
@@ -127,14 +127,14 @@ double numberOf(const Field& field, std::string_view bytes, std::endian order) {
 }
 
 // The option `c0` takes the previous result as its size. The results lie above `top`.
-std::size_t popSize(lua_State* state, int top) {
+std::uint64_t popSize(lua_State* state, int top) {
   charge(state, price::scan(4 * layout::valueAt(state, -1).stringSize()));
   if (lua_gettop(state) == top || lua_isnumber(state, -1) == 0) {
     luaL_error(state, "format 'c0' needs a previous size");
   }
   const std::int64_t size = truncated(lua_tonumber(state, -1));
   lua_pop(state, 1);
-  return static_cast<std::size_t>(size);
+  return static_cast<std::uint64_t>(size);
 }
 
 int unpack(lua_State* state) {
@@ -143,7 +143,7 @@ int unpack(lua_State* state) {
   auto position = static_cast<std::uint64_t>(truncated(luaL_optnumber(state, 3, 1)));
   luaL_argcheck(state, position != 0, 3, "offset must be 1 or greater");
   --position;
-  const auto peek = [&](std::size_t size) {
+  const auto peek = [&](std::uint64_t size) {
     luaL_argcheck(state, size <= data.size() && position <= data.size() - size, 2,
                   "data string too short");
     return data.substr(position, size);
@@ -160,7 +160,7 @@ int unpack(lua_State* state) {
       if (field.size == 0) bytes = peek(popSize(state, top));
       pushString(state, bytes);
     } else if (field.option == 's') {
-      const std::size_t end = data.find('\0', position);
+      const std::uint64_t end = data.find('\0', position);
       charge(state, price::copy(std::min(end, data.size()) - position));
       if (end == std::string_view::npos) luaL_error(state, "unfinished string in data");
       bytes = peek(end + 1 - position);
