@@ -1,30 +1,23 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
-import contextlib
 import dataclasses
-import json
 import pathlib
 import random
-import re
 import select
-import shutil
 import signal
 import socket
 import statistics
-import subprocess
 import time
-from collections.abc import Iterator
 
-from server_contenders import HOST, Contender, Etcd, Ours, Process, Redis, RedisWithReplicas
+import server_latency
+import server_queues
+import server_types
+from server_bench import PEERS, Bench, Figures, Scale, in_turns, print_load, ratio
+from server_client import HOST
+from server_contenders import Contender, Etcd, Ours, Process, Redis, RedisWithReplicas
 
 KEYS = 10_000
 KILLS = 7
-PEERS: dict[str, tuple[type[Contender], str, str]] = {
-    # name: its kind, its program, and Debian's package
-    "redis": (Redis, "redis-server", "redis-tools"),
-    "redis+replicas": (RedisWithReplicas, "redis-server", "redis-tools"),
-    "etcd": (Etcd, "etcd", "etcd-server"),
-}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,86 +35,16 @@ LOADS = {
     "get64": Load("GET, 64 clients", "get", 64, 1),
     "get64x16": Load("GET, 64 clients with 16 in flight each", "get", 64, 16),
 }
-ROWS = [*LOADS, "failover", "memory"]
-Figures = dict[str, float]
-
-
-class Bench:
-    """`folder` has server_load. It also gets the data, for /tmp may be in memory."""
-
-    def __init__(self, folder: pathlib.Path, servers: list[pathlib.Path], peers: list[str]) -> None:
-        self.folder = folder
-        self.entries: dict[str, tuple[type[Contender], str]] = {}
-        for number, server in enumerate(servers, 1):
-            self.enter("ours" if number == 1 else f"ours-{number}", Ours, str(server.resolve()))
-        for name in peers:
-            kind, command, package = PEERS[name]
-            if program := self.find(command):
-                self.enter(name, kind, program)
-            else:
-                print(f"  {name:14} is left out: {command} is missing"
-                      f" (Debian: apt-get install {package})")
-
-    def find(self, command: str) -> str | None:
-        program, other = shutil.which(command), shutil.which("redis-check-rdb")
-        if program or command != "redis-server" or not other:
-            return program
-        # Debian's redis-tools has the server's program. It goes by the name that it is given.
-        link = self.folder / command
-        link.unlink(missing_ok=True)
-        link.symlink_to(other)
-        return str(link)
-
-    def enter(self, name: str, kind: type[Contender], program: str) -> None:
-        self.entries[name] = kind, program
-        said = subprocess.run([program, "--version"], capture_output=True, text=True).stdout
-        version = re.findall(r"\d+\.\d+\.\d+", said)[:1]
-        print(f"  {name:14} {' '.join([program, *version])}: {kind.__doc__}", flush=True)
-
-    @contextlib.contextmanager
-    def running(self, *kinds: type[Contender]) -> Iterator[list[Contender]]:
-        with contextlib.ExitStack() as stack:
-            yield [kind(name, program, self.folder, stack)
-                   for name, (kind, program) in self.entries.items() if kind in kinds]
-
-    def call(self, store: Contender, *work: object) -> str:
-        command = [self.folder / "server_load", store.protocol, store.leader().port, *work]
-        done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
-        if done.returncode != 0:
-            store.fail(f"the load has failed: {done.stderr.strip().rstrip('.')}")
-        return done.stdout
-
-    def fill(self, store: Contender, keys: int) -> None:
-        self.call(store, "fill", 64, 16, keys, 300)
-
-    def load(self, store: Contender, load: Load, seconds: float) -> Figures:
-        before = store.processor_seconds()
-        figures: Figures = json.loads(
-            self.call(store, load.operation, load.clients, load.depth, KEYS, seconds))
-        figures["processor"] = (store.processor_seconds() - before) / figures["requests"]
-        return figures
-
-
-def ratio(name: str, figures: Figures) -> str:
-    """Ours is the first."""
-    ours = next(iter(figures))
-    return "" if name == ours else f"   {ours}/{name} {figures[ours] / figures[name]:.2f}"
-
-
-def print_load(load: Load, results: dict[str, list[Figures]]) -> None:
-    def medians(figure: str) -> Figures:
-        return {name: statistics.median(each[figure] for each in rounds)
-                for name, rounds in results.items()}
-
-    print(f"{load.title}:")
-    for name, rounds in results.items():
-        rates = [each["rate"] for each in rounds]
-        spread = f"({min(rates):,.0f} to {max(rates):,.0f})"
-        print(f"  {name:14} {medians('rate')[name]:9,.0f} a second {spread:24}"
-              f" median {medians('median')[name] * 1e3:5.2f} ms,"
-              f" 99 % {medians('p99')[name] * 1e3:6.2f} ms,"
-              f" processor {medians('processor')[name] * 1e6:5.1f} µs"
-              f"{ratio(name, medians('rate'))}", flush=True)
+QUEUE_ROWS = {
+    "types64": server_types.rates,
+    "sizes": server_types.sizes,
+    "long-commands": server_latency.long_commands,
+    "script-sizes": server_queues.script_sizes,
+    "blocked": server_queues.blocked,
+    "bullmq": server_queues.bullmq,
+    "types-memory": server_types.memory,
+}
+ROWS = [*LOADS, "failover", "memory", *QUEUE_ROWS]
 
 
 def rates(bench: Bench, loads: list[Load], rounds: int, seconds: float) -> None:
@@ -134,12 +57,9 @@ def rates(bench: Bench, loads: list[Load], rounds: int, seconds: float) -> None:
             # With replicas, Redis reads as it does alone.
             stores = [store for store in all_stores
                       if load.operation == "set" or not isinstance(store, RedisWithReplicas)]
-            results: dict[str, list[Figures]] = {store.name: [] for store in stores}
-            for number in range(rounds):
-                first = number % len(stores)
-                for store in stores[first:] + stores[:first]:
-                    results[store.name].append(bench.load(store, load, seconds))
-            print_load(load, results)
+            work = load.operation, load.clients, load.depth, KEYS, seconds
+            results = in_turns(stores, rounds, lambda store: bench.load(store, *work))
+            print_load(load.title, {store.name: each for store, each in zip(stores, results)})
 
 
 def await_write(store: Contender, members: list[Process]) -> None:
@@ -185,12 +105,6 @@ def failovers(bench: Bench, kills: int) -> None:
               f"{ratio(name, medians)}", flush=True)
 
 
-def restart(store: Contender, member: Process) -> None:
-    member.kill()
-    member.start()
-    store.leader()
-
-
 def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
     """Overwrites keys until a snapshot has all of them: slowly, so that little log follows it."""
     filled = int(member.info("raft")["raft_last_applied"])
@@ -201,7 +115,7 @@ def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
         return int(member.info("raft")["raft_snapshot_index"]) >= filled
 
     store.until(is_saved, "a snapshot")
-    restart(store, member)  # or the next start may still read the log from before the snapshot
+    store.restart(member)  # or the next start may still read the log from before the snapshot
 
 
 def memory(bench: Bench, keys: int) -> None:
@@ -215,7 +129,7 @@ def memory(bench: Bench, keys: int) -> None:
                 filled[store.name] = member.resident_bytes()
                 if kind is Ours:
                     await_snapshot(bench, store, member)
-                restart(store, member)
+                store.restart(member)
                 restarted[store.name] = member.resident_bytes()
     for title, sizes in (("when they are written", filled),
                          ("after a restart, ours from a snapshot with little log", restarted)):
@@ -226,7 +140,8 @@ def memory(bench: Bench, keys: int) -> None:
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("for the part server")
-    group.add_argument("--rows", nargs="+", choices=ROWS, default=ROWS, help="default: all")
+    group.add_argument("--rows", nargs="+", choices=[*ROWS, "queues"], default=ROWS,
+                       help=f"default: all; queues stands for {', '.join(QUEUE_ROWS)}")
     group.add_argument("--peers", nargs="*", choices=PEERS, default=PEERS, help="default: all")
     group.add_argument("--servers", nargs="+", type=pathlib.Path, metavar="PROGRAM",
                        help="builds of raftlab-server, in place of the one in the folder")
@@ -242,9 +157,13 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers end, too
     print("Durable stores on loopback. They and their client share this machine and its disk.")
     bench = Bench(folder.resolve(), servers, arguments.peers)
+    scale = Scale(arguments.rounds, *((0.3, 100_000) if arguments.quick else (1.25, 1_000_000)))
     if loads := [load for name, load in LOADS.items() if name in arguments.rows]:
-        rates(bench, loads, arguments.rounds, 0.3 if arguments.quick else 1.25)
+        rates(bench, loads, scale.rounds, scale.seconds)
     if "failover" in arguments.rows:
         failovers(bench, 1 if arguments.quick else KILLS)
     if "memory" in arguments.rows:
-        memory(bench, 100_000 if arguments.quick else 1_000_000)
+        memory(bench, scale.elements)
+    for name, row in QUEUE_ROWS.items():
+        if name in arguments.rows or "queues" in arguments.rows:
+            row(bench, scale)

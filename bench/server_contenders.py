@@ -14,7 +14,8 @@ import time
 from collections.abc import Callable
 from typing import NoReturn, TypeVar
 
-HOST = "127.0.0.1"
+from server_client import HOST, Client
+
 T = TypeVar("T")
 
 
@@ -83,6 +84,14 @@ class Contender:
         """Waits until all members are ready and follow it."""
         return self.until(self.agreed_leader, "a leader")
 
+    def restart(self, member: Process) -> None:
+        member.kill()
+        member.start()
+        self.leader()
+
+    def settle(self) -> None:
+        """Returns when no snapshot or rewrite is in progress, or due for the writes so far."""
+
     def reserve(self) -> int:
         """A free port. Only a server that asks for it by its number gets it from now on."""
         holder = self.stack.enter_context(socket.socket())
@@ -129,7 +138,15 @@ class Ours(Contender):
         views = {(info["raft_leader"], info["raft_last_applied"]) for info in infos}
         leaders = [member for member, info in zip(self.members, infos)
                    if info["raft_role"] == "leader"]
-        return leaders[0] if leaders and len(views) == 1 else None
+        is_latest = all(info.get("raft_version") == info.get("raft_known_version")
+                        for info in infos)
+        return leaders[0] if leaders and len(views) == 1 and is_latest else None
+
+    def settle(self) -> None:
+        self.leader()
+        for member in self.members:
+            with Client(member.port) as client:
+                client.call("RAFT", "SNAPSHOT")
 
 
 class Redis(Contender):
@@ -148,6 +165,11 @@ class Redis(Contender):
         info = self.members[0].info("default")
         online = sum("state=online" in value for value in info.values())
         return self.members[0] if info["loading"] == "0" and online == self.replicas else None
+
+    def settle(self) -> None:
+        time.sleep(0.2)  # it decides on a rewrite ten times a second
+        self.until(lambda: all(member.info("persistence")["aof_rewrite_in_progress"] == "0"
+                               for member in self.members), "the end of a rewrite")
 
 
 class RedisWithReplicas(Redis):

@@ -3,7 +3,8 @@
 //
 // Each client sends DEPTH requests, waits for all replies and sends again, as `redis-benchmark -P`
 // does. `set` and `get` choose among KEYS keys for SECONDS, and print their figures as JSON. `fill`
-// writes each key once. Any reply but a success ends it with exit code 1.
+// writes each key once. `repeat` is like `set`, but a request is the given commands (see Commands
+// in server_protocols.h). Any reply but a success ends it with exit code 1.
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -44,13 +45,22 @@ struct Work {
   std::size_t depth = 0;
   std::size_t keys = 0;
   double seconds = 0;
+  std::vector<Exchange> exchanges;  // for `repeat`
 };
 
 Work workOf(const std::vector<std::string>& words) {
-  if (words.size() != 7 || (words[0] != "resp" && words[0] != "resp+wait" && words[0] != "grpc") ||
-      (words[2] != "set" && words[2] != "get" && words[2] != "fill")) {
+  const bool isResp = !words.empty() && (words[0] == "resp" || words[0] == "resp+wait");
+  const bool repeats = isResp && words.size() > 7 && words.size() % 2 == 1 && words[2] == "repeat";
+  if (!repeats && (words.size() != 7 || (!isResp && words[0] != "grpc") ||
+                   (words[2] != "set" && words[2] != "get" && words[2] != "fill"))) {
     throw std::runtime_error(
-        "usage: server_load resp|resp+wait|grpc PORT set|get|fill CLIENTS DEPTH KEYS SECONDS");
+        "usage: server_load resp|resp+wait|grpc PORT set|get|fill CLIENTS DEPTH KEYS SECONDS\n"
+        "       server_load resp|resp+wait PORT repeat CLIENTS DEPTH KEYS SECONDS\n"
+        "                   COMMAND REPLY [COMMAND REPLY]...");
+  }
+  std::vector<Exchange> exchanges;
+  for (std::size_t at = 7; at < words.size(); at += 2) {
+    exchanges.push_back({.command = words[at], .reply = words[at + 1]});
   }
   const auto count = [](const std::string& word) { return std::max(std::stoul(word), 1UL); };
   return {.protocol = words[0],
@@ -59,7 +69,8 @@ Work workOf(const std::vector<std::string>& words) {
           .clients = count(words[3]),
           .depth = count(words[4]),
           .keys = count(words[5]),
-          .seconds = std::stod(words[6])};
+          .seconds = std::stod(words[6]),
+          .exchanges = exchanges};
 }
 
 // The end of the process closes its socket.
@@ -81,6 +92,8 @@ class Connection {
     const bool writes = work.operation != "get";
     if (work.protocol == "grpc") {
       protocol_ = std::make_unique<Grpc>(writes);
+    } else if (work.operation == "repeat") {
+      protocol_ = std::make_unique<Commands>(work.exchanges, work.protocol == "resp+wait", index);
     } else {
       protocol_ = std::make_unique<Resp>(writes, work.protocol == "resp+wait");
     }

@@ -1,17 +1,21 @@
 // The client's side of a connection, for server_load.cpp: RESP, and what etcd needs of gRPC.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <random>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace server_load {
 
 constexpr std::size_t valueBytes = 256;
+constexpr std::string_view waitForOneReplica = "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n5000\r\n";
 
 // It has no socket. It throws at each reply that is no success.
 class Protocol {
@@ -41,7 +45,7 @@ class Resp : public Protocol {
       output.append(std::to_string(key.size())).append("\r\n").append(key).append("\r\n");
       if (writes_) output += value_;
     }
-    if (waits_) output += "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n5000\r\n";
+    if (waits_) output += waitForOneReplica;
     client_ = client;
     awaited_ = keys.size() + (waits_ ? 1 : 0);
     return awaited_;
@@ -65,6 +69,69 @@ class Resp : public Protocol {
       "$" + std::to_string(valueBytes) + "\r\n" + std::string(valueBytes, 'x') + "\r\n";
   std::size_t client_ = 0;
   std::size_t awaited_ = 0;
+};
+
+struct Exchange {
+  // Words with single spaces between them. A word's last character may be `#` for the number of
+  // the key that the load has chosen, or `?` for a random number. Both have eight digits.
+  std::string command;
+  std::string reply;  // in RESP; `#` stands for any number above 0
+};
+
+// For one client, who sends all commands for each key. With `waits`, WAIT follows as in Resp.
+class Commands : public Protocol {
+ public:
+  Commands(std::vector<Exchange> exchanges, bool waits, std::size_t seed)
+      : exchanges_(std::move(exchanges)), waits_(waits), random_(seed + 1) {}
+
+  std::size_t ask(std::size_t client, const std::vector<std::string>& keys) override {
+    for (const std::string_view key : keys) {
+      for (const Exchange& each : exchanges_) encode(each.command, key.substr(key.find(':') + 1));
+    }
+    if (waits_) output += waitForOneReplica;
+    client_ = client;
+    sent_ = keys.size() * exchanges_.size();
+    answered_ = 0;
+    return sent_ + (waits_ ? 1 : 0);
+  }
+
+  Taken take(std::string_view input) override {
+    std::string_view expected = ":#\r\n";  // of WAIT
+    if (answered_ < sent_) expected = exchanges_[answered_ % exchanges_.size()].reply;
+    std::size_t at = 0;
+    for (const char wanted : expected) {
+      if (at >= input.size()) return {};
+      if (wanted == '#' ? input[at] < '1' || input[at] > '9' : input[at] != wanted) {
+        throw std::runtime_error("The server says " +
+                                 std::string(input.substr(0, input.find('\r', at))));
+      }
+      at = wanted == '#' ? input.find_first_not_of("0123456789", at) : at + 1;
+    }
+    ++answered_;
+    return {.bytes = at, .client = client_};
+  }
+
+ private:
+  void encode(std::string_view command, std::string_view keyNumber) {
+    output.append("*").append(std::to_string(std::ranges::count(command, ' ') + 1)).append("\r\n");
+    while (!command.empty()) {
+      std::string_view word = command.substr(0, command.find(' '));
+      command.remove_prefix(std::min(word.size() + 1, command.size()));
+      std::string number;
+      if (word.ends_with('#')) number = keyNumber;
+      if (word.ends_with('?')) number = std::to_string(10'000'000 + random_() % 90'000'000);
+      if (!number.empty()) word.remove_suffix(1);
+      output.append("$").append(std::to_string(word.size() + number.size())).append("\r\n");
+      output.append(word).append(number).append("\r\n");
+    }
+  }
+
+  std::vector<Exchange> exchanges_;
+  bool waits_;
+  std::minstd_rand random_;
+  std::size_t client_ = 0;
+  std::size_t sent_ = 0;
+  std::size_t answered_ = 0;
 };
 
 // etcd's Put and its linearizable Range, over HTTP/2 (RFC 9113). Clients share a connection.

@@ -83,8 +83,11 @@ dev   fish                fish                     fish
 dev   rsync               rsync                    rsync
 dev   openssh-client      ssh                      OpenSSH's client
 dev   chromium-headless-shell chromium-headless-shell Chromium
-dev   nodejs              node                     Node 18 or later
-dev   npm                 npm                      npm
+dev,peers nodejs          node                     Node 18 or later
+dev,peers npm             npm                      npm
+dev   python3-celery      module:celery            Celery 5
+dev   python3-rq          module:rq                RQ 1.13
+dev   ruby-sidekiq        sidekiq                  Sidekiq 6.4
 dev   python3-jsonschema  module:jsonschema        the Python module jsonschema
 dev   libfaketime         /usr/share/doc/libfaketime libfaketime
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4

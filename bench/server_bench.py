@@ -1,0 +1,129 @@
+"""What the rows of bench/server.py share: the stores, the load, the rounds and their figures."""
+import contextlib
+import dataclasses
+import json
+import pathlib
+import re
+import shutil
+import statistics
+import subprocess
+from collections.abc import Callable, Iterator
+from typing import TypeVar
+
+from server_contenders import Contender, Etcd, Ours, Redis, RedisWithReplicas
+
+PEERS: dict[str, tuple[type[Contender], str, str]] = {
+    # name: its kind, its program, and Debian's package
+    "redis": (Redis, "redis-server", "redis-tools"),
+    "redis+replicas": (RedisWithReplicas, "redis-server", "redis-tools"),
+    "etcd": (Etcd, "etcd", "etcd-server"),
+}
+Figures = dict[str, float]
+T = TypeVar("T")
+
+
+@dataclasses.dataclass(frozen=True)
+class Scale:
+    rounds: int
+    seconds: float  # of a round
+    elements: int  # of a large value
+
+
+class Bench:
+    """`folder` has server_load. It also gets the data, for /tmp may be in memory."""
+
+    def __init__(self, folder: pathlib.Path, servers: list[pathlib.Path], peers: list[str]) -> None:
+        self.folder = folder
+        self.entries: dict[str, tuple[type[Contender], str]] = {}
+        for number, server in enumerate(servers, 1):
+            self.enter("ours" if number == 1 else f"ours-{number}", Ours, str(server.resolve()))
+        for name in peers:
+            kind, command, package = PEERS[name]
+            if program := self.find(command):
+                self.enter(name, kind, program)
+            else:
+                print(f"  {name:14} is left out: {command} is missing"
+                      f" (Debian: apt-get install {package})")
+
+    def find(self, command: str) -> str | None:
+        program, other = shutil.which(command), shutil.which("redis-check-rdb")
+        if program or command != "redis-server" or not other:
+            return program
+        # Debian's redis-tools has the server's program. It goes by the name that it is given.
+        link = self.folder / command
+        link.unlink(missing_ok=True)
+        link.symlink_to(other)
+        return str(link)
+
+    def enter(self, name: str, kind: type[Contender], program: str) -> None:
+        self.entries[name] = kind, program
+        said = subprocess.run([program, "--version"], capture_output=True, text=True).stdout
+        version = re.findall(r"\d+\.\d+\.\d+", said)[:1]
+        print(f"  {name:14} {' '.join([program, *version])}: {kind.__doc__}", flush=True)
+
+    @contextlib.contextmanager
+    def running(self, *kinds: type[Contender]) -> Iterator[list[Contender]]:
+        with contextlib.ExitStack() as stack:
+            yield [kind(name, program, self.folder, stack)
+                   for name, (kind, program) in self.entries.items() if kind in kinds]
+
+    def call(self, store: Contender, *work: object) -> str:
+        command = [self.folder / "server_load", store.protocol, store.leader().port, *work]
+        done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
+        if done.returncode != 0:
+            store.fail(f"the load has failed: {done.stderr.strip().rstrip('.')}")
+        return done.stdout
+
+    def fill(self, store: Contender, keys: int) -> None:
+        self.call(store, "fill", 64, 16, keys, 300)
+
+    def load(self, store: Contender, *work: object) -> Figures:
+        before = store.processor_seconds()
+        figures: Figures = json.loads(self.call(store, *work))
+        figures["processor"] = (store.processor_seconds() - before) / figures["requests"]
+        return figures
+
+
+def ratio(name: str, figures: Figures) -> str:
+    """Ours is the first."""
+    ours = next(iter(figures))
+    return "" if name == ours else f"   {ours}/{name} {figures[ours] / figures[name]:.2f}"
+
+
+def in_turns(cases: list[T], rounds: int,
+             measure: Callable[[T], Figures]) -> list[list[Figures]]:
+    """The rounds of each case. Each round begins with another one."""
+    results: list[list[Figures]] = [[] for _ in cases]
+    for number in range(rounds):
+        for step in range(len(cases)):
+            index = (number + step) % len(cases)
+            results[index].append(measure(cases[index]))
+    return results
+
+
+def median(rounds: list[Figures], figure: str) -> float:
+    return statistics.median(each[figure] for each in rounds)
+
+
+def print_load(title: str, results: dict[str, list[Figures]]) -> None:
+    def medians(figure: str) -> Figures:
+        return {name: median(rounds, figure) for name, rounds in results.items()}
+
+    print(f"{title}:")
+    for name, rounds in results.items():
+        rates = [each["rate"] for each in rounds]
+        spread = f"({min(rates):,.0f} to {max(rates):,.0f})"
+        print(f"  {name:14} {medians('rate')[name]:9,.0f} a second {spread:24}"
+              f" median {medians('median')[name] * 1e3:5.2f} ms,"
+              f" 99 % {medians('p99')[name] * 1e3:6.2f} ms,"
+              f" processor {medians('processor')[name] * 1e6:5.1f} µs"
+              f"{ratio(name, medians('rate'))}", flush=True)
+
+
+def print_sizes(name: str, small: list[Figures], large: list[Figures]) -> None:
+    rate = median(small, "rate"), median(large, "rate")
+    time = median(small, "processor"), median(large, "processor")
+    print(f"  {name:14} {rate[0]:9,.0f} and {rate[1]:9,.0f} a second,"
+          f" processor {time[0] * 1e6:5.1f} and {time[1] * 1e6:5.1f} µs"
+          f"   large/small: time {rate[0] / rate[1]:.2f}, processor {time[1] / time[0]:.2f}",
+          flush=True)
