@@ -21,8 +21,11 @@ void echo(const StatelessCall& call) { call.reply.bulk(call.args[1]); }
 
 void selectDatabase(const StatelessCall& call) {
   const auto database = parseDatabase(call.args[1], call.version);
-  if (!database)
-    return call.reply.error(parseInteger(call.args[1]) ? noSuchDatabase : notAnInteger);
+  if (!database) {
+    // Version 1 has one error for all numbers.
+    const bool isNumberOfVersion1 = call.version.value < 2 && parseInteger(call.args[1]);
+    return call.reply.error(isNumberOfVersion1 ? noSuchDatabase : database.error());
+  }
   call.database = *database;
   call.reply.ok();
 }
