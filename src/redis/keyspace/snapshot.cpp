@@ -35,6 +35,7 @@
 #include "raft/little_endian.h"
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/keyspace.h"
+#include "redis/keyspace/sorted_set.h"
 
 namespace raft::redis {
 namespace {
@@ -150,6 +151,7 @@ bool isWellFormed(ValueType type, const Elements& elements) {
     case ValueType::Set:
       return elements.visit(
           [](Element one) { return hashed::hasValidKey(one) && one.value.empty(); });
+    case ValueType::SortedSet: return sorted_set::isWellFormed(elements);
     default: return false;
   }
 }

@@ -91,10 +91,6 @@ void pushError(lua_State* state, std::string_view text);
 // Pushes table[name] without metamethods, and returns its type. `table` is a negative index.
 int pushField(lua_State* state, int table, const char* name);
 
-// Formats a number as Redis does: an integer in full, others with the fewest digits that
-// round-trip.
-std::string_view formatNumber(double number, std::array<char, 40>& buffer);
-
 // Pushes what tostring() would, but ignores __tostring, and prints heap offsets for addresses.
 void pushAsString(lua_State* state, int index);
 

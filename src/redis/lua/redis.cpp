@@ -1,6 +1,7 @@
 // The library `redis`.
 #include <utility>
 
+#include "redis/commands/doubles.h"
 #include "redis/lua/library.h"
 #include "redis/protocol/version.h"
 

@@ -2,6 +2,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "redis/commands/doubles.h"
 #include "redis/lua/library.h"
 
 namespace raft::redis::lua {
@@ -76,9 +77,7 @@ class ReplyWriter {
     } else if (pushFieldOfType("ok", LUA_TSTRING)) {
       reply_.status(line());
     } else if (pushFieldOfType("double", LUA_TNUMBER)) {
-      std::array<char, 40> buffer = {};
-      const double number = lua_tonumber(state_, -1);
-      reply_.doubleValue(number == 0 && std::signbit(number) ? "-0" : formatNumber(number, buffer));
+      replyWithDouble(reply_, lua_tonumber(state_, -1));
     } else if (pushFieldOfType("big_number", LUA_TSTRING)) {
       const std::string_view text = line();
       std::string digits(text);
@@ -196,26 +195,5 @@ void pushReply(lua_State* state, std::string_view& bytes) {
 }
 
 void popAsReply(lua_State* state, Reply& reply) { ReplyWriter(state, reply).pop(0); }
-
-std::string_view formatNumber(double number, std::array<char, 40>& buffer) {
-  char* const begin = buffer.data();
-  const auto write = [&](auto... what) {
-    return std::string_view(begin, std::to_chars(begin, &buffer.back(), what...).ptr);
-  };
-  if (std::isnan(number)) return "nan";
-  if (std::isinf(number)) return number < 0 ? "-inf" : "inf";
-  if (std::abs(number) <= 0x1p62 && number == std::floor(number)) return write(truncated(number));
-  const std::string_view text = write(number, std::chars_format::scientific);
-  const std::size_t e = text.find('e');
-  const auto digits = std::ranges::count_if(text.substr(0, e), [](char c) { return c >= '0'; });
-  int magnitude = 0;
-  std::from_chars(&text[e + 2], text.end(), magnitude);
-  const auto zeros = (text[e + 1] == '-' ? -magnitude : magnitude) + 1 - digits;
-  if (zeros < 0 && (zeros > -7 || magnitude < 4)) return write(number, std::chars_format::fixed);
-  if (zeros >= 0 && zeros <= 7) {
-    return {begin, std::fill_n(std::remove(begin, begin + e, '.'), zeros, '0')};
-  }
-  return {begin, std::to_chars(begin + e + 2, &buffer.back(), magnitude).ptr};
-}
 
 }  // namespace raft::redis::lua
