@@ -22,6 +22,7 @@ raftlab_server_test(guards tests/server_guards_test.py THREADS
 raftlab_server_test(guards_in_real_time tests/server_guards_test.py THOROUGH ARGS Deadline Crowd)
 raftlab_server_test(deepest_script tests/server_stack_test.py)
 raftlab_server_test(log tests/server_log_test.py)
+raftlab_server_test(waiting tests/server_waiting_test.py THREADS)
 raftlab_server_test(python_client tests/server_clients_test.py THREADS ARGS Python)
 # Under sanitizers, these would say no more than the one above.
 if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)

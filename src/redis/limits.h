@@ -133,6 +133,10 @@ constexpr std::size_t maxIdleWords = 1024;
 constexpr std::uint64_t queuedCommandOverheadBytes = 64;
 // The total size of the keys that one connection watches.
 constexpr std::size_t maxWatchedBytes = std::size_t{512} << 10;
+// The memory overhead of one key for which a client waits.
+constexpr std::uint64_t waitedKeyOverheadBytes = 512;
+// The pause after the member has refused a request for a waiting client.
+constexpr std::int64_t waiterRetryMillis = 50;
 // An entry must have this much space beyond Limits::requestBytes.
 constexpr std::uint64_t maxRequestHeaderBytes = std::uint64_t{1} << 20;
 

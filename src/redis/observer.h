@@ -1,6 +1,7 @@
 // What a member learns from its store, for its own clients. It changes no state and no reply.
 #pragma once
 #include <functional>
+#include <string_view>
 
 namespace raft::redis {
 
@@ -8,6 +9,11 @@ namespace raft::redis {
 struct Observer {
   // The store is about to load a snapshot, so it skips entries. Any thread may call this one.
   std::function<void()> onLoad = [] {};
+  // This key, of any database, gets or loses a value that is no string, or its elements change.
+  // It leaves out the loss of a value's last element.
+  std::function<void(std::string_view key)> onKeyChanged = [](std::string_view) {};
+  // The same for any number of keys.
+  std::function<void()> onAllKeysChanged = [] {};
 };
 
 }  // namespace raft::redis

@@ -8,6 +8,7 @@
 //   in format 2:
 //     number   the selected database
 //     numbers  the database of each watch
+//     number   the deadline
 //   then, to the end, commands: the number of words, and each word as bytes
 #include "redis/request.h"
 
@@ -57,7 +58,7 @@ void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
 
 MachineVersion RequestHeader::since() const {
   const auto isElsewhere = [](const Watch& watch) { return watch.database != 0; };
-  return database != 0 || std::ranges::any_of(watches, isElsewhere) ? 2 : 1;
+  return database != 0 || deadline != never || std::ranges::any_of(watches, isElsewhere) ? 2 : 1;
 }
 
 std::string beginRequest(const RequestHeader& header) {
@@ -77,6 +78,7 @@ std::string beginRequest(const RequestHeader& header) {
   if (format == 1) return request;
   writer.put(header.database);
   for (const Watch& watch : header.watches) writer.put(watch.database);
+  writer.put(static_cast<std::uint64_t>(header.deadline));
   return request;
 }
 
@@ -101,7 +103,10 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
   forEachLimit(header.limits, [&](std::uint64_t& limit) { limit = reader.number(INT64_MAX); });
   reader.take(header.isTransaction);
   readWatches(reader, header.watches);
-  if (format == 2) readDatabases(reader, header);
+  if (format == 2) {
+    readDatabases(reader, header);
+    header.deadline = static_cast<Millis>(reader.number(INT64_MAX));
+  }
   opened.commands_ = opened.rest_ = reader.rest;
   opened.words_.reserve(8);
   while (!reader.rest.empty() && reader.problem == nullptr) readCommand(reader, opened.words_);

@@ -29,6 +29,7 @@ struct RequestHeader {
   bool isTransaction = false;
   std::vector<Watch> watches = {};
   DatabaseIndex database = 0;  // selected for the first command
+  Millis deadline = never;     // in an entry with a later time, the request does nothing
 
   // The first version of the store that can apply it. That is also the number of its format.
   MachineVersion since() const;
@@ -64,7 +65,8 @@ class RequestReader {
 //   and the session sends the remaining commands again.
 // - A transaction that ran gets +OK, and then one reply for each command. One that was aborted gets
 //   only the reply to EXEC.
-// - An empty answer means that the entry had used its budget. The session sends the request again.
+// - An empty answer means that nothing ran: the entry had used its budget, or came after the
+//   deadline. The session sends the request again.
 //
 // To add a reply: call beginReply(), append the reply, and pass the returned offset to endReply().
 std::size_t beginReply(std::string& answer);

@@ -1,5 +1,7 @@
 #include "redis/session.h"
 
+#include "redis/waiting/blocking_command.h"
+
 namespace raft::redis {
 
 namespace {
@@ -83,6 +85,7 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
     if (command && addToBatch(**command, request)) {
       client.lastCommand = (*command)->name;
       pending_.push_back({*command, at + parser_.length()});
+      if (request.mayBlock) break;
     } else if (isWaiting()) {
       break;  // the command is parsed again when the request has completed
     } else if (auto single = command ? makeSingleRequest(**command) : std::nullopt) {
@@ -104,6 +107,10 @@ bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request
   const bool joinsBatch = isWaiting() && command.name != "select" &&
                           std::holds_alternative<CommandSpec::StatelessHandler>(command.handler);
   if (!(needsStore(command) || joinsBatch) || transaction || checkAllowed(command)) return false;
+  if (mayBlock(command, parser_.words())) {
+    if (isWaiting()) return false;  // the commands before it get their replies first
+    request.mayBlock = true;
+  }
   if (!isWaiting()) {
     request.bytes = beginRequest(
         {.protocol = client.protocol, .limits = server_.limits, .database = client.database});

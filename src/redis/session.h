@@ -17,6 +17,8 @@
 
 namespace raft::redis {
 
+class Waiters;
+
 // Names and values, as INFO and CONFIG GET list them.
 using Fields = std::vector<std::pair<std::string, std::string>>;
 struct InfoSection {
@@ -52,6 +54,7 @@ struct ServerContext {
   std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
   // Unless this sentence is empty, the commands that may add data are refused.
   std::string whyNoRoom = {};
+  Waiters* waiters = nullptr;  // null: no command blocks
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -84,6 +87,7 @@ struct PendingRequest {
   // Instead of `bytes`: the words of a command such as RAFT ADD. Its answer has one reply.
   std::vector<std::string> adminCommand = {};
   bool mayBeLongRead = false;  // otherwise Store::isLongRead() is false
+  bool mayBlock = false;       // it has one command, and is for Waiters::add()
 };
 
 // What HELLO, AUTH and CLIENT set and report.

@@ -116,6 +116,7 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   std::optional<RequestReader> reader = RequestReader::open(bytes);
   if (!reader || reader->header().since() > version) return answerToInvalidRequest(version);
   const RequestHeader& header = reader->header();
+  if (millisOf(context.time) > header.deadline) return {};
   RequestState request = {.version = version,
                           .limits = header.limits,
                           .random = {.seed = context.seed},

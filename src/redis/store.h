@@ -18,7 +18,7 @@ class Store {
 
   Store() = default;
   // The observer must outlive the store.
-  explicit Store(const Observer* observer) : observer_(observer) {}
+  explicit Store(const Observer* observer) : observer_(observer) { data_.setObserver(observer); }
 
   // Runs a request by Context::version, and returns its answer. An invalid request changes nothing,
   // and gets one error. For one of a later format it throws std::runtime_error, which stops the

@@ -15,6 +15,7 @@
 #include <asio/post.hpp>
 #include <asio/ssl/context.hpp>
 #include <asio/ssl/stream.hpp>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -114,6 +115,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   // Whether it has ever been open, so that the other side may have received bytes.
   bool hasOpened() const { return isOpen_; }
+  // Whether it is broken, or the other side has closed. It asks the system, so it knows that before
+  // the handlers do, and while reading is paused.
+  bool hasEnded() {
+    pollfd state = {.fd = socket_.native_handle(), .events = POLLRDHUP, .revents = 0};
+    return isBroken_ || ::poll(&state, 1, 0) > 0;
+  }
   std::uint64_t unsentBytes() const { return unsentBytes_; }
   // With those that are sent but not yet freed.
   std::uint64_t heldBytes() const { return unsentBytes_ + sentOfFirst_; }

@@ -39,6 +39,8 @@ constexpr int keepaliveSeconds = 300;
 constexpr int keepaliveProbes = 3;
 // The file descriptors that clients cannot use: for the log, other members, HTTP and spare places.
 constexpr std::uint64_t reservedDescriptors = 256;
+// The timer for blocked clients runs at most this long, so that no timeout overflows it.
+constexpr std::int64_t maxBlockedTimerMillis = 3'600'000;
 // At each tick, the member expires keys and publishes its metrics.
 constexpr auto tickInterval = std::chrono::milliseconds(100);
 

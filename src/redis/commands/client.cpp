@@ -4,6 +4,7 @@
 #include "redis/commands/client_name.h"
 #include "redis/commands/groups.h"
 #include "redis/session.h"
+#include "redis/waiting/waiters.h"
 
 namespace raft::redis {
 
@@ -43,10 +44,15 @@ std::string clientListLine(RespSession& session) {
   const ClientInfo& client = session.client;
   const ConnectionInfo connection = session.server().describe(client.id);
   const std::optional<Transaction>& multi = session.transaction;
+  const Waiters* waiters = session.server().waiters;
+  const bool isBlocked = waiters != nullptr && waiters->isBlocked(client.id);
   return "id=" + to_string(client.id) + " addr=" + client.address +
          " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
          " name=" + client.name + " age=" + to_string(connection.ageSeconds) +
-         " idle=" + to_string(connection.idleSeconds) + " flags=" + (multi ? "x" : "N") +
+         " idle=" + to_string(connection.idleSeconds) + " flags=" +
+         (multi       ? "x"
+          : isBlocked ? "b"
+                      : "N") +
          " db=" + to_string(client.database) +
          " sub=0 psub=0 ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
          " qbuf=" + to_string(session.unansweredBytes()) +
@@ -127,6 +133,23 @@ void clientKill(RespSession& session, Args args, Reply& reply) {
   closed ? reply.integer(*closed) : reply.error(syntaxError);
 }
 
+void clientUnblock(RespSession& session, Args args, Reply& reply) {
+  if (args.size() > 4) {
+    return reply.error("ERR unknown subcommand or wrong number of arguments for '" +
+                       std::string(args[1]) + "'. Try CLIENT HELP.");
+  }
+  const bool withError = args.size() == 4 && equalsIgnoreCase(args[3], "error");
+  if (args.size() == 4 && !withError && !equalsIgnoreCase(args[3], "timeout")) {
+    return reply.error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+  }
+  const std::optional<std::int64_t> id = parseInteger(args[2]);
+  if (!id) return reply.error(notAnInteger);
+  Waiters* waiters = session.server().waiters;
+  const auto ending = withError ? Waiters::Ending::Unblocked : Waiters::Ending::Timeout;
+  reply.integer(waiters != nullptr && waiters->end(static_cast<std::uint64_t>(*id), ending) ? 1
+                                                                                            : 0);
+}
+
 void acceptOnOrOff(RespSession&, Args args, Reply& reply) {
   equalsIgnoreCase(args[2], "on") || equalsIgnoreCase(args[2], "off") ? reply.ok()
                                                                       : reply.error(syntaxError);
@@ -169,6 +192,12 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::NoScript,
      .handler = clientKill,
      .summary = "Closes connections by ID, ADDR or TYPE."},
+    {.name = "client|unblock",
+     .arity = -3,
+     .flags = CommandSpec::NoScript,
+     .handler = clientUnblock,
+     .summary = "Ends a connection's blocking command, with TIMEOUT or ERROR.",
+     .since = 2},
     {.name = "client|no-evict",
      .arity = 3,
      .flags = CommandSpec::NoScript,

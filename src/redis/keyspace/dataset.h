@@ -25,6 +25,10 @@ class Dataset {
   std::span<const Keyspace> databasesInUse() const { return {databases_.data(), inUse_}; }
   std::span<Keyspace> databasesInUse() { return {databases_.data(), inUse_}; }
 
+  void setObserver(const Observer* observer) {
+    for (Keyspace& keys : databases_) keys.setObserver(observer);
+  }
+
   Millis now() const { return databases_[0].now(); }
   // These three are as those of a Keyspace, over all databases.
   Millis nextDeadline() const;

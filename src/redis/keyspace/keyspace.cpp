@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "raft/assert.h"
+#include "redis/observer.h"
 
 namespace raft::redis {
 namespace {
@@ -141,6 +142,7 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
     const Millis deadline = edit.item->deadline();
     put(sortKey, std::move(edit.item), deadline);
   } else {
+    noteChange(*edit.item);  // a stream's groups may change although WATCH sees nothing
     exchange(sortKey, edit.item);
   }
 }
@@ -188,6 +190,7 @@ void Keyspace::clear() {
   bytes_ = 0;
   itemsDigest_ = 0;
   ++state_.revision;
+  if (observer_ != nullptr) observer_->onAllKeysChanged();
 }
 
 void Keyspace::swap(Keyspace& one, Keyspace& other) {
@@ -196,6 +199,7 @@ void Keyspace::swap(Keyspace& one, Keyspace& other) {
   const std::uint64_t revision = std::max(one.revision(), other.revision()) + 1;
   for (Keyspace* keys : {&one, &other})
     keys->state_.tombstones.horizon = keys->state_.revision = revision;
+  if (one.observer_ != nullptr) one.observer_->onAllKeysChanged();
 }
 
 bool Keyspace::hasChanged(std::string_view key, std::uint64_t revision, bool existed) const {
@@ -239,7 +243,11 @@ ItemPointer Keyspace::exchange(ItemTree::SortKey sortKey, const ItemPointer& ite
 
 void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline) {
   Item::setMetadata(item, std::max<Millis>(deadline, 0), ++state_.revision);
-  if (const ItemPointer old = exchange({sortKey.rank, item->key()}, item)) garbage_.add(*old);
+  noteChange(*item);
+  if (const ItemPointer old = exchange({sortKey.rank, item->key()}, item)) {
+    noteChange(*old);
+    garbage_.add(*old);
+  }
   // A write adds to at most two trees, so two steps free garbage faster than writes can create it.
   garbage_.freeLeaves(2);
 }
@@ -249,7 +257,12 @@ void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline)
 void Keyspace::remove(ItemTree::SortKey sortKey) {
   const ItemPointer old = exchange(sortKey, {});
   state_.tombstones.add(sortKey.rank, old->revision());
+  noteChange(*old);
   garbage_.add(*old);
+}
+
+void Keyspace::noteChange(const Item& item) const {
+  if (item.type() != ValueType::String && observer_ != nullptr) observer_->onKeyChanged(item.key());
 }
 
 }  // namespace raft::redis

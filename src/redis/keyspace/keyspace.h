@@ -15,6 +15,8 @@
 
 namespace raft::redis {
 
+struct Observer;
+
 // The revisions at which deleted keys were last written, for WATCH. The table has a fixed size, so
 // a new tombstone may evict an older one. That can cause false positives, but no false negatives.
 struct Tombstones {
@@ -37,6 +39,9 @@ struct Tombstones {
 // Copies are cheap, since they share their trees. The keys are ordered by a salted hash.
 class Keyspace {
  public:
+  // Tells it of later changes, but not of a load(). It must outlive them.
+  void setObserver(const Observer* observer) { observer_ = observer; }
+
   // The store calls this before each request. It moves the time forward, never back, and frees a
   // bounded number of expired keys. The first seed becomes the salt of the keys' hash.
   void advance(Millis now, std::uint64_t seed);
@@ -128,6 +133,7 @@ class Keyspace {
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
   void remove(ItemTree::SortKey sortKey);
+  void noteChange(const Item& item) const;
   bool loadItems(SnapshotSource& source);
 
   Frozen state_ = {};
@@ -138,6 +144,7 @@ class Keyspace {
   std::uint64_t itemsDigest_ = 0;
 
   Garbage garbage_ = {};
+  const Observer* observer_ = nullptr;
 };
 
 }  // namespace raft::redis

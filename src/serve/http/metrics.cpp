@@ -127,6 +127,7 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_data_bytes", sample.dataBytes, "The data, as --max-memory counts it.");
   out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes, "--max-memory; 0 is no limit.");
   out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
+  out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
               "Connections beyond --max-clients.");
   out.begin("raftlab_dropped_clients_total", "counter", "Connections that the member has closed.");

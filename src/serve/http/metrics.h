@@ -55,6 +55,7 @@ struct MetricsSample {
   std::uint64_t dataBytes = 0;
   std::uint64_t maxDataBytes = 0;  // 0: no limit
   std::uint64_t clients = 0;
+  std::uint64_t blockedClients = 0;
   std::uint64_t refusedClients = 0;
   DroppedClients dropped = {};
   std::uint64_t commands = 0;

@@ -5,6 +5,7 @@
 
 #include <netinet/tcp.h>
 
+#include "redis/waiting/waiters.h"
 #include "serve/limits.h"
 #include "serve/member/buffer_budget.h"
 #include "serve/member/long_reads.h"
@@ -96,6 +97,7 @@ void ClientConnection::proceed() {
     if (auto request = session_.processInput(replies_)) submit(std::move(*request));
   }
   isProceeding_ = false;
+  if (isInputClosed_ || session_.isClosed()) leaveWaiters();
   noteLogin();
   connection_->send(std::exchange(replies_, {}));
   connection_->flush();
@@ -127,7 +129,8 @@ void ClientConnection::updateConnection() {
 
 std::uint64_t ClientConnection::bufferBytes() const {
   return session_.inputBytes() + (isConnected_ ? connection_->heldBytes() : 0) +
-         (readResult_ ? readResult_->size() : 0);
+         (readResult_ ? readResult_->size() : 0) +
+         (isInBlockingCommand_ ? shared_.service.waiters->bytesOf(session_.client.id) : 0);
 }
 
 void ClientConnection::updateBudget() {
@@ -145,6 +148,7 @@ void ClientConnection::resume() {
 }
 
 bool ClientConnection::waitsForMember() const {
+  if (isInBlockingCommand_ && shared_.service.waiters->isBlocked(session_.client.id)) return false;
   return unsentBytes() == 0 && (session_.isWaiting() || session_.canProcessInput() || isInputHeld_);
 }
 
@@ -179,6 +183,10 @@ void ClientConnection::submit(redis::PendingRequest request) {
     };
     return execute({std::move(request.adminCommand), *shared_.member, finish, session_.client.id,
                     *shared_.backups});
+  }
+  if (request.mayBlock) {
+    isInBlockingCommand_ = true;
+    return shared_.service.waiters->add(session_.client.id, request.bytes);
   }
   encodedRequest_ = std::move(request.bytes);
   mayBeLongRead_ = request.mayBeLongRead;
@@ -246,6 +254,7 @@ void ClientConnection::propose() {
 
 void ClientConnection::complete(const Result<std::string>& answer) {
   isReadPostponed_ = false;
+  if (isInBlockingCommand_) return tellWaiters(answer);
   if (answer) {
     replies_.reserve(replies_.size() + answer->size());
     session_.complete(*answer, replies_);
@@ -257,9 +266,30 @@ void ClientConnection::complete(const Result<std::string>& answer) {
   proceed();
 }
 
+void ClientConnection::tellWaiters(const Result<std::string>& answer) {
+  redis::Waiters& waiters = *shared_.service.waiters;
+  if (answer) return waiters.onAnswer(session_.client.id, *answer);
+  waiters.onFailure(session_.client.id, answer.error().kind == Error::Kind::Unknown,
+                    answer.error().message);
+}
+
+void ClientConnection::leaveWaiters() {
+  if (!isInBlockingCommand_) return;
+  shared_.service.waiters->end(session_.client.id, redis::Waiters::Ending::Left);
+}
+
+// A client that has left gets no reply, so its later commands must not run.
+void ClientConnection::endWait(const Result<std::string>& answer) {
+  isInBlockingCommand_ = false;
+  if (answer && answer->empty()) session_.close();
+  complete(answer);
+}
+
 // Back pressure is enough for a slow client. But one that writes all its commands before it reads
 // would deadlock, so it gets an error.
 void ClientConnection::checkForStall() {
+  // With so much input, the member may have stopped reading, and would not see its end.
+  if (isInBlockingCommand_ && session_.inputBytes() > freeBufferBytes && hasLeft()) leaveWaiters();
   const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
   const bool isClosing = (session_.isClosed() || isInputClosed_) && !session_.isWaiting();
   stalledSeconds_ = isBlocked || isClosing ? stalledSeconds_ + 1 : 0;

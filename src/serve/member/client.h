@@ -64,6 +64,11 @@ class ClientConnection {
   // Goes on after a wait for room in the budget.
   void resume();
 
+  // For BlockedClients, which gets the answer to each request until it ends the wait.
+  void submit(redis::PendingRequest request);
+  void endWait(const Result<std::string>& answer);
+  bool hasLeft() const { return isInputClosed_ || session_.isClosed() || connection_->hasEnded(); }
+
   bool hasLoggedIn() const { return hasLoggedIn_; }
   // Whether it is the member's doing that the buffers do not empty, and not the client's.
   bool waitsForMember() const;
@@ -74,7 +79,6 @@ class ClientConnection {
   using Clock = std::chrono::steady_clock;
 
   void receive(std::string_view bytes);
-  void submit(redis::PendingRequest request);
   void read();
   void postponeRead();
   void readOnThread();
@@ -82,6 +86,8 @@ class ClientConnection {
   void completeRead();
   void propose();
   void complete(const Result<std::string>& answer);
+  void tellWaiters(const Result<std::string>& answer);
+  void leaveWaiters();
   void updateConnection();
   void noteLogin();
   void waitForRoom();
@@ -103,6 +109,7 @@ class ClientConnection {
   int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
   bool mayBeLongRead_ = false;
   bool isLongRead_ = false;
+  bool isInBlockingCommand_ = false;
   bool isProceeding_ = false;
   bool isInputClosed_ = false;  // the client has closed its side
   bool isConnected_ = true;

@@ -30,6 +30,7 @@ class ClientPool {
   // Call it every tickInterval. Times are counted in ticks, so that a pause of the member's loop
   // does not count against a client.
   void tick();
+  ClientConnection& at(std::uint64_t id) { return clients_.at(id); }
   std::size_t size() const { return clients_.size(); }
 
  private:

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "raft/quorum.h"
+#include "redis/waiting/waiters.h"
 #include "serve/admin/status_text.h"
 
 namespace raft::serve {
@@ -81,7 +82,8 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
           {"Clients",
            {{"connected_clients", to_string(service.sessions.size())},
             {"maxclients", to_string(settings.maxClients)},
-            {"blocked_clients", "0"}}},
+            {"blocked_clients", to_string(service.waiters->blockedCount())},
+            {"total_blocking_keys", to_string(service.waiters->keyCount())}}},
           {"Memory", store != nullptr ? memoryFields(settings, store->data()) : Fields()},
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats",

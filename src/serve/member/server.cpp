@@ -15,6 +15,7 @@
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
+#include "serve/member/blocked_clients.h"
 #include "serve/member/client_pool.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
@@ -129,6 +130,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       noteRoom(event);
+      if (std::holds_alternative<node::event::SnapshotLoaded>(event)) observer_.onAllKeysChanged();
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -182,7 +184,17 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_ = std::make_unique<asio::steady_timer>(loop);
     scheduleTick();
     prepareThreads(loop);
+    prepareWaiting(loop);
     return {};
+  }
+
+  // The store applies entries only on the loop.
+  void prepareWaiting(asio::io_context& loop) {
+    blocked_ = std::make_unique<BlockedClients>(
+        loop, shared_, *clients_, [this] { return peekAtStore(); }, settings_.member.timeout);
+    redis::Waiters* waiters = shared_.service.waiters;
+    observer_.onKeyChanged = [waiters](std::string_view key) { waiters->onKeyChanged(key); };
+    observer_.onAllKeysChanged = [waiters] { waiters->onAllKeysChanged(); };
   }
 
   void prepareThreads(asio::io_context& loop) {
@@ -212,6 +224,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     longReads_.reset();
     if (clients_) clients_->disconnectAll();
     clients_.reset();
+    blocked_.reset();
   }
 
   void noteRoom(const node::Event& event) {
@@ -258,6 +271,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     sample_.steps = meter_->counts();
     sample_.failed = shared_.failed;
     sample_.clients = clients_->size();
+    sample_.blockedClients = shared_.service.waiters->blockedCount();
     sample_.dropped = shared_.dropped;
     sample_.refusedClients = stats_.refusedConnections;
     sample_.commands = shared_.service.commandsProcessed;
@@ -296,6 +310,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<BackupStreams> backups_ = {};
   std::unique_ptr<LongReads> longReads_ = {};
   std::unique_ptr<ClientPool> clients_ = {};
+  std::unique_ptr<BlockedClients> blocked_ = {};
   ServerStats stats_ = {};
   bool isExpiring_ = false;
   std::atomic<bool> hasStarted_ = false;

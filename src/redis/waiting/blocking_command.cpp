@@ -1,0 +1,166 @@
+#include "redis/waiting/blocking_command.h"
+
+#include <algorithm>
+
+#include "raft/assert.h"
+#include "redis/commands/collections.h"
+
+namespace raft::redis {
+namespace waiting {
+namespace {
+
+using Shape = BlockingCommand::Shape;
+
+std::optional<Shape> withTimeout(Shape shape, std::string_view word) {
+  const Parsed<Millis> timeout = parseTimeout(word);
+  if (!timeout) return std::nullopt;
+  shape.timeout = *timeout;
+  return shape;
+}
+
+std::optional<Shape> shapeOfPop(Args args, ValueType type, std::string_view undo) {
+  return withTimeout({.type = type, .keyCount = args.size() - 2, .undo = undo}, args.back());
+}
+
+std::optional<Shape> shapeOfMultiPop(Args args, ValueType type) {
+  const bool isList = type == ValueType::List;
+  const Parsed<MultiPop> pop =
+      parseMultiPop(args.subspan(2), isList ? "left" : "min", isList ? "right" : "max");
+  if (!pop) return std::nullopt;
+  const std::string_view push = pop->isFirstSide ? "lpush" : "rpush";
+  return withTimeout({.type = type,
+                      .firstKey = 3,
+                      .keyCount = pop->keys.size(),
+                      .count = pop->count,
+                      .undo = isList ? push : "zadd"},
+                     args[1]);
+}
+
+bool isEnd(std::string_view word) {
+  return equalsIgnoreCase(word, "left") || equalsIgnoreCase(word, "right");
+}
+
+std::optional<Shape> shapeOf(std::string_view name, Args args) {
+  using enum ValueType;
+  if (name == "blpop") return shapeOfPop(args, List, "lpush");
+  if (name == "brpop") return shapeOfPop(args, List, "rpush");
+  if (name == "bzpopmin" || name == "bzpopmax") return shapeOfPop(args, SortedSet, "zadd");
+  if (name == "blmpop") return shapeOfMultiPop(args, List);
+  if (name == "bzmpop") return shapeOfMultiPop(args, SortedSet);
+  if (name == "brpoplpush" || (name == "blmove" && isEnd(args[3]) && isEnd(args[4]))) {
+    return withTimeout({}, args.back());
+  }
+  return std::nullopt;
+}
+
+// The strings and scores of a pop's reply, in their order, however its arrays nest.
+std::vector<std::string_view> scalarsOf(std::string_view reply) {
+  std::vector<std::string_view> scalars;
+  while (!reply.empty()) {
+    const char type = reply.front();
+    const std::string_view line = reply.substr(1, reply.find('\r') - 1);
+    reply.remove_prefix(1 + line.size() + 2);
+    if (type == ',') scalars.push_back(line);
+    const std::int64_t size = type == '$' ? parseInteger(line).value_or(-1) : -1;
+    if (size < 0) continue;
+    scalars.push_back(reply.substr(0, static_cast<std::size_t>(size)));
+    reply.remove_prefix(scalars.back().size() + 2);
+  }
+  return scalars;
+}
+
+// The first elements that fit into one request; at least one. Each has `width` words.
+Args firstChunk(Args words, std::size_t width) {
+  std::size_t count = 0;
+  for (std::size_t bytes = 0; count < words.size(); ++count) {
+    bytes += 1 + words[count].size();
+    if (bytes > batchBudgetBytes && count >= width) break;
+  }
+  return words.first(count - (count % width));
+}
+
+std::string answerOf(Protocol protocol, const auto& write) {
+  std::string answer;
+  const std::size_t offset = beginReply(answer);
+  Reply reply(answer, protocol);
+  write(reply);
+  endReply(answer, offset);
+  return answer;
+}
+
+}  // namespace
+}  // namespace waiting
+
+bool mayBlock(const CommandSpec& command, Args args) {
+  return command.has(CommandSpec::Blocking) && waiting::shapeOf(command.name, args);
+}
+
+BlockingCommand::BlockingCommand(std::string_view request) {
+  RequestReader reader = RequestReader::open(request).value_or(RequestReader());
+  const Args args = reader.next();
+  RAFT_ASSERT(!args.empty(), "A session has made the request.");
+  header_ = reader.header();
+  words_.assign(args.begin(), args.end());
+  shape_ = waiting::shapeOf(lowerCase(args[0]), args).value_or(Shape());
+}
+
+std::uint64_t BlockingCommand::supply(const Dataset& data, std::size_t index) const {
+  const Item* item = data.database(header_.database).find(key(index));
+  if (item == nullptr || item->type() != shape_.type) return 0;
+  return item->elements().size() / (shape_.type == ValueType::SortedSet ? 2 : 1);
+}
+
+bool BlockingCommand::hasSupply(const Dataset& data) const {
+  for (std::size_t index = 0; index < keyCount(); ++index) {
+    if (supply(data, index) != 0) return true;
+  }
+  return false;
+}
+
+bool BlockingCommand::mustRunFirst(const Dataset& data) const {
+  for (std::size_t index = 0; index < keyCount(); ++index) {
+    const Item* item = data.database(header_.database).find(key(index));
+    if (item != nullptr && item->type() != shape_.type) return true;
+  }
+  return false;
+}
+
+void BlockingCommand::beginWaiting(const Dataset&) {}
+
+std::string BlockingCommand::request(Millis deadline) const {
+  RequestHeader header = header_;
+  if (consumes()) header.deadline = deadline;
+  std::string request = beginRequest(header);
+  appendCommand(request, std::vector<std::string_view>(words_.begin(), words_.end()));
+  return request;
+}
+
+std::string BlockingCommand::answerAtTimeout() const {
+  return waiting::answerOf(header_.protocol, [](Reply& reply) { reply.nullArray(); });
+}
+
+std::string BlockingCommand::answerWithError(std::string_view error) const {
+  return waiting::answerOf(header_.protocol, [&](Reply& reply) { reply.error(error); });
+}
+
+// Backwards, the elements get their old order, and each score stands before its member. With NX, a
+// member that was added again keeps its later score.
+std::vector<std::string> BlockingCommand::requestsToPutBack(std::string_view reply) const {
+  if (shape_.undo.empty()) return {};
+  const std::vector<std::string_view> scalars = waiting::scalarsOf(reply);
+  if (scalars.empty()) return {};
+  const bool hasScores = shape_.type == ValueType::SortedSet;
+  std::vector<std::string> requests;
+  for (Args rest = Args(scalars).subspan(1); !rest.empty();) {
+    const Args chunk = waiting::firstChunk(rest, hasScores ? 2 : 1);
+    rest = rest.subspan(chunk.size());
+    std::vector<std::string_view> words = {shape_.undo, scalars.front()};
+    if (hasScores) words.emplace_back("nx");
+    words.insert(words.end(), chunk.rbegin(), chunk.rend());
+    requests.push_back(beginRequest({.limits = {.memoryBytes = 0}, .database = header_.database}));
+    appendCommand(requests.back(), words);
+  }
+  return requests;
+}
+
+}  // namespace raft::redis

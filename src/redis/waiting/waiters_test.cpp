@@ -1,0 +1,321 @@
+#include "redis/waiting/waiters.h"
+
+#include <deque>
+#include <memory>
+
+#include <gmock/gmock.h>
+
+#include "redis/session_test_support.h"
+
+namespace raft::redis::waiters_test {
+namespace {
+
+using testing::StartsWith;
+using Ending = Waiters::Ending;
+using Words = std::initializer_list<std::string_view>;
+
+// A member whose calls stay open until the test ends them.
+class FakeMember : public Waiters::Host {
+ public:
+  struct Call {
+    std::uint64_t client = 0;  // 0: it puts back
+    PendingRequest request = {};
+  };
+
+  FakeMember() {
+    observer_.onKeyChanged = [this](std::string_view key) { waiters.onKeyChanged(key); };
+    observer_.onAllKeysChanged = [this] { waiters.onAllKeysChanged(); };
+    server.store = Store(&observer_);
+    server.service.waiters = &waiters;
+  }
+
+  // A command of a client that does not wait.
+  std::string run(Words words) {
+    std::string reply = server.talk(other_, inResp(words));
+    advance();
+    return reply;
+  }
+  void block(std::uint64_t client, Words words, std::string_view before = {}) {
+    std::unique_ptr<RespSession>& session = sessions_[client];
+    if (!session) session = std::make_unique<RespSession>(server.service, client, "a:1");
+    server.talk(*session, before);
+    session->receive(inResp(words));
+    const PendingRequest request =
+        session->processInput(replies[client]).value_or(PendingRequest());
+    ASSERT_TRUE(request.mayBlock);
+    waiters.add(client, request.bytes);
+    advance();
+  }
+  void advance() {
+    while (std::exchange(wantsAdvance_, false) || waiters.nextDeadline() <= now())
+      waiters.advance();
+  }
+  void pass(Millis time) {
+    server.clock += time;
+    advance();
+  }
+  void endReads() {
+    for (const Ticket ticket : std::exchange(reads, {})) waiters.onRead(ticket);
+    advance();
+  }
+  void endCall() {
+    const Call call = takeCall();
+    const std::string answer = server.answer(call.request);
+    call.client == 0 ? waiters.onPutBack(true) : waiters.onAnswer(call.client, answer);
+    advance();
+  }
+  void failCall(bool mayHappen) {
+    const Call call = takeCall();
+    call.client == 0 ? waiters.onPutBack(false) : waiters.onFailure(call.client, mayHappen, "Why.");
+    advance();
+  }
+  void endAll() {
+    while (!reads.empty() || !calls.empty()) calls.empty() ? endReads() : endCall();
+  }
+
+  Millis now() const override { return server.clock; }
+  Millis requestDeadline() const override { return server.clock + 5000; }
+  const Dataset* data() const override { return isLoading ? nullptr : &server.store.data(); }
+  bool hasLeft(std::uint64_t client) const override { return left.contains(client); }
+  void requestAdvance() override { wantsAdvance_ = true; }
+  void read(Ticket ticket) override { reads.push_back(ticket); }
+  void attempt(std::uint64_t client, PendingRequest request) override {
+    calls.push_back({client, std::move(request)});
+  }
+  void putBack(std::string request) override { calls.push_back({0, {std::move(request)}}); }
+  void finish(std::uint64_t client, std::string_view answer) override {
+    sessions_.at(client)->complete(answer, replies[client]);
+    finished.push_back(client);
+  }
+  void fail(std::uint64_t client, bool mayHappen, std::string_view reason) override {
+    sessions_.at(client)->fail(mayHappen, reason, replies[client]);
+    finished.push_back(client);
+  }
+
+  InProcessServer server;
+  Waiters waiters{*this};
+  std::vector<Ticket> reads;
+  std::deque<Call> calls;
+  std::map<std::uint64_t, std::string> replies;
+  std::vector<std::uint64_t> finished;
+  std::set<std::uint64_t> left;
+  bool isLoading = false;
+
+ private:
+  Call takeCall() {
+    Call call = std::move(calls.at(0));
+    calls.pop_front();
+    return call;
+  }
+
+  Observer observer_;
+  RespSession other_{server.service, 1'000'000, "a:2"};
+  std::map<std::uint64_t, std::unique_ptr<RespSession>> sessions_;
+  bool wantsAdvance_ = false;
+};
+
+class Waiting : public testing::Test, protected FakeMember {};
+
+TEST_F(Waiting, AListWithElementsTakesOneEntryAndNoRead) {
+  run({"RPUSH", "q", "a"});
+  block(1, {"BLPOP", "none", "q", "0"});
+  EXPECT_TRUE(reads.empty());
+  endCall();
+  EXPECT_EQ(replies[1], inResp({"q", "a"}));
+  EXPECT_TRUE(calls.empty());
+}
+
+TEST_F(Waiting, ThereAreNoMorePopsThanElementsAndALoserKeepsItsPlace) {
+  for (std::uint64_t client = 1; client <= 100; ++client) block(client, {"BLPOP", "q", "0"});
+  endReads();
+  EXPECT_TRUE(calls.empty());
+  EXPECT_EQ(waiters.blockedCount(), 100U);
+  run({"RPUSH", "q", "a", "b"});
+  EXPECT_EQ(calls.size(), 2U);
+  run({"LPOP", "q"});
+  endAll();
+  run({"RPUSH", "q", "c"});
+  endAll();
+  EXPECT_THAT(finished, testing::ElementsAre(1, 2));
+  EXPECT_EQ(replies[2], inResp({"q", "c"}));
+}
+
+TEST_F(Waiting, ANullNeedsAReadIndexAndNoOpenPop) {
+  block(1, {"BLPOP", "q", "1"});
+  pass(2000);
+  EXPECT_EQ(replies[1], "");
+  endReads();
+  EXPECT_EQ(replies[1], "*-1\r\n");
+  block(2, {"BLPOP", "q", "1"});
+  endReads();
+  run({"RPUSH", "q", "a"});
+  pass(2000);
+  EXPECT_EQ(run({"CLIENT", "UNBLOCK", "2"}), ":1\r\n");
+  EXPECT_EQ(replies[2], "");
+  endAll();
+  EXPECT_EQ(replies[2], inResp({"q", "a"}));
+}
+
+TEST_F(Waiting, AKeyThatWasNeverSeenEmptyGivesNoNull) {
+  run({"RPUSH", "q", "a"});
+  block(1, {"BLPOP", "q", "0"});
+  block(2, {"BLPOP", "q", "1"});
+  endReads();
+  pass(2000);
+  failCall(false);
+  endAll();
+  EXPECT_THAT(replies[1], StartsWith("-CLUSTERDOWN"));
+  EXPECT_EQ(replies[2], inResp({"q", "a"}));
+}
+
+TEST_F(Waiting, ARefusedOrLatePopIsTriedAgainAndAnUnknownOneIsNot) {
+  block(1, {"BLPOP", "q", "0"});
+  endReads();
+  run({"RPUSH", "q", "a"});
+  failCall(false);
+  EXPECT_TRUE(calls.empty());
+  pass(waiterRetryMillis);
+  pass(5001);
+  endCall();
+  EXPECT_EQ(run({"LLEN", "q"}), ":1\r\n");
+  failCall(true);
+  EXPECT_EQ(replies[1], "-UNKNOWN Why.\r\n");
+}
+
+TEST_F(Waiting, AWrongTypeIsAnErrorAtOnceButWakesNobody) {
+  block(1, {"BLPOP", "q", "0"});
+  endReads();
+  run({"SADD", "q", "a"});
+  EXPECT_TRUE(calls.empty());
+  block(2, {"BLPOP", "q", "0"});
+  endAll();
+  EXPECT_THAT(replies[2], StartsWith("-WRONGTYPE"));
+  EXPECT_EQ(waiters.blockedCount(), 1U);
+}
+
+TEST_F(Waiting, EachWayToFillAKeyWakes) {
+  const auto wakes = [&](Words words, std::string_view database = "0") {
+    run({"SELECT", database});
+    run({"RPUSH", "from", "a"});
+    run({"RPUSH", database == "0" ? "from" : "q", "a"});
+    block(1, {"BLPOP", "q", "0"});
+    endReads();
+    run(words);
+    endAll();
+    EXPECT_EQ(std::exchange(replies[1], {}), inResp({"q", "a"})) << *words.begin();
+    run({"FLUSHALL"});
+  };
+  wakes({"RENAME", "from", "q"});
+  wakes({"COPY", "from", "q"});
+  wakes({"LMOVE", "from", "q", "LEFT", "LEFT"});
+  wakes({"EVAL", "redis.call('rpush', 'q', 'a')", "0"});
+  wakes({"MOVE", "q", "0"}, "1");
+  wakes({"SWAPDB", "0", "1"}, "1");
+  EXPECT_EQ(waiters.keyCount(), 0U);
+}
+
+TEST_F(Waiting, ElementsGoBackInTheirOrderWhenMemoryIsFull) {
+  const std::string large(batchBudgetBytes, 'x');
+  const std::string select = inResp({"SELECT", "3"});
+  run({"SELECT", "3"});
+  run({"RPUSH", "q", "a", "b", large, "d", "e", "f", "g"});
+  server.service.limits.memoryBytes = 1;
+  block(1, {"BLPOP", "q", "0"}, select);
+  block(2, {"BLMPOP", "0", "1", "q", "LEFT", "COUNT", "3"}, select + inResp({"HELLO", "3"}));
+  block(3, {"BRPOP", "q", "0"}, select);
+  left = {1, 2, 3};
+  for (int pops = 0; pops < 3; ++pops) endCall();
+  failCall(false);
+  pass(waiterRetryMillis);
+  endAll();
+  EXPECT_EQ(run({"LRANGE", "q", "0", "-1"}), inResp({"a", "b", large, "d", "e", "f", "g"}));
+  EXPECT_EQ(replies[1] + replies[2] + replies[3], "");
+}
+
+// Elements are numbers that rise. Clients come, time out and leave; another member takes elements.
+class Crowd : public FakeMember {
+ public:
+  explicit Crowd(std::uint64_t seed) : random_{.seed = seed} {}
+
+  void step() {
+    const std::string key = randomKey();
+    switch (random_.below(12)) {
+      case 0:
+      case 1: run({"RPUSH", key, "#" + std::to_string(++pushed)}); break;
+      case 2: taken += run({"LPOP", key}); break;
+      case 3: block(++clients, {"BLPOP", key, randomKey(), random_.below(2) ? "0" : "0.1"}); break;
+      case 4: block(++clients, {"BLMPOP", "0", "1", key, "LEFT", "COUNT", "2"}); break;
+      case 5: endReads(); break;
+      case 6: pass(static_cast<Millis>(random_.below(60))); break;
+      case 7: disturb(clients - std::min(clients, random_.below(8))); break;
+      default:
+        if (!calls.empty()) random_.below(10) == 0 ? failCall(false) : endCall();
+    }
+  }
+
+  std::uint64_t pushed = 0;
+  std::uint64_t clients = 0;
+  std::string taken;
+
+ private:
+  std::string randomKey() { return "k" + std::to_string(random_.below(3)); }
+  void disturb(std::uint64_t client) {
+    const auto ending = static_cast<Ending>(random_.below(4));
+    if (ending == Ending::None) left.insert(client);  // and the member has not noticed
+    waiters.end(client, ending);
+    isLoading = random_.below(8) == 0;
+    if (!isLoading) waiters.onAllKeysChanged();
+    advance();
+  }
+
+  Random random_;
+};
+
+TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    SCOPED_TRACE(seed);
+    Crowd crowd(seed);
+    for (int step = 0; step < 300; ++step) crowd.step();
+    if (std::exchange(crowd.isLoading, false)) crowd.waiters.onAllKeysChanged();
+    crowd.pass(1000);
+    crowd.endAll();
+    std::uint64_t emptyKeys = 0;
+    std::string all = crowd.taken;
+    for (const std::string_view key : {"k0", "k1", "k2"}) {
+      const std::string rest = crowd.run({"LRANGE", key, "0", "-1"});
+      emptyKeys += rest == "*0\r\n" ? 1U : 0U;
+      all += rest;
+    }
+    EXPECT_LE(crowd.waiters.keyCount(), emptyKeys);
+    EXPECT_EQ(crowd.waiters.blockedCount() + crowd.finished.size(), crowd.clients);
+    for (const auto& [client, reply] : crowd.replies) all += reply;
+    EXPECT_EQ(std::ranges::count(all, '#'), crowd.pushed);
+    for (std::uint64_t each = 1; each <= crowd.pushed; ++each) {
+      ASSERT_TRUE(all.contains("#" + std::to_string(each) + "\r\n")) << each;
+    }
+  }
+}
+
+TEST(WaitingCrowd, OneKeyServesInTheOrderOfArrival) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    Random random = {.seed = seed};
+    FakeMember member;
+    std::uint64_t clients = 0;
+    std::uint64_t pushed = 0;
+    for (int step = 0; step < 100; ++step) {
+      const std::uint64_t choice = random.below(4);
+      if (choice == 0) member.block(++clients, {"BRPOP", "q", "0"});
+      if (choice == 1) member.run({"LPUSH", "q", std::to_string(++pushed)});
+      if (choice == 2) member.endReads();
+      if (choice == 3 && !member.calls.empty()) member.endCall();
+    }
+    member.endAll();
+    EXPECT_EQ(member.server.entries, pushed + std::min(clients, pushed));
+    for (std::uint64_t client = 1; client <= std::min(clients, pushed); ++client) {
+      ASSERT_EQ(member.replies[client], inResp({"q", std::to_string(client)})) << seed;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace raft::redis::waiters_test

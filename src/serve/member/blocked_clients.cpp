@@ -1,0 +1,112 @@
+#include "serve/member/blocked_clients.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "serve/limits.h"
+#include "serve/member/log.h"
+
+namespace raft::serve {
+namespace {
+
+void logFailedPutBack(std::string_view reason) {
+  writeLog({"connection", "putBackFailed",
+            "A client has left before the reply to its blocking pop, and this member could not put "
+            "the elements back: " +
+                std::string(reason)});
+}
+
+}  // namespace
+
+BlockedClients::BlockedClients(asio::io_context& loop, ClientConnection::Shared& shared,
+                               ClientPool& clients, GetStore store, Duration timeout)
+    : loop_(loop),
+      shared_(shared),
+      clients_(clients),
+      store_(std::move(store)),
+      timeout_(timeout),
+      timer_(loop) {
+  shared_.service.waiters = &waiters_;
+}
+
+redis::Millis BlockedClients::now() const {
+  const auto time = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::floor<std::chrono::milliseconds>(time).count();
+}
+
+redis::Millis BlockedClients::requestDeadline() const {
+  return shared_.clusterTime() + std::chrono::ceil<std::chrono::milliseconds>(timeout_).count();
+}
+
+const redis::Dataset* BlockedClients::data() const {
+  const redis::Store* store = store_();
+  return store != nullptr ? &store->data() : nullptr;
+}
+
+bool BlockedClients::hasLeft(ClientId client) const { return clients_.at(client).hasLeft(); }
+
+// The member runs the callbacks of the entries that it has applied before the loop's handlers.
+void BlockedClients::requestAdvance() {
+  if (std::exchange(isAdvanceRequested_, true)) return;
+  asio::post(loop_, [this] {
+    isAdvanceRequested_ = false;
+    advance();
+  });
+}
+
+// The timer may be early, which costs less than to set it again after each command.
+void BlockedClients::advance() {
+  waiters_.advance();
+  if (waiters_.nextDeadline() >= timerAt_) return;
+  timerAt_ = std::min(waiters_.nextDeadline(), now() + maxBlockedTimerMillis);
+  timer_.expires_at(std::chrono::steady_clock::time_point(std::chrono::milliseconds(timerAt_)));
+  timer_.async_wait([this](std::error_code cancelled) {
+    if (cancelled) return;
+    timerAt_ = redis::never;
+    advance();
+  });
+}
+
+void BlockedClients::read(redis::Ticket ticket) {
+  const auto done = [this, ticket](const Result<>& result) {
+    result ? waiters_.onRead(ticket) : waiters_.onReadFailed(ticket, result.error().message);
+  };
+  shared_.member->read([](const machine::Machine&) {}, done, {});
+}
+
+void BlockedClients::attempt(ClientId client, redis::PendingRequest request) {
+  clients_.at(client).submit(std::move(request));
+}
+
+// After a timeout nobody would know whether to send it again. Until then, the member does that for
+// each new leader, and it takes effect once.
+void BlockedClients::putBack(std::string request) {
+  shared_.member->propose(std::move(request), std::bind_front(&BlockedClients::onPutBack, this),
+                          std::chrono::years(1));
+}
+
+void BlockedClients::onPutBack(const Result<std::string>& answer) {
+  if (answer) {
+    std::string_view replies = *answer;
+    if (redis::isErrorReply(redis::takeReply(replies))) {
+      logFailedPutBack("their key has another type now.");
+    }
+    return waiters_.onPutBack(!answer->empty());
+  }
+  const Error& error = answer.error();
+  const bool isHopeless = error.code == Error::Code::TooLarge || error.code == Error::Code::Stopped;
+  if (isHopeless) logFailedPutBack(error.message);
+  waiters_.onPutBack(isHopeless || error.kind == Error::Kind::Unknown);
+}
+
+void BlockedClients::finish(ClientId client, std::string_view answer) {
+  clients_.at(client).endWait(std::string(answer));
+}
+
+void BlockedClients::fail(ClientId client, bool mayHappen, std::string_view reason) {
+  clients_.at(client).endWait(mayHappen ? unknown(std::string(reason))
+                                        : notDone(std::string(reason)));
+}
+
+}  // namespace raft::serve

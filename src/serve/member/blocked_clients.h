@@ -1,0 +1,53 @@
+// Gives redis::Waiters, which decides about the clients in blocking commands, its clock, its
+// connections and its calls to the member. It lives on the member's loop.
+#pragma once
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include <asio/steady_timer.hpp>
+
+#include "redis/waiting/waiters.h"
+#include "serve/member/client_pool.h"
+
+namespace raft::serve {
+
+class BlockedClients final : private redis::Waiters::Host {
+ public:
+  using GetStore = std::function<const redis::Store*()>;  // null while the member loads
+
+  // It sets `shared.service.waiters`. `timeout` is that of the member's calls. No handler of the
+  // loop may run after the destructor.
+  BlockedClients(asio::io_context& loop, ClientConnection::Shared& shared, ClientPool& clients,
+                 GetStore store, Duration timeout);
+  BlockedClients(const BlockedClients&) = delete;
+
+ private:
+  using ClientId = redis::Waiters::ClientId;
+
+  redis::Millis now() const override;
+  redis::Millis requestDeadline() const override;
+  const redis::Dataset* data() const override;
+  bool hasLeft(ClientId client) const override;
+  void requestAdvance() override;
+  void read(redis::Ticket ticket) override;
+  void attempt(ClientId client, redis::PendingRequest request) override;
+  void putBack(std::string request) override;
+  void finish(ClientId client, std::string_view answer) override;
+  void fail(ClientId client, bool mayHappen, std::string_view reason) override;
+
+  void advance();
+  void onPutBack(const Result<std::string>& answer);
+
+  asio::io_context& loop_;
+  ClientConnection::Shared& shared_;
+  ClientPool& clients_;
+  const GetStore store_;
+  const Duration timeout_;
+  redis::Waiters waiters_{*this};
+  asio::steady_timer timer_;
+  redis::Millis timerAt_ = redis::never;
+  bool isAdvanceRequested_ = false;
+};
+
+}  // namespace raft::serve
