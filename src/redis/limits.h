@@ -70,6 +70,17 @@ constexpr std::size_t maxFloatBytes = 5119;
 // How much of a client's words an error quotes.
 constexpr std::size_t maxQuotedBytes = 128;
 
+// Streams. The first five are as in Redis by default.
+constexpr std::size_t maxStreamIdBytes = 127;
+constexpr std::uint64_t maxStreamEntryBytes = std::uint64_t{1} << 30;
+constexpr std::uint64_t streamTrimBlock = 100;  // `~` trims a multiple of this, or all entries
+constexpr std::uint64_t defaultStreamTrimLimit = 100 * streamTrimBlock;
+constexpr std::uint64_t autoClaimAttemptsPerEntry = 10;
+// A consumer with a longer name is not added while memory is full.
+constexpr std::size_t maxShortConsumerBytes = 256;
+// The keys of one XREADGROUP, times the size of the names of its group and its consumer.
+constexpr std::uint64_t maxGroupReadNameBytes = std::uint64_t{64} << 20;
+
 // From version 2 on, an error counts as this many bytes, whatever its words are (versions.h).
 constexpr std::uint64_t fixedErrorBytes = 512;
 

@@ -3,6 +3,7 @@
 
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
+#include "redis/commands/streams_read.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -122,6 +123,11 @@ void commandList(RespSession& session, Args args, Reply& reply) {
 
 // Returns nothing if the words do not say where the keys are.
 std::optional<std::vector<std::string_view>> keysAmong(Args words, const KeyRange& range) {
+  if (equalsIgnoreCase(words[0], "xread") || equalsIgnoreCase(words[0], "xreadgroup")) {
+    const Args keys = streams::keysOfRead(words);
+    if (keys.empty()) return std::nullopt;
+    return std::vector(keys.begin(), keys.end());
+  }
   std::vector<std::string_view> keys;
   const std::int64_t last = range.last < 0 ? std::ssize(words) + range.last : range.last;
   for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {

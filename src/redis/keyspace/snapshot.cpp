@@ -36,6 +36,7 @@
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/keyspace.h"
 #include "redis/keyspace/sorted_set.h"
+#include "redis/keyspace/stream.h"
 
 namespace raft::redis {
 namespace {
@@ -152,6 +153,7 @@ bool isWellFormed(ValueType type, const Elements& elements) {
       return elements.visit(
           [](Element one) { return hashed::hasValidKey(one) && one.value.empty(); });
     case ValueType::SortedSet: return sorted_set::isWellFormed(elements);
+    case ValueType::Stream: return streams::isWellFormed(elements);
     default: return false;
   }
 }

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "redis/commands/doubles.h"
+#include "redis/commands/streams_read.h"
 #include "redis/lua/library.h"
 #include "redis/protocol/version.h"
 
@@ -55,6 +56,8 @@ std::expected<const CommandSpec*, std::string_view> allowedCommand(const Sandbox
   if (spec.has(CommandSpec::Write) && sandbox.script.isReadOnly) {
     return std::unexpected("ERR Write commands are not allowed from read-only scripts.");
   }
+  const std::string_view error = streams::errorInScript(spec, sandbox.words);
+  if (!error.empty()) return std::unexpected(error);
   return &spec;
 }
 
