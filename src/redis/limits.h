@@ -156,6 +156,21 @@ constexpr std::size_t maxCommandNameBytes = 32;          // in the table, such a
 constexpr std::size_t maxDescribedCommands = 1000;       // in one COMMAND INFO or COMMAND DOCS
 constexpr std::uint64_t nameGlobStepBudget = 1'000'000;  // for CONFIG GET and COMMAND LIST
 
+// The subscriptions of one connection, and the memory of all at one member.
+constexpr std::size_t maxSubscriptions = 100'000;
+constexpr std::uint64_t maxSubscribedNameBytes = std::uint64_t{8} << 20;
+constexpr std::uint64_t maxMemberSubscriptionBytes = std::uint64_t{256} << 20;
+constexpr std::uint64_t subscriptionOverheadBytes = 256;
+// The memory overhead of a part of a message, and of its place in one subscriber's queue.
+constexpr std::uint64_t frameOverheadBytes = 96;
+constexpr std::uint64_t deliveryOverheadBytes = 16;
+// Subscribed patterns are looked up by up to this many bytes before their first wildcard. Matching
+// the rest takes steps: for each pattern that is tried, and for each of its bytes that is read.
+constexpr std::size_t maxPatternPrefixBytes = 128;
+constexpr std::uint64_t stepsPerPattern = 8;
+constexpr std::uint64_t maxStepsPerMatch = 1'000'000;
+constexpr std::uint64_t maxPatternStepsPerTurn = 50'000'000;
+
 // 4. Their relations.
 
 static_assert(maxCheapWork < workBudget && workBudget <= entryWorkBudget);
@@ -175,6 +190,10 @@ static_assert(maxWatches <= wire::mostElements, "A request can encode all watche
 static_assert(maxWatchedBytes + 32 * (maxWatches + 4) <= maxRequestHeaderBytes,
               "The header fits: a watch needs under 32 bytes besides its key, the rest under 128.");
 static_assert(maxWork == 1'000'000'000 && maxWatches == 4096 && maxWatchedBytes >> 10 == 512,
+              "The texts of errors name these values.");
+
+static_assert(maxSubscriptions == 100'000 && maxSubscribedNameBytes >> 20 == 8 &&
+                  maxMemberSubscriptionBytes >> 20 == 256,
               "The texts of errors name these values.");
 
 // The defaults.

@@ -1,5 +1,8 @@
 #include "redis/session.h"
 
+#include <array>
+
+#include "redis/pubsub/commands.h"
 #include "redis/waiting/blocking_command.h"
 
 namespace raft::redis {
@@ -53,7 +56,7 @@ std::optional<Rejection> ServerContext::checkInForce(MachineVersion version,
 }
 
 RespSession::RespSession(ServerContext& server, std::uint64_t id, std::string address)
-    : server_(server) {
+    : subscriber(server.broker, id, client.protocol), server_(server) {
   client = {.id = id, .address = std::move(address), .isAuthenticated = server.password.empty()};
   server_.sessions[id] = this;
 }
@@ -66,6 +69,7 @@ void RespSession::receive(std::string_view bytes) {
 
 std::optional<PendingRequest> RespSession::processInput(std::string& out) {
   if (!canProcessInput()) return std::nullopt;
+  subscriber.outbox.release(out);
   PendingRequest request = {.isReadOnly = true};
   const std::size_t outputEnd = out.size() + outputBudgetBytes;
   while (!isClosed_ && out.size() < outputEnd && request.bytes.size() < batchBudgetBytes) {
@@ -84,7 +88,8 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
     if (!isWaiting()) client.lastCommand = command ? (*command)->name : "NULL";
     if (command && addToBatch(**command, request)) {
       client.lastCommand = (*command)->name;
-      pending_.push_back({*command, at + parser_.length()});
+      pending_.push_back(
+          {*command, at + parser_.length(), pubsub::wordsToKeep(**command, parser_.words())});
       if (request.mayBlock) break;
     } else if (isWaiting()) {
       break;  // the command is parsed again when the request has completed
@@ -100,13 +105,23 @@ std::optional<PendingRequest> RespSession::processInput(std::string& out) {
   return request;
 }
 
-// Adds the command that was just parsed to the batch. Returns false if it cannot be batched.
-bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request) {
+bool RespSession::fitsBatch(const CommandSpec& command) const {
+  if (!isWaiting()) return needsStore(command) || pubsub::subscribes(command);
+  const CommandSpec& last = *pending_.back().command;
+  // A subscription changes what later commands do, and a client's own message follows the reply.
+  if (pubsub::subscribes(last)) return pubsub::subscribes(command);
+  if (subscriber.count() != 0 && pubsub::mayPublish(last)) return false;
   // A stateless command such as PING joins a batch that has begun, so it does not split a pipeline.
   // SELECT does not, since the session must know its outcome.
-  const bool joinsBatch = isWaiting() && command.name != "select" &&
-                          std::holds_alternative<CommandSpec::StatelessHandler>(command.handler);
-  if (!(needsStore(command) || joinsBatch) || transaction || checkAllowed(command)) return false;
+  if (std::holds_alternative<CommandSpec::StatelessHandler>(command.handler)) {
+    return command.name != "select";
+  }
+  return needsStore(command);
+}
+
+// Adds the command that was just parsed to the batch. Returns false if it cannot be batched.
+bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request) {
+  if (!fitsBatch(command) || transaction || checkAllowed(command)) return false;
   if (mayBlock(command, parser_.words())) {
     if (isWaiting()) return false;  // the commands before it get their replies first
     request.mayBlock = true;
@@ -116,7 +131,9 @@ bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request
         {.protocol = client.protocol, .limits = server_.limits, .database = client.database});
     request.bytes.reserve(request.bytes.size() + std::min(unansweredBytes(), batchBudgetBytes));
   }
-  appendCommand(request.bytes, parser_.words());
+  // A subscription needs only the read index, after which no older message can arrive.
+  constexpr std::array<std::string_view, 1> ping = {"ping"};
+  appendCommand(request.bytes, pubsub::subscribes(command) ? Args(ping) : parser_.words());
   if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) {
     request.isReadOnly = false;
   }
@@ -145,6 +162,8 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
     queue(**command, *transaction, reply);
   } else if ((*command)->name == "ping" && server_.isLoading()) {
     reply.error("LOADING Redis is loading the dataset in memory");  // some clients match the words
+  } else if ((*command)->name == "ping" && subscriber.isRestricted() && args.size() <= 2) {
+    pubsub::pingWhileSubscribed(args, reply);
   } else if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&(*command)->handler)) {
     (*handler)(*this, args, reply);
   } else {
@@ -160,6 +179,9 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
   }
   if (transaction && std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) {
     return Rejection{RejectionCode::NotAllowedInTransaction};
+  }
+  if (subscriber.isRestricted() && !pubsub::isAllowedWhileSubscribed(command)) {
+    return Rejection{RejectionCode::NotAllowedWhileSubscribed, command.name};
   }
   if (!server_.scripts && groupOf(command) == scriptingGroup) {
     return Rejection{RejectionCode::ScriptsDisabled};
@@ -180,7 +202,8 @@ bool RespSession::usesOtherDatabase(const CommandSpec& command) const {
   if (transaction && command.name == "select") {
     return parseDatabase(parser_.words()[1], latestVersion).value_or(0) != 0;
   }
-  return client.database != 0 && (needsStore(command) || command.name == "exec");
+  return client.database != 0 &&
+         (needsStore(command) || command.name == "exec" || pubsub::subscribes(command));
 }
 
 void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& reply) const {
@@ -194,7 +217,7 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
   if (std::holds_alternative<CommandSpec::SessionHandler>(command.handler)) {
     multi.queued.emplace_back(args.begin(), args.end());
   } else {
-    multi.queued.emplace_back();
+    multi.queued.push_back(pubsub::wordsToKeep(command, args));
     appendCommand(multi.commands, args);
     if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) multi.writes = true;
     if (command.visitedBytes != nullptr) multi.visitsData = true;
@@ -240,6 +263,9 @@ std::optional<PendingRequest> RespSession::makeCatchUpRequest(const Rejection& r
 
 void RespSession::complete(std::string_view answer, std::string& out) {
   if (catchUp_ == CatchUp::Pending) catchUp_ = CatchUp::Done;
+  if (pending_.empty() || !pubsub::mayPublish(*pending_.back().command)) {
+    subscriber.outbox.release(out);
+  }
   std::size_t done = 0;
   for (; done < pending_.size() && !answer.empty(); ++done) {
     const std::string_view name = pending_[done].command->name;
@@ -248,6 +274,9 @@ void RespSession::complete(std::string_view answer, std::string& out) {
     } else if (name == "watch") {
       Reply reply(out, client.protocol);
       completeWatch(*this, takeReply(answer), reply);
+    } else if (const PendingCommand& pending = pending_[done]; !pending.kept.empty()) {
+      Reply reply(out, client.protocol);
+      pubsub::completeCommand(*this, *pending.command, pending.kept, takeReply(answer), reply);
     } else {
       out += takeReply(answer);
     }
@@ -275,6 +304,9 @@ void RespSession::completeExec(std::string_view answer, std::string& out) {
     const std::vector<std::string_view> args(words.begin(), words.end());
     if (args.empty()) {
       reply.raw(takeReply(answer));
+    } else if (const CommandSpec& command = *findCommand(args[0], latestVersion);
+               command.name == "publish" || command.name == "ping") {
+      pubsub::completeCommand(*this, command, words, takeReply(answer), reply);
     } else if (out.size() > outputEnd) {
       reply.error("ERR the replies of this transaction are too long (--max-reply)");
     } else {

@@ -13,6 +13,7 @@
 #include "redis/commands/command.h"
 #include "redis/protocol/parser.h"
 #include "redis/protocol/version.h"
+#include "redis/pubsub/broker.h"
 #include "redis/request.h"
 
 namespace raft::redis {
@@ -55,6 +56,7 @@ struct ServerContext {
   // Unless this sentence is empty, the commands that may add data are refused.
   std::string whyNoRoom = {};
   Waiters* waiters = nullptr;  // null: no command blocks
+  pubsub::Broker broker = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -71,6 +73,7 @@ struct ServerContext {
 struct Transaction {
   std::string commands = {};  // those that the store runs, encoded by appendCommand()
   // One element for each command: its words if the session runs it, and empty if the store does.
+  // But the store also runs those that have pubsub::wordsToKeep().
   std::vector<std::vector<std::string>> queued = {};
   std::uint64_t bytes = 0;  // counted against Limits::requestBytes
   bool hasFailed = false;   // a command was rejected, so EXEC aborts
@@ -105,6 +108,7 @@ struct ClientInfo {
 
 // A session has at most one request pending, so its commands take effect in order. Pipelined
 // commands are batched into that request. Each function with `out` appends replies to it.
+// A subscriber's bytes leave by `subscriber.outbox.take(out)`, which adds the messages.
 class RespSession {
  public:
   // `server` must outlive the session.
@@ -137,6 +141,7 @@ class RespSession {
   // The state that command handlers use.
   ServerContext& server() { return server_; }
   ClientInfo client;
+  pubsub::Subscriber subscriber;
   std::optional<Transaction> transaction = {};
   std::vector<Watch> watches = {};
   bool hasFailedWatch = false;  // a WATCH has failed, so the next EXEC must not run
@@ -145,12 +150,14 @@ class RespSession {
   // A command of the pending request.
   struct PendingCommand {
     const CommandSpec* command;
-    std::uint64_t end;  // the offset in `input_` after the command
+    std::uint64_t end;                   // the offset in `input_` after the command
+    std::vector<std::string> kept = {};  // pubsub::wordsToKeep()
   };
 
   // The state of makeCatchUpRequest().
   enum class CatchUp : std::uint8_t { NotTried, Pending, Done };
 
+  bool fitsBatch(const CommandSpec& command) const;
   bool addToBatch(const CommandSpec& command, PendingRequest& request);
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;

@@ -32,6 +32,10 @@ constexpr std::uint64_t sparePlaces = 64;
 constexpr std::uint64_t totalBufferFactor = 4;
 constexpr std::uint64_t minTotalBufferBytes = std::uint64_t{32} << 20;
 constexpr std::uint64_t freeBufferBytes = std::uint64_t{128} << 10;
+// The messages that subscribers have not read may take that total divided by this, besides it.
+constexpr std::uint64_t messageBufferDivisor = 2;
+// A subscriber's connection copies this much of them at a time.
+constexpr std::size_t messageChunkBytes = std::size_t{32} << 10;
 // While those buffers are crowded, a client has this long to work off what it holds.
 constexpr auto maxSlowTime = std::chrono::seconds(2);
 // As in Redis: after this silence, three probes follow within the same time again.
@@ -49,6 +53,8 @@ static_assert(clientReadBytes <= maxClientBacklogBytes);
 static_assert(tickInterval < minLoginTime && minLoginTime < maxLoginTime);
 static_assert(redis::maxIdleInputBytes < freeBufferBytes,
               "An idle client holds nothing that counts.");
+static_assert(redis::maxIdleInputBytes + messageChunkBytes < freeBufferBytes,
+              "Neither does a subscriber, whose messages have their own limit.");
 static_assert(maxSlowTime < std::chrono::seconds(maxStalledSeconds),
               "Slow clients are closed before one that waits for them counts as stalled.");
 static_assert(std::chrono::seconds(1) % tickInterval == std::chrono::seconds(0));

@@ -38,23 +38,29 @@ void setInfo(RespSession& session, Args args, Reply& reply) {
   reply.ok();
 }
 
+std::string flagsOf(RespSession& session) {
+  const Waiters* waiters = session.server().waiters;
+  std::string flags;
+  if (session.subscriber.count() != 0) flags += 'P';
+  if (session.transaction) flags += 'x';
+  if (waiters != nullptr && waiters->isBlocked(session.client.id)) flags += 'b';
+  return flags.empty() ? "N" : flags;
+}
+
 // The fields of Redis 7.2, in its order. Those for what does not exist here are 0.
 std::string clientListLine(RespSession& session) {
   using std::to_string;
   const ClientInfo& client = session.client;
   const ConnectionInfo connection = session.server().describe(client.id);
   const std::optional<Transaction>& multi = session.transaction;
-  const Waiters* waiters = session.server().waiters;
-  const bool isBlocked = waiters != nullptr && waiters->isBlocked(client.id);
   return "id=" + to_string(client.id) + " addr=" + client.address +
          " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
          " name=" + client.name + " age=" + to_string(connection.ageSeconds) +
-         " idle=" + to_string(connection.idleSeconds) + " flags=" +
-         (multi       ? "x"
-          : isBlocked ? "b"
-                      : "N") +
+         " idle=" + to_string(connection.idleSeconds) + " flags=" + flagsOf(session) +
          " db=" + to_string(client.database) +
-         " sub=0 psub=0 ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
+         " sub=" + to_string(session.subscriber.names(pubsub::Kind::Channel).size()) +
+         " psub=" + to_string(session.subscriber.names(pubsub::Kind::Pattern).size()) +
+         " ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
          " qbuf=" + to_string(session.unansweredBytes()) +
          " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
          " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
@@ -69,11 +75,10 @@ void clientInfo(RespSession& session, Args, Reply& reply) {
   reply.verbatim("txt", clientListLine(session));
 }
 
-// All clients have the type `normal`.
 bool matchesFilter(const RespSession& session, std::string_view filter, std::string_view value) {
   if (equalsIgnoreCase(filter, "id")) return value == std::to_string(session.client.id);
-  return equalsIgnoreCase(filter, "addr") ? value == session.client.address
-                                          : equalsIgnoreCase(value, "normal");
+  if (equalsIgnoreCase(filter, "addr")) return value == session.client.address;
+  return equalsIgnoreCase(value, session.subscriber.count() != 0 ? "pubsub" : "normal");
 }
 
 void clientList(RespSession& session, Args args, Reply& reply) {

@@ -68,6 +68,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"generic", databaseCommands()},
                                     CommandGroup{"generic", objectCommands()},
                                     CommandGroup{"generic", expiryCommands()},
+                                    CommandGroup{"pubsub", pubSubCommands()},
                                     CommandGroup{"transactions", transactionCommands()},
                                     CommandGroup{scriptingGroup, scriptCommands()},
                                     CommandGroup{"connection", connectionCommands()},

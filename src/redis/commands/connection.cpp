@@ -37,6 +37,7 @@ void quit(RespSession& session, Args, Reply& reply) {
 
 void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
+  session.subscriber.unsubscribeAll();
   session.client.name.clear();
   session.client.database = 0;
   session.client.protocol = Protocol::Resp2;

@@ -39,10 +39,12 @@ bool takeGlobPart(std::string_view& pattern, char byte) {
   return first == byte;
 }
 
+}  // namespace
+
 // A mismatch backtracks only to the last star, which can match whatever an earlier star could. So
 // the steps are at most the product of the two sizes.
-std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
-                              std::uint64_t& steps) {
+std::optional<bool> globMatchesInSteps(std::string_view pattern, std::string_view text,
+                                       std::uint64_t& steps) {
   std::string_view afterStar;  // empty before the first star
   std::string_view textAtStar;
   while (!pattern.empty() || !text.empty()) {
@@ -71,13 +73,11 @@ std::optional<bool> matchGlob(std::string_view pattern, std::string_view text,
   return true;
 }
 
-}  // namespace
-
 std::optional<bool> globMatchesWithin(std::string_view pattern, std::string_view text,
                                       std::uint64_t& stepBudget) {
   if (text.empty()) return pattern.empty() || pattern == "*";  // as in Redis
   std::uint64_t steps = stepBudget + freeGlobStepsPerByte * text.size();
-  const std::optional<bool> result = matchGlob(pattern, text, steps);
+  const std::optional<bool> result = globMatchesInSteps(pattern, text, steps);
   stepBudget = result ? std::min(stepBudget, steps) : 0;
   return result;
 }

@@ -1,5 +1,6 @@
 // The parts of the command table. A new data type is a new file with such a function. Each stands
-// beside its handlers: scriptCommands() in lua/eval.cpp, and the others in this folder.
+// beside its handlers: scriptCommands() in lua/eval.cpp, pubSubCommands() in pubsub/commands.cpp,
+// and the others in this folder.
 #pragma once
 #include <span>
 
@@ -30,6 +31,7 @@ std::span<const CommandSpec> databaseCommands();
 std::span<const CommandSpec> objectCommands();
 std::span<const CommandSpec> expiryCommands();
 std::span<const CommandSpec> scriptCommands();
+std::span<const CommandSpec> pubSubCommands();
 std::span<const CommandSpec> transactionCommands();
 std::span<const CommandSpec> connectionCommands();
 std::span<const CommandSpec> clientCommands();

@@ -37,6 +37,10 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case WrongHelpArity: return wrongArityMessage(std::string(rejection.command) + "|help");
     case NotAuthenticated: return "Authentication required.";
     case NotAllowedInTransaction: return "Command not allowed inside a transaction";
+    case NotAllowedWhileSubscribed:
+      return "Can't execute '" + std::string(rejection.command) +
+             "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
+             "context";
     case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
     case NoRoom: return "command not allowed while the disks are full. " + rejection.reason;

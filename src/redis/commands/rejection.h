@@ -15,6 +15,7 @@ enum class RejectionCode : std::uint8_t {
   WrongHelpArity,  // a HELP subcommand has arguments
   NotAuthenticated,
   NotAllowedInTransaction,
+  NotAllowedWhileSubscribed,
   ScriptsDisabled,
   OutOfMemory,
   NotInForce,  // the command is of a later version than the one in force
@@ -23,7 +24,7 @@ enum class RejectionCode : std::uint8_t {
 
 struct Rejection {
   RejectionCode code;
-  std::string_view command = {};  // for arity and NotInForce: the name in the command table
+  std::string_view command = {};  // if the text has it: the name in the command table
   std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
   std::string reason = {};  // and a sentence that says why it is not in force; also for NoRoom
 };

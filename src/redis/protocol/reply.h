@@ -57,6 +57,7 @@ class Reply {
   // The headers of aggregates. The caller then writes `size` replies, or `size` pairs for a map.
   void array(std::uint64_t size) { number('*', size); }
   void set(std::uint64_t size) { number(isResp3() ? '~' : '*', size); }
+  void push(std::uint64_t size) { number(isResp3() ? '>' : '*', size); }
   void map(std::uint64_t size) { isResp3() ? number('%', size) : number('*', 2 * size); }
 
   // Appends bytes that are encoded already.

@@ -133,6 +133,10 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.begin("raftlab_dropped_clients_total", "counter", "Connections that the member has closed.");
   out.add("{reason=\"login\"}", sample.dropped.strangers);
   out.add("{reason=\"slow\"}", sample.dropped.slow);
+  out.add("{reason=\"pattern\"}", sample.dropped.patterns);
+  out.add("{reason=\"snapshot\"}", sample.dropped.snapshots);
+  out.gauge("raftlab_unread_message_bytes", sample.unreadMessageBytes,
+            "The memory of the messages that wait for subscribers.");
   out.counter("raftlab_commands_total", sample.commands, "Commands that have had a reply.");
   out.begin("raftlab_failed_requests_total", "counter", "Requests that the cluster did not serve.");
   out.add("{kind=\"clusterdown\"}", sample.failed.notDone);

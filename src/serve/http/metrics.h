@@ -41,10 +41,12 @@ struct FailedRequests {
   std::uint64_t unknown = 0;
 };
 
-// Connections that the member has closed: before a login, and for what they held.
+// Connections that the member has closed: before a login, for what they held, and for a gap.
 struct DroppedClients {
   std::uint64_t strangers = 0;
   std::uint64_t slow = 0;
+  std::uint64_t patterns = 0;   // subscribers whose patterns took too long
+  std::uint64_t snapshots = 0;  // subscribers at a member that loaded a snapshot
 };
 
 // A copy, for the HTTP thread, of values that belong to the member's loop.
@@ -59,6 +61,7 @@ struct MetricsSample {
   std::uint64_t refusedClients = 0;
   DroppedClients dropped = {};
   std::uint64_t commands = 0;
+  std::uint64_t unreadMessageBytes = 0;
 };
 
 // Measures the steps of the Raft server, and forwards each call to `next` unless that is null.

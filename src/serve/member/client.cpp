@@ -92,6 +92,7 @@ bool ClientConnection::hasRoomForReplies() const {
 // client may have pipelined very many commands.
 void ClientConnection::proceed() {
   if (isDone_ || std::exchange(isProceeding_, true)) return;
+  if (loss() && !isDropped_) drop({});
   const std::size_t before = replies_.size();
   while (session_.canProcessInput() && hasRoomForReplies() && replies_.size() == before) {
     if (auto request = session_.processInput(replies_)) submit(std::move(*request));
@@ -99,9 +100,25 @@ void ClientConnection::proceed() {
   isProceeding_ = false;
   if (isInputClosed_ || session_.isClosed()) leaveWaiters();
   noteLogin();
-  connection_->send(std::exchange(replies_, {}));
-  connection_->flush();
+  send();
   updateConnection();
+}
+
+// Messages stay in the outbox, where subscribers share them, until the socket can take them.
+void ClientConnection::send() {
+  redis::pubsub::Outbox& outbox = session_.subscriber.outbox;
+  const bool hasWork = session_.canProcessInput() || session_.isWaiting();
+  if (session_.isClosed() || !isConnected_ || (isInputClosed_ && !hasWork)) {
+    session_.subscriber.unsubscribeAll();
+  }
+  if (!isConnected_ || isDropped_) outbox.clear();
+  connection_->send(outbox.take(replies_, connection_->unsentBytes() == 0 ? messageChunkBytes : 0));
+  connection_->flush();
+  if (outbox.bytes() != 0 && connection_->unsentBytes() == 0) connection_->defer();
+}
+
+std::uint64_t ClientConnection::unsentBytes() const {
+  return isConnected_ ? connection_->unsentBytes() + session_.subscriber.outbox.bytes() : 0;
 }
 
 void ClientConnection::updateConnection() {
@@ -129,7 +146,7 @@ void ClientConnection::updateConnection() {
 
 std::uint64_t ClientConnection::bufferBytes() const {
   return session_.inputBytes() + (isConnected_ ? connection_->heldBytes() : 0) +
-         (readResult_ ? readResult_->size() : 0) +
+         (readResult_ ? readResult_->size() : 0) + session_.subscriber.outbox.replyBytes() +
          (isInBlockingCommand_ ? shared_.service.waiters->bytesOf(session_.client.id) : 0);
 }
 

@@ -69,6 +69,7 @@ class ClientConnection {
   void endWait(const Result<std::string>& answer);
   bool hasLeft() const { return isInputClosed_ || session_.isClosed() || connection_->hasEnded(); }
 
+  std::optional<redis::pubsub::Loss> loss() const { return session_.subscriber.loss(); }
   bool hasLoggedIn() const { return hasLoggedIn_; }
   // Whether it is the member's doing that the buffers do not empty, and not the client's.
   bool waitsForMember() const;
@@ -88,12 +89,13 @@ class ClientConnection {
   void complete(const Result<std::string>& answer);
   void tellWaiters(const Result<std::string>& answer);
   void leaveWaiters();
+  void send();
   void updateConnection();
   void noteLogin();
   void waitForRoom();
   void updateBudget();
   std::uint64_t bufferBytes() const;
-  std::uint64_t unsentBytes() const { return isConnected_ ? connection_->unsentBytes() : 0; }
+  std::uint64_t unsentBytes() const;
   bool hasRoomForReplies() const;
   bool hasRoomForRead() const;
 

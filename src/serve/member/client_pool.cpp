@@ -30,6 +30,10 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
   shared_.done = std::bind_front(&ClientPool::remove, this);
   shared_.service.closed = [this](std::uint64_t id) { clients_.at(id).proceed(); };
   shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
+  redis::pubsub::Broker& broker = shared_.service.broker;
+  broker.maxUnreadBytes = shared_.service.limits.replyBytes;
+  broker.maxHeldBytes = budget_.limit() / messageBufferDivisor;
+  broker.onTurnBegun = [this] { asio::post(loop_, [this] { serveSubscribers(); }); };
 }
 
 void ClientPool::disconnectAll() {
@@ -107,6 +111,38 @@ void ClientPool::dropSlowClients() {
     ++shared_.dropped.slow;
     strangers_.erase(id);
     clients_.at(id).drop({});
+  }
+}
+
+// It runs after the member's turn, so the messages of that turn share a write.
+void ClientPool::serveSubscribers() {
+  std::map<redis::pubsub::Loss, std::uint64_t> losses;
+  for (const std::uint64_t id : shared_.service.broker.endTurn()) {
+    const auto found = clients_.find(id);
+    if (found == clients_.end()) continue;
+    if (const auto loss = found->second.loss()) ++losses[*loss];
+    found->second.proceed();
+  }
+  for (const auto& [loss, subscribers] : losses) noteLoss(loss, subscribers);
+}
+
+void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
+  const auto note = [subscribers](std::uint64_t& counter, const char* why) {
+    counter += subscribers;
+    writeLog({"connection", "subscribersDropped",
+              node::words("This member closes ", subscribers, " of its subscribers: ", why)});
+  };
+  using enum redis::pubsub::Loss;
+  switch (loss) {
+    case Slow:
+      return note(shared_.dropped.slow,
+                  "too many messages are unread. A higher --max-reply raises that limit.");
+    case Pattern:
+      return note(shared_.dropped.patterns,
+                  "their patterns take too long to match. Use fewer, or such as `news.*`.");
+    case Snapshot:
+      return note(shared_.dropped.snapshots,
+                  "it has loaded a snapshot, so they may have missed messages.");
   }
 }
 

@@ -43,6 +43,8 @@ class ClientPool {
   void updateListener();
   void dropSlowClients();
   void resumeWaiting();
+  void serveSubscribers();
+  void noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers);
 
   asio::io_context& loop_;
   ClientConnection::Shared& shared_;

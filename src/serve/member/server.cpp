@@ -105,6 +105,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                        .majority = [this] { return majorityOf(shared_.member->status()); }};
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
+    observer_.onPublish = std::bind_front(&redis::pubsub::Broker::publish, &shared_.service.broker);
     shared_.tls = tls_.get();
     if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
     shared_.random.seed = std::random_device()();
@@ -130,7 +131,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       noteRoom(event);
-      if (std::holds_alternative<node::event::SnapshotLoaded>(event)) observer_.onAllKeysChanged();
+      // Unlike the store's load(), this event runs on the loop, and still before the next entry.
+      if (std::holds_alternative<node::event::SnapshotLoaded>(event)) {
+        shared_.service.broker.onSnapshotLoaded();
+        observer_.onAllKeysChanged();
+      }
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -272,6 +277,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     sample_.failed = shared_.failed;
     sample_.clients = clients_->size();
     sample_.blockedClients = shared_.service.waiters->blockedCount();
+    sample_.unreadMessageBytes = shared_.service.broker.heldBytes();
     sample_.dropped = shared_.dropped;
     sample_.refusedClients = stats_.refusedConnections;
     sample_.commands = shared_.service.commandsProcessed;

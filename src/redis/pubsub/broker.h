@@ -1,0 +1,130 @@
+// The subscriptions of one member's clients. They are not replicated: each member hears of every
+// message from its store, in the order of the log, and passes it to its own subscribers.
+//
+// No subscriber is ever skipped. One that cannot get a message is cut off, and must be closed.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "redis/limits.h"
+#include "redis/protocol/reply.h"
+#include "redis/protocol/words.h"
+#include "redis/pubsub/outbox.h"
+
+namespace raft::redis::pubsub {
+
+enum class Kind : std::uint8_t { Channel, Pattern };
+
+// Why a subscriber is cut off.
+enum class Loss : std::uint8_t {
+  Slow,      // its unread messages take too much memory
+  Pattern,   // matching its pattern takes too long
+  Snapshot,  // the member has skipped entries
+};
+
+class Broker;
+
+// The part of a session that listens.
+class Subscriber {
+ public:
+  using Names = std::set<std::string, std::less<>>;
+
+  // The broker and `protocol`, which is the connection's, must outlive it.
+  Subscriber(Broker& broker, std::uint64_t id, const Protocol& protocol);
+  Subscriber(const Subscriber&) = delete;
+  ~Subscriber();
+
+  // Returns the error reply if these subscriptions would pass a limit.
+  std::optional<std::string_view> checkRoom(Kind kind, Args names) const;
+  // These two do nothing if it is so already.
+  void subscribe(Kind kind, std::string_view name);
+  void unsubscribe(Kind kind, std::string_view name);
+  void unsubscribeAll();
+
+  const Names& names(Kind kind) const { return kind == Kind::Channel ? channels_ : patterns_; }
+  std::size_t count() const { return channels_.size() + patterns_.size(); }
+  // In RESP2, a client with subscriptions may use only a few commands.
+  bool isRestricted() const { return count() != 0 && protocol_ == Protocol::Resp2; }
+  // If it has a value, the client must get no further byte.
+  std::optional<Loss> loss() const { return loss_; }
+
+  Outbox outbox;
+
+ private:
+  friend class Broker;
+
+  Broker& broker_;
+  const std::uint64_t id_;
+  const Protocol& protocol_;
+  Names channels_ = {};
+  Names patterns_ = {};
+  std::uint64_t nameBytes_ = 0;
+  std::optional<Loss> loss_ = {};
+  bool hasNews_ = false;  // in this turn
+};
+
+// It must not move while it has subscribers.
+class Broker {
+ public:
+  // The subscribers by id, for each channel or pattern that has some.
+  using Audience = std::map<std::uint64_t, Subscriber*>;
+  using Topics = std::map<std::string, Audience, std::less<>>;
+
+  // The server sets these three.
+  std::uint64_t maxUnreadBytes = Limits{}.replyBytes;    // of one subscriber
+  std::uint64_t maxHeldBytes = 2 * Limits{}.replyBytes;  // of all, with each message counted once
+  std::function<void()> onTurnBegun = [] {};             // asks for endTurn(), later
+
+  // It calls no session, so the store may call it in the middle of a command.
+  void publish(std::string_view channel, std::string_view message);
+  // Cuts off all that have subscriptions. Call it between a snapshot and the next entry.
+  void onSnapshotLoaded();
+  // Returns the ids of the subscribers that have new messages or are cut off. Some may have left.
+  std::vector<std::uint64_t> endTurn();
+  // How many got the last message of this turn on that channel.
+  std::uint64_t receiversOf(std::string_view channel) const;
+
+  const Topics& channels() const { return channels_; }
+  std::uint64_t patternCount() const { return patternCount_; }
+  std::uint64_t heldBytes() const { return heldBytes_; }
+
+ private:
+  friend class Subscriber;
+  struct Publication;
+
+  void add(Kind kind, std::string_view name, Subscriber& subscriber);
+  void remove(Kind kind, std::string_view name, const Subscriber& subscriber);
+  void deliverByPatterns(Publication& publication);
+  std::optional<bool> matches(std::string_view rest, std::string_view text);
+  void deliver(Publication& publication, const Audience& audience, const std::string* pattern);
+  std::shared_ptr<const Frame> frameOf(Publication& publication, const std::string* pattern,
+                                       Protocol protocol);
+  void beginTurn();
+  void noteNews(Subscriber& subscriber);
+  void cutOff(Subscriber& subscriber, Loss loss);
+  void removeCutOff();
+  void shed();
+
+  Audience subscribers_ = {};  // also those without a subscription
+  Topics channels_ = {};
+  // By their literal beginning, so that a message meets only the patterns that may match.
+  std::map<std::string, Topics, std::less<>> patterns_ = {};
+  std::uint64_t patternCount_ = 0;
+  std::uint64_t subscriptionBytes_ = 0;
+  std::uint64_t heldBytes_ = 0;
+  std::vector<Subscriber*> cutOff_ = {};  // they keep their subscriptions until a loop has ended
+
+  bool isInTurn_ = false;
+  std::uint64_t stepsLeft_ = maxPatternStepsPerTurn;
+  std::vector<std::uint64_t> withNews_ = {};
+  std::map<std::string, std::uint64_t, std::less<>> receivers_ = {};
+};
+
+}  // namespace raft::redis::pubsub

@@ -1,0 +1,194 @@
+// PUBLISH runs in the store, so that all members see one order. The others run in the session.
+#include "redis/pubsub/commands.h"
+
+#include <array>
+
+#include "redis/commands/glob.h"
+#include "redis/commands/groups.h"
+#include "redis/session.h"
+
+namespace raft::redis::pubsub {
+namespace {
+
+// The store knows no subscriber, and its reply must be the same on every member.
+void publish(const WriteCall& call) {
+  const std::string_view channel = call.args[1];
+  const std::string_view message = call.args[2];
+  if (!call.request.spend(workPerLookup + channel.size() + message.size(), call.reply)) return;
+  if (call.request.observer != nullptr) call.request.observer->onPublish(channel, message);
+  call.reply.integer(0);
+}
+
+void confirm(std::string_view what, std::optional<std::string_view> name, std::size_t count,
+             Reply& reply) {
+  reply.push(3);
+  reply.bulk(what);
+  name ? reply.bulk(*name) : reply.null();
+  reply.integer(static_cast<std::int64_t>(count));
+}
+
+template <Kind kind>
+void subscribe(RespSession& session, Args args, Reply& reply) {
+  Subscriber& subscriber = session.subscriber;
+  if (const auto error = subscriber.checkRoom(kind, args.subspan(1))) return reply.error(*error);
+  for (const std::string_view name : args.subspan(1)) {
+    subscriber.subscribe(kind, name);
+    confirm(kind == Kind::Channel ? "subscribe" : "psubscribe", name, subscriber.count(), reply);
+  }
+}
+
+template <Kind kind>
+void unsubscribe(RespSession& session, Args args, Reply& reply) {
+  const std::string_view what = kind == Kind::Channel ? "unsubscribe" : "punsubscribe";
+  Subscriber& subscriber = session.subscriber;
+  const Subscriber::Names& own = subscriber.names(kind);
+  const auto leave = [&](std::string_view name) {
+    subscriber.unsubscribe(kind, name);
+    confirm(what, name, subscriber.count(), reply);
+  };
+  for (const std::string_view name : args.subspan(1)) leave(name);
+  if (args.size() > 1) return;
+  if (own.empty()) confirm(what, std::nullopt, subscriber.count(), reply);
+  while (!own.empty()) leave(std::string(*own.begin()));
+}
+
+void listChannels(RespSession& session, Args args, Reply& reply) {
+  if (args.size() > 3) {
+    return reply.error("ERR unknown subcommand or wrong number of arguments for '" +
+                       std::string(args[1]) + "'. Try PUBSUB HELP.");
+  }
+  std::vector<std::string_view> names;
+  std::uint64_t bytes = 0;
+  std::uint64_t steps = globStepBudget;
+  for (const auto& [name, audience] : session.server().broker.channels()) {
+    std::optional<bool> isMatch = args.size() == 2 || (name.empty() && args[2].empty());
+    if (args.size() == 3 && !name.empty()) isMatch = globMatchesInSteps(args[2], name, steps);
+    if (!isMatch) return reply.error("ERR this pattern takes too long to match: use a simpler one");
+    if (!*isMatch) continue;
+    names.emplace_back(name);
+    bytes += name.size();
+  }
+  if (bytes > session.server().limits.replyBytes) {
+    return reply.error("ERR the names of these channels are too long (--max-reply): use a pattern");
+  }
+  reply.array(names.size());
+  for (const std::string_view name : names) reply.bulk(name);
+}
+
+void countSubscribers(RespSession& session, Args args, Reply& reply) {
+  const Broker::Topics& channels = session.server().broker.channels();
+  reply.array(2 * (args.size() - 2));
+  for (const std::string_view name : args.subspan(2)) {
+    const auto found = channels.find(name);
+    reply.bulk(name);
+    reply.integer(found == channels.end() ? 0 : std::ssize(found->second));
+  }
+}
+
+void countPatterns(RespSession& session, Args, Reply& reply) {
+  reply.integer(static_cast<std::int64_t>(session.server().broker.patternCount()));
+}
+
+constexpr int subscriptionFlags = CommandSpec::PubSub | CommandSpec::NoScript;
+
+constexpr auto rows = std::to_array<CommandSpec>({
+    {.name = "publish",
+     .arity = 3,
+     .flags = CommandSpec::PubSub | CommandSpec::Fast,
+     .handler = publish,
+     .summary = "Sends a message to a channel's subscribers at all members.",
+     .since = 2},
+    {.name = "subscribe",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = subscribe<Kind::Channel>,
+     .summary = "Listens to channels.",
+     .since = 2},
+    {.name = "psubscribe",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = subscribe<Kind::Pattern>,
+     .summary = "Listens to the channels that match patterns.",
+     .since = 2},
+    {.name = "unsubscribe",
+     .arity = -1,
+     .flags = subscriptionFlags,
+     .handler = unsubscribe<Kind::Channel>,
+     .summary = "Stops listening to some channels, or to all.",
+     .since = 2},
+    {.name = "punsubscribe",
+     .arity = -1,
+     .flags = subscriptionFlags,
+     .handler = unsubscribe<Kind::Pattern>,
+     .summary = "Stops listening to some patterns, or to all.",
+     .since = 2},
+    {.name = "pubsub", .arity = -2, .summary = "Tells of this member's subscriptions.", .since = 2},
+    {.name = "pubsub|channels",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = listChannels,
+     .summary = "Lists the channels that have subscribers at this member.",
+     .since = 2},
+    {.name = "pubsub|numsub",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = countSubscribers,
+     .summary = "Counts the subscribers of channels at this member.",
+     .since = 2},
+    {.name = "pubsub|numpat",
+     .arity = 2,
+     .flags = subscriptionFlags,
+     .handler = countPatterns,
+     .summary = "Counts the patterns that have subscribers at this member.",
+     .since = 2},
+});
+
+}  // namespace
+
+bool subscribes(const CommandSpec& command) {
+  return command.has(CommandSpec::PubSub) &&
+         (command.name == "subscribe" || command.name == "psubscribe");
+}
+
+bool mayPublish(const CommandSpec& command) {
+  return command.name == "publish" || command.name == "exec" || command.name.starts_with("eval");
+}
+
+bool isAllowedWhileSubscribed(const CommandSpec& command) {
+  const std::string_view name = command.name;
+  return name.ends_with("subscribe") || name == "ping" || name == "quit" || name == "reset";
+}
+
+std::vector<std::string> wordsToKeep(const CommandSpec& command, Args args) {
+  if (command.name == "publish") return {std::string(args[0]), std::string(args[1])};
+  // In a transaction, a PING may follow a SUBSCRIBE.
+  if (subscribes(command) || command.name == "ping") return {args.begin(), args.end()};
+  return {};
+}
+
+void completeCommand(RespSession& session, const CommandSpec& command,
+                     const std::vector<std::string>& kept, std::string_view stored, Reply& reply) {
+  if (isErrorReply(stored)) return reply.raw(stored);
+  if (command.name == "publish") {
+    return reply.integer(static_cast<std::int64_t>(session.server().broker.receiversOf(kept[1])));
+  }
+  const std::vector<std::string_view> args(kept.begin(), kept.end());
+  if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&command.handler)) {
+    return (*handler)(session, args, reply);
+  }
+  session.subscriber.isRestricted() ? pingWhileSubscribed(args, reply) : reply.raw(stored);
+}
+
+void pingWhileSubscribed(Args args, Reply& reply) {
+  reply.array(2);
+  reply.bulk("pong");
+  reply.bulk(args.size() == 2 ? args[1] : "");
+}
+
+}  // namespace raft::redis::pubsub
+
+namespace raft::redis {
+
+std::span<const CommandSpec> pubSubCommands() { return pubsub::rows; }
+
+}  // namespace raft::redis
