@@ -115,6 +115,18 @@ class ThreeMembers(ServerTest):
         self.assertCountEqual([each.read().plain() for each in clients],
                               [["q", str(each)] for each in range(6)])
 
+    def test_streams_and_sorted_sets_wake_at_any_member(self):
+        one, two, three = self.start()
+        one.call("XGROUP", "CREATE", "s", "g", "$", "MKSTREAM")
+        readers = [block(two, "XREAD", "BLOCK", 0, "STREAMS", "s", "$"),
+                   block(three, "XREADGROUP", "GROUP", "g", "c", "BLOCK", 0, "STREAMS", "s", ">")]
+        popper = block(two, "BZPOPMIN", "z", 0)
+        one.call("XADD", "s", "1-1", "f", "v")
+        one.call("ZADD", "z", 1.5, "a")
+        for each in readers:
+            self.assertEqual(each.read().plain(), [["s", [["1-1", ["f", "v"]]]]])
+        self.assertEqual(popper.read().plain(), ["z", "a", "1.5"])
+
     def test_the_element_of_a_client_that_has_left_goes_back(self):
         cluster = self.start()
         member, others = cluster[0], cluster[1:]

@@ -4,6 +4,9 @@
 
 #include "raft/assert.h"
 #include "redis/commands/collections.h"
+#include "redis/commands/streams.h"
+#include "redis/commands/streams_read.h"
+#include "redis/keyspace/sorted_set.h"
 
 namespace raft::redis {
 namespace waiting {
@@ -36,6 +39,42 @@ std::optional<Shape> shapeOfMultiPop(Args args, ValueType type) {
                      args[1]);
 }
 
+// With an id other than `>`, XREADGROUP reads the consumer's history, and replies at once.
+std::optional<Shape> shapeOfRead(Args args) {
+  const Parsed<streams::ReadWords> read = streams::parseRead(args);
+  if (!read || !read->timeout) return std::nullopt;
+  const auto mayWaitAt = [&](std::string_view word) {
+    const std::optional<streams::Id> id = streams::parseId(word);
+    return read->isGroup ? word == ">" || id == streams::maxId : word == "$" || id;
+  };
+  if (!std::ranges::all_of(read->ids, mayWaitAt)) return std::nullopt;
+  return Shape{.type = ValueType::Stream,
+               .firstKey = args.size() - (2 * read->keys.size()),
+               .keyCount = read->keys.size(),
+               .timeout = read->timeout.value_or(0),
+               .count = read->count,
+               .group = read->isGroup ? std::optional<std::string>(read->group) : std::nullopt,
+               .consumer = std::string(read->consumer)};
+}
+
+// The loss of the group, or of its key, ends the wait with an error.
+std::uint64_t supplyForGroup(const Elements& stream, std::string_view name) {
+  const std::optional<streams::Group> group = streams::findGroup(stream, name);
+  if (!group) return BlockingCommand::unlimited;
+  return streams::entriesIn(stream, streams::idsAfter(group->lastDeliveredId)).size();
+}
+
+std::uint64_t supplyAfter(const Elements& stream, std::string_view word) {
+  const std::optional<streams::Id> id = streams::parseId(word);
+  const bool hasEntries = id && streams::entriesIn(stream, streams::idsAfter(*id)).size() != 0;
+  return hasEntries ? BlockingCommand::unlimited : 0;
+}
+
+bool hasConsumer(const Elements& stream, std::string_view groupName, std::string_view name) {
+  const std::optional<streams::Group> group = streams::findGroup(stream, groupName);
+  return group && streams::findConsumer(stream, *group, name);
+}
+
 bool isEnd(std::string_view word) {
   return equalsIgnoreCase(word, "left") || equalsIgnoreCase(word, "right");
 }
@@ -47,6 +86,7 @@ std::optional<Shape> shapeOf(std::string_view name, Args args) {
   if (name == "bzpopmin" || name == "bzpopmax") return shapeOfPop(args, SortedSet, "zadd");
   if (name == "blmpop") return shapeOfMultiPop(args, List);
   if (name == "bzmpop") return shapeOfMultiPop(args, SortedSet);
+  if (name == "xread" || name == "xreadgroup") return shapeOfRead(args);
   if (name == "brpoplpush" || (name == "blmove" && isEnd(args[3]) && isEnd(args[4]))) {
     return withTimeout({}, args.back());
   }
@@ -105,9 +145,16 @@ BlockingCommand::BlockingCommand(std::string_view request) {
 }
 
 std::uint64_t BlockingCommand::supply(const Dataset& data, std::size_t index) const {
-  const Item* item = data.database(header_.database).find(key(index));
+  const Keyspace& keys = data.database(header_.database);
+  if (shape_.type == ValueType::Stream) {
+    const Elements& stream = streams::streamOrNone(keys, key(index));
+    return shape_.group ? waiting::supplyForGroup(stream, *shape_.group)
+                        : waiting::supplyAfter(stream, words_[idAt(index)]);
+  }
+  const Item* item = keys.find(key(index));
   if (item == nullptr || item->type() != shape_.type) return 0;
-  return item->elements().size() / (shape_.type == ValueType::SortedSet ? 2 : 1);
+  const Elements& elements = item->elements();
+  return shape_.type == ValueType::SortedSet ? sorted_set::sizeOf(elements) : elements.size();
 }
 
 bool BlockingCommand::hasSupply(const Dataset& data) const {
@@ -121,11 +168,22 @@ bool BlockingCommand::mustRunFirst(const Dataset& data) const {
   for (std::size_t index = 0; index < keyCount(); ++index) {
     const Item* item = data.database(header_.database).find(key(index));
     if (item != nullptr && item->type() != shape_.type) return true;
+    if (!shape_.group) continue;
+    if (item == nullptr ||
+        !waiting::hasConsumer(item->elements(), *shape_.group, shape_.consumer)) {
+      return true;
+    }
   }
   return false;
 }
 
-void BlockingCommand::beginWaiting(const Dataset&) {}
+void BlockingCommand::beginWaiting(const Dataset& data) {
+  if (consumes()) return;
+  for (std::size_t index = 0; index < keyCount(); ++index) {
+    std::string& id = words_[idAt(index)];
+    if (id == "$") id = streams::lastIdText(data.database(header_.database), key(index));
+  }
+}
 
 std::string BlockingCommand::request(Millis deadline) const {
   RequestHeader header = header_;

@@ -33,11 +33,11 @@ class BlockingCommand {
 
   std::size_t keyCount() const { return shape_.keyCount; }
   const std::string& key(std::size_t index) const { return words_[shape_.firstKey + index]; }
-  Source source() const { return {header_.database, shape_.type}; }
+  Source source() const { return {header_.database, shape_.type, shape_.group}; }
   // 0 means none.
   Millis timeout() const { return shape_.timeout; }
   // Whether it takes elements away from others. XREAD does not.
-  bool consumes() const { return true; }
+  bool consumes() const { return shape_.type != ValueType::Stream || shape_.group; }
   // Whether it reads all its keys, and not only the first that has elements.
   bool readsAllKeys() const { return shape_.type == ValueType::Stream; }
   // The most elements that it takes from one key.
@@ -46,9 +46,9 @@ class BlockingCommand {
   // The number of elements that this key has for it.
   std::uint64_t supply(const Dataset& data, std::size_t key) const;
   bool hasSupply(const Dataset& data) const;
-  // Whether the store must see it before it waits, as for a key of the wrong type.
+  // Whether the store must see it before it waits: for a wrong type, or a new consumer.
   bool mustRunFirst(const Dataset& data) const;
-  // Call it when the data is as new as the command.
+  // Call it when the data is as new as the command. It fixes what the id `$` means.
   void beginWaiting(const Dataset& data);
 
   // The request for one attempt. If that consumes, it does nothing after this time of the cluster.
@@ -68,9 +68,14 @@ class BlockingCommand {
     Millis timeout = 0;
     std::uint64_t count = 1;
     std::string_view undo = {};  // the command that puts elements back
+    std::optional<std::string> group = {};
+    std::string consumer = {};
   };
 
  private:
+  // The position of a stream's id among the words.
+  std::size_t idAt(std::size_t key) const { return shape_.firstKey + shape_.keyCount + key; }
+
   RequestHeader header_ = {};
   std::vector<std::string> words_ = {};
   Shape shape_ = {};

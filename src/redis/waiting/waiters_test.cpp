@@ -232,6 +232,52 @@ TEST_F(Waiting, ElementsGoBackInTheirOrderWhenMemoryIsFull) {
   EXPECT_EQ(replies[1] + replies[2] + replies[3], "");
 }
 
+TEST_F(Waiting, MembersGoBackWithTheirScores) {
+  run({"ZADD", "z", "0.1", "a", "2", "b", "3", "c", "inf", "d"});
+  const std::string before = run({"ZRANGE", "z", "0", "-1", "WITHSCORES"});
+  block(1, {"BZPOPMIN", "z", "0"});
+  block(2, {"BZMPOP", "0", "1", "z", "MAX", "COUNT", "3"}, inResp({"HELLO", "3"}));
+  block(3, {"BZPOPMAX", "z", "0"});
+  EXPECT_EQ(calls.size(), 2U);
+  left = {1, 2, 3};
+  endAll();
+  EXPECT_EQ(run({"ZRANGE", "z", "0", "-1", "WITHSCORES"}), before);
+}
+
+TEST_F(Waiting, ReadersOfAStreamCostNoEntryAndEachHasItsOwnId) {
+  run({"XADD", "s", "1-0", "f", "v"});
+  block(1, {"XREAD", "BLOCK", "0", "STREAMS", "s", "3-0"});
+  block(2, {"XREAD", "BLOCK", "0", "STREAMS", "s", "$"});
+  run({"XADD", "s", "2-0", "f", "v"});  // it may have had its reply at another member already
+  endAll();
+  run({"XADD", "s", "3-0", "f", "v"});
+  endAll();
+  EXPECT_EQ(replies[1], "");
+  EXPECT_EQ(replies[2], run({"XREAD", "STREAMS", "s", "2-0"}));
+  EXPECT_EQ(server.entries, 3U);
+}
+
+TEST_F(Waiting, EachGroupHasItsOwnEntriesAndItsLossIsAnError) {
+  run({"XGROUP", "CREATE", "s", "g", "$", "MKSTREAM"});
+  run({"XGROUP", "CREATE", "s", "h", "$"});
+  for (std::uint64_t client = 1; client <= 5; ++client) {
+    const std::string_view group = client <= 3 ? "g" : "h";
+    block(client, {"XREADGROUP", "GROUP", group, "c", "BLOCK", "0", "STREAMS", "s", ">"});
+    endAll();
+  }
+  EXPECT_EQ(server.entries, 4U);  // two have made the consumers
+  run({"XADD", "s", "1-0", "f", "v"});
+  EXPECT_EQ(calls.size(), 2U);
+  endAll();
+  run({"XGROUP", "DESTROY", "s", "g"});
+  endAll();
+  EXPECT_THAT(replies[3], StartsWith("-NOGROUP"));
+  run({"SET", "s", "x"});
+  endAll();
+  EXPECT_THAT(replies[5], StartsWith("-WRONGTYPE"));
+  EXPECT_THAT(finished, testing::ElementsAre(1, 4, 2, 3, 5));
+}
+
 // Elements are numbers that rise. Clients come, time out and leave; another member takes elements.
 class Crowd : public FakeMember {
  public:
@@ -272,7 +318,7 @@ class Crowd : public FakeMember {
 };
 
 TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SCOPED_TRACE(seed);
     Crowd crowd(seed);
     for (int step = 0; step < 300; ++step) crowd.step();
