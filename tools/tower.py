@@ -110,7 +110,7 @@ ALLOWED = {
     *(("src/machine/replicated.cpp", word) for word in ("<stdexcept>", "try", "catch", "throw")),
     # No source of the lab includes it.
     ("src/scenario/run/assertions.h", "<exception>"),
-    # Lua's heap needs addresses of its own, and holds nothing between scripts.
+    # Lua's heap needs addresses of its own, and keeps nothing that a script can see.
     ("src/redis/lua/lua.cpp", "thread_local"),
 }
 

@@ -117,6 +117,16 @@ constexpr std::size_t maxStructIntegerBytes = 32;
 constexpr std::size_t maxShebangBytes = 1024;
 constexpr std::size_t maxCompileErrorBytes = 1024;
 
+// The scripts that a member keeps compiled, and the size of their texts. From version 2 on, running
+// a kept script does not pay for compiling while the store has no more than that.
+constexpr std::uint64_t maxCompiledScripts = 1024;
+constexpr std::uint64_t maxCompiledTextBytes = std::uint64_t{2} << 20;
+// A script is not kept compiled if the compiler takes more memory than this for it.
+constexpr std::uint64_t compiledBytesPerScript = std::uint64_t{16} << 10;
+constexpr std::uint64_t compiledBytesPerByte = 48;
+// The instructions for each byte of a script up to which compiling is free. Most take 3.
+constexpr std::uint64_t maxRefundPerByte = 16;
+
 }  // namespace lua
 
 // 3. Limits of one connection. They are not stored data, so a release may change them.

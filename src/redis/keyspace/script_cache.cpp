@@ -59,11 +59,11 @@ std::string sha1Hex(std::string_view bytes) {
   return hex;
 }
 
-const std::string* ScriptCache::find(std::string_view sha) const {
+std::shared_ptr<const std::string> ScriptCache::find(std::string_view sha) const {
   if (sha.empty()) return nullptr;
   const Node* node = root_.get();
   for (std::size_t depth = 0; node != nullptr; ++depth) {
-    if (node->script->sha == sha) return &node->script->text;
+    if (node->script->sha == sha) return {node->script, &node->script->text};
     node = node->children[Node::branch(sha, depth)].get();
   }
   return nullptr;

@@ -15,8 +15,8 @@ std::string sha1Hex(std::string_view bytes);
 // A copy is cheap, and another thread may save and destroy it.
 class ScriptCache {
  public:
-  // The text of the script with this sha1Hex(), or null. Valid until the cache is replaced.
-  const std::string* find(std::string_view sha) const;
+  // The text of the script with this sha1Hex(), or null.
+  std::shared_ptr<const std::string> find(std::string_view sha) const;
   // Does nothing if the script is there.
   void add(std::string_view text);
 

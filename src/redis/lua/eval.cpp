@@ -81,6 +81,14 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
   return hasCompiled;
 }
 
+// While every member can hold all scripts compiled, it compiles each at most twice: once more if
+// older scripts fill its cache. With more scripts, each run may have to compile, and so each pays.
+bool isCompilingFree(const WriteCall& call) {
+  const ScriptCache& scripts = call.data.scripts;
+  return call.request.version.value >= 2 && scripts.size() <= lua::maxCompiledScripts &&
+         scripts.bytes() <= lua::maxCompiledTextBytes;
+}
+
 enum class ScriptBy : std::uint8_t { Text, Sha };
 
 template <ScriptBy by, bool isReadOnly>
@@ -95,7 +103,7 @@ void evalScript(const WriteCall& call) {
     return call.reply.error("ERR Number of keys can't be greater than number of args");
   }
   const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
-  const std::string* cached = call.data.scripts.find(sha);
+  const std::shared_ptr<const std::string> cached = call.data.scripts.find(sha);
   if (by == ScriptBy::Sha && cached == nullptr) return call.reply.error(noScript);
   // Over the memory limit a script still runs, since it may delete keys. But it is not cached.
   const bool shouldCache = cached == nullptr && !isOverMemoryLimit(call.data, call.request.limits);
@@ -103,7 +111,9 @@ void evalScript(const WriteCall& call) {
   const lua::Script script = {.sha = sha,
                               .keys = words.first(keys),
                               .arguments = words.subspan(keys),
-                              .isReadOnly = isReadOnly};
+                              .isReadOnly = isReadOnly,
+                              .keptText = cached,
+                              .isCompilingFree = isCompilingFree(call)};
   const std::string_view text = cached != nullptr ? *cached : call.args[1];
   if (runScript(call, text, script) && shouldCache) call.data.scripts.add(text);
 }

@@ -9,6 +9,7 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 
 #include "redis/limits.h"
@@ -30,6 +31,8 @@ class Heap {
   void saveImage();
   // Resets the heap to the image.
   void restoreImage();
+  // The part of the heap that restoreImage() overwrites.
+  std::span<char> imageArea() { return {base_, image_.size()}; }
   bool isInImage(const void* object) const { return offsetOf(object) < image_.size(); }
 
   // The bytes allocated since the last reset.

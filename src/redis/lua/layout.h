@@ -3,7 +3,7 @@
 // milliseconds.
 //
 // Lua 5.1 gets no more releases, so these layouts are fixed. checkLayout() compares them with the
-// library. They are only read, and each struct ends at the last field that is needed.
+// library. Each struct ends at the last field that is needed.
 #pragma once
 #include <bit>
 #include <cstdint>

@@ -3,6 +3,8 @@
 #include <clocale>
 #include <utility>
 
+#include "redis/lua/compiled_scripts.h"
+#include "redis/lua/compiler.h"
 #include "redis/lua/library.h"
 
 namespace raft::redis::lua {
@@ -22,6 +24,12 @@ class Interpreter {
   MachineVersion version() const { return version_; }
   Heap& heap() { return heap_; }
   lua_State* state() const { return state_; }
+  CompiledScripts& compiledScripts() { return compiledScripts_; }
+
+  void reset() {
+    compiledScripts_.endRun(state_);
+    heap_.restoreImage();
+  }
 
  private:
   static void* allocateUnmetered(void* heap, void* block, std::size_t oldSize, std::size_t size) {
@@ -31,6 +39,7 @@ class Interpreter {
   MachineVersion version_;
   Heap heap_;
   lua_State* state_;
+  CompiledScripts compiledScripts_;
 };
 
 // Resets the interpreter when the scope ends. Within it, the thread has the C locale, since Lua
@@ -43,7 +52,7 @@ class InterpreterScope {
   }
   ~InterpreterScope() {
     uselocale(previousLocale_);
-    interpreter_.heap().restoreImage();
+    interpreter_.reset();
   }
   InterpreterScope(const InterpreterScope&) = delete;
   InterpreterScope& operator=(const InterpreterScope&) = delete;
@@ -53,52 +62,8 @@ class InterpreterScope {
   locale_t previousLocale_;
 };
 
-// The compiler walks a list of jumps for each jump that it adds to it.
-std::uint64_t priceOfJumps(std::string_view source) {
-  std::uint64_t jumps = 0;
-  std::size_t begin = 0;
-  for (std::size_t end = 0; end <= source.size(); ++end) {
-    if (end < source.size() && source[end] >= 'a' && source[end] <= 'z') continue;
-    const std::string_view word = source.substr(begin, end - begin);
-    if (word == "or" || word == "and" || word == "elseif" || word == "break") ++jumps;
-    begin = end + 1;
-  }
-  return jumps * jumps / 8;
-}
-
-// Feeds the compiler in small pieces, and charges for each.
-struct SourceReader {
-  std::string_view rest = {};
-  int top = 0;  // of the stack before compiling
-  std::uint64_t pieces = 0;
-
-  static const char* read(lua_State* state, void* reader, std::size_t* size) {
-    SourceReader& self = *static_cast<SourceReader*>(reader);
-    // Lua recognizes bytecode by its first byte, so a leading space rules that out.
-    const std::string_view piece = self.pieces > 0 ? self.rest.substr(0, 64) : " ";
-    if (self.pieces > 0) self.rest.remove_prefix(piece.size());
-    // The compiler looks up a name in each enclosing function, and each has two slots on the stack.
-    charge(state, piece.size() * static_cast<std::uint64_t>(1 + lua_gettop(state) - self.top));
-    // One of those slots is the function's table of constants, in which keys may collide.
-    if (++self.pieces % 64 == 0) {
-      for (int i = self.top + 1; i <= lua_gettop(state); ++i) {
-        if (lua_istable(state, i)) Meter::of(state).chargeCollisions(checkTable(state, i));
-      }
-    }
-    *size = piece.size();
-    return piece.data();
-  }
-};
-
-// Pushes the script as a function, or raises the compiler's error.
-int compile(lua_State* state) {
-  Sandbox& sandbox = Sandbox::of(state);
-  constexpr std::uint64_t priceOfNewState = 200;
-  sandbox.charge(priceOfNewState + price::scan(sandbox.script.source.size()));
-  sandbox.charge(priceOfJumps(sandbox.script.source));
-  SourceReader reader = {.rest = sandbox.script.source, .top = lua_gettop(state)};
-  if (lua_load(state, SourceReader::read, &reader, "@user_script") != 0) return lua_error(state);
-  sandbox.hasCompiled = true;
+int compileOnly(lua_State* state) {
+  compile(state);
   return 0;
 }
 
@@ -145,12 +110,12 @@ void writeError(lua_State* state, Reply& reply) {
   reply.error(error, text.size());
 }
 
-// Leaves the reply in Sandbox::text.
+// Its argument is the CompiledScripts. It leaves the reply in Sandbox::text.
 int compileAndRun(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
   sandbox.random = {.seed = sandbox.call.request.random.next()};
   lua_pushcfunction(state, recordErrorLine);
-  compile(state);
+  static_cast<CompiledScripts*>(lua_touserdata(state, 1))->push(state);
   setGlobalArray(state, "KEYS", sandbox.script.keys);
   setGlobalArray(state, "ARGV", sandbox.script.arguments);
   const bool hasFailed = lua_pcall(state, 0, 1, -2) != 0;
@@ -189,7 +154,7 @@ struct Outcome {
   std::uint64_t countedBytes = 0;  // of the reply
 };
 
-// An interpreter keeps no state between scripts, so all stores of a thread can share one.
+// An interpreter keeps nothing that a script can see, so all stores of a thread can share one.
 Interpreter& interpreterOfThread(MachineVersion version) {
   thread_local std::optional<Interpreter> interpreter;
   if (interpreter && interpreter->version() == version) return *interpreter;
@@ -203,7 +168,7 @@ Outcome runInFreshState(Interpreter& interpreter, lua_CFunction function, const 
   if (before >= limit) return {.error = limitError(Limit::Instructions, call.request)};
   const InterpreterScope scope(interpreter);
   Sandbox sandbox(interpreter.state(), interpreter.heap(), limit - before, script, call);
-  const int status = sandbox.protect(function, nullptr);
+  const int status = sandbox.protect(function, &interpreter.compiledScripts());
   Outcome outcome = {.hasCompiled = sandbox.hasCompiled,
                      .reply = std::move(sandbox.text),
                      .countedBytes = sandbox.countedBytes};
@@ -229,7 +194,7 @@ bool runAndReply(Interpreter& interpreter, const Script& script, const WriteCall
 
 std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call) {
   Interpreter& interpreter = interpreterOfThread(call.request.version);
-  return runInFreshState(interpreter, compile, {.source = source}, call).error;
+  return runInFreshState(interpreter, compileOnly, {.source = source}, call).error;
 }
 
 bool run(const Script& script, const WriteCall& call) {

@@ -1,6 +1,7 @@
 // Runs Lua deterministically: a script's effect depends only on its Script and its WriteCall.
 #pragma once
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +17,9 @@ struct Script {
   Args arguments = {};
   bool isReadOnly = false;
   bool mayOverdraw = false;  // as for execute()
+  // The store's text, of which `source` is the end. Only such a script is kept compiled.
+  std::shared_ptr<const std::string> keptText = {};
+  bool isCompilingFree = false;  // if it is kept compiled
 };
 
 // These functions add their work to RequestState::scriptInstructions.

@@ -168,6 +168,7 @@ TEST_F(Lua, ALimitMayStrikeAnywhere) {
     for (limit = 1; (reply = eval(script)).contains(error);) limit += step;
     EXPECT_EQ(reply, "*2 $5 xx yy $1 1");
     EXPECT_GT(limit, 1000U);
+    header.limits = {};
   };
   raiseUntilItPasses(header.limits.scriptInstructions, 1, tooMuchWork);
   raiseUntilItPasses(header.limits.scriptBytes, 8, tooMuchMemory);

@@ -135,6 +135,12 @@ Meter::Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint
 }
 
 int Meter::protect(lua_CFunction function, void* argument) {
+  const int status = callUntilStopped(function, argument);
+  std::ranges::copy(zeroedBytes_, input_.begin());
+  return status;
+}
+
+int Meter::callUntilStopped(lua_CFunction function, void* argument) {
   if (setjmp(exit_) != 0) return LUA_ERRRUN;
   return lua_cpcall(state_, function, argument);
 }
@@ -142,10 +148,20 @@ int Meter::protect(lua_CFunction function, void* argument) {
 void Meter::stop(Limit limit) {
   if (exceeded_ == Limit::None) {
     exceeded_ = limit;
-    if (!mayJump_) std::ranges::fill(input_, '\0');
+    if (!mayJump_) {
+      zeroedBytes_.assign(input_.begin(), input_.end());
+      std::ranges::fill(input_, '\0');
+    }
   }
   remaining_ = 0;  // so the next charge jumps, if this one may not
   if (mayJump_) std::longjmp(exit_, 1);
+}
+
+void Meter::skipTo(const Reading& later) {
+  heap_.resize(nullptr, 0, later.heapBytes - heap_.used());
+  remaining_ = instructionLimit_ - later.spent;
+  priceMultiplier_ = later.priceMultiplier;
+  lastBlock_ = nullptr;
 }
 
 void* Meter::allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize) {

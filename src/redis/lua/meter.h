@@ -8,6 +8,7 @@
 #include <csetjmp>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include <lua.hpp>
@@ -28,6 +29,7 @@ constexpr std::uint64_t slots(std::uint64_t count) { return count / 4; }
 constexpr std::uint64_t compare(std::uint64_t bytes) { return bytes / 2; }
 constexpr std::uint64_t formatNumber = 32;
 constexpr std::uint64_t libraryCall = 3;
+constexpr std::uint64_t newState = 200;
 }  // namespace price
 
 enum class Limit : std::uint8_t { None, Instructions, Memory };
@@ -61,7 +63,7 @@ class Meter {
   }
   // For a C function that allocates outside the heap, and would leak on a jump. Until the next
   // charge(), an exceeded limit does not jump. It zeroes `input` instead, which makes a parser
-  // stop.
+  // stop. protect() puts those bytes back, since they may be a constant of a cached script.
   void deferStop(std::span<char> input) {
     mayJump_ = false;
     input_ = input;
@@ -90,10 +92,27 @@ class Meter {
   // As lua_rawset(state, -3), and charges for the lookup and for a rehash.
   void setField(lua_State* state);
 
+  // What the meter remembers between two steps of a run.
+  struct Reading {
+    std::uint64_t spent = 0;
+    std::uint64_t heapBytes = 0;
+    std::uint64_t priceMultiplier = 1;
+  };
+  Reading reading() const { return {spent(), heap_.used(), priceMultiplier_}; }
+  // Whether no limit can stop a run on its way to this reading. A block that grows needs room for
+  // both of its sizes.
+  bool allows(const Reading& later) const {
+    return later.spent <= instructionLimit_ && 2 * later.heapBytes <= memoryLimit_;
+  }
+  // Skips to a reading of an equal run. Requires allows(), and that no string was the last block.
+  void skipTo(const Reading& later);
+  // Requires that so many are spent.
+  void refund(std::uint64_t instructions) { remaining_ += instructions; }
+
   Limit exceededLimit() const { return exceeded_; }
   std::uint64_t spent() const { return instructionLimit_ - remaining_; }
   std::uint64_t memoryLeft() const { return memoryLimit_ - std::min(memoryLimit_, heap_.used()); }
-  const Heap& heap() const { return heap_; }
+  Heap& heap() const { return heap_; }
 
  private:
   static void* allocate(void* meter, void* block, std::size_t oldSize, std::size_t newSize);
@@ -104,6 +123,7 @@ class Meter {
     if (cost > remaining_) return stop(Limit::Instructions);
     remaining_ -= cost;
   }
+  int callUntilStopped(lua_CFunction function, void* argument);
   void stop(Limit limit);
   void recordChainLength(std::uint64_t length) {
     priceMultiplier_ = std::max(priceMultiplier_, 1 + length / 16);
@@ -124,6 +144,7 @@ class Meter {
   void* reservedBlock_ = nullptr;    // is paid for, and serves the next allocation
   bool mayJump_ = true;
   std::span<char> input_ = {};
+  std::string zeroedBytes_ = {};  // of input_
   Limit exceeded_ = Limit::None;
   std::jmp_buf exit_ = {};
 };
