@@ -73,7 +73,7 @@ constexpr std::size_t maxQuotedBytes = 128;
 // Streams. The first five are as in Redis by default.
 constexpr std::size_t maxStreamIdBytes = 127;
 constexpr std::uint64_t maxStreamEntryBytes = std::uint64_t{1} << 30;
-constexpr std::uint64_t streamTrimBlock = 100;  // `~` trims a multiple of this, or all entries
+constexpr std::uint64_t streamTrimBlock = 100;  // the entries that `~` trims together
 constexpr std::uint64_t defaultStreamTrimLimit = 100 * streamTrimBlock;
 constexpr std::uint64_t autoClaimAttemptsPerEntry = 10;
 // A consumer with a longer name is not added while memory is full.

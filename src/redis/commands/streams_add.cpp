@@ -86,7 +86,8 @@ std::string_view conflictIn(const AddOptions& options, bool isAdd) {
 }
 
 // The number of entries to remove, once the stream has the `added` one. With `~`, Redis removes
-// whole nodes of its tree. Our trees differ between members, so whole blocks take their place.
+// whole nodes of its tree. Our trees differ between members, so blocks take their place: it
+// stops where the number of entries that the stream has ever lost is a multiple of their size.
 std::uint64_t countToTrim(const Elements& stream, const AddOptions& options,
                           std::optional<Id> added) {
   if (!options.trims()) return 0;
@@ -99,7 +100,9 @@ std::uint64_t countToTrim(const Elements& stream, const AddOptions& options,
   if (!options.isApproximate) return count;
   const std::uint64_t limit = options.limit.value_or(defaultStreamTrimLimit);
   if (limit > 0) count = std::min(count, limit);
-  return count == length ? count : count - count % streamTrimBlock;
+  if (count == length) return count;
+  const std::uint64_t gone = metadataOf(stream).entriesAdded - lengthOf(stream);
+  return count - std::min(count, (gone + count) % streamTrimBlock);
 }
 
 // The id that XADD asks for. It leaves a part that is `*` to the store.

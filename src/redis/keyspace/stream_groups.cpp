@@ -159,15 +159,18 @@ Progress::Progress(const Elements& stream)
       firstId_(length_ > 0 ? entryOf(stream.at(0)).id : minId) {}
 
 void Progress::advance(Group& group, Id id) const {
+  const bool canCountOn = group.entriesRead != unknownCount && group.lastDeliveredId >= firstId_ &&
+                          !hasGapFrom(group.lastDeliveredId);
+  const std::uint64_t countedOn = static_cast<std::uint64_t>(group.entriesRead) + 1;
+  group.entriesRead = canCountOn ? static_cast<std::int64_t>(countedOn) : entriesUpTo(id);
   group.lastDeliveredId = id;
-  group.entriesRead =
-      group.entriesRead == unknownCount || hasGapFrom(id)
-          ? entriesUpTo(id)
-          : static_cast<std::int64_t>(static_cast<std::uint64_t>(group.entriesRead) + 1);
 }
 
 std::optional<std::int64_t> Progress::lagOf(const Group& group) const {
-  if (metadata_.entriesAdded == 0) return 0;
+  if (length_ == 0) return 0;
+  if (std::max(group.lastDeliveredId, metadata_.maxDeletedId) < firstId_) {
+    return static_cast<std::int64_t>(length_);
+  }
   const std::int64_t read = group.entriesRead == unknownCount || hasGapFrom(group.lastDeliveredId)
                                 ? entriesUpTo(group.lastDeliveredId)
                                 : group.entriesRead;
@@ -175,16 +178,16 @@ std::optional<std::int64_t> Progress::lagOf(const Group& group) const {
   return static_cast<std::int64_t>(metadata_.entriesAdded - static_cast<std::uint64_t>(read));
 }
 
+// These two require an entry.
+//
 // Whether an entry was deleted that comes after the first, and not before this id.
-bool Progress::hasGapFrom(Id id) const {
-  return length_ > 0 && metadata_.maxDeletedId >= std::max(firstId_, id);
-}
+bool Progress::hasGapFrom(Id id) const { return metadata_.maxDeletedId >= std::max(firstId_, id); }
 
 // The number of entries ever added with this id or a lower one, or unknownCount.
 std::int64_t Progress::entriesUpTo(Id id) const {
   if (id > metadata_.lastId) return unknownCount;
   const std::uint64_t added = metadata_.entriesAdded;
-  if (length_ == 0 || id == metadata_.lastId) return static_cast<std::int64_t>(added);
+  if (id == metadata_.lastId) return static_cast<std::int64_t>(added);
   if (id > firstId_ || hasGapFrom(firstId_)) return unknownCount;
   return static_cast<std::int64_t>(added - length_ + (id == firstId_ ? 1 : 0));
 }
