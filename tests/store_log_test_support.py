@@ -5,9 +5,13 @@ They leave out what may differ between processors, such as the last bit of math.
 
 import time
 
-from server_agreement_test import COMMANDS, FUTURE, NEWER_COMMANDS, Generator
+from agreement.families import BITS, FAMILIES, KEYS, SCRIPTING, STRINGS
+from agreement.generator import FUTURE, Generator
 
-MORE_COMMANDS = "DELIFEQ {pair} | TIME | FLUSHALL {flush-option} {flush-option} | SCAN 0 COUNT 2"
+COMMANDS = "|".join(family.table((8, 4)) for family in (STRINGS, BITS, KEYS, SCRIPTING)) + """
+    DELIFEQ {pair} | FLUSHDB {flush-option}* | FLUSHALL {flush-option} {flush-option}
+    SCAN 0 COUNT 2
+"""
 NOT_FOR_THE_STORE = {"MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH"}
 # A session answers these itself if they come first in the rest of a cut pipeline.
 STATELESS = {"PING", "ECHO"}
@@ -125,11 +129,11 @@ def lines(text):
 
 
 def draw_commands(connections, seed, steps):
-    generator = Generator(seed, COMMANDS + NEWER_COMMANDS + MORE_COMMANDS)
+    generator = Generator(seed, FAMILIES, STRINGS.keys)
     chance = generator.random
     for _ in range(steps):
         connection = chance.choice(connections)
-        drawn = [generator.command() for _ in range(chance.choice([1, 3, 6, 12]))]
+        drawn = [generator.command(COMMANDS) for _ in range(chance.choice([1, 3, 6, 12]))]
         drawn = [words for words in drawn if words[0] not in NOT_FOR_THE_STORE
                  and sum(map(len, words)) < 2000 and connection.accepts(words)]
         while sum(100 + sum(map(len, words)) for words in drawn) > 3800:  # below each --max-request
