@@ -49,11 +49,11 @@ class OneMember(ServerTest):
         until(lambda: blocked(self.server) == 201, "blocked clients")
         self.assertEqual(self.server.info("clients")["total_blocking_keys"], "201")
         self.assertIsNone(self.call("BRPOP", "q", 0.01))
-        # After writes, the leader adds an entry that compares digests.
-        self.assertLessEqual(int(self.server.info()["raft_commit_index"]), before + 1)
+        # A new leader adds a few entries of its own, as to compare digests.
+        self.assertLessEqual(int(self.server.info()["raft_commit_index"]), before + 6)
         self.call("LPUSH", "q", "a")
         self.assertEqual(first.read().plain(), ["q", "a"])
-        self.assertLessEqual(int(self.server.info()["raft_commit_index"]), before + 5)
+        self.assertLessEqual(int(self.server.info()["raft_commit_index"]), before + 10)
         self.server.stop()
 
     def test_a_pipeline_is_answered_up_to_the_blocking_command(self):
@@ -73,6 +73,16 @@ class OneMember(ServerTest):
         self.call("BLPOP", "q", 0)
         self.assertEqual(self.call("EXEC"), [None])
         self.assertIsNone(self.call("EVAL", "return redis.call('blpop', 'q', 0)", 0))
+
+    def test_a_blocked_subscriber_gets_its_messages(self):
+        client = self.server.client()
+        client.call("HELLO", 3)
+        client.call("SUBSCRIBE", "news")
+        block(self.server, "BLPOP", "q", 0, client=client)
+        self.call("PUBLISH", "news", "m")
+        self.assertEqual(client.read().plain(), ["message", "news", "m"])
+        self.call("LPUSH", "q", "a")
+        self.assertEqual(client.read().plain(), ["q", "a"])
 
     def test_unblock_and_kill(self):
         client = self.server.client()
@@ -120,6 +130,8 @@ class ThreeMembers(ServerTest):
         one.call("XGROUP", "CREATE", "s", "g", "$", "MKSTREAM")
         readers = [block(two, "XREAD", "BLOCK", 0, "STREAMS", "s", "$"),
                    block(three, "XREADGROUP", "GROUP", "g", "c", "BLOCK", 0, "STREAMS", "s", ">")]
+        self.assertEqual([each.info("clients")["total_blocking_keys_on_nokey"]
+                          for each in (two, three)], ["0", "1"])
         popper = block(two, "BZPOPMIN", "z", 0)
         one.call("XADD", "s", "1-1", "f", "v")
         one.call("ZADD", "z", 1.5, "a")

@@ -96,11 +96,13 @@ void WaitQueues::wake(const Dataset& data, const std::function<void(Ticket)>& at
   }
 }
 
-std::uint64_t WaitQueues::keyCount() const {
+std::uint64_t WaitQueues::keyCount(bool onlyOfGroups) const {
   std::uint64_t count = 0;
   for (const auto& [name, sources] : queues_) {
     std::set<DatabaseIndex> databases;
-    for (const auto& entry : sources) databases.insert(entry.first.database);
+    for (const auto& entry : sources) {
+      if (!onlyOfGroups || entry.first.group) databases.insert(entry.first.database);
+    }
     count += databases.size();
   }
   return count;

@@ -36,8 +36,8 @@ class WaitQueues {
   // may call claim() for it, and nothing else.
   void wake(const Dataset& data, const std::function<void(Ticket)>& attempt);
 
-  // The keys for which any command waits.
-  std::uint64_t keyCount() const;
+  // The keys for which any command waits, or any XREADGROUP.
+  std::uint64_t keyCount(bool onlyOfGroups) const;
 
  private:
   using Place = std::pair<Ticket, std::size_t>;  // with the index of the command's key

@@ -80,7 +80,9 @@ class Waiters {
   // A client counts as blocked from the moment at which it can miss no later write.
   bool isBlocked(ClientId client) const;
   std::uint64_t blockedCount() const { return blockedCount_; }
-  std::uint64_t keyCount() const { return queues_.keyCount(); }
+  // The keys for which clients wait, and those among them whose deletion ends a wait.
+  std::uint64_t keyCount() const { return queues_.keyCount(false); }
+  std::uint64_t groupKeyCount() const { return queues_.keyCount(true); }
   // About the memory for the client's wait.
   std::uint64_t bytesOf(ClientId client) const;
 
