@@ -30,6 +30,13 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_server_test(redis_tools tests/server_clients_test.py ARGS Tools)
   raftlab_server_test(npm_clients tests/server_npm_test.py SLOW
                       ARGS ${PROJECT_BINARY_DIR}/client_tests)
+  raftlab_server_test(small_queue tests/server_queues_test.py
+                      ARGS ${PROJECT_BINARY_DIR}/client_tests SmallQueue Manual)
+  foreach(library IN ITEMS Celery RQ Sidekiq BullMQ)
+    string(TOLOWER ${library} name)
+    raftlab_server_test(queue_${name} tests/server_queues_test.py SLOW
+                        ARGS ${PROJECT_BINARY_DIR}/client_tests ${library})
+  endforeach()
   raftlab_server_test(manual tests/server_page_test.py)
   raftlab_server_test(systemd_unit tests/server_unit_test.py)
   if(TARGET raftlab-server)

@@ -1,0 +1,10 @@
+"""Enqueues a job for each line `NUMBER DELAY` of its input, by tasks.py of docs/queues.md."""
+
+import sys
+
+import tasks
+
+results = [tasks.enqueue(*map(int, line.split())) for line in sys.stdin]
+if hasattr(tasks, "app"):  # Celery publishes each result to the producer
+    for result in results:
+        result.get()
