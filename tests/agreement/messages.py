@@ -80,8 +80,9 @@ STREAMS = Family(
         XPENDING {stream} {group} {idle}? {from} {to} {count} {consumer}?
         XCLAIM {stream} {group} {consumer} {min-idle} {id} {id}* {claim-option}*
         XAUTOCLAIM {stream} {group} {consumer} {min-idle} {from} {autoclaim-option}*
+        XCLAIM x1 g1 {consumer} 0 {id} {id}* | XAUTOCLAIM x1 g1 {consumer} 0 - {autoclaim-option}?
         XINFO STREAM {stream} | XINFO STREAM {stream} FULL {with-count}? | XINFO GROUPS {stream}
-        XINFO CONSUMERS {stream} {group}
+        XINFO CONSUMERS {stream} {group} | XINFO CONSUMERS x1 g1 | XACK x1 g1 {id} {id} {id}
     """,
     # Redis 7.0 accepts an id below that of a deleted entry.
     newer={(7, 2): "XSETID {stream} {id} {setid-option}*"},
