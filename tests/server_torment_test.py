@@ -66,6 +66,8 @@ class HalfAMinute(TormentTest):
         self.assertRegex(output, r"The longest time without service was \d")
         self.assertRegex(output, r"The run had [\d,]+ elections?, 0 without a cause")
         self.assertRegex(output, r"\d locks? ended on time")
+        self.assertRegex(output, r"Consumers got [1-9][\d,]* jobs")
+        self.assertRegex(output, r"Subscribers got [1-9][\d,]* messages")
         self.assertEqual(list(self.out.iterdir()), [])
         return {kind for kind, effective in rows if effective == "0"}
 
@@ -107,23 +109,37 @@ class Ends(TormentTest):
             self.assertIn("Listening for clients", (kept / f"{server}.log").read_text("utf-8"))
             self.assertTrue((kept / server / "member").is_file())
 
-    def test_a_value_that_no_client_wrote_is_a_failure(self):
+    def intrude_until_the_verdict(self, command):
         child = self.start("--time", "1h", "--faults", "delay")
         self.wait_for("The cluster works")
         words = next(iter(self.members().values()))
         with Client(int(words[words.index("--listen") + 1].split(":")[1])) as intruder:
             def intrude():
                 with contextlib.suppress(ConnectionError):
-                    keys = intruder.call("KEYS", "register:*")
-                    for key in keys if isinstance(keys, list) else ():
-                        intruder.call("SET", key, "foreign")
+                    command(intruder)
                 return child.poll() is not None
             until(intrude, "the verdict")
         self.assertEqual(self.end(child), 1)
+
+    def test_a_value_that_no_client_wrote_is_a_failure(self):
+        def overwrite(intruder):
+            keys = intruder.call("KEYS", "register:*")
+            for key in keys if isinstance(keys, list) else ():
+                intruder.call("SET", key, "foreign")
+        self.intrude_until_the_verdict(overwrite)
         self.assertRegex(self.output(), r"The history of register:\d+ is not linearizable")
         history = re.search(r"raftlab check --model cas-register (.*)", self.output())[1]
         lines = pathlib.Path(history).read_text("utf-8").splitlines()
         self.assertIn(("read", "foreign"), [(e["f"], e["value"]) for e in map(json.loads, lines)])
+
+    def test_a_job_that_no_producer_pushed_is_a_failure(self):
+        def push(intruder):
+            for queue in range(1, 10):
+                intruder.call("LPUSH", f"queue:{queue}", "foreign")
+        self.intrude_until_the_verdict(push)
+        self.assertRegex(self.output(), r"Failed\. In queue:\d, .*foreign.*nobody pushed")
+        kept, = self.out.glob("*/queue.txt")
+        self.assertIn("foreign", kept.read_text("utf-8"))
 
     def test_a_time_that_is_ahead_is_a_failure(self):
         child = self.start("--time", "1h", "--faults", "clock,delay")

@@ -4,7 +4,7 @@ usage: server_mutants.py [NAME...] [--seed N] [--time TIME]    build and torment
        server_mutants.py --check                               whether each patch still applies
 
 The mutants are the files of mutants/server/, and two of mutants/runtime/. Torment draws all kinds
-of faults. A mistake counts as found only if a history is not linearizable. One needs power cuts,
+of faults. A mistake counts as found only if the run fails with its symptom. One needs power cuts,
 and so root. Exit code 1: a mutant is not found, or a patch does not apply.
 """
 import argparse
@@ -21,6 +21,9 @@ import runtime_mutants
 PATCHES = [*sorted((mutants.PATCHES / "server").glob("*.patch")),
            runtime_mutants.PATCHES / "read-without-confirmation.patch",
            runtime_mutants.PATCHES / "repetition-applied.patch"]
+# In torment's verdict. For the other mutants, a history is not linearizable.
+SYMPTOMS = {"job-stays-with-a-client-that-left": "Failed. In queue:",
+            "subscriber-survives-a-snapshot": "Failed. The subscription"}
 TREE = mutants.WORK / "server"  # a copy of the sources, with its own build folder
 BUILD = TREE / "build" / "release"
 RUNS = mutants.WORK / "server-runs"  # what torment keeps
@@ -45,7 +48,7 @@ def is_found(patch: pathlib.Path, seed: str, length: str) -> bool:
     done = subprocess.run(
         [str(BUILD / "raftlab-server"), "torment", "--seed", seed, "--time", length, "--out", out],
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
-    found = done.returncode == 1 and "is not linearizable" in done.stdout
+    found = done.returncode == 1 and SYMPTOMS.get(patch.stem, "is not linearizable") in done.stdout
     left_out = {line for line in done.stdout.splitlines() if line.startswith("Left out")}
     print(f"{patch.stem}: {'found' if found else 'NOT FOUND'} with seed {seed}, after "
           f"{time.monotonic() - began:.0f} s", *left_out, done.stdout.rpartition("\n\n")[2],

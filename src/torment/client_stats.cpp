@@ -13,6 +13,12 @@ void ClientStats::record(const std::string& kind, linear::Outcome outcome, Durat
   recorded_.notify_all();
 }
 
+void ClientStats::count(const std::string& kind, linear::Outcome outcome) {
+  const std::lock_guard lock(mutex_);
+  ++counts_[kind].at(static_cast<std::size_t>(outcome));
+  answered_ += outcome == linear::Outcome::Ok ? 1 : 0;
+}
+
 void ClientStats::awaitNext(const std::string& kind, Duration timeout) {
   std::unique_lock lock(mutex_);
   const std::uint64_t before = counts_[kind].front();

@@ -19,8 +19,6 @@ using linear::Function;
 using linear::Outcome;
 using Pipeline = std::vector<serve::RespClient::Words>;
 
-constexpr Duration replyTimeout = 3s;  // longer than a pause, and than the members' --timeout
-
 constexpr const char* readsName = "reads";
 constexpr const char* writesName = "writes";
 constexpr const char* conditionalName = "conditional writes";
@@ -289,10 +287,10 @@ std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbe
 }
 
 bool hasEnoughOperations(const ClientStats& stats) {
-  constexpr std::uint64_t enough = 10;
   constexpr std::array kinds = {readsName,      writesName,       conditionalName,
                                 incrementsName, transactionsName, watchedName};
-  return std::ranges::all_of(kinds, [&](const char* kind) { return stats.done(kind) >= enough; });
+  return std::ranges::all_of(
+      kinds, [&](const char* kind) { return stats.done(kind) >= enoughOperations; });
 }
 
 }  // namespace raft::torment

@@ -1,5 +1,6 @@
 // The clients of a run, each on a thread. A client stays with one server, whatever happens to it.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <thread>
 #include <vector>
@@ -10,12 +11,15 @@
 
 namespace raft::torment {
 
+// Longer than a pause, and than the members' --timeout.
+constexpr Duration replyTimeout = std::chrono::seconds(3);
 constexpr const char* incrementsName = "increments";  // in the tally
 
 // They stop when the threads are destroyed.
 std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, RunState& run,
                                        ObjectPool& objects, ClientStats& stats);
 
+constexpr std::uint64_t enoughOperations = 10;
 // Whether each kind of operation has succeeded often enough for a verdict.
 bool hasEnoughOperations(const ClientStats& stats);
 

@@ -20,14 +20,7 @@ using StringMap = std::map<std::string, std::string>;
 StringMap raftInfoOf(const Testbed& testbed, std::size_t server, Duration timeout) {
   const std::optional<serve::RespReply> reply =
       callServer(testbed, server, {"INFO", "raft"}, timeout);
-  std::istringstream lines(reply ? reply->text : "");
-  StringMap fields;
-  for (std::string line; std::getline(lines, line);) {
-    const std::size_t colon = line.find(':');
-    if (colon == std::string::npos) continue;
-    fields[line.substr(0, colon)] = text::trimmed(line.substr(colon + 1));
-  }
-  return fields;
+  return fieldsOfInfo(reply ? reply->text : "");
 }
 
 std::optional<MemberNumbers> agreedVoters(const Testbed& testbed) {
@@ -118,6 +111,17 @@ std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t se
   Result<serve::RespReply> reply = (*client)->receive(timeout);
   for (std::size_t i = 1; i < commands.size() && reply; ++i) reply = (*client)->receive(timeout);
   return reply ? std::optional(std::move(*reply)) : std::nullopt;
+}
+
+StringMap fieldsOfInfo(const std::string& reply) {
+  std::istringstream lines(reply);
+  StringMap fields;
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t colon = line.find(':');
+    if (colon == std::string::npos) continue;
+    fields[line.substr(0, colon)] = text::trimmed(line.substr(colon + 1));
+  }
+  return fields;
 }
 
 bool isClusterWhole(const Testbed& testbed) {

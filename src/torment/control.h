@@ -21,6 +21,9 @@ using Commands = std::vector<serve::RespClient::Words>;
 std::optional<serve::RespReply> askServer(const Testbed& testbed, std::size_t server,
                                           const Commands& commands, Duration timeout);
 
+// The fields of a reply to INFO, by their names.
+std::map<std::string, std::string> fieldsOfInfo(const std::string& reply);
+
 // Whether each member takes a write, and all name one leader in one term.
 bool isClusterWhole(const Testbed& testbed);
 // Nothing if it does not answer, or no cluster has admitted it.

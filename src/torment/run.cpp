@@ -1,5 +1,6 @@
 #include "torment/run.h"
 
+#include <algorithm>
 #include <future>
 #include <thread>
 
@@ -9,6 +10,8 @@
 #include "text/text.h"
 #include "torment/clients.h"
 #include "torment/election_watch.h"
+#include "torment/messaging/message_clients.h"
+#include "torment/messaging/queue_clients.h"
 
 namespace raft::torment {
 namespace {
@@ -21,6 +24,9 @@ std::optional<MemberNumbers> awaitService(const Testbed& testbed, RunState& run)
   if (!run.await("the new cluster takes a write", write)) return std::nullopt;
   std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed, run);
   if (!numbers) return std::nullopt;
+  // All members are this program, so they soon raise the store's version to one with lists.
+  const auto hasLists = [&] { return callServer(testbed, 0, {"LLEN", "none"}).has_value(); };
+  if (!run.await("the new cluster has lists", hasLists)) return std::nullopt;
   std::vector<std::string> members;
   for (const auto& [server, number] : *numbers) {
     members.push_back(letterOf(server) + " is member " + number);
@@ -46,13 +52,18 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   ClientStats stats(run, plan.wantsChart);
   ElectionJudge judge;
   Nemesis nemesis(testbed, run, stats, judge, std::move(*numbers));
+  const MessagingEnvironment messaging = {testbed, run, stats, plan.folder};
   LockTally locks;
+  QueueTally queues;
+  std::uint64_t messages = 0;
   Duration end = {};
   run.begin(plan.time);
   {
     std::vector<std::jthread> clients = startClients(plan.seed, testbed, run, objects, stats);
     const std::jthread progress([&] { reportProgress(run, stats, objects, plan.time); });
     const std::jthread locker([&] { locks = runLockClient(plan.seed, testbed, run, judge); });
+    const std::jthread workers([&] { queues = runQueueClients(plan.seed, messaging); });
+    const std::jthread listeners([&] { messages = runMessageClients(plan.seed, messaging); });
     const std::jthread calm(
         [&](const std::stop_token& stop) { watchForCalm(stop, testbed, run, judge); });
     const std::jthread overload([&](const std::stop_token& stop) {
@@ -70,13 +81,16 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   record.summary = {.faults = nemesis.counts(),
                     .operations = stats.outcomes(),
                     .answered = stats.answered(),
-                    .hasEnoughOperations = hasEnoughOperations(stats),
+                    .hasEnoughOperations = hasEnoughOperations(stats) &&
+                                           std::min(queues.delivered, messages) >= enoughOperations,
                     .longestOutage = stats.longestOutage(),
                     .objects = objects.objectsChecked(),
                     .members = testbed.members().size(),
                     .keys = contents ? contents->size() : 0,
                     .elections = judge.tally(testbed.elections(), end),
-                    .locks = locks};
+                    .locks = locks,
+                    .queues = queues,
+                    .messages = messages};
   record.commandToCheck = objects.commandToCheck();
   record.chart.faults = nemesis.marks();
   stats.moveTo(record.chart);

@@ -106,7 +106,11 @@ std::vector<std::string> notesOf(const Summary& summary) {
                   secondsIn(end - begin), secondsIn(begin)),
       noteAbout(summary.elections),
       fmt::format("{} ended on time, and TIME was at most {:.1f} s behind.",
-                  text::counted(summary.locks.locks, "lock"), secondsIn(summary.locks.maxLag))};
+                  text::counted(summary.locks.locks, "lock"), secondsIn(summary.locks.maxLag)),
+      fmt::format("Consumers got {} from {}, and {} went with the lost replies of plain pops.",
+                  text::counted(summary.queues.delivered, "job"),
+                  text::counted(summary.queues.queues, "queue"), summary.queues.lostWithReplies),
+      fmt::format("Subscribers got {}.", text::counted(summary.messages, "message"))};
   if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {
     notes.push_back("Without effect in this time: " + text::andList(namesOf(missed)) + ".");
   }
@@ -145,7 +149,11 @@ serve::Json jsonOf(const Summary& summary) {
             {"calm", summary.elections.calm.count()},
             {"judged", summary.elections.judged.count()}}},
           {"locks", summary.locks.locks},
-          {"maxTimeLag", summary.locks.maxLag.count()}};
+          {"maxTimeLag", summary.locks.maxLag.count()},
+          {"jobs",
+           {{"delivered", summary.queues.delivered},
+            {"lostWithReplies", summary.queues.lostWithReplies}}},
+          {"messages", summary.messages}};
 }
 
 }  // namespace raft::torment

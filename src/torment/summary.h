@@ -10,6 +10,7 @@
 #include "torment/client_stats.h"
 #include "torment/election_judge.h"
 #include "torment/lock_client.h"
+#include "torment/messaging/queue_clients.h"
 #include "torment/nemesis.h"
 
 namespace raft::torment {
@@ -30,6 +31,8 @@ struct Summary {
   std::size_t keys = 0;
   ElectionTally elections = {};
   LockTally locks = {};
+  QueueTally queues = {};
+  std::uint64_t messages = 0;  // that subscribers have received
   std::optional<std::string> failure = {};
   std::optional<std::string> inconclusiveReason = {};
   bool isInterrupted = false;

@@ -174,7 +174,7 @@ void Testbed::start(Slot& slot) {
                                     "--listen",         clientAddress(slot.server),
                                     "--peer",           peerAddress(slot.server),
                                     "--peer-listen",    serve::loopbackAt(slot.realPort.number()),
-                                    "--timeout",        "1s",
+                                    "--timeout",        fmt::format("{}s", memberTimeout.count()),
                                     "--snapshot-after", "16KiB"};
   flags.insert(flags.end(), slot.flags.begin(), slot.flags.end());
   auto process = serve::MemberProcess::start(

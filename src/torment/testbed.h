@@ -1,5 +1,6 @@
 // The servers of a run: processes of `raftlab-server serve`, with their ports, disks and clocks.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -23,6 +24,8 @@ namespace raft::torment {
 using Servers = std::vector<std::size_t>;
 std::string letterOf(std::size_t server);
 std::string lettersOf(const Servers& servers);  // "A and C"
+
+constexpr std::chrono::seconds memberTimeout(1);  // their --timeout
 
 // It keeps each member running unless a fault holds it down, and fails the run if one exits
 // unexpectedly or reports a diverged state. Any thread may call it, except supervise() and close().

@@ -83,6 +83,17 @@ class AsioRespClient final : public RespClient {
                                     : notDone(Error::Code::Unreachable, sentence);
   }
 
+  bool awaitInput(Duration timeout) override {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    connection_->flush();
+    while (input_.empty() && failure_.empty()) {
+      if (io_.run_one_until(deadline) == 0) return false;
+    }
+    return true;
+  }
+
+  void endSending() override { connection_->endSending(); }
+
  private:
   // Returns when more bytes have arrived, or the connection has failed.
   void awaitBytes(std::chrono::steady_clock::time_point deadline) {

@@ -45,6 +45,11 @@ class RespClient {
   // The next reply, which may be an error of the server. An Error has the code Unreachable: it is
   // NotDone if the connection never opened, else Unknown. It also gives up once isStopRequested().
   virtual Result<RespReply> receive(Duration timeout) = 0;
+  // Sends what is queued. Returns whether bytes or the connection's end arrive within that time.
+  // Unlike receive(), it leaves the connection open if nothing does.
+  virtual bool awaitInput(Duration timeout) = 0;
+  // Half-closes the connection, so replies still arrive. Requires that all commands are sent.
+  virtual void endSending() = 0;
 
   Result<RespReply> call(const Words& command, Duration timeout) {
     send(command);
