@@ -42,6 +42,8 @@ namespace raft::redis {
 namespace {
 
 constexpr std::uint64_t keyspaceVersion = 1;
+// Ten million writes a second take a century to reach it, and another to overflow an item.
+constexpr std::uint64_t maxLoadedRevision = Item::maxRevision / 2;
 
 // Buffers small writes, since each call of the sink has a cost.
 class KeyspaceWriter {
@@ -218,7 +220,7 @@ bool Keyspace::load(SnapshotSource& source) {
   state_.salt = head.number();
   state_.now = static_cast<Millis>(head.number());
   state_.revision = head.number();
-  return now() >= 0 && revision() <= Item::maxRevision &&
+  return now() >= 0 && revision() <= maxLoadedRevision &&
          loadTombstones(source, revision(), state_.tombstones) && loadItems(source);
 }
 
