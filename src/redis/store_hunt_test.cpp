@@ -2,6 +2,8 @@
 // and must have given the same replies, whether they come from the log or from a snapshot.
 #include <array>
 #include <chrono>
+#include <map>
+#include <span>
 #include <string>
 
 #include <gtest/gtest.h>
@@ -25,7 +27,10 @@ struct Seen {
   std::uint64_t scripts = 0;  // that ran from the cache
   std::uint64_t commits = 0;
   std::uint64_t aborts = 0;
-  std::uint64_t refusals = 0;  // for the limit of memory
+  std::uint64_t refusals = 0;                            // for the limit of memory
+  std::map<std::string_view, std::uint64_t> types = {};  // of the values that a snapshot brought
+  std::uint64_t largeValues = 0;                         // of these, with more than one leaf
+  std::uint64_t otherDatabases = 0;
 };
 
 // Its commands are text: Redis's, between semicolons. WATCH KEY begins a transaction, as if the
@@ -47,13 +52,25 @@ class SimulatedStore : public Store {
   bool load(SnapshotSource& source) {
     isLoaded_ = Store::load(source) && source.left() == 0;
     seen_->snapshots += data().keyCount() > 0 && data().scripts.size() > 0;
+    for (const Keyspace& keys : data().databasesInUse()) {
+      seen_->otherDatabases += &keys != &data().database(0) && keys.size() > 0;
+      keys.scan(0, UINT64_MAX, [&](const Item& item) {
+        ++seen_->types[nameOf(item.type())];
+        seen_->largeValues += item.type() != ValueType::String && item.elements().isLarge();
+      });
+    }
     return isLoaded_;
   }
-  std::uint64_t digest() const { return hashWith(Store::digest(), data().bytes()); }
+  // The store's own digest does not depend on the order of a list.
+  std::uint64_t digest() const {
+    return xxh3(keyspace_support::savedBytes(*this), hashWith(Store::digest(), data().bytes()));
+  }
+
+  std::uint64_t memoryBytes = 1500;
 
  private:
   std::string requestOf(std::string_view text) const {
-    RequestHeader header = {.limits = {.memoryBytes = 1500}};
+    RequestHeader header = {.limits = {.memoryBytes = memoryBytes}};
     std::vector<std::string_view> commands = partsOf(text, ';');
     if (text.starts_with("WATCH ")) {
       const std::uint64_t revision = std::max<std::uint64_t>(data().database(0).revision(), 9) - 9;
@@ -83,7 +100,7 @@ class SimulatedStore : public Store {
 };
 
 // Each % becomes a key, and each # a number.
-constexpr auto patterns = std::to_array<std::string_view>({
+constexpr auto patternsOfStrings = std::to_array<std::string_view>({
     "SET % #",
     "SET % # PX #",
     "SET % # NX GET PX #",
@@ -107,9 +124,46 @@ constexpr auto patterns = std::to_array<std::string_view>({
     "EVAL return(cjson.encode({a=redis.call('keys','*'),b=redis.pcall('incr',KEYS[1])})) 1 %",
 });
 
+// Each ? becomes a number below 4. Keys such as l0 mostly have the type of their letter.
+constexpr auto patternsOfAllTypes = std::to_array<std::string_view>({
+    "LPUSH l? # #;RPOP l? ?",
+    "LINSERT l? AFTER # #;LREM l? -? #;LSET l? # #;LPOS l? # COUNT 0",
+    "BLMOVE l? l? LEFT RIGHT 0;LMPOP 2 l? l? RIGHT COUNT ?;LTRIM l? ? -?",
+    "RPUSH l? @;LRANGE l? -9 -1",
+    "HSET h? # # # #;HINCRBY h? # #;HINCRBYFLOAT h? # 0.#;HDEL h? #",
+    "HSET h? @;HRANDFIELD h? -? WITHVALUES;HSCAN h? 0 COUNT #",
+    "SADD s? @;SSCAN s? 0 COUNT # MATCH 1*",
+    "SPOP s? ?;SRANDMEMBER s? ?;SMOVE s? s? #",
+    "SUNIONSTORE s? s? s?;SDIFF s? s?;SINTERCARD 2 s? s?",
+    "ZADD z? @;ZSCAN z? 0 COUNT #",
+    "ZINCRBY z? 0.# #;BZPOPMIN z? z? 0;ZRANDMEMBER z? ? WITHSCORES;ZRANK z? #",
+    "ZINTERSTORE z? 2 z? s? WEIGHTS 0.# ?;ZREMRANGEBYSCORE z? # #;ZRANGE z? # + BYLEX LIMIT 0 ?",
+    "XADD x? MAXLEN ~ ? * f #;XADD x? * @;XGROUP CREATE x? g 0",
+    "XREADGROUP GROUP g c? COUNT ? STREAMS x? >;XAUTOCLAIM x? g c? # 0 COUNT ?;XPENDING x? g",
+    "XTRIM x? MAXLEN ?;XGROUP DELCONSUMER x? g c?;XINFO STREAM x? FULL",
+    "SETBIT k? # 1;BITOP XOR k? k? k?;BITFIELD k? INCRBY u7 # #;BITPOS k? 1",
+    "PEXPIRE l? #;PEXPIRE z? ##;RENAME h? h?;COPY x? x? REPLACE;COPY z? s? DB ?",
+    "MOVE l? ?;SELECT ?;DEL s? x?;MEMORY USAGE z?;OBJECT ENCODING h?",
+    "SWAPDB 0 ?;PUBLISH c #",
+    "EVAL return(redis.call('lpush',KEYS[1],cmsgpack.pack(redis.call('spop',KEYS[2])))) 2 l? s?",
+});
+
+// Returns the text for one character of a pattern. An @ becomes 140 numbers.
+std::string expand(char c, Random& chance) {
+  if (c == '%') return 'k' + std::to_string(1 + chance.below(12));
+  if (c == '#') return std::to_string(1 + chance.below(200));
+  if (c == '?') return std::to_string(chance.below(4));
+  if (c != '@') return {c};
+  std::string numbers = expand('#', chance);
+  for (int i = 1; i < 140; ++i) numbers += ' ' + expand('#', chance);
+  return numbers;
+}
+
 class StoreRules : public sim::Rules {
  public:
-  explicit StoreRules(SimulatedStore first) : first_(std::move(first)) {}
+  explicit StoreRules(SimulatedStore first,
+                      std::span<const std::string_view> patterns = patternsOfStrings)
+      : first_(std::move(first)), patterns_(patterns) {}
 
   sim::AnyStateMachine machine() const override { return first_; }
 
@@ -117,19 +171,16 @@ class StoreRules : public sim::Rules {
     std::string pattern = chance.below(4) == 0 ? "WATCH %;" : "";
     if (chance.below(40) == 0) pattern += chance.below(2) == 0 ? "FLUSHALL;" : "SCRIPT FLUSH;";
     for (std::uint64_t count = 1 + chance.below(3); count > 0; --count) {
-      pattern.append(patterns[chance.below(patterns.size())]) += ';';
+      pattern.append(patterns_[chance.below(patterns_.size())]) += ';';
     }
     std::string text;
-    for (const char c : pattern) {
-      if (c == '%') text += 'k';
-      text += c == '%' || c == '#' ? std::to_string(1 + chance.below(c == '%' ? 12 : 200))
-                                   : std::string(1, c);
-    }
+    for (const char c : pattern) text += expand(c, chance);
     return text;
   }
 
  private:
   SimulatedStore first_;
+  std::span<const std::string_view> patterns_;
 };
 
 TEST(StoreHunt, FindsNothing) {
@@ -143,6 +194,19 @@ TEST(StoreHunt, FindsNothing) {
                               seen.commits,   seen.aborts,   seen.refusals};
   RecordProperty("seen", testing::PrintToString(counts));
   EXPECT_GT(std::ranges::min(counts), 0U) << testing::PrintToString(counts);
+}
+
+TEST(StoreHunt, FindsNothingInAnyType) {
+  Seen seen;
+  SimulatedStore store(seen, false);
+  store.memoryBytes = 20'000;
+  const StoreRules rules(store, patternsOfAllTypes);
+  const hunt::Tally tally = hunt::hunt({.first = 1, .last = 10 + scaled(20), .rules = &rules});
+  for (const hunt::FindingClass& found : tally.findings) {
+    ADD_FAILURE() << "seed " << found.seed << ": " << found.finding.sentence;
+  }
+  EXPECT_EQ(seen.types.size(), 6U) << testing::PrintToString(seen.types);
+  EXPECT_GT(std::min({seen.largeValues, seen.otherDatabases, seen.refusals}), 0U);
 }
 
 TEST(StoreHunt, FindsRepliesThatDependOnASnapshot) {
