@@ -7,8 +7,6 @@ namespace raft::redis {
 
 // Store::apply() calls these in the middle of a command, so they must not use the store.
 struct Observer {
-  // The store is about to load a snapshot, so it skips entries. Any thread may call this one.
-  std::function<void()> onLoad = [] {};
   // This key, of any database, gets or loses a value that is no string, or its elements change.
   // It leaves out the loss of a value's last element.
   std::function<void(std::string_view key)> onKeyChanged = [](std::string_view) {};

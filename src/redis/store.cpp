@@ -185,7 +185,6 @@ void Store::Frozen::save(SnapshotSink& sink) const {
 }
 
 bool Store::load(SnapshotSource& source) {
-  if (observer_ != nullptr) observer_->onLoad();
   return source.read(snapshotMagic.size()) == snapshotMagic && data_.load(source);
 }
 

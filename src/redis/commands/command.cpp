@@ -29,6 +29,15 @@ constexpr CommandSpec helpSpec = {.name = "help", .arity = 2, .handler = help};
 
 }  // namespace
 
+std::string_view tooMuchWorkText(MachineVersion version) {
+  return version == 1
+             ? "ERR this transaction or script has passed its limit of 1000000000 steps for "
+               "copying values and searching keys: split it"
+             : "ERR this command, transaction or script has passed its limit of 1000000000 "
+               "steps for copying and searching values, and this command has changed nothing: "
+               "split the work";
+}
+
 std::optional<const Item*> ReadCall::findString(std::string_view key) const {
   const Item* item = find(key);
   if (item == nullptr || item->type() == ValueType::String) return item;

@@ -21,6 +21,9 @@
 
 namespace raft::redis {
 
+// The error for work beyond maxWork.
+std::string_view tooMuchWorkText(MachineVersion version);
+
 // The state that the commands of one request share while the store runs it.
 struct RequestState {
   MachineVersion version = 1;  // in force
@@ -44,9 +47,7 @@ struct RequestState {
   // error, and the command must do nothing.
   bool spend(std::uint64_t steps, Reply& reply) {
     if (steps > maxCheapWork && work >= maxWork) {
-      reply.error(
-          "ERR this transaction or script has passed its limit of 1000000000 steps for copying "
-          "values and searching keys: split it");
+      reply.error(tooMuchWorkText(version));
       return false;
     }
     work += steps;

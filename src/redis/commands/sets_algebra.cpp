@@ -72,13 +72,17 @@ std::optional<Elements> subtract(const ReadCall& call, Sets sets) {
 
 std::optional<Elements> combine(const ReadCall& call, Args keys, Operation operation) {
   std::optional<Sets> sets = findSets(call, keys);
-  return sets ? operation(call, std::move(*sets)) : std::nullopt;
+  // Even one set may be large.
+  if (!sets || !call.request.spend(maxCheapWork + 1, call.reply)) return std::nullopt;
+  return operation(call, std::move(*sets));
 }
 
 template <Operation operation>
 void replyWithResult(const ReadCall& call) {
   const std::optional<Elements> result = combine(call, call.args.subspan(1), operation);
-  if (!result || !spendOnVisits(call, result->size())) return;
+  if (!result) return;
+  // A command that has been allowed so much is not refused at its end.
+  call.request.work += workPerVisit * result->size();
   call.reply.set(result->size());
   result->visit([&](Element member) {
     call.reply.bulk(hashed::nameOf(member));

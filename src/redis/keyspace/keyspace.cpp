@@ -137,7 +137,7 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
     if (edit.oldBytes == 0) return;
     state_.tombstones.add(edit.rank, edit.item->revision());
     ++state_.revision;
-  } else if (hasChanged) {
+  } else if (hasChanged || edit.oldBytes == 0) {
     freeGarbageFor(edit.item->bytes() - std::min(edit.item->bytes(), edit.oldBytes));
     const Millis deadline = edit.item->deadline();
     put(sortKey, std::move(edit.item), deadline);
