@@ -23,8 +23,9 @@ class Manual(Reader):
 
 
 class Tables(ServerTest):
-    def test_the_page_lists_the_commands_that_are_there(self):
-        rows = "".join(re.findall(r"^\|.*", section("Commands"), re.M))
+    def test_the_manual_lists_the_commands_that_are_there(self):
+        commands = (ROOT / "docs/commands.md").read_text("utf-8").split("\n## ")[1]
+        rows = "".join(re.findall(r"^\|.*", commands, re.M))
         member = self.single()
         until(lambda: (info := member.info())["raft_version"] == info["raft_known_version"],
               "the latest version")
