@@ -110,6 +110,32 @@ TEST_F(Collections, WorkersGoOnWhenMemoryIsFull) {
   EXPECT_EQ(say("RPOP l;RPOPLPUSH l m;LREM m 1 b;SPOP s;HDEL h f"), "$1 c $1 b :1 $1 m :1");
 }
 
+TEST_F(Collections, MovesToNewKeysHaveALimit) {
+  fill("RPUSH l", 100);
+  fill("SADD s", 100);
+  member.service.limits = {.requestBytes = 1024, .memoryBytes = member.store.data().bytes()};
+  for (int i = 0; i < 50; ++i) say("RPOPLPUSH l " + std::string(500, 'n') + std::to_string(i));
+  EXPECT_LT(member.store.data().bytes(), (2 * member.service.limits.memoryBytes) + 5000);
+  EXPECT_THAT(say("SMOVE s " + std::string(900, 'n') + " 1"), StartsWith("-OOM"));
+  EXPECT_EQ(say("SCARD s;LMOVE l l LEFT LEFT"), ":100 $1 0");
+}
+
+TEST_F(Collections, AResultMayReplaceALargeValue) {
+  fill("SADD s", 2000);
+  fill("SADD gone", 2);
+  member.service.limits = {.requestBytes = 1024, .memoryBytes = member.store.data().bytes() + 1};
+  EXPECT_EQ(say("SDIFFSTORE s s gone"), ":1998");
+}
+
+TEST(Work, NoStepIsAllowedThatTakesTooLongByItself) {
+  std::string out;
+  Reply reply(out, Protocol::Resp2);
+  RequestState request = {.version = latestVersion};
+  EXPECT_FALSE(request.spend(maxWorkAtOnce + 1, reply));
+  EXPECT_THAT(out, HasSubstr("has changed nothing"));
+  EXPECT_TRUE(request.spend(maxWorkAtOnce, reply));
+}
+
 TEST_F(Collections, AResultThatDoesNotFitLeavesItsDestination) {
   fill("SADD s", 2000);
   say("SET t old");
@@ -166,12 +192,13 @@ TEST_F(Collections, ALongReadIsKnownInAnyDatabase) {
     say("EVAL \"redis.call('rpush', 'l', redis.call('lindex', 'l', 0))\" 0");
   const auto isLong = [&](std::string_view command, DatabaseIndex database) {
     std::string request = beginRequest({.database = database});
-    appendCommand(request, partsOf(command));
+    for (const std::string_view each : partsOf(command, ';')) appendCommand(request, partsOf(each));
     return member.store.isLongRead(request, latestVersion);
   };
   EXPECT_TRUE(isLong("LRANGE l 0 -1", 3));
   EXPECT_FALSE(isLong("LRANGE l 0 1", 3));
   EXPECT_FALSE(isLong("LRANGE l 0 -1", 0));
+  EXPECT_TRUE(isLong("SELECT 3;LRANGE l 0 -1", 0));
 }
 
 TEST_F(Collections, AWatchKeepsItsDatabase) {

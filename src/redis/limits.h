@@ -19,7 +19,7 @@ struct Limits {
   std::uint64_t requestBytes = std::uint64_t{8} << 20;  // of a command, a transaction, a value
   std::uint64_t replyBytes = std::uint64_t{64} << 20;   // of a reply, and of a client's unread ones
   std::uint64_t memoryBytes = std::uint64_t{1} << 30;   // of keys, values and scripts; 0: no limit
-  std::uint64_t scriptInstructions = 2'000'000;         // of one script or transaction
+  std::uint64_t scriptInstructions = 10'000'000;        // of one script or transaction
   std::uint64_t scriptBytes = std::uint64_t{32} << 20;  // that one script may allocate
 };
 
@@ -38,6 +38,8 @@ constexpr std::uint64_t entryWorkBudget = 4 * workBudget;
 // A transaction or a script cannot be cut. After maxWork, only its cheap commands still run.
 constexpr std::uint64_t maxWork = 1'000'000'000;
 constexpr std::uint64_t maxCheapWork = 4096;
+// No command begins a step of more work than this.
+constexpr std::uint64_t maxWorkAtOnce = 4 * maxWork;
 constexpr std::uint64_t workPerInstruction = 40;  // of Lua
 
 // The work of visiting one element of a list, a hash, a set, a sorted set or a stream, besides its
@@ -58,6 +60,9 @@ constexpr std::uint64_t elementOverheadBytes = 4;
 // A transaction, or a script that has written, may exceed memoryBytes by this times requestBytes.
 // That covers all values in its request, but not an unbounded number of copies.
 constexpr std::uint64_t memoryOverdraftFactor = 4;
+// Workers need some memory to take jobs, so their commands may go on to this times memoryBytes,
+// and the overdraft.
+constexpr std::uint64_t workerMemoryFactor = 2;
 
 // The size of a key, and of a value.
 constexpr std::uint64_t maxItemBytes = std::numeric_limits<std::uint32_t>::max();
@@ -84,8 +89,8 @@ constexpr std::uint64_t maxGroupReadNameBytes = std::uint64_t{64} << 20;
 // From version 2 on, an error counts as this many bytes, whatever its words are (versions.h).
 constexpr std::uint64_t fixedErrorBytes = 512;
 
-// The expired keys that one request frees. The requests of an entry share its time, so the first
-// frees many, and the others few.
+// The expired keys that one request frees in each database. The requests of an entry share its
+// time, so the first frees many, and the others few.
 constexpr std::uint64_t maxKeysFreedAtNewTime = 1024;
 constexpr std::uint64_t maxKeysFreedAtSameTime = 16;
 
@@ -154,7 +159,8 @@ constexpr std::size_t maxIdleWords = 1024;
 constexpr std::uint64_t queuedCommandOverheadBytes = 64;
 // The total size of the keys that one connection watches.
 constexpr std::size_t maxWatchedBytes = std::size_t{512} << 10;
-// The memory overhead of one key for which a client waits.
+// The keys for which one client waits, and the memory overhead of each.
+constexpr std::size_t maxWaitedKeys = 4096;
 constexpr std::uint64_t waitedKeyOverheadBytes = 512;
 // The pause after the member has refused a request for a waiting client.
 constexpr std::int64_t waiterRetryMillis = 50;

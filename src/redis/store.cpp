@@ -23,8 +23,7 @@ class AnswerBuilder {
       : protocol_(header.protocol), limit_(header.limits.replyBytes), version_(version) {}
 
   // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
-  // `write` may set `wasUnchanged`.
-  void add(const auto& write, const bool& wasUnchanged = false) {
+  void add(const auto& write) {
     const std::size_t before = bytes_.size();
     const std::size_t offset = beginReply(bytes_);
     written_ += offset - before;
@@ -34,7 +33,7 @@ class AnswerBuilder {
     if (reply.isTruncated()) {
       bytes_.resize(offset);
       Reply instead(bytes_, protocol_, INT64_MAX, errorSizeIn(version_));
-      const char* outcome = wasUnchanged ? "has taken nothing, since" : "has run, but";
+      const char* outcome = wasUnchanged_ ? "has taken nothing, since" : "has run, but";
       instead.error("ERR the command " + std::string(outcome) + " its reply passes the limit of " +
                     std::to_string(limit_) + " bytes (--max-reply)");
       written_ += instead.countedBytes();
@@ -44,13 +43,11 @@ class AnswerBuilder {
 
   // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
   void add(Args args, RequestState& request, const auto& handle) {
-    request.wasUnchanged = false;
     const auto command = resolve(args, version_);
-    add(
-        [&](Reply& reply) {
-          command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
-        },
-        request.wasUnchanged);
+    add([&](Reply& reply) {
+      command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
+      wasUnchanged_ = std::exchange(request.wasUnchanged, false);
+    });
   }
 
   std::uint64_t written() const { return written_; }
@@ -65,6 +62,7 @@ class AnswerBuilder {
   MachineVersion version_;
   std::string bytes_ = {};
   std::uint64_t written_ = 0;  // counted bytes, with those of truncated replies: they were work
+  bool wasUnchanged_ = false;  // by the last command
 };
 
 std::string answerToInvalidRequest(MachineVersion version) {
@@ -167,10 +165,13 @@ bool Store::isLongRead(std::string_view bytes, MachineVersion version) const {
   std::optional<RequestReader> reader = RequestReader::open(bytes);
   if (!reader) return false;
   std::uint64_t visited = 0;
+  DatabaseIndex database = reader->header().database;
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
     const auto command = resolve(args, version);
-    if (command && (*command)->visitedBytes != nullptr)
-      visited += (*command)->visitedBytes(args, data_.database(reader->header().database));
+    if (!command) continue;
+    const CommandSpec& spec = **command;
+    if (spec.name == "select") database = parseDatabase(args[1], version).value_or(database);
+    if (spec.visitedBytes != nullptr) visited += spec.visitedBytes(args, data_.database(database));
   }
   return visited > maxShortReadVisitedBytes;
 }

@@ -11,7 +11,7 @@
 
 namespace raft::redis {
 
-// Implements raft::StateMachine. A copy takes constant time.
+// Implements raft::StateMachine. The time of a copy does not grow with the data.
 class Store {
  public:
   static constexpr std::uint32_t machineVersion = latestVersion.value;

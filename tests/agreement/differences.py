@@ -55,8 +55,7 @@ def may_abort_more(words):
     """Whether this command may abort a transaction that Redis would run."""
     if words[0] == "BITFIELD":  # Redis sees no change if a failed write makes the value longer
         return "FAIL" in map(str.upper, words)
-    # SWAPDB changes even a missing key. Redis sees no change in a stream's groups.
-    return name_of(words) in ("SWAPDB", "XGROUP SETID", "XGROUP DESTROY")
+    return words[0] == "SWAPDB"  # it changes even a missing key
 
 
 def unordered(items):

@@ -85,6 +85,12 @@ void removeNames(const WriteCall& call, ValueType type) {
   replyWithCount(call.reply, removed);
 }
 
+bool checkDestination(const WriteCall& call, ValueType type) {
+  const Elements* target = call.findElements(call.args[2], type);
+  if (target == nullptr) return false;
+  return !target->empty() || checkRoomForWorker(call, keyOverheadBytes + call.args[2].size());
+}
+
 void replyWithCount(Reply& reply, std::uint64_t count) {
   reply.integer(static_cast<std::int64_t>(count));
 }
@@ -98,7 +104,8 @@ bool spendOnVisits(const ReadCall& call, std::uint64_t count) {
 }
 
 void storeResult(const WriteCall& call, ValueType type, Elements result, std::uint64_t count) {
-  if (!fitsInMemory(call, result.bytes())) return replyOutOfMemory(call);
+  if (!fitsInPlaceOf(call, call.keys().find(call.args[1]), result.bytes()))
+    return replyOutOfMemory(call);
   call.keys().set(call.args[1], type, std::move(result));
   replyWithCount(call.reply, count);
 }

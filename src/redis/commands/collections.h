@@ -56,6 +56,10 @@ void removeNames(const WriteCall& call, ValueType type);
 // them. So it changes nothing and calls this function, and the client's error says so.
 inline void noteUnchanged(const WriteCall& call) { call.request.wasUnchanged = true; }
 
+// Checks the type of a move's second key, and the memory for it if it is new. If it returns false,
+// it has replied with an error.
+bool checkDestination(const WriteCall& call, ValueType type);
+
 void replyWithCount(Reply& reply, std::uint64_t count);
 
 // The work of visiting all elements.

@@ -160,6 +160,19 @@ bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
   return limits.memoryBytes == 0 || bytes <= available || bytes - available <= limits.requestBytes;
 }
 
+bool fitsInPlaceOf(const WriteCall& call, const Item* old, std::uint64_t bytes) {
+  return fitsInMemory(call, bytes - std::min(bytes, old != nullptr ? old->bytes() : 0));
+}
+
+bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes) {
+  const Limits& limits = call.request.limits;
+  const std::uint64_t most =
+      (workerMemoryFactor * limits.memoryBytes) + (memoryOverdraftFactor * limits.requestBytes);
+  const bool hasRoom = bytes == 0 || limits.memoryBytes == 0 || call.data.bytes() + bytes <= most;
+  if (!hasRoom) replyOutOfMemory(call);
+  return hasRoom;
+}
+
 std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view word,
                                                              MachineVersion version) {
   const std::optional<std::int64_t> index = parseInteger(word);

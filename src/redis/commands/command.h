@@ -38,18 +38,21 @@ struct RequestState {
   std::uint64_t work = 0;
   // Set by replyOutOfMemory(). A script clears it before each command that it calls.
   bool wasOutOfMemory = false;
-  // Set by noteUnchanged(). The store clears it before each command.
+  // Set by noteUnchanged(). The store clears it after each command.
   bool wasUnchanged = false;
   DatabaseIndex database = 0;          // the selected one
   const Observer* observer = nullptr;  // of Store::apply(), if it has one
 
-  // Charges the steps that a command is about to take. If it returns false, it has replied with an
-  // error, and the command must do nothing.
+  // Whether a command may take so many steps. If it returns false, it has replied with an error,
+  // and the command must do nothing.
+  bool allows(std::uint64_t steps, Reply& reply) const {
+    const bool isAllowed = steps <= (work < maxWork ? maxWorkAtOnce : maxCheapWork);
+    if (!isAllowed) reply.error(tooMuchWorkText(version));
+    return isAllowed;
+  }
+  // As allows(), and charges the steps.
   bool spend(std::uint64_t steps, Reply& reply) {
-    if (steps > maxCheapWork && work >= maxWork) {
-      reply.error(tooMuchWorkText(version));
-      return false;
-    }
+    if (!allows(steps, reply)) return false;
     work += steps;
     return true;
   }
@@ -203,6 +206,12 @@ bool isOverMemoryLimit(const Dataset& data, const Limits& limits, bool mayOverdr
 // Whether this many new bytes exceed the memory limit by no more than a single large value could.
 // A command that may need far more memory than its request has bytes checks that in advance.
 bool fitsInMemory(const WriteCall& call, std::uint64_t bytes);
+
+// As fitsInMemory(), for a value that takes the place of this item, which may be null.
+bool fitsInPlaceOf(const WriteCall& call, const Item* old, std::uint64_t bytes);
+// For the commands with which workers take jobs. They have no DenyOom, but a higher limit. If it
+// returns false, it has replied with an error.
+bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes);
 
 // Reads the number of a database that this version has, or returns the error reply.
 std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view word,

@@ -80,10 +80,11 @@ void copyCommand(const WriteCall& call) {
   }
   const Item* item = call.keys().find(call.args[1]);
   Keyspace& target = call.data.open(options->database);
-  if (item == nullptr || (!options->replaces && target.find(call.args[2]) != nullptr)) {
+  const Item* old = target.find(call.args[2]);
+  if (item == nullptr || (!options->replaces && old != nullptr)) {
     return call.reply.integer(0);
   }
-  if (item->type() != ValueType::String && !fitsInMemory(call, item->bytes())) {
+  if (item->type() != ValueType::String && !fitsInPlaceOf(call, old, item->bytes())) {
     return replyOutOfMemory(call);
   }
   if (copyItem(call, *item, target, call.args[2])) call.reply.integer(1);

@@ -11,6 +11,7 @@ namespace raft::redis {
 
 // Takes what strtod() takes as a whole in the C locale, without blanks, up to maxFloatBytes.
 // Returns nothing for other words, for a NaN, and for a number that would become infinite or zero.
+// A hexadecimal number is first rounded to the 64 bits of extended_float.h, and must fit its range.
 std::optional<double> parseDouble(std::string_view word);
 // Redis is more lenient with the end of a range: it may have blanks before it, it ends at a zero
 // byte, an empty one is 0, and it may become infinite or zero.

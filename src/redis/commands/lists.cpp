@@ -156,6 +156,7 @@ void linsert(const WriteCall& call) {
 }
 
 void lrem(const WriteCall& call) {
+  constexpr std::uint64_t tooManyMatches = (maxWorkAtOnce / workPerLookup) + 1;
   const std::optional<std::int64_t> count = parseInteger(call.args[2]);
   if (!count) return call.reply.error(notAnInteger);
   const Elements* old = call.findElements(call.args[1], ValueType::List);
@@ -163,10 +164,10 @@ void lrem(const WriteCall& call) {
   auto found = findAll(call.asRead(), *old,
                        {.value = call.args[3],
                         .from = *count < 0 ? End::Right : End::Left,
-                        .maxMatches = unlimitedIfZero(*count)});
+                        .maxMatches = std::min(unlimitedIfZero(*count), tooManyMatches)});
   if (!found) return;
   std::vector<std::uint64_t>& places = *found;
-  call.request.work += workPerLookup * places.size();
+  if (!call.request.spend(workPerLookup * places.size(), call.reply)) return;
   if (*count >= 0) std::ranges::reverse(places);  // so that no removal moves a later one
   call.keys().edit(call.args[1], ValueType::List, [&](Elements& list) {
     for (const std::uint64_t place : places) list.erase(place);

@@ -102,7 +102,7 @@ void move(const WriteCall& call, End from, End to) {
   const Elements* source = call.findElements(call.args[1], ValueType::List);
   if (source == nullptr) return;
   if (source->empty()) return call.reply.null();
-  if (call.findElements(call.args[2], ValueType::List) == nullptr) return;
+  if (!checkDestination(call, ValueType::List)) return;
   if (!call.request.spend(valueAt(*source, from).size(), call.reply)) return;
   const std::string value(valueAt(*source, from));
   call.reply.bulk(value);
@@ -131,7 +131,7 @@ void lmove(const WriteCall& call) {
 
 constexpr KeyRange keysBeforeTimeout = {.first = 1, .last = -2, .step = 1};
 
-// A move needs no more memory than it frees, so a worker can use it when memory is full.
+// A move has no DenyOom, so that a worker can use it when memory is full.
 constexpr auto popRows = std::to_array<CommandSpec>({
     {.name = "lpop",
      .arity = -2,

@@ -22,7 +22,9 @@ Parsed<Sample> parseSample(Args words, std::string_view valuesOption) {
   const std::optional<std::int64_t> count = parseInteger(words[0]);
   if (!count) return std::unexpected(notAnInteger);
   if (*count == INT64_MIN) return std::unexpected(notNegatable);
-  const Sample sample = {static_cast<std::uint64_t>(std::abs(*count)), *count<0, words.size()> 1};
+  const Sample sample = {.count = static_cast<std::uint64_t>(std::abs(*count)),
+                         .mayRepeat = (*count < 0),
+                         .hasValues = words.size() > 1};
   if (words.size() > 2 || (sample.hasValues && !equalsIgnoreCase(words[1], valuesOption))) {
     return std::unexpected(syntaxError);
   }

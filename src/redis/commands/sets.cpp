@@ -20,8 +20,10 @@ bool contains(const Elements& set, std::string_view member) {
 std::uint64_t addMembers(const WriteCall& call, std::string_view key, Args members) {
   std::uint64_t added = 0;
   call.keys().edit(key, ValueType::Set, [&](Elements& set) {
-    for (const std::string_view member : members)
-      added += set.put(hashed::keyOf(member), {}) ? 1U : 0U;
+    for (const std::string_view member : members) {
+      const std::string element = hashed::keyOf(member);
+      if (!set.find(element) && set.put(element, {})) ++added;
+    }
     return added > 0;
   });
   return added;
@@ -38,7 +40,7 @@ void smove(const WriteCall& call) {
   const Elements* source = call.findElements(call.args[1], ValueType::Set);
   if (source == nullptr) return;
   if (source->empty()) return call.reply.integer(0);
-  if (call.findElements(call.args[2], ValueType::Set) == nullptr) return;
+  if (!checkDestination(call, ValueType::Set)) return;
   const bool isMember = contains(*source, call.args[3]);
   call.reply.integer(isMember ? 1 : 0);
   if (!isMember || call.args[1] == call.args[2]) return;

@@ -44,30 +44,43 @@ std::optional<Elements> unite(const ReadCall& call, Sets sets) {
   return result;
 }
 
-// Keeps the members of the first set that each other one has, or that none has.
-std::optional<Elements> filter(const ReadCall& call, const Sets& sets, bool keepsCommon) {
-  Elements result = *sets[0];
-  for (const Elements* other : std::span(sets).subspan(1)) {
-    if (!call.request.spend(workOfLookingUp(result), call.reply)) return std::nullopt;
-    Elements kept;
-    result.visit([&](Element member) {
-      if (other->find(member.key).has_value() == keepsCommon) kept.insert(kept.size(), member);
-      return true;
-    });
-    result = std::move(kept);
-  }
-  return result;
+// The members that the other set has, or that it lacks.
+Elements filtered(const Elements& members, const Elements& other, bool keepsCommon) {
+  Elements kept;
+  members.visit([&](Element member) {
+    if (other.find(member.key).has_value() == keepsCommon) kept.insert(kept.size(), member);
+    return true;
+  });
+  return kept;
 }
 
 std::optional<Elements> intersect(const ReadCall& call, Sets sets) {
   std::ranges::stable_sort(sets, {}, &Elements::size);
-  return filter(call, sets, true);
+  Elements result = *sets[0];
+  for (const Elements* other : std::span(sets).subspan(1)) {
+    if (!call.request.spend(workOfLookingUp(result), call.reply)) return std::nullopt;
+    result = filtered(result, *other, true);
+  }
+  return result;
 }
 
+// Each step goes through the smaller of its two sets.
 std::optional<Elements> subtract(const ReadCall& call, Sets sets) {
-  sets.erase(std::remove_if(sets.begin() + 1, sets.end(), std::mem_fn(&Elements::empty)),
-             sets.end());
-  return filter(call, sets, false);
+  Elements result = *sets[0];
+  for (const Elements* other : std::span(sets).subspan(1)) {
+    const bool isSmaller = other->size() < result.size();
+    if (!call.request.spend(workOfLookingUp(isSmaller ? *other : result), call.reply))
+      return std::nullopt;
+    if (!isSmaller) {
+      result = filtered(result, *other, false);
+      continue;
+    }
+    other->visit([&](Element member) {
+      result.remove(member.key);
+      return true;
+    });
+  }
+  return result;
 }
 
 std::optional<Elements> combine(const ReadCall& call, Args keys, Operation operation) {

@@ -163,6 +163,8 @@ std::optional<Scores> combineInputs(const ReadCall& call, Combination& combinati
   auto& [operation, inputs, aggregate, hasScores, limit] = combination;
   // This is Redis's order, which decides how a sum is rounded.
   if (operation != Operation::Difference) std::ranges::stable_sort(inputs, {}, &Input::size);
+  // sortedEntries() charges for the lookups of the first input.
+  if (!call.request.allows(workPerLookup * inputs[0].size, call.reply)) return std::nullopt;
   if (!call.request.spend(workOfVisiting(*inputs[0].elements), call.reply)) return std::nullopt;
   Scores scores;
   addMembers(scores, inputs[0], aggregate);

@@ -94,16 +94,21 @@ std::optional<FoundGroup> findKeyAndGroup(const ReadCall& call) {
   return std::nullopt;
 }
 
-bool checkRoomForConsumers(const WriteCall& call, std::string_view name, std::uint64_t count) {
-  if (count == 0 || name.size() <= maxShortConsumerBytes) return true;
-  const bool hasRoom = !isOverMemoryLimit(call.data, call.request.limits) &&
-                       fitsInMemory(call, 2 * name.size() * count);
-  if (!hasRoom) replyOutOfMemory(call);
-  return hasRoom;
+bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
+                          std::uint64_t newConsumers, std::uint64_t newPending) {
+  constexpr std::uint64_t recordBytes = 92;  // of a pending entry; a consumer has fewer
+  const std::uint64_t nameBytes = 2 * consumer.size() * newConsumers;
+  if (newConsumers > 0 && consumer.size() > maxShortConsumerBytes &&
+      (isOverMemoryLimit(call.data, call.request.limits) || !fitsInMemory(call, nameBytes))) {
+    replyOutOfMemory(call);
+    return false;
+  }
+  return checkRoomForWorker(call, nameBytes + (recordBytes * (newConsumers + newPending)));
 }
 
 void replyWithEntry(Reply& reply, Entry entry) {
-  if (reply.isTruncated()) return;
+  // An entry that cannot fit is not walked, since the reply pays for that.
+  if (!reply.hasRoom(entry.fields.size() / 2)) return;
   reply.array(2);
   reply.bulk(entry.id.text());
   std::uint64_t words = 0;

@@ -39,12 +39,14 @@ struct FoundGroup {
 // with an error.
 std::optional<FoundGroup> findKeyAndGroup(const ReadCall& call);
 
-// Reading and claiming work when memory is full, and may add a consumer. So that such names cannot
-// fill the memory fast, a long one needs room. If it returns false, it has replied with an error.
-bool checkRoomForConsumers(const WriteCall& call, std::string_view name, std::uint64_t count);
+// Reading and claiming work when memory is full, although they add consumers and pending entries.
+// So that names cannot fill the memory fast, a long one needs room. If it returns false, it has
+// replied with an error.
+bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
+                          std::uint64_t newConsumers, std::uint64_t newPending);
 
-// Calls `change(Elements&)` for a stream that exists. As in Redis, WATCH does not see the change:
-// it is for consumers, pending entries and counters, so no waiting client has to see it either.
+// Calls `change(Elements&)` for a change of groups, consumers, pending entries or counters. As in
+// Redis, WATCH sees it only if the key is new.
 void editUnwatched(const WriteCall& call, std::string_view key, const auto& change) {
   call.keys().edit(key, ValueType::Stream, [&](Elements& stream) {
     change(stream);

@@ -84,9 +84,10 @@ class Claim {
 };
 
 // If it returns false, it has replied with an error.
-bool mayClaim(const WriteCall& call, const FoundGroup& found, std::uint64_t attempts) {
+bool mayClaim(const WriteCall& call, const FoundGroup& found, std::uint64_t attempts,
+              bool isForced) {
   const bool isNew = !findConsumer(found.stream, found.group, call.args[3]);
-  return checkRoomForConsumers(call, call.args[3], isNew ? 1 : 0) &&
+  return checkRoomForDelivery(call, call.args[3], isNew ? 1 : 0, isForced ? attempts : 0) &&
          call.request.spend(3 * workPerLookup * attempts, call.reply);
 }
 
@@ -139,7 +140,7 @@ void xclaim(const WriteCall& call) {
       if (!error.empty()) return call.reply.error(error);
     }
   }
-  if (!mayClaim(call, *found, ids.size())) return;
+  if (!mayClaim(call, *found, ids.size(), options.isForced)) return;
   Claim claim(call, *found, options);
   for (const Id id : ids) claim.take(id);
   claim.replyWithClaimed();
@@ -183,7 +184,7 @@ void xautoclaim(const WriteCall& call) {
   const Group& group = found->group;
   const Positions all = pendingOf(before, group, words->ids);
   const Positions attempts = all.first(autoClaimAttemptsPerEntry * words->count);
-  if (!mayClaim(call, *found, attempts.size())) return;
+  if (!mayClaim(call, *found, attempts.size(), false)) return;
   Claim claim(call, *found, words->options);
   std::uint64_t next = all.begin;
   before.visit(attempts.begin, attempts.end, [&](Element element) {

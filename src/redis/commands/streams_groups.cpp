@@ -1,4 +1,4 @@
-// XGROUP. SETID and DESTROY can end a client's wait, so they count as changes of the key.
+// XGROUP.
 #include <array>
 
 #include "redis/commands/groups.h"
@@ -66,11 +66,7 @@ void createGroup(const WriteCall& call) {
   }
   const Group group = {
       .name = call.args[3], .lastDeliveredId = *id, .entriesRead = options->entriesRead};
-  call.keys().edit(call.args[2], ValueType::Stream, [&](Elements& stream) {
-    const bool isNewKey = stream.empty();
-    addGroup(stream, group);
-    return isNewKey;
-  });
+  editUnwatched(call, call.args[2], [&](Elements& stream) { addGroup(stream, group); });
   call.reply.ok();
 }
 
@@ -84,11 +80,7 @@ void setGroupId(const WriteCall& call) {
       call.args[4] == "$" ? metadataOf(found->stream).lastId : parseIdOrEnd(call.args[4]);
   if (!id) return call.reply.error(invalidId);
   const Group group = {found->group.name, found->group.number, *id, options->entriesRead};
-  const bool isMoved = *id != found->group.lastDeliveredId;
-  call.keys().edit(call.args[2], ValueType::Stream, [&](Elements& stream) {
-    putGroup(stream, group);
-    return isMoved;
-  });
+  editUnwatched(call, call.args[2], [&](Elements& stream) { putGroup(stream, group); });
   call.reply.ok();
 }
 
@@ -99,10 +91,7 @@ void destroyGroup(const WriteCall& call) {
   if (!found) return call.reply.integer(0);
   const Group& group = *found;
   if (!spendOnVisits(call.asRead(), contentsOf(*old, group).size())) return;
-  call.keys().edit(call.args[2], ValueType::Stream, [&](Elements& stream) {
-    removeGroup(stream, group);
-    return true;
-  });
+  editUnwatched(call, call.args[2], [&](Elements& stream) { removeGroup(stream, group); });
   call.reply.integer(1);
 }
 

@@ -110,6 +110,7 @@ struct DeliveryPlan {
   std::uint64_t streams = 0;  // in the reply
   std::uint64_t entries = 0;  // at most
   std::uint64_t newConsumers = 0;
+  std::uint64_t newPending = 0;
 };
 
 DeliveryPlan planDelivery(const ReadWords& words, const std::vector<Source>& sources) {
@@ -126,6 +127,7 @@ DeliveryPlan planDelivery(const ReadWords& words, const std::vector<Source>& sou
     } else {
       count = std::min(words.count, source.entries().size() - delivered);
       delivered += count;
+      plan.newPending += words.isNoAck ? 0 : count;
     }
     plan.streams += source.isHistory || count > 0 ? 1U : 0U;
     plan.entries += count;
@@ -202,7 +204,7 @@ void xreadgroup(const WriteCall& call) {
   const auto sources = findSources(*words, call.keys());
   if (!sources) return call.reply.error(sources.error());
   const DeliveryPlan plan = planDelivery(*words, *sources);
-  if (!checkRoomForConsumers(call, words->consumer, plan.newConsumers)) return;
+  if (!checkRoomForDelivery(call, words->consumer, plan.newConsumers, plan.newPending)) return;
   if (!call.request.spend(2 * workPerLookup * plan.entries, call.reply)) return;
   beginStreams(call.reply, plan.streams);
   std::map<std::string_view, Delivery> deliveries;
@@ -238,13 +240,6 @@ constexpr auto readRows = std::to_array<CommandSpec>({
 
 std::string lastIdText(const Keyspace& keys, std::string_view key) {
   return metadataOf(streamOrNone(keys, key)).lastId.text();
-}
-
-bool wouldReply(const ReadWords& words, const Keyspace& keys) {
-  const auto sources = findSources(words, keys);
-  return !sources || std::ranges::any_of(*sources, [](const Source& source) {
-    return source.isHistory || source.entries().size() > 0;
-  });
 }
 
 }  // namespace streams

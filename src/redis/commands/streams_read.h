@@ -27,10 +27,6 @@ Parsed<ReadWords> parseRead(Args args);
 // The id that `$` stands for. It is 0-0 if the key is missing or has another type.
 std::string lastIdText(const Keyspace& keys, std::string_view key);
 
-// Whether the command would reply with entries or an error, and not with null. It takes a few
-// lookups for each key.
-bool wouldReply(const ReadWords& words, const Keyspace& keys);
-
 // For COMMAND GETKEYS. It has the same requirement as parseRead(), and ignores the options' values.
 // The result is empty if the words do not say where the keys are.
 Args keysOfRead(Args args);

@@ -183,7 +183,7 @@ TEST_F(Streams, LargeWorkIsRefusedBeforeItChangesAnything) {
   }
 }
 
-TEST_F(Streams, WatchSeesEntriesAndWhatEndsAWait) {
+TEST_F(Streams, WatchSeesOnlyChangesOfEntries) {
   fill(3);
   const auto isSeen = [&](std::string_view command) {
     const std::uint64_t revision = keys().revision();
@@ -193,26 +193,29 @@ TEST_F(Streams, WatchSeesEntriesAndWhatEndsAWait) {
   for (const char* command :
        {"XGROUP CREATE s g 0", "XGROUP CREATECONSUMER s g a", "XREADGROUP GROUP g a STREAMS s >",
         "XCLAIM s g b 0 1", "XAUTOCLAIM s g b 0 0", "XACK s g 1", "XGROUP DELCONSUMER s g b",
-        "XSETID s 9", "XDEL s 7", "XTRIM s MAXLEN 3", "XADD s 1 f v", "XGROUP SETID s g 3"}) {
+        "XSETID s 9", "XDEL s 7", "XTRIM s MAXLEN 3", "XADD s 1 f v", "XGROUP SETID s g 0",
+        "XGROUP DESTROY s g"}) {
     EXPECT_FALSE(isSeen(command)) << command;
   }
-  for (const char* command : {"XADD s * f v", "XDEL s 1", "XTRIM s MAXLEN 1", "XGROUP SETID s g 0",
-                              "XGROUP DESTROY s g"}) {
+  for (const char* command : {"XADD s * f v", "XDEL s 1", "XTRIM s MAXLEN 1"}) {
     EXPECT_TRUE(isSeen(command)) << command;
   }
 }
 
-TEST_F(Streams, WouldReplyForetellsEachReplyThatIsNotNull) {
-  say("XADD s 1 f v;XADD s 2 f v;XDEL s 2;XGROUP CREATE s g 0;SET k v");
-  for (const char* command :
-       {"XREAD STREAMS s 0", "XREAD STREAMS s 1", "XREAD STREAMS t s 0 $", "XREAD STREAMS k 0",
-        "XREAD STREAMS s x", "XREADGROUP GROUP g c STREAMS s 0", "XREADGROUP GROUP g c STREAMS s >",
-        "XREADGROUP GROUP g c BLOCK 5 STREAMS s >", "XREADGROUP GROUP h c STREAMS s >",
-        "XREADGROUP GROUP g c STREAMS t >"}) {
-    const std::vector<std::string_view> args = partsOf(command);
-    const bool foretold = streams::wouldReply(streams::parseRead(args).value(), keys());
-    EXPECT_EQ(foretold, say(command) != "*-1") << command;
-  }
+TEST_F(Streams, PendingEntriesHaveALimitOfTheirOwn) {
+  fill(300);
+  say("XGROUP CREATE s g 0;XREADGROUP GROUP g a COUNT 1 STREAMS s >");
+  limits = {.requestBytes = 1024, .memoryBytes = data.bytes()};
+  EXPECT_TRUE(say("XREADGROUP GROUP g a STREAMS s >").starts_with("-OOM"));
+  EXPECT_TRUE(say("XREADGROUP GROUP g a COUNT 50 STREAMS s >").starts_with("*1"));
+  limits = {.requestBytes = 1, .memoryBytes = 1};
+  EXPECT_TRUE(say("XCLAIM s g a 0 200 FORCE").starts_with("-OOM"));
+  EXPECT_TRUE(say("XREADGROUP GROUP g a STREAMS s 0").starts_with("*1"));
+  EXPECT_EQ(say("XCLAIM s g a 0 1 JUSTID;XACK s g 1"), "*1 1-0 :1");
+}
+
+TEST_F(Streams, TheLastIdOutlivesItsEntry) {
+  say("XADD s 1 f v;XADD s 2 f v;XDEL s 2;SET k v");
   EXPECT_EQ(streams::lastIdText(keys(), "s"), "2-0");
   EXPECT_EQ(streams::lastIdText(keys(), "k"), "0-0");
 }

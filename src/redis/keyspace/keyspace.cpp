@@ -116,6 +116,7 @@ void Keyspace::set(std::string_view key, ValueType type, Elements elements, Mill
 }
 
 void Keyspace::copy(std::string_view key, const Item& item) {
+  if (item.type() != ValueType::String) freeGarbageFor(item.bytes());
   put(sortKeyOf(key),
       item.type() == ValueType::String ? Item::make(key, item.value())
                                        : Item::make(key, item.type(), item.elements()),
@@ -147,7 +148,8 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
   }
 }
 
-// So garbage is freed faster than new elements can turn into it.
+// So garbage is freed faster than new elements can turn into it. Those of a copy count as new,
+// since a change unshares them.
 void Keyspace::freeGarbageFor(std::uint64_t newBytes) {
   garbage_.freeLeaves(newBytes / bytesPerLeaf);
 }

@@ -70,8 +70,8 @@ class Keyspace {
   void set(std::string_view key, ValueType type, Elements elements, Millis deadline = never);
   // Gives the key the item's value and deadline. Only a string takes time to copy.
   void copy(std::string_view key, const Item& item);
-  // Calls `change(Elements&)`, which must not use the keyspace. It returns whether WATCH and the
-  // observer see a change. Requires that the key is missing or has this type. A missing key has no
+  // Calls `change(Elements&)`, which must not use the keyspace. It returns whether WATCH sees
+  // a change. Requires that the key is missing or has this type. A missing key has no
   // elements, and a key that is left without any is deleted.
   void edit(std::string_view key, ValueType type, const auto& change) {
     Edit edit = beginEdit(key, type);

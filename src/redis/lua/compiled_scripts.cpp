@@ -106,9 +106,9 @@ void CompiledScripts::push(lua_State* state) {
   } else {
     running_ = compileAndAdd(state);
   }
-  if (running_ == nullptr || !sandbox.script.isCompilingFree) return;
-  const std::uint64_t price = sandbox.spent() - price::newState;
-  sandbox.refund(std::min(price, maxRefundPerByte * sandbox.script.source.size()));
+  if (running_ == nullptr || !sandbox.script.refundsCompiling) return;
+  const std::uint64_t compilingPrice = sandbox.spent() - price::newState;
+  sandbox.refund(std::min(compilingPrice, maxRefundPerByte * sandbox.script.source.size()));
 }
 
 // Only the compiler's run in the heap gives the right price: it hashes an address. So a script that

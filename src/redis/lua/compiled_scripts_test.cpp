@@ -91,10 +91,10 @@ void expectSameResults(MachineVersion version) {
     const lua::Script kept = {.source = *text,
                               .arguments = arguments,
                               .keptText = text,
-                              .isCompilingFree = version.value >= 2 && random.below(2) == 0};
+                              .refundsCompiling = version.value >= 2 && random.below(2) == 0};
     const Result result = resultOf(kept, request);
     // A script that pays is as one that is never cached. Any is as one in a cold cache.
-    const Result expected = kept.isCompilingFree
+    const Result expected = kept.refundsCompiling
                                 ? resultOf(kept, request, lua::runInNewInterpreter)
                                 : resultOf({.source = *text, .arguments = arguments}, request);
     ASSERT_EQ(result.reply, expected.reply) << round << '\n' << *text;

@@ -81,9 +81,9 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
   return hasCompiled;
 }
 
-// While every member can hold all scripts compiled, it compiles each at most twice: once more if
+// While every member can hold all scripts compiled, it adds each at most twice: once more if
 // older scripts fill its cache. With more scripts, each run may have to compile, and so each pays.
-bool isCompilingFree(const WriteCall& call) {
+bool refundsCompiling(const WriteCall& call) {
   const ScriptCache& scripts = call.data.scripts;
   return call.request.version.value >= 2 && scripts.size() <= lua::maxCompiledScripts &&
          scripts.bytes() <= lua::maxCompiledTextBytes;
@@ -103,19 +103,19 @@ void evalScript(const WriteCall& call) {
     return call.reply.error("ERR Number of keys can't be greater than number of args");
   }
   const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
-  const std::shared_ptr<const std::string> cached = call.data.scripts.find(sha);
-  if (by == ScriptBy::Sha && cached == nullptr) return call.reply.error(noScript);
-  // Over the memory limit a script still runs, since it may delete keys. But it is not cached.
-  const bool shouldCache = cached == nullptr && !isOverMemoryLimit(call.data, call.request.limits);
+  const std::shared_ptr<const std::string> kept = call.data.scripts.find(sha);
+  if (by == ScriptBy::Sha && kept == nullptr) return call.reply.error(noScript);
+  // Over the memory limit a script still runs, since it may delete keys. But it is not kept.
+  const bool shouldKeep = kept == nullptr && !isOverMemoryLimit(call.data, call.request.limits);
   const auto keys = static_cast<std::size_t>(*count);
   const lua::Script script = {.sha = sha,
                               .keys = words.first(keys),
                               .arguments = words.subspan(keys),
                               .isReadOnly = isReadOnly,
-                              .keptText = cached,
-                              .isCompilingFree = isCompilingFree(call)};
-  const std::string_view text = cached != nullptr ? *cached : call.args[1];
-  if (runScript(call, text, script) && shouldCache) call.data.scripts.add(text);
+                              .keptText = kept,
+                              .refundsCompiling = refundsCompiling(call)};
+  const std::string_view text = kept != nullptr ? *kept : call.args[1];
+  if (runScript(call, text, script) && shouldKeep) call.data.scripts.add(text);
 }
 
 void scriptLoad(const WriteCall& call) {

@@ -39,6 +39,12 @@ class Reply {
   // The bytes that it has appended, with each error counted by the ErrorSize.
   std::uint64_t countedBytes() const { return out_.size() - origin_; }
 
+  // For bytes that the caller is about to write. Without room for them, the reply is truncated.
+  bool hasRoom(std::uint64_t size) {
+    isTruncated_ = isTruncated_ || countedBytes() + size > limit_;
+    return !isTruncated_;
+  }
+
   // These two replace line breaks with spaces. An error begins with its prefix, such as ERR.
   // `scriptBytes` is the length of the part that a script has chosen, for countedErrorBytes().
   void status(std::string_view text) { line('+', text); }
@@ -73,10 +79,6 @@ class Reply {
 
  private:
   bool isResp3() const { return protocol_ == Protocol::Resp3; }
-  bool hasRoom(std::uint64_t size) {
-    isTruncated_ = isTruncated_ || countedBytes() + size > limit_;
-    return !isTruncated_;
-  }
   void line(char type, std::string_view text);
   void number(char type, std::int64_t value);
   void number(char type, std::uint64_t size) { number(type, static_cast<std::int64_t>(size)); }

@@ -66,12 +66,14 @@ bool WaitQueues::noteChange(std::string_view key) {
 }
 
 bool WaitQueues::noteChangeOfAll() {
-  for (const auto& entry : queues_) changed_.insert(entry.first);
-  return !queues_.empty();
+  return !queues_.empty() && !std::exchange(haveAllChanged_, true);
 }
 
 // All queues advance together, since a command that one key wakes may take from another.
 void WaitQueues::wake(const Dataset& data, const std::function<void(Ticket)>& attempt) {
+  if (std::exchange(haveAllChanged_, false)) {
+    for (const auto& entry : queues_) changed_.insert(entry.first);
+  }
   std::map<Place, const Queue*> heads;
   for (const std::string& name : std::exchange(changed_, {})) {
     const auto sources = queues_.find(name);

@@ -18,7 +18,7 @@ using Ticket = std::uint64_t;
 
 // A command stands in one queue for each of its keys. While its attempt is open, it is out of line,
 // and has a claim on the elements that the attempt should take. So there are no more attempts than
-// elements. The cost of a change does not depend on the number of commands that it does not wake.
+// elements. A change costs a look at each XREAD of its key, and at no pop that it does not wake.
 class WaitQueues {
  public:
   // The command must stay where it is until remove().
@@ -60,6 +60,7 @@ class WaitQueues {
   std::map<std::string, std::map<BlockingCommand::Source, Queue>, std::less<>> queues_ = {};
   std::map<Ticket, Entry> entries_ = {};
   std::set<std::string, std::less<>> changed_ = {};
+  bool haveAllChanged_ = false;
 };
 
 }  // namespace raft::redis

@@ -5,9 +5,15 @@
 namespace raft::redis {
 
 void Waiters::add(ClientId client, std::string_view request) {
+  BlockingCommand command(request);
+  if (command.keyCount() > maxWaitedKeys) {
+    return host_.finish(client, command.answerWithError("ERR a command waits for at most " +
+                                                        std::to_string(maxWaitedKeys) +
+                                                        " keys: use a further connection"));
+  }
   const Ticket ticket = tickets_[client] = ++lastTicket_;
   Waiter& waiter =
-      waiters_.emplace(ticket, Waiter{ticket, client, BlockingCommand(request)}).first->second;
+      waiters_.emplace(ticket, Waiter{ticket, client, std::move(command)}).first->second;
   waiter.bytes = request.size() + (waitedKeyOverheadBytes * waiter.command.keyCount());
   const Millis timeout = waiter.command.timeout();
   // The clock's millisecond may be nearly over.
@@ -67,11 +73,11 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
   finish(waiter, {});
 }
 
-void Waiters::onFailure(ClientId client, bool mayHappen, std::string_view reason) {
+void Waiters::onFailure(ClientId client, Failure failure, std::string_view reason) {
   Waiter& waiter = endAttempt(client);
-  if (mayHappen && waiter.command.consumes()) return fail(waiter, true, reason);
+  if (failure == Failure::Unknown && waiter.command.consumes()) return fail(waiter, true, reason);
   const bool canWaitOn = waiter.isBlocked && (waiter.hasSeenEmpty || waiter.ending == Ending::None);
-  if (!canWaitOn) return fail(waiter, false, reason);
+  if (!canWaitOn || failure == Failure::RefusedForGood) return fail(waiter, false, reason);
   retryAt_ = std::min(retryAt_, host_.now() + waiterRetryMillis);
   waitOn(waiter);
 }
@@ -95,7 +101,7 @@ void Waiters::advance() {
   }
   putBackNext();
   const Dataset* data = host_.data();
-  if (data != nullptr && retryAt_ == never && toPutBack_.empty() && puttingBack_.empty()) {
+  if (data != nullptr && retryAt_ == never && !isPuttingBack()) {
     queues_.wake(*data, [&](Ticket ticket) {
       Waiter& waiter = waiters_.at(ticket);
       const bool isOver = waiter.ending > Ending::Timeout ||
@@ -145,8 +151,10 @@ void Waiters::look(Waiter& waiter, const Dataset& data) {
   }
   waiter.hasSeenEmpty = waiter.hasSeenEmpty || !waiter.command.hasSupply(data);
   if (waiter.ending != Ending::Timeout) return;
+  if (waiter.hasSeenEmpty) return finish(waiter, waiter.command.answerAtTimeout());
   // Others have claimed the elements that it sees. They may leave some, so only the store can tell.
-  waiter.hasSeenEmpty ? finish(waiter, waiter.command.answerAtTimeout()) : attempt(waiter, &data);
+  if (isPuttingBack()) return void(unsettled_.insert(waiter.ticket));
+  attempt(waiter, &data);
 }
 
 void Waiters::attempt(Waiter& waiter, const Dataset* data) {
@@ -191,6 +199,7 @@ void Waiters::finish(const Waiter& waiter, std::string_view answer) {
 }
 
 void Waiters::fail(const Waiter& waiter, bool mayHappen, std::string_view reason) {
+  if (waiter.ending == Ending::Left || host_.hasLeft(waiter.client)) return finish(waiter, {});
   host_.fail(remove(waiter), mayHappen, reason);
 }
 

@@ -58,6 +58,7 @@ class Waiters {
   Waiters(const Waiters&) = delete;
 
   // Takes a request that PendingRequest::mayBlock. Requires that the client does not wait yet.
+  // It may finish the wait at once.
   void add(ClientId client, std::string_view request);
   // Returns false if the client does not wait.
   bool end(ClientId client, Ending ending);
@@ -69,7 +70,8 @@ class Waiters {
   void onRead(Ticket ticket);
   void onReadFailed(Ticket ticket, std::string_view reason);
   void onAnswer(ClientId client, std::string_view answer);
-  void onFailure(ClientId client, bool mayHappen, std::string_view reason);
+  enum class Failure : std::uint8_t { Refused, RefusedForGood, Unknown };
+  void onFailure(ClientId client, Failure failure, std::string_view reason);
   // Without `isDone`, the request has not happened, and is sent again.
   void onPutBack(bool isDone);
 
@@ -106,6 +108,7 @@ class Waiters {
   void attempt(Waiter& waiter, const Dataset* data);
   Waiter& endAttempt(ClientId client);
   void waitOn(Waiter& waiter);
+  bool isPuttingBack() const { return !toPutBack_.empty() || !puttingBack_.empty(); }
   void putBackNext();
   void review(const Waiter& waiter);
   void finish(const Waiter& waiter, std::string_view answer);

@@ -12,6 +12,7 @@ namespace {
 
 using testing::StartsWith;
 using Ending = Waiters::Ending;
+using Failure = Waiters::Failure;
 using Words = std::initializer_list<std::string_view>;
 
 // A member whose calls stay open until the test ends them.
@@ -64,9 +65,9 @@ class FakeMember : public Waiters::Host {
     call.client == 0 ? waiters.onPutBack(true) : waiters.onAnswer(call.client, answer);
     advance();
   }
-  void failCall(bool mayHappen) {
+  void failCall(Failure failure) {
     const Call call = takeCall();
-    call.client == 0 ? waiters.onPutBack(false) : waiters.onFailure(call.client, mayHappen, "Why.");
+    call.client == 0 ? waiters.onPutBack(false) : waiters.onFailure(call.client, failure, "Why.");
     advance();
   }
   void endAll() {
@@ -162,7 +163,7 @@ TEST_F(Waiting, AKeyThatWasNeverSeenEmptyGivesNoNull) {
   block(2, {"BLPOP", "q", "1"});
   endReads();
   pass(2000);
-  failCall(false);
+  failCall(Failure::Refused);
   endAll();
   EXPECT_THAT(replies[1], StartsWith("-CLUSTERDOWN"));
   EXPECT_EQ(replies[2], inResp({"q", "a"}));
@@ -172,14 +173,27 @@ TEST_F(Waiting, ARefusedOrLatePopIsTriedAgainAndAnUnknownOneIsNot) {
   block(1, {"BLPOP", "q", "0"});
   endReads();
   run({"RPUSH", "q", "a"});
-  failCall(false);
+  failCall(Failure::Refused);
   EXPECT_TRUE(calls.empty());
   pass(waiterRetryMillis);
   pass(5001);
   endCall();
   EXPECT_EQ(run({"LLEN", "q"}), ":1\r\n");
-  failCall(true);
+  failCall(Failure::Unknown);
   EXPECT_EQ(replies[1], "-UNKNOWN Why.\r\n");
+}
+
+TEST_F(Waiting, ARefusalForGoodEndsTheWaitAndAClientThatHasLeftGetsNoError) {
+  block(1, {"BRPOP", "q", "0"});
+  block(2, {"BRPOP", "q", "0"});
+  endReads();
+  run({"LPUSH", "q", "a", "b"});
+  left.insert(2);
+  failCall(Failure::RefusedForGood);
+  failCall(Failure::Unknown);
+  EXPECT_THAT(replies[1], StartsWith("-CLUSTERDOWN"));
+  EXPECT_EQ(replies[2], "");
+  EXPECT_EQ(finished.size(), 2U);
 }
 
 TEST_F(Waiting, AWrongTypeIsAnErrorAtOnceButWakesNobody) {
@@ -225,7 +239,7 @@ TEST_F(Waiting, ElementsGoBackInTheirOrderWhenMemoryIsFull) {
   block(3, {"BRPOP", "q", "0"}, select);
   left = {1, 2, 3};
   for (int pops = 0; pops < 3; ++pops) endCall();
-  failCall(false);
+  failCall(Failure::Refused);
   pass(waiterRetryMillis);
   endAll();
   EXPECT_EQ(run({"LRANGE", "q", "0", "-1"}), inResp({"a", "b", large, "d", "e", "f", "g"}));
@@ -295,7 +309,7 @@ class Crowd : public FakeMember {
       case 6: pass(static_cast<Millis>(random_.below(60))); break;
       case 7: disturb(clients - std::min(clients, random_.below(8))); break;
       default:
-        if (!calls.empty()) random_.below(10) == 0 ? failCall(false) : endCall();
+        if (!calls.empty()) random_.below(10) == 0 ? failCall(Failure::Refused) : endCall();
     }
   }
 

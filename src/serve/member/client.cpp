@@ -1,5 +1,7 @@
 #include "serve/member/client.h"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <limits>
 
@@ -35,6 +37,14 @@ void enableKeepalive(int socket) {
   set(IPPROTO_TCP, TCP_KEEPINTVL, keepaliveSeconds / keepaliveProbes);
   set(IPPROTO_TCP, TCP_KEEPCNT, keepaliveProbes);
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+redis::Waiters::Failure failureOf(const Error& error) {
+  using Failure = redis::Waiters::Failure;
+  if (error.kind == Error::Kind::Unknown) return Failure::Unknown;
+  using enum Error::Code;
+  constexpr std::array lasting = {Stopped, CannotWrite, Diverged, Removed, Replaced, NeedsUpgrade};
+  return std::ranges::count(lasting, error.code) != 0 ? Failure::RefusedForGood : Failure::Refused;
 }
 
 }  // namespace
@@ -286,8 +296,7 @@ void ClientConnection::complete(const Result<std::string>& answer) {
 void ClientConnection::tellWaiters(const Result<std::string>& answer) {
   redis::Waiters& waiters = *shared_.service.waiters;
   if (answer) return waiters.onAnswer(session_.client.id, *answer);
-  waiters.onFailure(session_.client.id, answer.error().kind == Error::Kind::Unknown,
-                    answer.error().message);
+  waiters.onFailure(session_.client.id, failureOf(answer.error()), answer.error().message);
 }
 
 void ClientConnection::leaveWaiters() {

@@ -67,7 +67,9 @@ class ClientConnection {
   // For BlockedClients, which gets the answer to each request until it ends the wait.
   void submit(redis::PendingRequest request);
   void endWait(const Result<std::string>& answer);
-  bool hasLeft() const { return isInputClosed_ || session_.isClosed() || connection_->hasEnded(); }
+  bool hasLeft() const {
+    return isInputClosed_ || session_.isClosed() || loss() || connection_->hasEnded();
+  }
 
   std::optional<redis::pubsub::Loss> loss() const { return session_.subscriber.loss(); }
   bool hasLoggedIn() const { return hasLoggedIn_; }
