@@ -253,9 +253,7 @@ class LoadClient {
       connection_.reset();
       return {reply.error().kind == Error::Kind::NotDone ? Outcome::NotDone : Outcome::Unknown};
     }
-    if (reply->errorCode() == "CLUSTERDOWN") return {Outcome::NotDone};
-    const bool isRefused = reply->errorCode() == "OOM" || reply->errorCode() == "EXECABORT";
-    if (isRefused && env_.run.hadFullDisk()) return {Outcome::NotDone};
+    if (outcomeOf(*reply, env_.run) == Outcome::NotDone) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
     env_.run.fail(fmt::format("Client {} got a reply to {} on {} that does not fit: {}", name_,
@@ -274,6 +272,13 @@ class LoadClient {
 };
 
 }  // namespace
+
+linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run) {
+  if (!reply.isError()) return linear::Outcome::Ok;
+  const std::string code = reply.errorCode();
+  const bool hasNoRoom = (code == "OOM" || code == "EXECABORT") && run.hadFullDisk();
+  return hasNoRoom || code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;
+}
 
 std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, RunState& run,
                                        ObjectPool& objects, ClientStats& stats) {

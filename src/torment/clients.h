@@ -5,6 +5,7 @@
 #include <thread>
 #include <vector>
 
+#include "serve/admin/resp_client.h"
 #include "torment/client_stats.h"
 #include "torment/object_pool.h"
 #include "torment/testbed.h"
@@ -14,6 +15,9 @@ namespace raft::torment {
 // Longer than a pause, and than the members' --timeout.
 constexpr Duration replyTimeout = std::chrono::seconds(3);
 constexpr const char* incrementsName = "increments";  // in the tally
+
+// Ok for a reply that is no error, NotDone for a refusal that the faults explain, and else Unknown.
+linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run);
 
 // They stop when the threads are destroyed.
 std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, RunState& run,

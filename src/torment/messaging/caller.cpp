@@ -24,11 +24,19 @@ bool Caller::connect() {
   return opened.has_value();
 }
 
-Caller::Answer Caller::call(const Commands& commands, Duration blockTime) {
+Caller::Answer Caller::call(const Commands& commands) {
   const Duration begin = env_.run.now();
   if (!connection_) return {{server_, begin, begin, linear::Outcome::NotDone}};
   for (const serve::RespClient::Words& command : commands) connection_->send(command);
-  return finish(commands, begin, blockTime);
+  return finish(commands, begin);
+}
+
+Caller::Answer Caller::callAndWait(const serve::RespClient::Words& command) {
+  const Duration begin = env_.run.now();
+  if (!connection_) return {{server_, begin, begin, linear::Outcome::NotDone}};
+  connection_->send(command);
+  awaitEndOfBlocking(command[0], begin);
+  return finish({command}, begin);
 }
 
 Caller::Answer Caller::callAndLeave(const serve::RespClient::Words& command, Duration patience) {
@@ -38,17 +46,37 @@ Caller::Answer Caller::callAndLeave(const serve::RespClient::Words& command, Dur
   connection_->send(command);
   connection_->awaitInput(patience);
   connection_->endSending();
-  Answer answer = finish({command}, begin, {});
+  awaitEndOfBlocking(command[0], begin);
+  Answer answer = finish({command}, begin);
   connection_.reset();
   return answer;
 }
 
-Caller::Answer Caller::finish(const Commands& commands, Duration begin, Duration blockTime) {
+// A pop that its client gives up excuses a lost job, so a client waits long. Time alone proves no
+// hang, since faults and a busy machine can stop a member for any time. But one that takes write
+// after write is running, has a majority and has applied its log, so it can also end a wait.
+void Caller::awaitEndOfBlocking(const std::string& command, Duration begin) {
+  constexpr Duration pollTime = std::chrono::milliseconds(100);
+  constexpr Duration maxSilence = std::chrono::minutes(1);
+  constexpr int maxLaterWrites = 200;
+  for (int writes = 0; writes < maxLaterWrites;) {
+    if (connection_->awaitInput(pollTime) || env_.run.isAborted()) return;
+    const Duration silence = env_.run.now() - begin;
+    if (silence > maxSilence) return;
+    if (silence > replyTimeout && callServer(env_.testbed, server_, {"DEL", "none"})) ++writes;
+  }
+  env_.run.fail(fmt::format(
+      "A client of {} hangs: its {} at {} has no reply at {}. Its connection is open, and its "
+      "member has acknowledged {} later writes.",
+      letterOf(server_), command, secondsOf(begin), secondsOf(env_.run.now()), maxLaterWrites));
+}
+
+Caller::Answer Caller::finish(const Commands& commands, Duration begin) {
   using enum linear::Outcome;
   Answer answer = {{server_, begin}};
   bool wasRefused = false;
   for (const serve::RespClient::Words& command : commands) {
-    Result<serve::RespReply> reply = connection_->receive(blockTime + replyTimeout);
+    Result<serve::RespReply> reply = connection_->receive(replyTimeout);
     answer.call.end = env_.run.now();
     if (!reply) {
       connection_.reset();
@@ -56,19 +84,12 @@ Caller::Answer Caller::finish(const Commands& commands, Duration begin, Duration
       break;
     }
     const bool isAborted = wasRefused && reply->errorCode() == "EXECABORT";
-    answer.call.outcome = isAborted ? NotDone : outcomeOf(*reply);
+    answer.call.outcome = isAborted ? NotDone : outcomeOf(*reply, env_.run);
     wasRefused = wasRefused || answer.call.outcome == NotDone;
     expect(answer.call.outcome != Unknown || reply->errorCode() == "UNKNOWN", command[0], *reply);
     answer.reply = std::move(*reply);
   }
   return answer;
-}
-
-linear::Outcome Caller::outcomeOf(const serve::RespReply& reply) const {
-  if (!reply.isError()) return linear::Outcome::Ok;
-  const std::string code = reply.errorCode();
-  const bool hasNoRoom = (code == "OOM" || code == "EXECABORT") && env_.run.hadFullDisk();
-  return hasNoRoom || code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;
 }
 
 bool Caller::expect(bool fits, const std::string& command, const serve::RespReply& reply) const {

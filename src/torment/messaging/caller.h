@@ -36,10 +36,12 @@ class Caller {
   // Returns whether there is a connection now. No other function opens one, so calls that succeed
   // without a connect() between them have reached the same process.
   bool connect();
-  // Sends the commands at once. The reply to the last one decides. They may block for `blockTime`.
-  Answer call(const Commands& commands, Duration blockTime = {});
-  // Sends the command, and closes its side of the connection after `patience`. It still reads, so
-  // a reply is never lost on its way. Without a reply, the outcome is unknown.
+  // Sends the commands at once. The reply to the last one decides.
+  Answer call(const Commands& commands);
+  // For a command that blocks for up to a second. It fails the run if the call hangs.
+  Answer callAndWait(const serve::RespClient::Words& command);
+  // The same, but it closes its side of the connection after `patience`. It still reads, so a reply
+  // is never lost on its way. Without a reply, the outcome is unknown.
   Answer callAndLeave(const serve::RespClient::Words& command, Duration patience);
   // Fails the run unless `fits`, which it returns.
   bool expect(bool fits, const std::string& command, const serve::RespReply& reply) const;
@@ -50,8 +52,8 @@ class Caller {
   std::optional<serve::RespReply> receive();
 
  private:
-  Answer finish(const Commands& commands, Duration begin, Duration blockTime);
-  linear::Outcome outcomeOf(const serve::RespReply& reply) const;
+  void awaitEndOfBlocking(const std::string& command, Duration begin);
+  Answer finish(const Commands& commands, Duration begin);
 
   const MessagingEnvironment& env_;
   std::size_t server_;

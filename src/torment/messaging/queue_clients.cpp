@@ -125,7 +125,7 @@ class Round {
       const Duration timeout = std::chrono::milliseconds(20 + random.below(800));
       const bool leaves = style_.hasDepartures && random.below(4) == 0;
       Pop pop = leaves ? popAndLeave(caller, server, timeout, random)
-                       : popOf(caller, caller.call({popCommand(timeout)}, timeout), timeout);
+                       : popOf(caller, caller.callAndWait(popCommand(timeout)), timeout);
       const char* const kind = style_.isReliable ? "blocking moves" : "blocking pops";
       env_.stats.count(leaves ? "consumers that leave" : kind,
                        pop.isReturned ? Outcome::Ok : pop.call.outcome);
@@ -157,7 +157,7 @@ class Round {
   // The member cannot put a job back if it dies, or never learns what its pop has taken: after its
   // --timeout, or if a snapshot replaces that entry. `witness` rules out all three. A member's
   // writes keep their order, so the first follows all open pops, and each of the others the return
-  // of one consumer's job.
+  // of one consumer's job. INFO does not tell a loaded snapshot from a saved one, so both count.
   Pop popAndLeave(Caller& witness, std::size_t server, Duration timeout, Random& random) const {
     const std::optional<std::uint64_t> applied = askIndex(witness, "raft_last_applied");
     Caller leaver(env_, server);

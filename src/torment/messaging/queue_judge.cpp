@@ -246,7 +246,8 @@ class Judge {
   std::map<std::string, Job> jobs_ = {};
 };
 
-std::string resultOf(const Pop& pop) {
+std::string resultOf(const Pop& pop, bool isReliable) {
+  if (pop.isReturned && isReliable) return ": its client left, and any job is in the second list";
   if (pop.isReturned) return ": its client left, and any job went back";
   return pop.call.isDone() ? ": " + text::printable(pop.job.value_or("timed out")) : "";
 }
@@ -263,8 +264,9 @@ std::string linesOf(const QueueHistory& history) {
   };
   for (const Push& push : history.pushes) add("push", push.call, ": " + push.job);
   for (const Pop& pop : history.pops) {
-    add("pop", pop.call, queue_judge::resultOf(pop));
-    if (history.isReliable && pop.job) add("LREM", pop.removal, queue_judge::resultOf(pop));
+    const std::string result = queue_judge::resultOf(pop, history.isReliable);
+    add("pop", pop.call, result);
+    if (history.isReliable && pop.job) add("LREM", pop.removal, result);
   }
   add("final read", history.finalRead,
       text::printable(fmt::format(": waiting are [{}], moved are [{}]",

@@ -28,8 +28,8 @@ struct Pop {
   Call call = {};
   std::optional<std::string> job = {};  // a pop that is done and has none has timed out
   Duration timeout = {};
-  // Its client left without a reply, and its member had put back any job by the call's end. The
-  // outcome is unknown all the same: it may have held a job for a while.
+  // Its client left without a reply. By the call's end, any job was back, or after a move in the
+  // second list. The outcome is unknown all the same: it may have held a job for a while.
   bool isReturned = false;
   // The LREM after a move. Mismatch: it did not remove exactly one job.
   Call removal = {.outcome = linear::Outcome::NotDone};
