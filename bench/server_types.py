@@ -12,6 +12,8 @@ LPUSH = "LPUSH {} element:#", ":#\r\n"
 RPOP = "RPOP {}", "$16\r\nelement:#\r\n"
 HSET = "HSET {} element:# value:?", ":0\r\n"
 ZADD = "ZADD {} ? element:#", ":0\r\n"
+# More than the one thread of server_load can send without pipelining, so no list runs empty.
+MAX_POPS_PER_SECOND = 1_000_000
 
 
 def element(number: int) -> str:
@@ -47,13 +49,14 @@ def on_key(key: str, *exchanges: tuple[str, str]) -> list[str]:
 
 def rates(bench: Bench, scale: Scale) -> None:
     count = scale.elements // 100
+    to_pop = round(1.2 * scale.seconds * MAX_POPS_PER_SECOND)  # with the time to warm up
     print(f"Elements of 16 bytes, at one key; medians of {scale.rounds} rounds of"
           f" {scale.seconds:g} s. A list begins a round with {count:,} elements for LPUSH, and"
-          f" {scale.elements // 2:,} for RPOP.\nHSET and ZADD change one of {count:,} elements.",
+          f" {to_pop:,} for RPOP.\nHSET and ZADD change one of {count:,} elements.",
           flush=True)
     with bench.running(Ours, Redis, RedisWithReplicas) as stores:
         for exchange, filler, size in ((LPUSH, "RPUSH", count), (HSET, "HSET", count),
-                                       (ZADD, "ZADD", count), (RPOP, "RPUSH", scale.elements // 2)):
+                                       (ZADD, "ZADD", count), (RPOP, "RPUSH", to_pop)):
             def measure(store: Contender) -> Figures:
                 fill(store, filler, "key", size)
                 store.settle()
