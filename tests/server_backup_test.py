@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import resource
+import shutil
 import signal
 import socket
 import subprocess
@@ -206,6 +207,71 @@ class Restore(BackupTest):
         founder = self.member("--cluster", f"{member.peer},{peer}", peer=peer).start()
         logged(founder, "another cluster, which comes from a recovery or a backup")
         self.assertEqual(member.call("SET", "still", "alone"), "OK")
+
+
+WRITES = ["SETBIT new:string 1 1", "RPUSH new:list a b", "HSET new:hash f v", "SADD new:set m",
+          "ZADD new:zset 2 b 1.5 a", "XADD new:stream 1-1 f v", "XADD new:stream 2-1 f w",
+          "XGROUP CREATE new:stream group 0",
+          "XREADGROUP GROUP group anna COUNT 1 STREAMS new:stream >",
+          "PEXPIREAT new:hash 9000000000000", "SELECT 1", "RPUSH new:list elsewhere"]
+# What those leave: these keys in database 0, one in database 1, and the replies to these reads.
+NEW_KEYS = [f"new:{kind}" for kind in ("string", "list", "hash", "set", "zset", "stream")]
+READS = [("GET new:string", "@"), ("LRANGE new:list 0 -1", ["a", "b"]),
+         ("HGETALL new:hash", ["f", "v"]), ("PEXPIRETIME new:hash", 9000000000000),
+         ("SMEMBERS new:set", ["m"]), ("ZRANGE new:zset 0 -1 WITHSCORES", ["a", "1.5", "b", "2"]),
+         ("XRANGE new:stream - +", [["1-1", ["f", "v"]], ["2-1", ["f", "w"]]]),
+         ("XPENDING new:stream group", [1, "1-1", "1-1", [["anna", "1"]]]),
+         ("XINFO GROUPS new:stream",
+          [["name", "group", "consumers", 1, "pending", 1, "last-delivered-id", "1-1",
+            "entries-read", 1, "lag", 1]]),
+         ("SELECT 1", "OK"), ("KEYS *", ["new:list"]), ("LRANGE new:list 0 -1", ["elsewhere"])]
+
+
+class OldData(RescueTest):
+    """The data of release 0.5.0 takes all types and databases, and keeps its old keys."""
+
+    def test_a_released_folder(self):
+        release = RELEASE.parent / "server-folder-1"
+        shutil.unpack_archive(release / "store.tar.gz", self.folder)
+        member = self.member(*PATIENT)
+        (self.folder / "store").rename(member.data)
+        self.add_and_keep(member.start(), release)
+
+    def test_a_released_backup(self):
+        self.add_and_keep(self.plain_member().start("--restore", RELEASE / "store.backup"), RELEASE)
+
+    def add_and_keep(self, member, release):
+        old = json.loads((release / "contents.json").read_text("utf-8"))["keys"]
+        until(lambda: int(member.info()["raft_version"]) >= 2, "version 2")
+        before = int(member.info()["raft_last_applied"])
+        with member.connect() as client:
+            for command in WRITES:
+                self.assertNotEqual(client.typed(*command.split()).kind, "-", command)
+        self.expect_keys(member, old)
+        written = int(member.info()["raft_last_applied"])
+
+        member.kill()  # at a clean stop, it may save a snapshot
+        self.assertLessEqual(inspected(member.data)[1]["snapshot"], before)
+        self.expect_keys(member.start(), old)
+
+        member.call("RAFT", "SNAPSHOT")
+        member.kill()
+        self.assertGreaterEqual(inspected(member.data)[1]["snapshot"], written)
+        self.expect_keys(member.start(), old)
+
+        file, count = self.folder / "backup", len(old) + len(NEW_KEYS) + 1
+        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", file), 0,
+                    f" {count} keys")
+        code, found = inspected(file)
+        self.assertEqual((code, found["keys"]), (0, count))
+        self.expect_keys(self.plain_member().start("--restore", file), old)
+
+    def expect_keys(self, member, old):
+        with member.connect() as client:
+            self.assertCountEqual(client.call("KEYS", "*"), [key for key, *_ in old] + NEW_KEYS)
+            self.assertEqual([[key, client.call("GET", key), client.call("PEXPIRETIME", key)]
+                              for key, *_ in old], old)
+            self.assertEqual([(each, client.call(*each.split())) for each, _ in READS], READS)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import shutil
 import sys
 
 from bank_test_support import Process
-from page.run import SKIPPED, install
+from page.run import SKIPPED, exit_code_after, install
 from process_test_support import PATIENCE, ROOT
 from server_test_support import PATIENT, ServerTest, main
 
@@ -40,5 +40,5 @@ if __name__ == "__main__":
         sys.exit(SKIPPED)
     if (wrong := install(PACKAGES, CLIENTS)) is not None:
         print(f"{wrong}\nnpm could not install the clients, see above")
-        sys.exit(SKIPPED)
+        sys.exit(exit_code_after(wrong))
     main()

@@ -4,15 +4,25 @@
 Usage: server_pubsub_test.py <path of raftlab-server> [unittest arguments]
 """
 import contextlib
-import signal
 
 import redis
 
 from process_test_support import PATIENCE, until
 from server_http_test_support import WatchedTest, metrics
-from server_test_support import PATIENT, encode, main
+from server_test_support import PATIENT, encode, main, paused
 
 DROPPED = 'raftlab_dropped_clients_total{reason="%s"}'
+# Talks in which a client gets its own messages, and Redis 7.2's bytes in RESP3. A bar ends a line.
+OWN_MESSAGES = {
+    'PSUBSCRIBE * "";PUBLISH "" x':
+        b">3|$10|psubscribe|$1|*|:1|>3|$10|psubscribe|$0||:2|:1|>4|$8|pmessage|$0||$0||$1|x|",
+    "SUBSCRIBE a;PSUBSCRIBE ?;PUBLISH a 1;PING;MULTI;PUBLISH a 2;PUBLISH b 3;PING;EXEC;"
+    "EVAL \"redis.call('publish','a',4) return 7\" 0;GET k":
+        b">3|$9|subscribe|$1|a|:1|>3|$10|psubscribe|$1|?|:2|"
+        b":2|>3|$7|message|$1|a|$1|1|>4|$8|pmessage|$1|?|$1|a|$1|1|+PONG|"
+        b"+OK|+QUEUED|+QUEUED|+QUEUED|*3|:2|:1|+PONG|>3|$7|message|$1|a|$1|2|"
+        b">4|$8|pmessage|$1|?|$1|a|$1|2|>4|$8|pmessage|$1|?|$1|b|$1|3|"
+        b":7|>3|$7|message|$1|a|$1|4|>4|$8|pmessage|$1|?|$1|a|$1|4|_|"}
 
 
 def subscriber(member, channel="news"):
@@ -65,12 +75,9 @@ class Promises(WatchedTest):
         late, other = cluster.followers()
         old, new = subscriber(late), late.client()
         self.assertEqual(new.call("PING"), "PONG")
-        late.run.child.send_signal(signal.SIGSTOP)
-        try:
+        with paused(late):
             other.call("PUBLISH", "news", "before")
             new.send(encode("SUBSCRIBE", "news"))
-        finally:
-            late.run.child.send_signal(signal.SIGCONT)
         self.assertEqual(new.read().plain(), ["subscribe", "news", 1])
         other.call("PUBLISH", "news", "after")
         self.assertEqual((texts(old, 2), texts(new, 1)), (["before", "after"], ["after"]))
@@ -95,8 +102,7 @@ class Promises(WatchedTest):
         listener, bystander = subscriber(late), late.client()
         self.assertEqual(bystander.call("PING"), "PONG")
         sent = [f"{number:x>500000}" for number in range(60)]
-        late.run.child.send_signal(signal.SIGSTOP)
-        try:
+        with paused(late):
             for text in sent:
                 other.call("PUBLISH", "news", text)
             # A leader keeps its log for a member that it has heard of lately, but not in a restart.
@@ -104,8 +110,6 @@ class Promises(WatchedTest):
                 if member is not late:
                     member.stop()
                     member.start()
-        finally:
-            late.run.child.send_signal(signal.SIGCONT)
         got = texts_until_closed(listener)
         self.assertTrue(got == sent[:len(got)])
         self.shows(late, {DROPPED % "snapshot": 1})
@@ -144,13 +148,10 @@ class Clients(WatchedTest):
             "SUBSCRIBE a;RESET;PUBLISH a x;PING",
             "MULTI;SUBSCRIBE a b;PING;PSUBSCRIBE c;UNSUBSCRIBE a;GET k;EXEC;GET k",
             "MULTI;SUBSCRIBE a;DISCARD;PUBLISH a x",
-            'PSUBSCRIBE * "";PUBLISH "" x',
-            "SUBSCRIBE a;PSUBSCRIBE ?;PUBLISH a 1;PING;MULTI;PUBLISH a 2;PUBLISH b 3;PING;EXEC;"
-            "EVAL \"redis.call('publish','a',4) return 7\" 0;GET k"]
+            *OWN_MESSAGES]
         ours, theirs = self.single(*PATIENT), self.redis()
         # Before 7.2, Redis sends a client its own message before the reply, or within it.
-        if theirs.info("server")["redis_version"].startswith(("6.", "7.0.")):
-            talks = talks[:-2]
+        is_old = theirs.info("server")["redis_version"].startswith(("6.", "7.0."))
 
         def answer(server, protocol, talk):
             with server.connect() as client:
@@ -161,7 +162,12 @@ class Clients(WatchedTest):
         for protocol in (2, 3):
             for talk in talks:
                 with self.subTest(protocol=protocol, talk=talk):
-                    self.assertEqual(answer(ours, protocol, talk), answer(theirs, protocol, talk))
+                    got = answer(ours, protocol, talk)
+                    if protocol == 3 and talk in OWN_MESSAGES:
+                        self.assertEqual(got, (OWN_MESSAGES[talk] + b"+RESET|+OK|").split(b"|"))
+                        if is_old:
+                            continue
+                    self.assertEqual(got, answer(theirs, protocol, talk))
 
 
 if __name__ == "__main__":

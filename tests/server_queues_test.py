@@ -5,8 +5,10 @@ usage: server_queues_test.py SERVER PACKAGES [CLASS...]
 PACKAGES is as in server_npm_test.py. Each run of a job is recorded in a file, outside the store.
 """
 
+import atexit
 import collections
 import contextlib
+import functools
 import importlib.util
 import os
 import pathlib
@@ -17,7 +19,7 @@ import signal
 import subprocess
 import sys
 
-from page.run import SKIPPED, install
+from page.run import SKIPPED, exit_code_after, install
 from process_test_support import PATIENCE, ROOT, until
 from server_page_test_support import Reader, readme_test
 from server_test_support import PATIENT, Run, ServerTest, main
@@ -62,7 +64,10 @@ class QueueTest(ServerTest):
         with log.open("w") as output:
             child = subprocess.Popen(words, cwd=self.folder, stdin=subprocess.PIPE, bufsize=0,
                                      stdout=output, stderr=output, start_new_session=True)
-        self.addCleanup(self.kill_group, child)
+        # Ctrl-C does not reach its session, and unittest then runs no cleanup.
+        end = atexit.register(functools.partial(self.kill_group, child))
+        self.addCleanup(atexit.unregister, end)
+        self.addCleanup(end)
         self.processes.append(Run(child, log))
         return self.processes[-1]
 
@@ -235,7 +240,8 @@ class BullMQ(Library, QueueTest):
         if not (shutil.which("node") and shutil.which("npm")):
             skip("not installed: Node and npm")
         if (wrong := install(PACKAGES, ROOT / "tests/clients")) is not None:
-            skip(f"{wrong}\nnpm could not install BullMQ, see above")
+            print(f"{wrong}\nnpm could not install BullMQ, see above")
+            sys.exit(exit_code_after(wrong))
 
     def setUp(self):
         super().setUp()

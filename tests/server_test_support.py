@@ -286,6 +286,18 @@ class ServerTest(ProcessTest):
                                    *flags]).start()
 
 
+@contextlib.contextmanager
+def paused(*members):
+    """Their processes stand still within this block."""
+    for each in members:
+        each.run.child.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for each in members:
+            each.run.child.send_signal(signal.SIGCONT)
+
+
 def listens(port):
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0

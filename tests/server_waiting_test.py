@@ -3,12 +3,10 @@
 
 Usage: server_waiting_test.py <path of raftlab-server> [unittest arguments]
 """
-import contextlib
-import signal
 import socket
 
 from process_test_support import until
-from server_test_support import PATIENT, ServerTest, encode, main
+from server_test_support import PATIENT, ServerTest, encode, main, paused
 
 
 def blocked(member):
@@ -21,17 +19,6 @@ def block(member, *words, client=None):
     client.send(encode(*words))
     until(lambda: blocked(member) > before, "a blocked client")
     return client
-
-
-@contextlib.contextmanager
-def paused(*members):
-    for each in members:
-        each.run.child.send_signal(signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        for each in members:
-            each.run.child.send_signal(signal.SIGCONT)
 
 
 class OneMember(ServerTest):

@@ -10,6 +10,7 @@ Exit code 77: something that the test needs is missing, and the last line says w
 import fcntl
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -38,6 +39,14 @@ def install(packages, source=HERE):
         return npm.stdout
 
 
+def exit_code_after(wrong):
+    """For what install() returns. A lock file that does not match is our mistake, and fails.
+
+    npm's codes say that it does not match package.json, or a package. All else skips the test.
+    """
+    return 1 if re.search(r"\bcode (EUSAGE|EINTEGRITY)\b", wrong) else SKIPPED
+
+
 def main(packages, raftlab, states, test):
     missing = [name for command, name in PROGRAMS.items() if shutil.which(command) is None]
     # The one without windows opens a page in half the time.
@@ -51,7 +60,7 @@ def main(packages, raftlab, states, test):
     wrong = install(packages)
     if wrong is not None:
         print(f"{wrong}\nnpm could not install the packages of the page's tests, see above")
-        return SKIPPED
+        return exit_code_after(wrong)
     environment = dict(os.environ, RAFTLAB=raftlab, STATES=states, PACKAGES=str(packages),
                        CHROMIUM=chromium)
     runner = ["node", "--test"] if test.endswith(".test.mjs") else ["node"]
