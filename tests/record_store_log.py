@@ -12,6 +12,7 @@ Numbers and bytes have the encoding of src/raft/wire.h. The commands come from a
 the seeds in the entries are the server's, so no two recordings are equal.
 """
 
+import contextlib
 import gzip
 import hashlib
 import io
@@ -22,6 +23,7 @@ import subprocess
 import sys
 
 import store_log_test_support as workloads
+from process_test_support import until
 from server_test_support import PATIENT, PROGRAM, ServerTest, encode, main
 
 ONE_READ = 16000  # bytes that the server takes at once, and so as one request
@@ -77,6 +79,19 @@ def state_in(backup: bytes) -> bytes:
     return b"".join(blocks[at:at + block + 8][:-8] for at in range(0, len(blocks), block + 8))
 
 
+def keep_log(server: object) -> pathlib.Path:
+    """Links the log's files into another folder, and returns that.
+
+    A snapshot deletes them. One is due after two seconds of applying, as on a slow machine.
+    """
+    kept = server.data.with_name("kept")
+    kept.mkdir(exist_ok=True)
+    for segment in server.data.glob("log-*"):
+        with contextlib.suppress(FileExistsError, FileNotFoundError):
+            (kept / segment.name).hardlink_to(segment)
+    return kept
+
+
 class CopyingInput:
     """Keeps the bytes that a Client reads."""
 
@@ -96,7 +111,7 @@ class Connection:
     """A client whose commands all go through the log. It appends their replies to `replies`."""
 
     def __init__(self, server: object, replies: list[bytes], protocol: int = 2) -> None:
-        self.client = server.client()
+        self.server, self.client = server, server.client()
         self.client.input = CopyingInput(self.client.input)
         self.replies = replies
         self.client.call("HELLO", protocol)
@@ -109,6 +124,7 @@ class Connection:
     def send(self, commands: list[list]) -> None:
         data = b"".join(encode(*words) for words in commands)
         assert len(data) <= ONE_READ
+        keep_log(self.server)
         self.client.send(data)
 
     def record_reply(self) -> object:
@@ -130,6 +146,8 @@ class Connection:
             self.record_reply()
 
     def queue(self, *commands: list) -> None:
+        """It adds a write that needs no memory, since a search alone needs no entry."""
+        commands = [*commands, ["DEL", "nothing"]]
         self.send([["MULTI"], *commands])
         for expected in ["OK"] + ["QUEUED"] * len(commands):
             assert self.client.read().plain() == expected, commands
@@ -143,6 +161,8 @@ class Recorder(ServerTest):
     def start(self, *flags: object) -> list[Connection]:
         """Returns a connection in each protocol."""
         self.server.start(*flags)
+        latest = self.server.info().get("raft_known_version")  # 0.5.0 has neither field
+        until(lambda: self.server.info().get("raft_version") == latest, "the latest version")
         connections = [Connection(self.server, self.replies, protocol) for protocol in (2, 3)]
         connections[0].write("INCR", "starts")
         return connections
@@ -150,7 +170,7 @@ class Recorder(ServerTest):
     def kill(self) -> None:
         """Takes the entries from the files. At a clean stop, a snapshot may replace them."""
         self.server.kill()
-        for segment in sorted(self.server.data.glob("log-*")):
+        for segment in sorted(keep_log(self.server).iterdir()):
             for write in writes_in(segment.read_bytes()):
                 self.entries |= entries_in(write)
         self.assertEqual(sorted(self.entries), list(range(1, len(self.entries) + 1)))

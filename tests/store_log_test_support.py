@@ -5,16 +5,21 @@ They leave out what may differ between processors, such as the last bit of math.
 
 import time
 
-from agreement.families import BITS, FAMILIES, KEYS, SCRIPTING, STRINGS
+from agreement.families import FAMILIES, PUBSUB, STRINGS
 from agreement.generator import FUTURE, Generator
 
-COMMANDS = "|".join(family.table((8, 4)) for family in (STRINGS, BITS, KEYS, SCRIPTING)) + """
+# Those that the recorded server does not know are dropped. A member answers PUBSUB itself.
+DRAWN = [family for family in FAMILIES if family is not PUBSUB]
+COMMANDS = "|".join(family.table((8, 4)) + "|" + family.setup for family in DRAWN) + """
     DELIFEQ {pair} | FLUSHDB {flush-option}* | FLUSHALL {flush-option} {flush-option}
-    SCAN 0 COUNT 2
+    SCAN 0 COUNT 2 | PUBLISH {channel} {value}
 """
 NOT_FOR_THE_STORE = {"MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH"}
 # A session answers these itself if they come first in the rest of a cut pipeline.
-STATELESS = {"PING", "ECHO"}
+STATELESS = {"PING", "ECHO", "SELECT"}
+# Outside a transaction, a member lets these wait, and answers some without the store.
+BLOCKING = {"BLPOP", "BRPOP", "BLMPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX", "BZMPOP",
+            "XREAD", "XREADGROUP"}
 
 # Between bars: commands with errors or replies that chance seldom draws.
 RARE_COMMANDS = """
@@ -144,7 +149,7 @@ def draw_commands(connections, seed, steps):
         elif kind < 3:
             connection.transaction(*drawn)
         else:
-            connection.pipeline(*(words for words in drawn if words[0] not in STATELESS))
+            connection.pipeline(*(words for words in drawn if words[0] not in STATELESS | BLOCKING))
 
 
 def reach_the_errors(connection):
