@@ -136,7 +136,7 @@ void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
   switch (loss) {
     case Slow:
       return note(shared_.dropped.slow,
-                  "too many messages are unread. A higher --max-reply raises that limit.");
+                  "their unread messages are too large. A higher --max-reply raises that limit.");
     case Pattern:
       return note(shared_.dropped.patterns,
                   "their patterns take too long to match. Use fewer, or such as `news.*`.");
