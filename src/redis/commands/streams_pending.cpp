@@ -95,12 +95,14 @@ void listPending(const ReadCall& call, const PendingQuery& query, const Elements
                  const Group& group) {
   const Positions candidates = candidatesOf(query, stream, group);
   if (candidates.size() == 0) return call.reply.array(0);
-  const std::uint64_t work = (query.consumer ? workPerLookup : workPerVisit) * candidates.size() +
-                             workPerLookup * candidates.first(query.count).size();
-  if (!call.request.spend(work, call.reply)) return;
+  // The search may end early, so it is charged as it goes.
+  const std::uint64_t workPerCandidate = query.consumer ? workPerLookup : workPerVisit;
+  if (!call.request.allows(workPerCandidate * candidates.size(), call.reply)) return;
+  if (!call.request.spend(workPerLookup * candidates.first(query.count).size(), call.reply)) return;
   const Millis now = call.now();
   std::vector<Pending> matches;
   stream.visit(candidates.begin, candidates.end, [&](Element element) {
+    call.request.work += workPerCandidate;
     const Pending pending = pendingFrom(stream, group, element);
     if (elapsed(pending.deliveryTime, now) >= query.minIdle) matches.push_back(pending);
     return matches.size() < query.count;
