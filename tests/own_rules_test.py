@@ -52,7 +52,10 @@ class OwnRules(unittest.TestCase):
         [finding] = json.loads(told)["findings"]
         self.assertEqual(finding["kind"], "MoneyRemains")
         self.assertEqual(pathlib.Path(finding["file"]).read_text("utf-8"), finding["scenario"])
-        self.assertEqual(json.loads(run(*hunt)[1])["findings"], [{**finding, "file": None}])
+        [again] = json.loads(run(*hunt)[1])["findings"]
+        # The runs that other threads have begun before the first finding count, too.
+        self.assertGreaterEqual(again["runs"], 1)
+        self.assertEqual(again, {**finding, "file": None, "runs": again["runs"]})
 
     def test_the_page_shows_the_example(self):
         page = (ROOT / "docs/hunting.md").read_text("utf-8")
