@@ -275,9 +275,9 @@ bool loadsAsSortedSet(const std::map<std::string, std::string>& pairs) {
 TEST(SortedSetSnapshot, LoadsOnlyTheStoredFormat) {
   const std::string name = hashed::keyOf("m");
   // The eight bytes of a score of which only the highest two are not zero.
-  const auto value = [](const char* high) { return std::string(6, '\0').append(high, 2); };
-  const auto order = [](const char* high, const char* member = "m") {
-    return std::string("\x80").append(high, 2).append(6, '\0').append(member);
+  const auto value = [](std::string_view high) { return std::string(6, '\0').append(high); };
+  const auto order = [](std::string_view high, const char* member = "m") {
+    return std::string("\x80").append(high).append(6, '\0').append(member);
   };
   const std::string one = value("\xf0\x3f");
   EXPECT_TRUE(loadsAsSortedSet({{name, one}, {order("\xbf\xf0"), ""}}));
@@ -290,7 +290,9 @@ TEST(SortedSetSnapshot, LoadsOnlyTheStoredFormat) {
   EXPECT_FALSE(loadsAsSortedSet({{name, "short"}, {order("\xbf\xf0"), ""}}));
   EXPECT_FALSE(loadsAsSortedSet({{"hashm", one}, {order("\xbf\xf0"), ""}}));
   EXPECT_FALSE(loadsAsSortedSet({{name, value("\xf8\x7f")}, {order("\xff\xf8"), ""}})) << "NaN";
-  EXPECT_FALSE(loadsAsSortedSet({{name, value("\x00\x80")}, {order("\x80\x00"), ""}})) << "-0";
+  EXPECT_FALSE(loadsAsSortedSet(
+      {{name, value(std::string{'\0', '\x80'})}, {order(std::string{'\x80', '\0'}), ""}}))
+      << "-0";
 }
 
 }  // namespace

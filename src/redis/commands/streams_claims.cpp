@@ -165,10 +165,10 @@ Parsed<AutoClaimWords> parseAutoClaim(Args args, Millis now) {
       words.options.isJustId = true;
       continue;
     }
-    if (!equalsIgnoreCase(args[i], "count") || ++i == args.size()) {
+    if (!equalsIgnoreCase(args[i], "count") || i + 1 == args.size()) {
       return std::unexpected(syntaxError);
     }
-    const std::int64_t count = parseInteger(args[i]).value_or(0);
+    const std::int64_t count = parseInteger(args[++i]).value_or(0);
     if (count < 1 || count > maxCount) return std::unexpected("ERR COUNT must be > 0");
     words.count = static_cast<std::uint64_t>(count);
   }

@@ -21,10 +21,10 @@ std::expected<GroupOptions, std::string> parseGroupOptions(Args args, bool isCre
       options.mayCreateStream = true;
       continue;
     }
-    if (!equalsIgnoreCase(args[i], "entriesread") || ++i == args.size()) {
+    if (!equalsIgnoreCase(args[i], "entriesread") || i + 1 == args.size()) {
       return std::unexpected(subcommandSyntaxText(args));
     }
-    const std::optional<std::int64_t> count = parseInteger(args[i]);
+    const std::optional<std::int64_t> count = parseInteger(args[++i]);
     if (!count) return std::unexpected(std::string(notAnInteger));
     if (*count < unknownCount) {
       return std::unexpected("ERR value for ENTRIESREAD must be positive or -1");

@@ -32,8 +32,8 @@ TEST_F(Streams, IdsEndAtTheirHighestValue) {
 TEST_F(Streams, AnEntryKeepsFieldsOfEachSize) {
   for (const std::size_t size : {1U, 254U, 255U, 256U, 70'000U}) {
     const std::string word(size, '\xFF');
-    say("DEL s;XADD s 1 " + word + " '' f " + word);
-    EXPECT_EQ(say("XRANGE s - +"), "*1 *2 1-0 *4 " + word + "  f " + word);
+    say(("DEL s;XADD s 1 " + word).append(" '' f ").append(word));
+    EXPECT_EQ(say("XRANGE s - +"), ("*1 *2 1-0 *4 " + word).append("  f ").append(word));
   }
 }
 

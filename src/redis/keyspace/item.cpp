@@ -48,7 +48,7 @@ Elements& Item::editElements(ItemPointer& item) {
 }
 
 Elements* Item::elementsPlace() {
-  return static_cast<Elements*>(static_cast<void*>(text() + keySize_ + paddingAfterKey(keySize_)));
+  return reinterpret_cast<Elements*>(text() + keySize_ + paddingAfterKey(keySize_));
 }
 
 std::uint64_t Item::bytes() const {

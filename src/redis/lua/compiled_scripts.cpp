@@ -77,7 +77,7 @@ void CompiledScript::saveStringTable(lua_State* state) {
   buckets_.assign(table_, table_ + strings.size);
   for (const layout::String* string : buckets_) {
     for (; string != nullptr; string = string->next) {
-      void* link = &const_cast<layout::String*>(string)->next;
+      void* link = static_cast<void*>(&const_cast<layout::String*>(string)->next);
       if (!heap.isInImage(string)) links_.push_back({link, wordAt(link)});
     }
   }

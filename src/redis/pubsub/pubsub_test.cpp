@@ -197,8 +197,8 @@ TEST_F(PubSub, ACommandBeyondALimitSubscribesToNothing) {
   EXPECT_THAT(say(one, inResp({"PSUBSCRIBE", "a", half})), StartsWith("-ERR a connection has"));
   EXPECT_EQ(one.subscriber.count(), 1U);
 
-  std::vector<std::string> names;
-  for (std::size_t i = 0; i < maxSubscriptions; ++i) names.push_back(std::to_string(i));
+  std::vector<std::string> names(maxSubscriptions);
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = std::to_string(i);
   const std::vector<std::string_view> all(names.begin(), names.end());
   EXPECT_TRUE(one.subscriber.checkRoom(Kind::Channel, all));
 }
