@@ -59,6 +59,7 @@ constexpr std::uint64_t maxUnsentBytes = std::uint64_t{96} << 20;  // then the h
 // For operators.
 constexpr std::uint64_t maxRememberedEvents = 64;  // about connections, so that none is repeated
 constexpr std::uint64_t maxProblemBytes = 1000;    // in another member's report; the rest is cut
+constexpr std::uint64_t maxReportedTerms = 32;     // in MemberDetails
 constexpr std::uint64_t maxKeptDigests = 16;       // of each member
 
 // Clocks.

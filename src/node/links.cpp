@@ -298,6 +298,10 @@ void Links::broadcast(const StatusReport& report) {
   for (const ServerId peer : speaking(reportingProtocol)) send(to(peer), report);
 }
 
+void Links::broadcast(const MemberDetails& details) {
+  for (const ServerId peer : speaking(detailsProtocol)) send(to(peer), details);
+}
+
 void Links::flush() {
   for (auto& [id, link] : links_) {
     if (link.out.empty()) continue;

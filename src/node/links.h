@@ -74,6 +74,8 @@ class Links {
   }
   // Sends it to the connected members whose protocol has StatusReport.
   void broadcast(const StatusReport& report);
+  // The same for MemberDetails.
+  void broadcast(const MemberDetails& details);
   // Passes the buffered packets to the host.
   void flush();
   // Sends the changed roster to all peers, and stops talking to those that it now excludes.

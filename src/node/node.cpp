@@ -187,6 +187,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       detector_.receive(from, it);
     } else if constexpr (std::same_as<Kind, StatusReport>) {
       reporter_.onPeerReport(link, from, it);
+    } else if constexpr (std::same_as<Kind, MemberDetails>) {
+      return reporter_.onPeerDetails(from, it);
     }
     return true;
   };

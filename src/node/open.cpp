@@ -35,6 +35,10 @@ Result<> checkSettings(const Settings& settings) {
   if (settings.snapshotAfterBytes > maxSnapshotAfterBytes) {
     return notDone(Error::Code::BadOption, "snapshotAfterBytes must be at most 2^40.");
   }
+  if (settings.metadata.size() > maxMetadataBytes) {
+    return notDone(Error::Code::BadOption,
+                   words("The option `metadata` has at most ", maxMetadataBytes, " bytes."));
+  }
   if (settings.maxVersion == MachineVersion{0}) {
     return notDone(Error::Code::BadOption, words(settings.names.maxVersion, " must be 1 or more."));
   }

@@ -19,7 +19,7 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 4;
+constexpr std::uint32_t protocolVersion = 5;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
@@ -28,6 +28,7 @@ constexpr std::uint32_t clockProtocol = 4;      // it has brought ClockReport an
 constexpr std::uint32_t diskProtocol = 4;       // it has brought DiskReport
 constexpr std::uint32_t passwordProtocol = 4;   // it has brought PasswordChallenge
 constexpr std::uint32_t promotionProtocol = 4;  // it has brought PromoteRequest
+constexpr std::uint32_t detailsProtocol = 5;    // it has brought MemberDetails
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -140,9 +141,10 @@ struct PasswordResult {
   std::string proof = {};
 };
 
-using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
-                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult>;
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails>;
 
 }  // namespace raft::node

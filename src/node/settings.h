@@ -13,6 +13,7 @@ namespace raft::node {
 
 constexpr std::uint64_t maxCommandBytes = std::uint64_t{16} << 20;
 constexpr std::uint64_t maxAddressBytes = 270;
+constexpr std::uint64_t maxMetadataBytes = 1024;
 // The memory of all calls that wait at one member. Each counts as its command plus 100 bytes.
 constexpr std::uint64_t maxWaitingBytes = std::uint64_t{128} << 20;
 // Of the blocks in which a snapshot is stored and sent.
@@ -70,6 +71,7 @@ struct Settings {
   // The reserve on the disk has at least this, unless the disk is tiny. With 0, the member keeps no
   // reserve, and watches neither the room on its disk nor its workers.
   std::uint64_t reserveBytes = std::uint64_t{4} << 20;
+  std::string metadata = {};  // for MemberDetails
 };
 
 }  // namespace raft::node

@@ -1,6 +1,7 @@
 // What a member knows of itself and of its cluster. It needs no majority, so it may be stale.
 #pragma once
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,6 +21,14 @@ struct MemberReport {
   std::uint64_t diskBytes = 0;  // of its data folder
   std::uint64_t freeBytes = 0;  // on that disk
   std::string problem = {};     // as Status::problem
+};
+
+// What a member tells of itself besides its report, as often. Its fields are fixed, too.
+struct MemberDetails {
+  std::string metadata = {};  // its option of that name
+  Index commitIndex = 0;
+  Index lastIndex = 0;                 // of its log
+  std::vector<Term> newestTerms = {};  // of up to 32 entries that end at `lastIndex`
 };
 
 struct MemberStatus {
@@ -42,6 +51,9 @@ struct MemberStatus {
   std::optional<MachineVersion> allowedVersion = {};
   // Whether its digest differs from that of a majority. It then serves nobody, and does not lead.
   bool hasDiverged = false;
+  // The last that it has told, also if it is silent now. Null if none have come since this member's
+  // start, or its release sends none.
+  std::shared_ptr<const MemberDetails> details = {};
 };
 
 namespace node {

@@ -67,6 +67,8 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
   const Reports::Received* received = reports_.of(member.id);
   if (isOwn) status.report = ownReport();
   if (received != nullptr) status.report = received->report.own;
+  if (const auto told = details_.find(member.id); told != details_.end())
+    status.details = told->second;
   if (const std::optional<VersionReport> versions = links_.versionsOf(member.id)) {
     status.knownVersion = versions->known;
     status.allowedVersion = versions->allowed;
@@ -97,6 +99,26 @@ MemberReport StatusReporter::ownReport() const {
   const DiskUsage disk = host_.diskUsage();
   return {roleOf(server_), server_.currentTerm, applier_.lastApplied(),
           disk.bytes,      disk.freeBytes,      problem().text};
+}
+
+MemberDetails StatusReporter::ownDetails() const {
+  const Log& log = server_.log;
+  MemberDetails details{settings_.metadata, server_.commitIndex, log.lastIndex()};
+  const std::uint64_t count =
+      std::min(maxReportedTerms, log.lastIndex().value - log.baseIndex().value);
+  for (std::uint64_t back = count; back > 0; --back) {
+    details.newestTerms.push_back(log.term(log.lastIndex().value + 1 - back));
+  }
+  return details;
+}
+
+bool StatusReporter::onPeerDetails(ServerId from, const MemberDetails& details) {
+  if (details.metadata.size() > maxMetadataBytes ||
+      details.newestTerms.size() > std::min(maxReportedTerms, details.lastIndex.value)) {
+    return false;
+  }
+  details_[from] = std::make_shared<const MemberDetails>(details);
+  return true;
 }
 
 // The commit index may be far too low until an entry of the present term is committed.
@@ -132,6 +154,7 @@ void StatusReporter::tick(Time now) {
     if (const auto lag = lagOf(member.id)) report.lags.push_back({member.id, *lag});
   }
   links_.broadcast(report);
+  links_.broadcast(*(details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails())));
 }
 
 std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) const {

@@ -1,5 +1,7 @@
 // Tells operators and callers how a member is doing. It only reads the other parts of the node.
 #pragma once
+#include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -49,12 +51,15 @@ class StatusReporter {
   // Sends this member's report to its peers, if that is due.
   void tick(Time now);
   void onPeerReport(LinkId link, ServerId from, const StatusReport& report);
+  // Returns false if they are invalid.
+  bool onPeerDetails(ServerId from, const MemberDetails& details);
 
  private:
   Reason problem() const;
   Reason whyNoLeader() const;
   std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
   MemberReport ownReport() const;
+  MemberDetails ownDetails() const;
   MemberStatus statusOf(const MemberRecord& member, const ServerSet& answering) const;
   std::optional<std::uint64_t> unappliedAfter(Index lastApplied) const;
   std::optional<std::uint64_t> lagOf(ServerId member) const;
@@ -69,6 +74,7 @@ class StatusReporter {
   const DivergenceDetector& detector_;
   const Alarms& alarms_;
   Reports reports_{links_};
+  std::map<ServerId, std::shared_ptr<const MemberDetails>> details_ = {};  // also its own
   Time nextReportAt_ = {};
   std::optional<Reason> stopped_ = {};
   std::pair<Term, ServerId> reportedLeader_ = {};

@@ -34,7 +34,8 @@ inline node::Settings settingsOf(const Options& options) {
           .electionTimeout = options.electionTimeout,
           .snapshotAfterBytes = options.snapshotAfterBytes,
           .names = options.names,
-          .maxVersion = options.maxVersion};
+          .maxVersion = options.maxVersion,
+          .metadata = options.metadata};
 }
 
 }  // namespace raft::runtime

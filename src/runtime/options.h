@@ -87,6 +87,8 @@ struct Options {
   // Without `tls`, a member talks only to those that it knows already, or that prove this password.
   // It encrypts nothing. Empty: anybody may join.
   std::string password = {};
+  // Up to 1,024 bytes that each member's status shows for this one, such as its address for clients.
+  std::string metadata = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

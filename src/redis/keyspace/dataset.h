@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "redis/keyspace/cluster_settings.h"
 #include "redis/keyspace/keyspace.h"
 #include "redis/keyspace/script_cache.h"
 
@@ -50,6 +51,7 @@ class Dataset {
   bool load(SnapshotSource& source);
 
   ScriptCache scripts = {};
+  ClusterSettings settings = {};
 
  private:
   std::array<Keyspace, databaseCount> databases_ = {};

@@ -91,6 +91,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
   std::vector<Flag> flags = {
       pathFlag("data", "DIR", member.data, "This member's folder"),
       listenFlag("listen", all.listen, "Where clients connect"),
+      memberFlag("advertise", all.advertised.clients,
+                 "The address that clients are told for this member (default: --listen)"),
       memberFlag("peer", member.address,
                  "Where members reach it (default: 127.0.0.1, client port + 1000)"),
       membersFlag("cluster", member.cluster, "The --peer of all founders (default: only this one)"),
@@ -129,6 +131,19 @@ bool hasAnyFile(const Tls& tls) {
   return !tls.certificate.empty() || !tls.key.empty() || !tls.ca.empty();
 }
 
+// Nobody can dial a wildcard, so the host of `known` takes its place.
+std::string withoutWildcard(const std::string& address, const std::string& known) {
+  if (address.empty() || !runtime::parseAddress(address)->isWildcard) return address;
+  return known.substr(0, known.rfind(':')) + address.substr(address.rfind(':'));
+}
+
+void resolveAdvertised(ServerSettings& settings) {
+  auto& [clients, http] = settings.advertised;
+  if (clients.empty()) clients = withoutWildcard(settings.listen, settings.member.address);
+  http = withoutWildcard(settings.http, clients);
+  settings.member.metadata = toMetadata(settings.advertised);
+}
+
 // Checks the flags that belong together, and fills in the defaults that depend on other flags.
 Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   ServerSettings settings = flags.settings;
@@ -164,6 +179,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
         "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
   }
   if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
+  resolveAdvertised(settings);
   member.insecure = settings.insecure;
   member.password = settings.password;
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};

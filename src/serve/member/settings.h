@@ -5,6 +5,7 @@
 
 #include "redis/limits.h"
 #include "runtime/options.h"
+#include "serve/advertised.h"
 
 namespace raft::serve {
 
@@ -22,6 +23,7 @@ struct ServerSettings {
   redis::Limits limits = {};
   std::string http = {};     // for metrics, probes and the page; empty: none
   std::string restore = {};  // a backup, from which to found a cluster in an empty folder
+  AdvertisedAddresses advertised = {};
 };
 
 }  // namespace raft::serve
