@@ -52,6 +52,8 @@ struct ServerContext {
   std::function<std::string(MachineVersion)> whyNotInForce = [](MachineVersion) { return ""; };
   // Whether the member loads its data, at its start or from the leader.
   std::function<bool()> isLoading = [] { return false; };
+  // As far as this member has applied the log. Null while it loads its data.
+  std::function<const ClusterSettings*()> clusterSettings = [] { return nullptr; };
   std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
   // Unless this sentence is empty, the commands that may add data are refused.
   std::string whyNoRoom = {};

@@ -223,7 +223,7 @@ TEST_F(Sessions, DescribeCommandsAndSettings) {
   EXPECT_EQ(talk("command getkeys eval s 1 k v\r\n"), "*1\r\n$1\r\nk\r\n");
   EXPECT_THAT(talk("command info get\r\n"), StartsWith("*1\r\n*10\r\n$3\r\nget\r\n:2\r\n*2\r\n"));
   EXPECT_EQ(talk("config get SA*\r\n"), "*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
-  EXPECT_EQ(talk("config set a b\r\n"), "-ERR unknown subcommand 'set'. Try CONFIG HELP.\r\n");
+  EXPECT_EQ(talk("config put a b\r\n"), "-ERR unknown subcommand 'put'. Try CONFIG HELP.\r\n");
   EXPECT_EQ(talk("wait 1 0\r\nwaitaof 1 1 0\r\n"), ":1\r\n*2\r\n:1\r\n:1\r\n");
 }
 

@@ -28,7 +28,8 @@ struct InProcessServer {
       .majority = [] { return 2; },
       .closed = [](std::uint64_t) {},
       .whyNotInForce =
-          [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; }};
+          [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; },
+      .clusterSettings = [this] { return &store.data().settings; }};
   MachineVersion version = latestVersion;  // in force
   Store store = {};
   Millis clock = 1'000'000;

@@ -36,6 +36,7 @@ std::span<const CommandSpec> transactionCommands();
 std::span<const CommandSpec> connectionCommands();
 std::span<const CommandSpec> clientCommands();
 std::span<const CommandSpec> serverCommands();
+std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> introspectionCommands();
 
 }  // namespace raft::redis

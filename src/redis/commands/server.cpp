@@ -1,7 +1,6 @@
 // The commands about the member and its cluster. All but TIME answer without a leader.
 #include <array>
 
-#include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
 #include "redis/session.h"
 
@@ -34,21 +33,6 @@ void info(RespSession& session, Args args, Reply& reply) {
     }
   }
   reply.verbatim("txt", text);
-}
-
-void configGet(RespSession& session, Args args, Reply& reply) {
-  std::vector<std::string> patterns;
-  for (const std::string_view word : args.subspan(2)) patterns.push_back(lowerCase(word));
-  Fields found = session.server().configuration;
-  std::erase_if(found, [&](const auto& setting) {
-    return std::ranges::none_of(
-        patterns, [&](const std::string& pattern) { return globMatches(pattern, setting.first); });
-  });
-  reply.map(found.size());
-  for (const auto& [name, value] : found) {
-    reply.bulk(name);
-    reply.bulk(value);
-  }
 }
 
 // Each member takes writes, so to a client each is a master.
@@ -101,12 +85,6 @@ constexpr auto serverRows = std::to_array<CommandSpec>({
      .arity = -1,
      .handler = info,
      .summary = "Tells what this member knows. It may be stale."},
-    {.name = "config", .arity = -2, .summary = "Tells of this member's settings."},
-    {.name = "config|get",
-     .arity = -3,
-     .flags = CommandSpec::NoScript,
-     .handler = configGet,
-     .summary = "Tells the settings that fit patterns."},
     {.name = "role",
      .arity = 1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast,

@@ -108,7 +108,6 @@ Fields configParameters(const ServerSettings& settings) {
           {"maxclients", to_string(settings.maxClients)},
           {"maxmemory", to_string(settings.limits.memoryBytes)},
           {"maxmemory-policy", "noeviction"},
-          {"notify-keyspace-events", ""},
           {"port", portOf(settings.listen)},
           {"proto-max-bulk-len", to_string(settings.limits.requestBytes)},
           {"save", ""},

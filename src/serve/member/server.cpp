@@ -105,6 +105,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                        .majority = [this] { return majorityOf(shared_.member->status()); }};
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
+    shared_.service.clusterSettings = [this] {
+      return peekAtStore() != nullptr ? &peekAtStore()->data().settings : nullptr;
+    };
     observer_.onPublish = std::bind_front(&redis::pubsub::Broker::publish, &shared_.service.broker);
     shared_.tls = tls_.get();
     if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
