@@ -215,6 +215,7 @@ void ClientConnection::submit(redis::PendingRequest request) {
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }
+  submittedAt_ = Clock::now();
   encodedRequest_ = std::move(request.bytes);
   mayBeLongRead_ = request.mayBeLongRead;
   request.isReadOnly ? read() : propose();
@@ -281,6 +282,7 @@ void ClientConnection::propose() {
 
 void ClientConnection::complete(const Result<std::string>& answer) {
   isReadPostponed_ = false;
+  countRequest();
   if (isInBlockingCommand_) return tellWaiters(answer);
   if (answer) {
     replies_.reserve(replies_.size() + answer->size());
@@ -291,6 +293,13 @@ void ClientConnection::complete(const Result<std::string>& answer) {
     session_.fail(mayHappen, answer.error().message, replies_);
   }
   proceed();
+}
+
+void ClientConnection::countRequest() {
+  const auto since = std::exchange(submittedAt_, std::nullopt);
+  if (!since) return;
+  ++shared_.requests.count;
+  shared_.requests.time += std::chrono::ceil<Duration>(Clock::now() - *since);
 }
 
 void ClientConnection::tellWaiters(const Result<std::string>& answer) {

@@ -28,6 +28,13 @@ inline const redis::Store& storeOf(const machine::Machine& machine) {
   return static_cast<const machine::MachineOf<redis::Store>&>(machine).state();
 }
 
+// The requests to the store that have had their reply, and their time from submission to reply. A
+// pipeline is one request. A blocking command's wait does not count.
+struct RequestTotals {
+  std::uint64_t count = 0;
+  Duration time = {};
+};
+
 class ClientConnection {
  public:
   // What all connections of a server share.
@@ -41,6 +48,7 @@ class ClientConnection {
     Random random = {};
     FailedRequests failed = {};
     DroppedClients dropped = {};
+    RequestTotals requests = {};
     BufferBudget* budget = nullptr;
     std::vector<std::uint64_t> waitingForRoom = {};  // each gets a resume() when the budget eases
     // Tells, once, that this connection has passed the handshake of TLS and given the password.
@@ -89,6 +97,7 @@ class ClientConnection {
   void completeRead();
   void propose();
   void complete(const Result<std::string>& answer);
+  void countRequest();
   void tellWaiters(const Result<std::string>& answer);
   void leaveWaiters();
   void send();
@@ -107,6 +116,7 @@ class ClientConnection {
   redis::ConnectionInfo info_ = {};  // the fields that never change
   const Clock::time_point openedAt_ = Clock::now();
   Clock::time_point activeAt_ = openedAt_;
+  std::optional<Clock::time_point> submittedAt_ = {};  // of the request that the member has
   std::string replies_ = {};
   std::string encodedRequest_ = {};
   std::optional<std::string> readResult_ = {};

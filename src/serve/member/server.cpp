@@ -1,7 +1,6 @@
 #include "serve/member/server.h"
 
 #include <atomic>
-#include <filesystem>
 #include <optional>
 #include <random>
 
@@ -11,12 +10,12 @@
 #include "runtime/system.h"
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
-#include "serve/flags/settings_file.h"
 #include "serve/http/monitor.h"
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
 #include "serve/member/blocked_clients.h"
 #include "serve/member/client_pool.h"
+#include "serve/member/credentials.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 #include "serve/member/long_reads.h"
@@ -45,50 +44,12 @@ Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
       "and change the data. Give --password-file, or --insecure if you trust the network.");
 }
 
-// Null without TLS.
-Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
-  if (files.certificate.empty()) return nullptr;
-  Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files, "--tls-");
-  if (loaded) return std::make_unique<asio::ssl::context>(loaded->release());
-  return std::unexpected(loaded.error());
-}
-
 // Adds the flag to an error about the port for members.
 Error withPeerFlag(Error error, const Options& member) {
   if (error.code == Error::Code::CannotListen) {
     error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
   }
   return error;
-}
-
-// What a reload brings for the clients' port.
-struct ClientCredentials {
-  std::string password = {};
-  std::shared_ptr<asio::ssl::context> tls = {};  // null without TLS
-};
-
-Result<ClientCredentials> readCredentials(const ServerSettings& settings) {
-  Result<std::string> password = settings.password;
-  std::error_code ignored;
-  // A pipe can be read only once.
-  if (!settings.passwordFile.empty() &&
-      !std::filesystem::is_other(settings.passwordFile, ignored)) {
-    password = readPassword(settings.passwordFile);
-  }
-  if (!password) return notDone("--password-file: " + password.error().message + ".");
-  auto tls = tlsForClients(settings.tls);
-  if (!tls) return std::unexpected(tls.error());
-  const std::string invalid =
-      runtime::whichIsInvalid(runtime::validitiesOf(*tls ? (*tls)->native_handle() : nullptr,
-                                                    {.certificate = settings.tls.certificate}),
-                              runtime::sinceEpochOf<std::chrono::system_clock>());
-  if (!invalid.empty()) return notDone(invalid);
-  return ClientCredentials{std::move(*password), std::move(*tls)};
-}
-
-void logFailedReload(const Error& error) {
-  writeLog({"other", "reloadFailed",
-            "This member keeps the certificates and the password that it had. " + error.message});
 }
 
 // Once it has started, all but the destructor, status() and reload() runs on the member's loop.

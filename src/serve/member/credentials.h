@@ -1,0 +1,25 @@
+// The password and the files of TLS for the clients' port, at a start and at a reload.
+#pragma once
+#include <memory>
+#include <string>
+
+#include "node/result.h"
+#include "runtime/connection.h"
+#include "serve/member/settings.h"
+
+namespace raft::serve {
+
+// Null without TLS.
+Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files);
+
+// What a reload brings for the clients' port.
+struct ClientCredentials {
+  std::string password = {};
+  std::shared_ptr<asio::ssl::context> tls = {};  // null without TLS
+};
+
+// Reads the files again. It fails if one is bad, or the certificate is not valid at present.
+Result<ClientCredentials> readCredentials(const ServerSettings& settings);
+void logFailedReload(const Error& error);
+
+}  // namespace raft::serve
