@@ -79,6 +79,9 @@ static_assert(readinessTimeout < httpConnectionLifetime);
 constexpr auto logWriteTimeout = std::chrono::milliseconds(100);
 // For the page. The limit is per kind, so that frequent snapshots do not push out an election.
 constexpr std::ptrdiff_t maxRecentLinesPerKind = 12;
+// --log-replication tells of this many writes. It then only counts, until they pause for this long.
+constexpr std::uint64_t maxLoggedWritesPerBurst = 3;
+constexpr auto writeBurstPause = std::chrono::seconds(1);
 
 static_assert(logWriteTimeout < livenessTimeout);
 
@@ -105,6 +108,8 @@ static_assert(snapshotTimeout < adminTimeout && setTimeTimeout < adminTimeout);
 
 constexpr std::size_t maxSettingsFileBytes = std::size_t{64} << 10;
 constexpr std::uint64_t maxLocalMembers = 25;
+constexpr auto minElectionTimeout = std::chrono::milliseconds(10);
+constexpr auto maxElectionTimeout = std::chrono::hours(1);
 
 static_assert(maxLocalMembers <= ServerSet::maxServers);
 

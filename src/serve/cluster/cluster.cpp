@@ -14,6 +14,7 @@
 #include "serve/cluster/plan.h"
 #include "serve/cluster/ports.h"
 #include "serve/cluster/story.h"
+#include "serve/cluster/terminal.h"
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
 
@@ -24,17 +25,17 @@ constexpr const char* clusterFooter = R"(
 Examples:
   raftlab cluster                           three members, for clients at ports 7001 to 7003
   raftlab cluster --servers 5 --port 9001 --data five
-  RAFTLAB_ELECTION_TIMEOUT=3s raftlab cluster
+  raftlab cluster --election-timeout 3s     elections that are slow enough to watch
 
-While it runs, type `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all members, and the data
-stays. The next start finds it, with its --servers and --port. Members reach each other 1000 ports
-above those for clients, or 1000 below if there is no room. They take the variables of `serve`.
-Each shows a page and metrics 100 ports above its port for clients, or at a free port if that one is
-taken. More: docs/server.md.
+While it runs, type `kill leader`, `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all
+members, and the data stays. The next start finds it, with its --servers, --port and --peer-port.
+Without --peer-port, members reach each other 1000 ports above those for clients, or 1000 below if
+there is no room. They take the variables of `serve`. Each shows a page and metrics 100 ports above
+its port for clients, or at a free port if that one is taken. More: docs/server.md.
 Exit codes: 0 stopped, 1 the members have failed, 2 a bad flag, folder or port, 130 ended by a
 second signal.)";
 
-constexpr const char* typedCommands = "`kill N`, `start N`, `status` or `quit`";
+constexpr const char* typedCommands = "`kill leader`, `kill N`, `start N`, `status` or `quit`";
 
 // A job in the background must leave the terminal's input to its shell.
 bool isInBackground() {
@@ -100,6 +101,7 @@ class LocalCluster {
     State reportedState = State::Ended;  // as the story last reported it
     bool hasListened = false;
     std::uint64_t httpPort = 0;
+    std::optional<std::chrono::system_clock::time_point> leadsSince = {};  // as its log tells
     bool isAlive() const { return reportedState != State::Ended; }
   };
 
@@ -107,7 +109,9 @@ class LocalCluster {
 
   // Without a reader, as after `| head`, the cluster stops.
   void show(const std::string& lines) {
-    if (std::fputs(lines.c_str(), stdout) < 0 || std::fflush(stdout) != 0) shouldQuit_ = true;
+    if (lines.empty()) return;
+    if (std::fputs(fittedToTerminal(lines).c_str(), stdout) < 0 || std::fflush(stdout) != 0)
+      shouldQuit_ = true;
   }
 
   static std::string rowOf(const LocalMember& member) {
@@ -130,7 +134,8 @@ class LocalCluster {
     out += "Watch it in a browser, at any member:\n" + text::wrapped(pages, 80, 2);
     return out + fmt::format(
                      "In another terminal, try: redis-cli -p {} set x 10\n"
-                     "Here, type {}. Ctrl-C stops all; the data stays.\n\n",
+                     "Here, type {}.\n"
+                     "Ctrl-C stops all; the data stays.\n\n",
                      members_[members_.size() / 2].planned.port, typedCommands);
   }
 
@@ -178,6 +183,8 @@ class LocalCluster {
       if (!member.isAlive()) continue;
       for (const LogLine& line : member.process->update()) {
         member.hasListened = member.hasListened || line.event == listeningEvent;
+        if (line.kind == "role") member.leadsSince.reset();
+        if (line.event == "becameLeader") member.leadsSince = line.time;
         story_.addLine(member.number, line);
         hasRead = true;
       }
@@ -191,6 +198,7 @@ class LocalCluster {
     const std::string name = fmt::format("Member {} (process {})", member.number, process.pid());
     if (member.reportedState == State::Running) return story_.add(name + " resumes.");
     if (member.reportedState == State::Paused) return story_.add(name + " pauses.");
+    member.leadsSince.reset();
     const std::string how =
         process.endSignal() != 0  ? fmt::format("crashes, by signal {}", process.endSignal())
         : process.exitCode() != 0 ? fmt::format("fails, with exit code {}", process.exitCode())
@@ -213,22 +221,34 @@ class LocalCluster {
     std::string rest;
     if (shouldQuit_ || !(words >> verb)) return;
     std::getline(words, rest);
+    collectEvents();
     show(story_.take());
     if (verb == "quit" || verb == "exit") {
       shouldQuit_ = true;
     } else if (verb == "status") {
       for (const LocalMember& member : members_) show(statusOf(member));
     } else if (verb == "kill" || verb == "start") {
-      const std::uint64_t number = text::parseCount(text::trimmed(rest)).value_or(0);
-      if (number == 0 || number > members_.size()) {
-        return show(fmt::format("`{}` needs the number of a member, from 1 to {}.\n", verb,
-                                members_.size()));
-      }
-      verb == "kill" ? kill(members_[number - 1]) : restart(members_[number - 1]);
+      const Result<LocalMember*> member = memberNamed(text::trimmed(rest), verb);
+      if (!member) return show(member.error().message + "\n");
+      verb == "kill" ? kill(**member) : restart(**member);
     } else {
       show(fmt::format("Type {}. Commands of Redis go to a client, such as redis-cli -p {}.\n",
                        typedCommands, members_[0].planned.port));
     }
+  }
+
+  // `name` is a number or "leader". A paused leader does not know of its successor, so the one that
+  // was elected last counts.
+  Result<LocalMember*> memberNamed(std::string_view name, const std::string& verb) {
+    if (name == "leader") {
+      LocalMember& latest = *std::ranges::max_element(members_, {}, &LocalMember::leadsSince);
+      if (latest.leadsSince) return &latest;
+      return notDone("No member leads at the moment. Wait for an election, or give a number.");
+    }
+    const std::uint64_t number = text::parseCount(name).value_or(0);
+    if (number != 0 && number <= members_.size()) return &members_[number - 1];
+    return notDone(fmt::format("`{}` needs `leader` or the number of a member, from 1 to {}.", verb,
+                               members_.size()));
   }
 
   static std::string statusOf(const LocalMember& member) {
@@ -244,8 +264,13 @@ class LocalCluster {
   }
 
   void restart(LocalMember& member) {
-    if (member.isAlive()) return show(fmt::format("Member {} runs already.\n", member.number));
-    start(member);
+    if (!member.isAlive()) return start(member);
+    const auto down = std::ranges::find_if_not(members_, &LocalMember::isAlive);
+    const std::string hint =
+        down == members_.end()
+            ? ""
+            : fmt::format(" Member {0} is down: type `start {0}`.", down->number);
+    show(fmt::format("Member {} runs already.{}\n", member.number, hint));
   }
 
   // It shows the story of the shutdown only if a member fails, since the elections are expected.

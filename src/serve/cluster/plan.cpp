@@ -13,6 +13,7 @@
 
 #include "node/words.h"
 #include "posix/descriptor.h"
+#include "runtime/options.h"
 #include "serve/cluster/ports.h"
 #include "serve/flags/settings_file.h"
 #include "serve/limits.h"
@@ -23,7 +24,7 @@ namespace {
 
 static_assert(maxLocalMembers <= httpPortDistance);
 
-// A settings file with the keys `servers` and `port`.
+// A settings file with the keys `servers`, `port` and, if it was given, `peer-port`.
 constexpr const char* planFile = "cluster.conf";
 
 class LoopbackSocket {
@@ -68,10 +69,12 @@ class LoopbackSocket {
   sockaddr_in address_ = {};
 };
 
-Flag optionalCountFlag(std::string name, std::optional<std::uint64_t>& out, std::uint64_t preferred,
-                       std::uint64_t max, const std::string& help) {
-  const auto value = std::make_shared<std::uint64_t>(preferred);
-  Flag flag = countFlag(std::move(name), *value, {1, max}, help);
+// The flag that `make` returns, for a value that stays empty unless the flag is given.
+template <class T>
+Flag optionalFlag(Flag (*make)(std::string, T&, Bounds<T>, const std::string&), std::string name,
+                  std::optional<T>& out, T preferred, Bounds<T> bounds, const std::string& help) {
+  const auto value = std::make_shared<T>(preferred);
+  Flag flag = make(std::move(name), *value, bounds, help);
   flag.set = [&out, value, set = flag.set](const std::string& given) {
     Result<> result = set(given);
     out = *value;
@@ -84,7 +87,7 @@ std::string memberFolder(const std::string& data, std::uint64_t number) {
   return std::filesystem::path(data) / node::words("member-", number);
 }
 
-// The servers and the port of the last start, if there was one.
+// The servers and the ports of the last start, if there was one.
 Result<ClusterOptions> previousOptions(const std::string& data) {
   const std::filesystem::path folder = data;
   ClusterOptions last;
@@ -108,14 +111,42 @@ Result<ClusterOptions> previousOptions(const std::string& data) {
   return last;
 }
 
-Result<> checkPortsAreFree(std::uint64_t first, std::uint64_t servers) {
-  if (first + servers - 1 > highestPort) {
-    return notDone(node::words("--port: ", servers, " members need the ports ", first, " to ",
-                               first + servers - 1, ", and the highest port is ", highestPort,
-                               "."));
+// The options with their defaults.
+struct ClusterLayout {
+  std::uint64_t servers = 0;
+  std::uint64_t port = 0;
+  std::optional<std::uint64_t> peerPort = {};
+
+  std::uint64_t peerPortOf(std::uint64_t clientPort) const {
+    return peerPort ? *peerPort + (clientPort - port) : peerPortFor(clientPort);
   }
-  for (std::uint64_t port = first; port < first + servers; ++port) {
-    for (const std::uint64_t each : {port, peerPortFor(port)}) {
+};
+
+Result<> checkPortRanges(const ClusterLayout& layout) {
+  const auto& [servers, port, peerPort] = layout;
+  const auto range = [more = servers - 1](std::uint64_t first) {
+    return node::words("the ports ", first, " to ", first + more);
+  };
+  for (const auto& [flag, first] :
+       {std::pair("--port", port), {"--peer-port", peerPort.value_or(1)}}) {
+    if (first + servers - 1 <= highestPort) continue;
+    return notDone(node::words(flag, ": ", servers, " members need ", range(first),
+                               ", and the highest port is ", highestPort, "."));
+  }
+  if (!peerPort) return {};
+  for (const auto& [use, first] :
+       {std::pair("clients", port), {"pages", port + httpPortDistance}}) {
+    if (*peerPort >= first + servers || first >= *peerPort + servers) continue;
+    return notDone(node::words("--peer-port: members would reach each other at ", range(*peerPort),
+                               ", but ", range(first), " are for ", use,
+                               ". Choose another --peer-port or --port."));
+  }
+  return {};
+}
+
+Result<> checkPortsAreFree(const ClusterLayout& layout) {
+  for (std::uint64_t port = layout.port; port < layout.port + layout.servers; ++port) {
+    for (const std::uint64_t each : {port, layout.peerPortOf(port)}) {
       const int error = LoopbackSocket(each).bind();
       if (error == 0) continue;
       const std::string use =
@@ -125,37 +156,44 @@ Result<> checkPortsAreFree(std::uint64_t first, std::uint64_t servers) {
                               : "Choose";
       return notDone(node::words("Cannot listen at port ", each, use, ": ",
                                  std::generic_category().message(error), ". ", advice,
-                                 " other ports with --port."));
+                                 " other ports with ", each == port ? "--port." : "--peer-port."));
     }
   }
   return {};
 }
 
-wal::Result<> writePlan(runtime::PosixFolder& folder, std::uint64_t servers, std::uint64_t port) {
+wal::Result<> writePlan(runtime::PosixFolder& folder, const ClusterLayout& layout) {
+  std::string plan = node::words("servers = ", layout.servers, "\nport = ", layout.port, "\n");
+  if (layout.peerPort) plan += node::words("peer-port = ", *layout.peerPort, "\n");
   const std::string temporary = node::words(planFile, ".new");
   const auto file = folder.create(temporary);
   if (!file) return std::unexpected(file.error());
-  wal::Result<> result =
-      (*file)->write(0, node::words("servers = ", servers, "\nport = ", port, "\n"));
+  wal::Result<> result = (*file)->write(0, plan);
   if (result) result = (*file)->sync();
   if (result) result = folder.rename(temporary, planFile);
   return result ? folder.sync() : result;
 }
 
-std::vector<PlannedMember> planMembers(const std::string& data, std::uint64_t first,
-                                       std::uint64_t servers) {
+std::vector<PlannedMember> planMembers(const ClusterOptions& options, const ClusterLayout& layout) {
   std::map<std::string, std::uint64_t> ports;  // founders are numbered in the order of addresses
-  for (std::uint64_t port = first; port < first + servers; ++port) {
-    ports[loopbackAt(peerPortFor(port))] = port;
+  for (std::uint64_t port = layout.port; port < layout.port + layout.servers; ++port) {
+    ports[loopbackAt(layout.peerPortOf(port))] = port;
   }
   std::string all;
   for (const auto& [peer, port] : ports) all += (all.empty() ? "" : ",") + peer;
   std::vector<PlannedMember> members;
-  members.reserve(servers);
+  members.reserve(layout.servers);
   for (const auto& [peer, port] : ports) {
-    members.push_back({port,
-                       {"--data", memberFolder(data, members.size() + 1), "--listen",
-                        loopbackAt(port), "--peer", peer, "--cluster", all}});
+    std::vector<std::string> flags = {
+        "--data",           memberFolder(options.data, members.size() + 1),
+        "--listen",         loopbackAt(port),
+        "--peer",           peer,
+        "--cluster",        all,
+        "--log-replication"};
+    if (const std::optional<Duration> timeout = options.electionTimeout) {
+      flags.insert(flags.end(), {"--election-timeout", node::words(timeout->count(), "us")});
+    }
+    members.push_back({port, std::move(flags)});
   }
   return members;
 }
@@ -163,10 +201,15 @@ std::vector<PlannedMember> planMembers(const std::string& data, std::uint64_t fi
 }  // namespace
 
 std::vector<Flag> clusterFlags(ClusterOptions& out) {
-  return {optionalCountFlag("servers", out.servers, defaultServers, maxLocalMembers,
-                            "How many members"),
-          optionalCountFlag("port", out.port, defaultFirstPort, highestPort,
-                            "The first member's port for clients"),
+  return {optionalFlag(countFlag, "servers", out.servers, defaultServers, {1, maxLocalMembers},
+                       "How many members"),
+          optionalFlag(countFlag, "port", out.port, defaultFirstPort, {1, highestPort},
+                       "The first member's port for clients"),
+          optionalFlag(countFlag, "peer-port", out.peerPort, peerPortFor(defaultFirstPort),
+                       {1, highestPort}, "The first member's port for members"),
+          optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
+                       {minElectionTimeout, maxElectionTimeout},
+                       "An election follows a silence of 1 to 2 times this"),
           pathFlag("data", "DIR", out.data, "The folder for all members")};
 }
 
@@ -180,7 +223,11 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
         "--servers: '", options.data, "' has a cluster of ", before, ", not ", servers,
         ". Leave out --servers to start that one, or name another ", "folder with --data."));
   }
-  if (Result<> free = checkPortsAreFree(port, servers); !free) return std::unexpected(free.error());
+  const ClusterLayout layout = {servers, port,
+                                options.peerPort ? options.peerPort : last->peerPort};
+  Result<> usable = checkPortRanges(layout);
+  if (usable) usable = checkPortsAreFree(layout);
+  if (!usable) return std::unexpected(usable.error());
   auto folder = runtime::PosixFolder::open(options.data);
   if (!folder && folder.error().code == Error::Code::FolderInUse) {
     return notDone("'" + options.data +
@@ -188,10 +235,8 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
                    "another folder with --data.");
   }
   if (!folder) return std::unexpected(folder.error());
-  if (auto written = writePlan(**folder, servers, port); !written)
-    return notDone(written.error().message);
-  return ClusterPlan{planMembers(options.data, port, servers), last->servers.has_value(),
-                     std::move(*folder)};
+  if (auto written = writePlan(**folder, layout); !written) return notDone(written.error().message);
+  return ClusterPlan{planMembers(options, layout), last->servers.has_value(), std::move(*folder)};
 }
 
 std::uint64_t freeHttpPortFor(std::uint64_t port) {

@@ -19,8 +19,9 @@ struct ClusterOptions {
   std::string data = "raftlab-cluster";
   std::optional<std::uint64_t> servers = {};
   std::optional<std::uint64_t> port = {};
+  std::optional<std::uint64_t> peerPort = {};
+  std::optional<Duration> electionTimeout = {};  // for this start alone
 };
-// --servers, --port and --data.
 std::vector<Flag> clusterFlags(ClusterOptions& out);
 
 struct PlannedMember {

@@ -46,7 +46,8 @@ std::string ClusterStory::take() {
   for (const auto& [author, line] : std::exchange(lines_, {})) {
     const bool isOfAll = line.is<node::event::ConfigurationCommitted>() || line.version.has_value();
     if (isRedundant(line) || (isOfAll && !isNews(line))) continue;
-    const bool namesItsAuthor = line.kind == "role" || line.kind == "election";
+    const bool namesItsAuthor =
+        line.kind == "role" || line.kind == "election" || line.kind == replicationKind;
     const bool needsName = author != 0 && !isOfAll && !namesItsAuthor;
     out += node::words(timeOfDay(line.time), "  ",
                        needsName ? node::words("Member ", author, ": ") : "",

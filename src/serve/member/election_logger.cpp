@@ -12,17 +12,6 @@
 namespace raft::serve {
 namespace {
 
-const trace::Names& memberNames() {
-  static const trace::Names names = [] {
-    std::vector<std::string> all;
-    while (all.size() < ServerSet::maxServers) {
-      all.push_back("member " + std::to_string(all.size() + 1));
-    }
-    return trace::Names(std::move(all));
-  }();
-  return names;
-}
-
 // For a fact of the core, or of trace/. The reason of BecameCandidate sums up the pre-votes.
 bool isWorthLogging(const auto& fact) {
   return fact.template is<ElectionTimedOut, PreVoteRefused, BecameCandidate, VoteGranted,
@@ -50,30 +39,18 @@ std::string capitalized(std::string text) {
   return text;
 }
 
-LogEntry entryOf(const trace::Fact& fact) {
-  const bool changesRole =
-      fact.is<trace::Started, BecameCandidate, BecameLeader, BecameFollower, SteppedDown>();
-  // "started" is the name of the runtime's event.
-  const std::string_view name = fact.is<trace::Started>() ? "becameFollower" : kindName(fact);
-  return {.kind = changesRole ? "role" : "election",
-          .event = std::string(name),
-          .message = capitalized(trace::sentence(fact, memberNames())) + ".",
-          .headline = capitalized(trace::deed(fact, memberNames())),
-          .reason = fact.reason};
-}
-
 class ElectionLogger final : public StepListener {
  public:
   void started(Time now, const raft::Server& server) override {
     known_ = {.timerSet = now};
     known_.remember(server);
-    writeLog(entryOf(trace::Fact{.time = now,
-                                 .server = server.id,
-                                 .term = server.currentTerm,
-                                 .what = trace::Started{.again = server.currentTerm != Term{0},
-                                                        .votedFor = server.votedFor,
-                                                        .lastIndex = server.log.lastIndex(),
-                                                        .lastTerm = server.log.lastTerm()}}));
+    writeLog(logEntryOf(trace::Fact{.time = now,
+                                    .server = server.id,
+                                    .term = server.currentTerm,
+                                    .what = trace::Started{.again = server.currentTerm != Term{0},
+                                                           .votedFor = server.votedFor,
+                                                           .lastIndex = server.log.lastIndex(),
+                                                           .lastTerm = server.log.lastTerm()}}));
   }
 
   // Nearly all steps have nothing to report, and cost only this loop.
@@ -94,7 +71,7 @@ class ElectionLogger final : public StepListener {
     for (const trace::Fact& fact : trace::factsOf(step, memberNames(), known_)) {
       if (fact.is<LeaderHeard>()) reported_.clear();
       if (isWorthLogging(fact) && reported_.insert(deduplicationKey(fact)).second)
-        writeLog(entryOf(fact));
+        writeLog(logEntryOf(fact));
     }
   }
 
@@ -105,6 +82,29 @@ class ElectionLogger final : public StepListener {
 };
 
 }  // namespace
+
+const trace::Names& memberNames() {
+  static const trace::Names names = [] {
+    std::vector<std::string> all;
+    while (all.size() < ServerSet::maxServers) {
+      all.push_back("member " + std::to_string(all.size() + 1));
+    }
+    return trace::Names(std::move(all));
+  }();
+  return names;
+}
+
+LogEntry logEntryOf(const trace::Fact& fact) {
+  const bool changesRole =
+      fact.is<trace::Started, BecameCandidate, BecameLeader, BecameFollower, SteppedDown>();
+  // "started" is the name of the runtime's event.
+  const std::string_view name = fact.is<trace::Started>() ? "becameFollower" : kindName(fact);
+  return {.kind = changesRole ? "role" : "election",
+          .event = std::string(name),
+          .message = capitalized(trace::sentence(fact, memberNames())) + ".",
+          .headline = capitalized(trace::deed(fact, memberNames())),
+          .reason = fact.reason};
+}
 
 std::shared_ptr<StepListener> makeElectionLogger() { return std::make_shared<ElectionLogger>(); }
 

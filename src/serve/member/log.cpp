@@ -103,7 +103,7 @@ class ProcessLog {
     const std::lock_guard lock(mutex_);
     const std::string time =
         formatTime(std::chrono::system_clock::now(), logTimeFormat, ::gmtime_r) + "Z";
-    remember(time, entry);
+    if (entry.kind != replicationKind) remember(time, entry);
     if (!isWritable()) {
       ++dropped_;
       return;

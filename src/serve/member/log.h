@@ -42,6 +42,8 @@ struct LogEntry {
 // Events of the server that `cluster` and `torment` look for.
 constexpr const char* listeningEvent = "listening";  // the member accepts clients
 constexpr const char* stoppingEvent = "stopping";    // after a signal
+// The kind of the lines of --log-replication.
+constexpr const char* replicationKind = "replication";
 
 // From now on, each line is an object of JSON.
 void logAsJson();
@@ -50,7 +52,8 @@ void logAsJson();
 void writeLog(const LogEntry& entry);
 // The same for an event of the runtime.
 void logNodeEvent(const node::Event& event);
-// The latest lines as a JSON array, whatever the log's format is. The oldest comes first.
+// The latest lines as a JSON array, whatever the log's format is. The oldest comes first. Those of
+// --log-replication are left out.
 nlohmann::ordered_json recentLogAsJson();
 
 // A line of a child's log.

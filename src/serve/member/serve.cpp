@@ -16,6 +16,7 @@
 #include "serve/limits.h"
 #include "serve/member/election_logger.h"
 #include "serve/member/log.h"
+#include "serve/member/replication_logger.h"
 #include "serve/member/server.h"
 #include "text/text.h"
 
@@ -43,6 +44,7 @@ struct ServeFlags {
   bool noScripts = false;
   bool waitsForAdd = false;
   bool logsJson = false;
+  bool logsReplication = false;
   std::uint64_t maxVersion = redis::Store::machineVersion;
 };
 
@@ -102,6 +104,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup"),
       listenFlag("http", all.http, "Where to show metrics, probes and a page"),
       logFormatFlag(out.logsJson),
+      switchFlag("log-replication", out.logsReplication,
+                 "Log the way of each write, if they are rare"),
       passwordFileFlag(all),
       switchFlag("insecure", all.insecure,
                  "Go beyond loopback without a password, or without TLS for members"),
@@ -117,7 +121,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "The most memory of one script"),
       timeFlag("timeout", member.timeout, {milliseconds(1), hours(1)},
                "How long a command waits for a leader and a majority"),
-      timeFlag("election-timeout", member.electionTimeout, {milliseconds(10), hours(1)},
+      timeFlag("election-timeout", member.electionTimeout, {minElectionTimeout, maxElectionTimeout},
                "An election follows a silence of 1 to 2 times this"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Take a snapshot after this much log"),
@@ -183,6 +187,8 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   member.insecure = settings.insecure;
   member.password = settings.password;
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
+  member.listener = makeElectionLogger();
+  if (flags.logsReplication) member.listener = makeReplicationLogger(member.listener);
   settings.scripts = !flags.noScripts;
   return settings;
 }
@@ -235,7 +241,6 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   Options& member = settings.member;
   member.names = flagNames();
   member.onEvent = logNodeEvent;
-  member.listener = makeElectionLogger();
   const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(server.error(), logsJson);
   if (!settings.http.empty()) {
