@@ -16,6 +16,7 @@ endfunction()
 
 raftlab_server_test(sockets_and_limits tests/server_test.py THREADS)
 raftlab_server_test(serve_and_cluster tests/server_program_test.py)
+raftlab_server_test(story_of_a_cluster tests/server_cluster_test.py)
 raftlab_server_test(http tests/server_http_test.py THREADS)
 raftlab_server_test(guards tests/server_guards_test.py THREADS
                     ARGS Strangers Buffers Sockets Hosts Hangup)
@@ -39,6 +40,8 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
                         ARGS ${PROJECT_BINARY_DIR}/client_tests ${library})
   endforeach()
   raftlab_server_test(manual tests/server_page_test.py)
+  raftlab_server_test(sharding tests/server_sharding_test.py SLOW)
+  raftlab_server_test(compose_file tests/server_compose_test.py SLOW)
   raftlab_server_test(systemd_unit tests/server_unit_test.py)
   if(TARGET raftlab-server)
     raftlab_script_test(

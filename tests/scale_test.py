@@ -201,7 +201,8 @@ class Schedulers(Scale):
         self.assertEqual([volume["name"] for volume in container["volumeMounts"]],
                          [volume["name"] for volume in spec["template"]["spec"]["volumes"]])
         self.assertEqual(container["workingDir"], container["volumeMounts"][0]["mountPath"])
-        self.assertIn("\nCOPY . /raftlab\n", block("file: Dockerfile"))
+        self.assertIn("\nCOPY . /raftlab\n", block("file: hunt.Dockerfile"))
+        self.assertIn("\n!hunt-part.sh\n", (ROOT / ".dockerignore").read_text("utf-8"))
         command = [word.replace("/raftlab/", f"{self.folder}/") for word in container["command"]]
         self.succeeds(*command, JOB_COMPLETION_INDEX="2")
         self.expect_parts(2)

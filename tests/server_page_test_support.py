@@ -69,7 +69,8 @@ class Reader(ServerTest):
                 leader = until(lambda: re.search(r"raft_leader:([1-3])", client.call("INFO")),
                                "a leader")[1]
             self.swapped = {LEADER: int(leader), int(leader): LEADER}
-        terminal.child.stdin.write(f"{verb} {self.swapped[int(number)]}\n".encode())
+        name = number if number == "leader" else self.swapped[int(number)]
+        terminal.child.stdin.write(f"{verb} {name}\n".encode())
         if verb == "start":
             until(lambda: listens(int(self.with_ports(f"700{number}"))), "the member")
             self.swapped = {}
@@ -93,7 +94,8 @@ class Reader(ServerTest):
     def use_shell(self, text):
         for step in readme_test.steps(text)[0]:
             if isinstance(step, readme_test.File):
-                (self.folder / step.name).write_text(self.with_ports("\n".join(step.lines)))
+                content = "".join(line + "\n" for line in step.lines)
+                (self.folder / step.name).write_text(self.with_ports(content))
             else:
                 # With this flag, it prints as it does in a terminal.
                 step.text = self.with_ports(step.text).replace("redis-cli", "redis-cli --no-raw")

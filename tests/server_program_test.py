@@ -9,68 +9,21 @@ import pathlib
 import re
 import resource
 import signal
-import socket
 import subprocess
 import types
 
-from process_test_support import PATIENCE, terminal, until
+from process_test_support import terminal, until
 from server_http_test_support import get, metrics
-from server_test_support import PROGRAM, Client, Run, ServerTest, listens, main
+from server_program_test_support import ClusterProgram, Program, call, write_soon
+from server_test_support import PROGRAM, Client, Run, listens, main
 
 LOG_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z "
-
-
-def call(port, *words):
-    with Client(port) as client:
-        return client.call(*words)
-
-
-def write_soon(port, key, value):
-    until(lambda: call(port, "SET", key, value) == "OK", "a write")
 
 
 def is_alive(pid):
     with contextlib.suppress(FileNotFoundError, ProcessLookupError):
         return ") Z " not in pathlib.Path(f"/proc/{pid}/stat").read_text("utf-8")
     return False
-
-
-class Program(ServerTest):
-    def launch(self, *words, variables=None, **options):
-        log = self.next_log()
-        with log.open("w") as output:
-            child = subprocess.Popen(
-                [PROGRAM, *map(str, words)], cwd=self.folder, stdout=output, stderr=output,
-                env={**os.environ, "RAFTLAB_TIMEOUT": f"{PATIENCE}s", **(variables or {})},
-                **{"stdin": subprocess.DEVNULL, **options})
-        self.processes.append(Run(child, log, asked_to_end=True))
-        return self.processes[-1]
-
-    def said(self, run, pattern):
-        """Waits for the pattern in the output."""
-        def found():
-            has_ended = run.child.poll() is not None
-            match = re.search(pattern, run.log.read_text("utf-8", "replace"))
-            self.assertTrue(match or not has_ended, f"it has ended without saying {pattern}")
-            return match
-        return until(found, pattern)
-
-    def ends(self, run, code, after=None):
-        if after:
-            run.child.send_signal(after)
-        self.assertEqual(run.child.wait(PATIENCE), code)
-        return run.log.read_text("utf-8")
-
-    def refused(self, words, message, **variables):
-        # If the refusal fails to come, the server must not take the default ports.
-        if words[0] == "serve":
-            variables["RAFTLAB_LISTEN"] = f"127.0.0.1:{self.ports(1)}"
-        elif "--port" not in words:
-            words = (*words, "--port", self.ports(3))
-        self.assertIn(message, self.ends(self.launch(*words, variables=variables), 2))
-
-    def take(self, port):
-        self.enterContext(socket.create_server(("127.0.0.1", port)))
 
 
 class Mistakes(Program):
@@ -206,19 +159,7 @@ class Serve(Program):
         self.assertEqual(pair[0].run.log.read_text("utf-8").count("election timeout"), 2)
 
 
-class LocalCluster(Program):
-    def start(self, *flags, **options):
-        """The run, and the port and process id of each member by its number."""
-        run = self.launch("cluster", *flags, **options)
-        rows = re.findall(r"member (\d+)  port (\d+)  process (\d+)",
-                          self.said(run, "(?s).*Ctrl-C stops all")[0])
-        return run, {int(number): (int(port), int(pid)) for number, port, pid in rows}
-
-    @staticmethod
-    def type_in(run, line):
-        run.child.stdin.write(line.encode() + b"\n")
-        run.child.stdin.flush()
-
+class LocalCluster(ClusterProgram):
     def test_it_tells_what_follows_the_death_of_the_leader_and_restarts_it(self):
         first = self.ports(3)
         run, members = self.start("--port", first, stdin=subprocess.PIPE,

@@ -101,6 +101,7 @@ dev   python3-yaml        module:yaml              the Python module yaml
 if [[ ! -d /run/systemd/system ]]; then
   NEEDS+="dev openssh-server /usr/sbin/sshd OpenSSH's server
 peers etcd-server etcd etcd 3.4
+dev nutcracker /usr/sbin/nutcracker twemproxy 0.5
 dev prometheus promtool Prometheus's promtool
 dev systemd systemd-analyze systemd"
 fi
