@@ -11,7 +11,7 @@ from server_program_test_support import call
 from server_test_support import PROGRAM, Client, listens, main, needs
 
 PAGE = (ROOT / "docs/sharding.md").read_text("utf-8")
-KEYS = [f"key:{number * 7919}" for number in range(200)]
+KEYS = [f"user:{number}" for number in range(200)]
 # With arguments that a member takes, so that the proxy has no other reason to refuse.
 REFUSED = ("MULTI", "WATCH x", "BRPOP x 1", "BLMOVE x x LEFT LEFT 1", "XADD x * a 1", "PUBLISH x 1",
            "SUBSCRIBE x", "SCAN 0", "KEYS *", "DBSIZE", "INFO", "HELLO 3", "CLIENT SETNAME x",
@@ -50,7 +50,7 @@ class Sharding(Reader):
     def check_keys_are_spread(self):
         self.assertEqual(call(self.proxy, "MSET", *(each for key in KEYS for each in (key, key))),
                          "OK")
-        first, second = (call(port, "KEYS", "key:*") for port in (self.first, self.second))
+        first, second = (call(port, "KEYS", "user:*") for port in (self.first, self.second))
         self.assertCountEqual(first + second, KEYS)
         self.assertGreater(min(len(first), len(second)), len(KEYS) / 4)
 
