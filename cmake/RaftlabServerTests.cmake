@@ -23,6 +23,7 @@ raftlab_server_test(guards tests/server_guards_test.py THREADS
 raftlab_server_test(guards_in_real_time tests/server_guards_test.py THOROUGH ARGS Deadline Crowd)
 raftlab_server_test(pubsub tests/server_pubsub_test.py)
 raftlab_server_test(config_and_notifications tests/server_config_test.py)
+raftlab_server_test(sentinel tests/server_sentinel_test.py)
 raftlab_server_test(deepest_script tests/server_stack_test.py)
 raftlab_server_test(log tests/server_log_test.py)
 raftlab_server_test(waiting tests/server_waiting_test.py THREADS)

@@ -29,12 +29,12 @@ class WithoutAMajority(ServerTest):
         self.assertRegex(client.read().plain(), "^-UNKNOWN The command may still be applied")
         self.assertRegex(client.read().plain(), "^-CLUSTERDOWN ")
         until(lambda: leader.info()["raft_leader"] == "0", "the leader to step down")
-        self.assertRegex(client.call("SET", "never", 1), "^-CLUSTERDOWN .*1 of 3 members answers")
-        self.assertEqual(client.call("PING"), "PONG")
+        self.assertRegex(leader.call("SET", "never", 1), "^-CLUSTERDOWN .*1 of 3 members answers")
+        self.assertEqual(leader.call("PING"), "PONG")
         for member in cluster:
             if not member.running():
                 member.start()
-        until(lambda: client.call("EXISTS", "never") == 0, "a read")
+        until(lambda: leader.call("EXISTS", "never") == 0, "a read")
 
 
 class Expiry(ServerTest):

@@ -15,6 +15,7 @@
 #include "redis/protocol/version.h"
 #include "redis/pubsub/broker.h"
 #include "redis/request.h"
+#include "redis/sentinel_view.h"
 
 namespace raft::redis {
 
@@ -45,6 +46,7 @@ struct ServerContext {
   Fields configuration = {};  // for CONFIG GET
   std::function<std::vector<InfoSection>()> info = {};
   std::function<std::uint64_t()> majority = {};  // the size of a quorum
+  std::function<SentinelView()> sentinel = [] { return SentinelView(); };
   // CLIENT KILL calls this for each other session that it closes. It must not destroy the session.
   std::function<void(std::uint64_t id)> closed = {};
   // Empty if the version is in force at this member. Otherwise a sentence with the reason, such as

@@ -253,6 +253,7 @@ class LoadClient {
       connection_.reset();
       return {reply.error().kind == Error::Kind::NotDone ? Outcome::NotDone : Outcome::Unknown};
     }
+    if (mayEndConnection(*reply)) connection_.reset();
     if (outcomeOf(*reply, env_.run) == Outcome::NotDone) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;

@@ -16,6 +16,12 @@ namespace raft::torment {
 constexpr Duration replyTimeout = std::chrono::seconds(3);
 constexpr const char* incrementsName = "increments";  // in the tally
 
+// Whether the member may close the connection after this reply. A further command on it would have
+// an unknown outcome, which excuses more than it must.
+inline bool mayEndConnection(const serve::RespReply& reply) {
+  return reply.errorCode() == "CLUSTERDOWN" || reply.errorCode() == "UNKNOWN";
+}
+
 // Ok for a reply that is no error, NotDone for a refusal that the faults explain, and else Unknown.
 linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run);
 

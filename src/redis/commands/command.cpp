@@ -82,6 +82,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{scriptingGroup, scriptCommands()},
                                     CommandGroup{"connection", connectionCommands()},
                                     CommandGroup{"connection", clientCommands()},
+                                    CommandGroup{"sentinel", sentinelCommands()},
                                     CommandGroup{"server", serverCommands()},
                                     CommandGroup{"server", configCommands()},
                                     CommandGroup{"server", introspectionCommands()}};

@@ -35,6 +35,7 @@ std::span<const CommandSpec> pubSubCommands();
 std::span<const CommandSpec> transactionCommands();
 std::span<const CommandSpec> connectionCommands();
 std::span<const CommandSpec> clientCommands();
+std::span<const CommandSpec> sentinelCommands();
 std::span<const CommandSpec> serverCommands();
 std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> introspectionCommands();

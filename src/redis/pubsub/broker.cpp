@@ -120,6 +120,22 @@ void Broker::publish(std::string_view channel, std::string_view message) {
   if (heldBytes_ > maxHeldBytes) shed();
 }
 
+void Broker::announce(std::string_view event, std::string_view message) {
+  beginTurn();
+  Publication publication = {event, message};
+  if (const auto found = channels_.find(event); found != channels_.end()) {
+    deliver(publication, found->second, nullptr);
+  }
+  for (const auto& [prefix, topics] : patterns_) {
+    for (const auto& [pattern, audience] : topics) {
+      if (pattern.contains(event.substr(1)) && matches(pattern, event).value_or(false)) {
+        deliver(publication, audience, &pattern);
+      }
+    }
+  }
+  removeCutOff();
+}
+
 void Broker::deliverByPatterns(Publication& publication) {
   const std::string_view channel = publication.channel;
   for (std::size_t length = 0; length <= channel.size(); ++length) {

@@ -84,6 +84,9 @@ class Broker {
 
   // It calls no session, so the store may call it in the middle of a command.
   void publish(std::string_view channel, std::string_view message);
+  // Publishes an event of Sentinel, such as `+sdown`, which is not in the log. A pattern gets it
+  // only if it spells out the name after the sign, so `*` gets the same messages at each member.
+  void announce(std::string_view event, std::string_view message);
   // Cuts off all that have subscriptions. Call it between a snapshot and the next entry.
   void onSnapshotLoaded();
   // Returns the ids of the subscribers that have new messages or are cut off. Some may have left.

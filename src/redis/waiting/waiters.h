@@ -81,6 +81,10 @@ class Waiters {
 
   // A client counts as blocked from the moment at which it can miss no later write.
   bool isBlocked(ClientId client) const;
+  // Whether it is blocked, and has no open attempt.
+  bool isIdle(ClientId client) const {
+    return isBlocked(client) && !waiters_.at(tickets_.at(client)).isAttempting;
+  }
   std::uint64_t blockedCount() const { return blockedCount_; }
   // The keys for which clients wait, and those among them whose deletion ends a wait.
   std::uint64_t keyCount() const { return queues_.keyCount(false); }

@@ -39,9 +39,10 @@ void enableKeepalive(int socket) {
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
 }
 
-redis::Waiters::Failure failureOf(const Error& error) {
+redis::Waiters::Failure failureOf(const Error& error, bool isOutOfService) {
   using Failure = redis::Waiters::Failure;
   if (error.kind == Error::Kind::Unknown) return Failure::Unknown;
+  if (isOutOfService) return Failure::RefusedForGood;
   using enum Error::Code;
   constexpr std::array lasting = {Stopped, CannotWrite, Diverged, Removed, Replaced, NeedsUpgrade};
   return std::ranges::count(lasting, error.code) != 0 ? Failure::RefusedForGood : Failure::Refused;
@@ -188,6 +189,13 @@ void ClientConnection::drop(std::string_view lastWords) {
   updateBudget();
 }
 
+void ClientConnection::dismiss() {
+  if (session_.isClosed() || isDone_) return;
+  if (session_.isWaiting() && !shared_.service.waiters->isIdle(session_.client.id)) return;
+  session_.close();
+  proceed();
+}
+
 redis::ConnectionInfo ClientConnection::describe() const {
   const Clock::time_point now = Clock::now();
   redis::ConnectionInfo info = info_;
@@ -291,6 +299,7 @@ void ClientConnection::complete(const Result<std::string>& answer) {
     const bool mayHappen = answer.error().kind == Error::Kind::Unknown;
     ++(mayHappen ? shared_.failed.unknown : shared_.failed.notDone);
     session_.fail(mayHappen, answer.error().message, replies_);
+    if (shared_.isOutOfService) session_.close();
   }
   proceed();
 }
@@ -305,7 +314,8 @@ void ClientConnection::countRequest() {
 void ClientConnection::tellWaiters(const Result<std::string>& answer) {
   redis::Waiters& waiters = *shared_.service.waiters;
   if (answer) return waiters.onAnswer(session_.client.id, *answer);
-  waiters.onFailure(session_.client.id, failureOf(answer.error()), answer.error().message);
+  waiters.onFailure(session_.client.id, failureOf(answer.error(), shared_.isOutOfService),
+                    answer.error().message);
 }
 
 void ClientConnection::leaveWaiters() {

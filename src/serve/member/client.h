@@ -49,6 +49,7 @@ class ClientConnection {
     FailedRequests failed = {};
     DroppedClients dropped = {};
     RequestTotals requests = {};
+    bool isOutOfService = false;  // a request that fails then ends its connection
     BufferBudget* budget = nullptr;
     std::vector<std::uint64_t> waitingForRoom = {};  // each gets a resume() when the budget eases
     // Tells, once, that this connection has passed the handshake of TLS and given the password.
@@ -69,6 +70,8 @@ class ClientConnection {
   void checkForStall();
   // Closes the connection after one attempt to send `lastWords`. No further command runs.
   void drop(std::string_view lastWords);
+  // Ends the connection after its replies, unless a request is open: that gets its error first.
+  void dismiss();
   // Goes on after a wait for room in the budget.
   void resume();
 

@@ -1,5 +1,6 @@
 // The subcommand `serve`: one member, until a signal or the member itself ends it.
 #include <algorithm>
+#include <cctype>
 #include <iterator>
 #include <memory>
 
@@ -57,6 +58,20 @@ Flag logFormatFlag(bool& isJson) {
   return {"log-format", "FORMAT", "text, or json for an object on each line (default: text)", set};
 }
 
+// Sentinel's events have it as a word, and some clients as the host of a URL.
+Flag sentinelNameFlag(std::string& out) {
+  const auto set = [&out](const std::string& name) -> Result<> {
+    out = name;
+    const auto fits = [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_';
+    };
+    if (std::ranges::all_of(name, fits)) return {};
+    return notDone(text::quoted(name) + " is no name: expected letters, digits, '.', '-' and '_'");
+  };
+  return {"sentinel-name", "NAME", "The master's name for Sentinel clients (default: " + out + ")",
+          set};
+}
+
 // It also keeps the path, for a reload.
 Flag passwordFileFlag(ServerSettings& out) {
   Flag flag = passwordFlag(out.password, "Clients must send the password in this file");
@@ -95,6 +110,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       listenFlag("listen", all.listen, "Where clients connect"),
       memberFlag("advertise", all.advertised.clients,
                  "The address that clients are told for this member (default: --listen)"),
+      sentinelNameFlag(all.sentinelName),
       memberFlag("peer", member.address,
                  "Where members reach it (default: 127.0.0.1, client port + 1000)"),
       membersFlag("cluster", member.cluster, "The --peer of all founders (default: only this one)"),

@@ -16,6 +16,7 @@
 #include "serve/member/blocked_clients.h"
 #include "serve/member/client_pool.h"
 #include "serve/member/credentials.h"
+#include "serve/member/failover.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 #include "serve/member/long_reads.h"
@@ -150,6 +151,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                                        error.message() + ". " + advice,
                                    error);
     }
+    failover_ = std::make_unique<Failover>(settings_, shared_, *clients_);
     timer_ = std::make_unique<asio::steady_timer>(loop);
     scheduleTick();
     prepareThreads(loop);
@@ -211,6 +213,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       expireKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();
+      failover_->tick();
     });
   }
 
@@ -280,6 +283,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<BackupStreams> backups_ = {};
   std::unique_ptr<LongReads> longReads_ = {};
   std::unique_ptr<ClientPool> clients_ = {};
+  std::unique_ptr<Failover> failover_ = {};
   std::unique_ptr<BlockedClients> blocked_ = {};
   ServerStats stats_ = {};
   bool isExpiring_ = false;

@@ -24,6 +24,7 @@ struct ServerSettings {
   std::string http = {};     // for metrics, probes and the page; empty: none
   std::string restore = {};  // a backup, from which to found a cluster in an empty folder
   AdvertisedAddresses advertised = {};
+  std::string sentinelName = "raftlab";
 };
 
 }  // namespace raft::serve

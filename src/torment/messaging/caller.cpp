@@ -89,6 +89,7 @@ Caller::Answer Caller::finish(const Commands& commands, Duration begin) {
     expect(answer.call.outcome != Unknown || reply->errorCode() == "UNKNOWN", command[0], *reply);
     answer.reply = std::move(*reply);
   }
+  if (mayEndConnection(answer.reply)) connection_.reset();
   return answer;
 }
 

@@ -1,0 +1,119 @@
+#include "serve/member/failover.h"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/core.h>
+
+#include "runtime/address.h"
+#include "serve/limits.h"
+#include "serve/member/log.h"
+
+namespace raft::serve {
+namespace {
+
+using SentinelInstance = redis::SentinelView::Instance;
+
+// Null if the member does not know it.
+const MemberStatus* memberWithId(const Status& status, ServerId id) {
+  const auto found = std::ranges::find(status.members, id, &MemberStatus::id);
+  return found != status.members.end() ? &*found : nullptr;
+}
+
+bool isUsable(const MemberStatus* member) {
+  return member != nullptr && member->answers && !member->hasDiverged;
+}
+
+// Whether commands can succeed at this member, as far as it knows.
+bool canServe(const Status& status) {
+  if (!status.leader || !isUsable(memberWithId(status, status.id))) return false;
+  if (status.problemCode == Error::Code::OtherCluster) return status.members.size() > 1;
+  return status.problemCode != Error::Code::NoLeader &&
+         status.problemCode != Error::Code::CannotWrite;
+}
+
+std::optional<SentinelInstance> instanceAt(const std::string& address, bool isDown) {
+  const Result<runtime::Address> parsed = runtime::parseAddress(address);
+  if (!parsed) return std::nullopt;
+  return SentinelInstance{parsed->host, parsed->port, isDown};
+}
+
+}  // namespace
+
+Failover::Failover(const ServerSettings& settings, ClientConnection::Shared& shared,
+                   ClientPool& clients)
+    : settings_(settings), shared_(shared), clients_(clients) {
+  shared_.service.sentinel = [this] { return view(shared_.member->status()); };
+}
+
+// Each member takes writes. So this one stands in for a leader whose address it does not know.
+redis::SentinelView Failover::view(const Status& status) const {
+  const bool isDown =
+      !canServe(status) || !isUsable(memberWithId(status, status.leader.value_or(0)));
+  redis::SentinelView view = {
+      .name = settings_.sentinelName,
+      .master = instanceAt(settings_.advertised.clients, isDown).value_or(SentinelInstance()),
+      .isStranded = isDown && (hasWaitedTimeout() || shared_.service.isLoading()),
+      .quorum = majorityOf(status),
+      .epoch = status.term.value};
+  for (const MemberStatus& member : status.members) {
+    const auto other = instanceAt(advertisedBy(member).clients, !isUsable(&member));
+    if (!other || member.id == status.id) continue;
+    view.otherSentinels.push_back(*other);
+    if (!isDown && member.id == status.leader) view.master = *other;
+  }
+  return view;
+}
+
+// The first tick may come just after the loss.
+bool Failover::hasWaitedTimeout() const {
+  return (ticks_ - 1) * tickInterval >= settings_.member.timeout;
+}
+
+void Failover::tick() {
+  const Status status = shared_.member->status();
+  shared_.isOutOfService = !canServe(status) && !shared_.service.isLoading();
+  if (!shared_.isOutOfService) {
+    ticks_ = 0;
+    hasLogged_ = false;
+    return announceLostMasters(status);
+  }
+  const auto& sessions = shared_.service.sessions;
+  if (ticks_++ == 0) lastOldClient_ = sessions.empty() ? 0 : sessions.rbegin()->first;
+  if (hasWaitedTimeout()) dismissClients(status);
+}
+
+// A mere change of leader is not announced: clients would break connections that serve them well.
+void Failover::announceLostMasters(const Status& status) {
+  const SentinelInstance master = view(status).master;
+  if (master.isDown) return;
+  std::erase_if(masters_, [&](const auto& known) {
+    const auto& [id, lost] = known;
+    if (isUsable(memberWithId(status, id))) return false;
+    const std::string subject =
+        fmt::format("{} {} {}", settings_.sentinelName, lost.host, lost.port);
+    redis::pubsub::Broker& broker = shared_.service.broker;
+    broker.announce("+sdown", "master " + subject);
+    broker.announce("+switch-master", fmt::format("{} {} {}", subject, master.host, master.port));
+    return true;
+  });
+  masters_[status.leader.value_or(0)] = master;
+}
+
+// An operator's connection stays: it is newer than the loss, or busy with RAFT, as for a backup.
+void Failover::dismissClients(const Status& status) {
+  if (!std::exchange(hasLogged_, true)) {
+    writeLog({"connection", "clientsDismissed",
+              "This member has not been able to serve for --timeout, so it closes its clients' "
+              "connections, and they can go to another member. " +
+                  status.problem});
+  }
+  std::vector<std::uint64_t> ids;
+  for (const auto& [id, session] : shared_.service.sessions) {
+    const bool isOld = id <= lastOldClient_ && !session->client.lastCommand.starts_with("raft|");
+    if (isOld || session->subscriber.count() != 0 || session->isWaiting()) ids.push_back(id);
+  }
+  for (const std::uint64_t id : ids) clients_.at(id).dismiss();
+}
+
+}  // namespace raft::serve

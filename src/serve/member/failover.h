@@ -1,0 +1,40 @@
+// Leads clients to a member that serves. It fills in SENTINEL's answers, announces a master that is
+// lost, and closes the connections of a member that cannot serve: stock clients look for another
+// member only when their connection breaks. It lives on the member's loop.
+#pragma once
+#include <cstdint>
+#include <map>
+
+#include "serve/member/client_pool.h"
+#include "serve/member/settings.h"
+
+namespace raft::serve {
+
+class Failover {
+ public:
+  // It fills in ServerContext::sentinel and Shared::isOutOfService. All three must outlive it.
+  Failover(const ServerSettings& settings, ClientConnection::Shared& shared, ClientPool& clients);
+  Failover(const Failover&) = delete;
+
+  // Call it every tickInterval. A pause of the member's loop does not count as time.
+  void tick();
+
+ private:
+  redis::SentinelView view(const Status& status) const;
+  bool hasWaitedTimeout() const;
+  void announceLostMasters(const Status& status);
+  void dismissClients(const Status& status);
+
+  const ServerSettings& settings_;
+  ClientConnection::Shared& shared_;
+  ClientPool& clients_;
+  // The leaders so far, at which clients may still be, until their loss is announced.
+  std::map<ServerId, redis::SentinelView::Instance> masters_ = {};
+
+  // Of the present time out of service.
+  std::int64_t ticks_ = 0;
+  std::uint64_t lastOldClient_ = 0;  // the connections up to this id were open at its beginning
+  bool hasLogged_ = false;
+};
+
+}  // namespace raft::serve
