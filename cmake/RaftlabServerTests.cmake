@@ -40,6 +40,13 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
     raftlab_server_test(queue_${name} tests/server_queues_test.py SLOW
                         ARGS ${PROJECT_BINARY_DIR}/client_tests ${library})
   endforeach()
+  raftlab_server_test(failover_by_sentinel tests/server_failover_test.py SLOW
+                      ARGS ${PROJECT_BINARY_DIR}/client_tests Sentinel)
+  raftlab_server_test(failover_of_queues tests/server_failover_test.py THOROUGH
+                      ARGS ${PROJECT_BINARY_DIR}/client_tests Celery Sidekiq BullMQ)
+  raftlab_server_test(failover_by_other_ways tests/server_failover_test.py THOROUGH
+                      ARGS ${PROJECT_BINARY_DIR}/client_tests
+                           SentinelWithoutPassword HAProxy OneName)
   raftlab_server_test(manual tests/server_page_test.py)
   raftlab_server_test(sharding tests/server_sharding_test.py SLOW)
   raftlab_server_test(compose_file tests/server_compose_test.py SLOW)

@@ -139,16 +139,13 @@ class Sentinel(ClientsTest):
     def test_the_clients_go_on_after_a_kill_and_then_a_cut(self):
         self.survive(self.killed, self.cut_off)
 
-    def test_the_clients_go_on_after_a_cut_and_then_a_kill(self):
-        self.survive(self.cut_off, self.killed)
-
 
 class SentinelWithoutPassword(ClientsTest):
     password = None
     lines = Sentinel.lines
 
-    def test_the_clients_go_on_after_a_kill(self):
-        self.survive(self.killed)
+    def test_the_clients_go_on_after_a_cut_and_then_a_kill(self):
+        self.survive(self.cut_off, self.killed)
 
 
 class OneAddressTest(ClientsTest):

@@ -88,6 +88,8 @@ dev,peers npm             npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
 dev   ruby-sidekiq        sidekiq                  Sidekiq 6.4
+dev   ruby-redis          /usr/share/doc/ruby-redis Ruby's client for Redis
+dev   libnss-wrapper      /usr/share/doc/libnss-wrapper nss_wrapper
 dev   python3-jsonschema  module:jsonschema        the Python module jsonschema
 dev   libfaketime         /usr/share/doc/libfaketime libfaketime
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4
@@ -97,11 +99,12 @@ dev   python3-yaml        module:yaml              the Python module yaml
 "
 # With systemd, installing one of these starts a server that listens on a port. So they are not
 # installed there: the test of hunts on many machines runs without ssh, the benchmark without etcd,
-# and the test of the metrics without promtool.
+# and the test of the metrics without promtool. The test with HAProxy is skipped.
 if [[ ! -d /run/systemd/system ]]; then
   NEEDS+="dev openssh-server /usr/sbin/sshd OpenSSH's server
 peers etcd-server etcd etcd 3.4
 dev nutcracker /usr/sbin/nutcracker twemproxy 0.5
+dev haproxy /usr/sbin/haproxy HAProxy
 dev prometheus promtool Prometheus's promtool
 dev systemd systemd-analyze systemd"
 fi
