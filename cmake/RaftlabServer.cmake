@@ -93,19 +93,31 @@ target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL "${RAFTLAB_HTTP_PARSER_L
 
 # The page of --http becomes a source. It needs no bundler, and takes its colours from the lab.
 block()
-  set(names html script colours style)
-  set(files serve/ui/page.html serve/ui/page.js page/ui/frame.css serve/ui/page.css)
-  foreach(name file IN ZIP_LISTS names files)
-    file(READ "${PROJECT_SOURCE_DIR}/src/${file}" ${name})
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "src/${file}")
+  set(ui "${PROJECT_SOURCE_DIR}/src/serve/ui")
+  set(lab "${PROJECT_SOURCE_DIR}/src/page/ui")
+  file(GLOB own CONFIGURE_DEPENDS "${ui}/*.css" "${ui}/*.js")
+  set(style "")
+  set(scripts "")
+  foreach(file IN ITEMS "${ui}/page.html" "${lab}/frame.css" "${lab}/logs.css" ${own})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${file}")
+    file(READ "${file}" text)
+    cmake_path(GET file FILENAME name)
+    if(name MATCHES "[.]js$")
+      string(APPEND scripts "{\"/${name}\", R\"page~(${text})page~\"},\n")
+    elseif(name MATCHES "[.]css$")
+      string(APPEND style "${text}")
+    else()
+      set(html "${text}")
+    endif()
   endforeach()
   set(written "${PROJECT_BINARY_DIR}/serve_page_files.cpp")
   file(CONFIGURE OUTPUT "${written}" @ONLY CONTENT [[
 // Written by cmake/RaftlabServer.cmake.
 #include "serve/http/page_files.h"
+static constexpr raft::serve::PageScript scripts[] = {@scripts@};
+const std::span<const raft::serve::PageScript> raft::serve::pageScripts = scripts;
 const std::string_view raft::serve::pageHtml = R"page~(@html@)page~";
-const std::string_view raft::serve::pageScript = R"page~(@script@)page~";
-const std::string_view raft::serve::pageStyle = R"page~(@colours@@style@)page~";
+const std::string_view raft::serve::pageStyle = R"page~(@style@)page~";
 ]])
   add_library(raftlab_serve_page OBJECT "${written}")
   target_include_directories(raftlab_serve_page PRIVATE "${PROJECT_SOURCE_DIR}/src")

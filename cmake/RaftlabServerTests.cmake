@@ -56,6 +56,10 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
       NAME server/page SLOW
       COMMAND ${RAFTLAB_PYTHON} tests/page/run.py ${PROJECT_BINARY_DIR}/page_tests
               $<TARGET_FILE:raftlab-server> unused tests/page/member.mjs)
+    raftlab_script_test(
+      NAME server/page_states SLOW
+      COMMAND ${RAFTLAB_PYTHON} tests/page/run.py ${PROJECT_BINARY_DIR}/page_tests
+              $<TARGET_FILE:raftlab-server> unused tests/page/member-states.mjs)
   endif()
   raftlab_server_test(torment_half_a_minute tests/server_torment_test.py SLOW ARGS HalfAMinute)
   raftlab_server_test(operating_manual tests/server_operating_test.py)

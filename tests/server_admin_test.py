@@ -36,13 +36,19 @@ class Admin(ServerTest):
         self.assertEqual([each["role"] for each in members(asked).values()].count("leader"), 1)
         self.assertTrue(all(each["diskBytes"] > 0 for each in members(asked).values()))
         self.assertRegex(admin(asked, "status").stdout,
-                         rf"\n{first} +{leader.peer} +leader +\d+ +0 ")
+                         rf"\n{first} +{leader.peer} +leader +\d+ +0 .* 127.0.0.1:{leader.port}\n")
 
         other.run.child.send_signal(signal.SIGSTOP)
         for _ in range(5):
             self.assertEqual(asked.call("SET", "a", 1), "OK")
         until(lambda: not members(asked)[second]["answers"], "the paused member to be missed")
         self.assertIsNone(members(asked)[second]["lag"])
+        until(lambda: members(asked)[first]["commitIndex"] > 5, "the leader's newest entries")
+        told, silent = members(asked)[first], members(asked)[second]
+        self.assertEqual(told["newestTerms"][-5:], [told["term"]] * 5)
+        self.assertLess(silent["lastIndex"], told["lastIndex"])
+        self.assertEqual((silent["clientAddress"], silent["httpAddress"]),
+                         (f"127.0.0.1:{other.port}", None))
         self.expect(admin(asked, "transfer", second), 1, "does not answer")
         self.expect(admin(asked, "remove", number(asked)), 1,
                     "would reach 1 of 2 voters, and a majority is 2")

@@ -178,14 +178,16 @@ class Sockets(Guards):
 class Hosts(Guards):
     def test_the_page_has_only_the_members_names_and_probes_have_any(self):
         port = self.port()
-        member = self.member("--peer-listen", f"127.0.0.1:{port}", peer=f"db1.test:{port}").start()
+        member = self.member("--peer-listen", f"127.0.0.1:{port}", "--advertise", "store.test:1",
+                             peer=f"db1.test:{port}").start()
 
         def status(path, host):
             with contextlib.closing(
                     http.client.HTTPConnection("127.0.0.1", member.http, PATIENCE)) as it:
                 it.request("GET", path, headers={"hOsT": host, "X-Host": "other"})
                 return it.getresponse().status
-        for host in ("127.0.0.1:1", "192.0.2.1", "[::1]", "[::1]:80", "LocalHost:9", "DB1.test."):
+        for host in ("127.0.0.1:1", "192.0.2.1", "[::1]", "[::1]:80", "LocalHost:9", "DB1.test.",
+                     "store.test"):
             self.assertEqual(status("/page.json", host), 200, host)
         for host in ("other.test", "localhost.other.test:80", "127.0.0.1.other.test", ".", ":80"):
             self.assertEqual([status(path, host) for path in ("/", "/page.json")], [403, 403], host)

@@ -117,7 +117,7 @@ class Versions(WatchedTest, RescueTest):
                           'raftlab_member_allowed_version{member="1"}': 2})
         self.assertRegex(free.call("SETBIT", "bits", 1, 1), "^-ERR .*[Mm]ember 2 ")
         self.assertRegex(admin(free, "status").stdout,
-                         r" 2, held at 1\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
+                         r" 2, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
         self.assertRegex(json.loads(get(free, "/page.json")[1])["whyNotRaised"], "[Mm]ember 2 ")
         status, info = status_of(free), free.info()
         self.assertEqual((status["version"], status["knownVersion"]), (1, 2))

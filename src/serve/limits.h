@@ -68,6 +68,10 @@ constexpr auto httpConnectionLifetime = std::chrono::seconds(10);
 constexpr auto livenessTimeout = std::chrono::seconds(5);
 // /readyz fails if a read takes longer.
 constexpr auto readinessTimeout = std::chrono::seconds(1);
+// The curves of the page: how far they reach back, and the time between two points.
+constexpr auto historyLength = std::chrono::minutes(5);
+constexpr auto historyInterval = std::chrono::seconds(1);
+constexpr std::size_t maxLeaderChanges = 256;
 
 static_assert(maxHttpConnections + sparePlaces <= reservedDescriptors / 2);
 static_assert(tickInterval < livenessTimeout);

@@ -1,133 +1,108 @@
 // The page of a real member, while its cluster loses the leader, the majority and that member.
-// RAFTLAB is the program raftlab-server here. RAFTLAB_PICTURES names a folder for pictures.
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { createServer } from "node:net";
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
-import { folder, isAccessible, load } from "./support.mjs";
+import {
+  clientOf, isWellShown, kill, markup, says, start, startCluster, visit,
+} from "./member-support.mjs";
 
-const markup = "<img src=x onerror=alert(1)>";
-const browser = await load("playwright-core").chromium.launch({
-  executablePath: process.env.CHROMIUM, args: ["--disable-gpu"],
-});
+const rowOf = (page, { peer }) => page.getByRole("row").filter({ hasText: peer });
+const logOf = (page, { id }) => page.locator(`#logs [data-member="${id}"]`);
+const showsFigure = (page, hasText) => page.locator("#figures div").filter({ hasText }).waitFor();
 
-/** Free addresses below the ports that the system hands out by itself, in the order of texts. */
-async function freeAddresses(count) {
-  const addresses = new Set();
-  while (addresses.size < count) {
-    const port = 10_000 + Math.floor(Math.random() * 7000);
-    const probe = createServer().listen(port, "127.0.0.1");
-    if (await once(probe, "listening").catch(() => null)) addresses.add(`127.0.0.1:${port}`);
-    await new Promise((done) => { probe.close(done); });
+/** Writes so many keys, each in an entry of its own. */
+async function write(client, name, count) {
+  for (let i = 0; i < count; i++) assert.equal(await client(`SET secret-${name}-${i} 1`), "+OK");
+}
+
+/** Waits until the log of that member ends with an applied entry of that term, in the last place. */
+const endsWith = (page, member, term) =>
+  logOf(page, member).locator(".e.c.a:last-child", { hasText: new RegExp(`^${term}$`) }).waitFor();
+
+async function showsHealthyCluster(page, [leader, own, other], client) {
+  const [, term] = await says(page, /leads term (\d+)\. All members answer/);
+  await write(client, "a", 40);
+  await rowOf(page, other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ })
+    .waitFor();
+  await rowOf(page, other).getByText("knows version 2").waitFor();
+  await page.locator("#version").getByText("Version 2 is in force.").waitFor();
+  await page.locator("#ring .leader").waitFor();
+  for (const member of [leader, own, other]) {
+    await rowOf(page, member).getByText(`clients: ${member.clients}`).waitFor();
+    await logOf(page, member).getByText(/last (4\d) · commit \1 · applied \1$/).waitFor();
+    await endsWith(page, member, term);
   }
-  return [...addresses].sort();
-}
-
-const addresses = await freeAddresses(9);
-const peers = addresses.slice(0, 3);
-const members = peers.map((peer, i) => ({ id: i + 1, peer, url: `http://${addresses[3 + i]}/` }));
-
-async function start(member) {
-  const { id, peer } = member;
-  member.process = spawn(process.env.RAFTLAB,
-    ["serve", "--data", join(folder, `${id} ${markup}`), "--peer", peer, "--cluster", peers.join(),
-      "--http", addresses[2 + id], "--listen", addresses[5 + id], "--election-timeout", "1s"],
-    { stdio: ["ignore", "ignore", "pipe"] });
-  let log = "";
-  await new Promise((done, fail) => {
-    member.process.on("close", () => fail(new Error(log)));
-    member.process.stderr.on("data", (bytes) => {
-      log += bytes;
-      if (log.includes("Listening for clients")) done();
-    });
-  });
-}
-
-async function kill({ process }) {
-  if (process?.kill("SIGKILL")) await once(process, "exit");
-}
-process.on("exit", () => members.forEach((each) => each.process?.kill("SIGKILL")));
-
-/** A tab with that member's page. `wrong` collects errors, and requests to other places. */
-async function visit(member, wrong) {
-  const page = await browser.newPage();
-  page.setDefaultTimeout(90_000);
-  page.on("pageerror", (error) => wrong.push(error.stack));
-  page.on("console", (message) => {
-    if (message.type() === "error" && !/net::ERR_/.test(message.text())) wrong.push(message.text());
-  });
-  page.on("request", (each) => each.url().startsWith(member.url) || wrong.push(each.url()));
-  const response = await page.goto(member.url);
-  assert.match(response.headers()["content-security-policy"], /^default-src 'none';/);
-  return page;
-}
-
-/** Waits until the summary says so, and returns the match. */
-async function says(page, pattern) {
-  const found = await page.waitForFunction((source) =>
-    new RegExp(source).exec(document.getElementById("summary").innerText), pattern.source);
-  return found.jsonValue();
-}
-
-async function isWellShown(page, state) {
-  for (const width of [1200, 375]) {
-    await page.setViewportSize({ width, height: 800 });
-    await isAccessible(page, `${state}, ${width} pixels`);
-    for (const colorScheme of process.env.RAFTLAB_PICTURES ? ["light", "dark"] : []) {
-      await page.emulateMedia({ colorScheme });
-      await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
-      const path = join(process.env.RAFTLAB_PICTURES, `page-${state}-${colorScheme}-${width}.png`);
-      await page.screenshot({ path, fullPage: true });
-    }
+  assert.equal(await rowOf(page, other).getByRole("link").getAttribute("href"), other.url);
+  for (const figure of [/survives1 more failure3 of 3 voters up, 2 needed/, /^Keys40in/,
+    /^Memory[\d.]+ .iBdata: [\d.]+ KiB/, /^Clients1at/, /^Release\d+\.\d+\.\d+version 2/]) {
+    await showsFigure(page, figure);
   }
+  for (const curve of ["Commands", "Latency", "Sync time"]) {
+    await page.getByRole("region", { name: curve }).getByRole("img", { name: /at most [1-9]/ })
+      .waitFor();
+  }
+  await page.getByText(markup).waitFor();
+  assert.equal(await page.locator("img").count(), 0);
+  assert.doesNotMatch(await page.content(), /secret/);
+}
+
+async function showsFailover(page, [leader, own, other], term) {
+  await rowOf(page, leader).getByText("no answer").waitFor();
+  await rowOf(page, leader).getByText("unknown").waitFor();
+  await page.locator("#ring .silent").getByText(`${leader.id}`).waitFor();
+  await page.locator("#log li").filter({ hasText: new RegExp(`term ${term}: \\w+`) }).first()
+    .waitFor();
+  await showsFigure(page, /survivesno more failures2 of 3/);
+  for (const member of [own, other]) await endsWith(page, member, term);
+  await logOf(page, leader).getByText(/last 4\d · commit 4\d, when it was last heard/).waitFor();
+  await logOf(page, leader).locator(".slot:last-child").waitFor();
+  await page.locator("#latency-curve .election text").getByText(`term ${term}`).waitFor();
+  await page.locator("#latency-curve .leaderless").last().waitFor();
 }
 
 test("the page follows a cluster whose leader dies", async (context) => {
-  context.after(() => Promise.all([browser.close(), ...members.map(kill)]));
-  await Promise.all(members.map(start));
+  const members = await startCluster(context, 3);
   const wrong = [];
   const first = await visit(members[0], wrong);
   const [, leaderId] = await says(first, /Member (\d) leads term \d+\. All members answer/);
   await first.close();
   const leader = members[leaderId - 1];
   const [own, other] = members.filter((each) => each !== leader);
-  const page = await visit(own, wrong);
-  await says(page, /All members answer/);
-  const rowOf = ({ peer }) => page.getByRole("row").filter({ hasText: peer });
-  await rowOf(other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ }).waitFor();
-  await rowOf(other).getByText("knows version 2").waitFor();
-  await page.locator("#version").getByText("Version 2 is in force.").waitFor();
-  await page.locator("#ring .leader").waitFor();
-  await page.getByText(markup).waitFor();
-  assert.equal(await page.locator("img").count(), 0);
-  await isWellShown(page, "well");
+  const client = clientOf(own);
+  const before = await visit(own, wrong);
+  await showsHealthyCluster(before, [leader, own, other], client);
+  await isWellShown(before, "well");
 
   await kill(leader);
-  const [, term] = await says(page,
+  const [, term] = await says(before,
     new RegExp(`Member [^${leader.id}] leads term (\\d+)\\. Member ${leader.id} does not answer`));
-  await rowOf(leader).getByText("no answer").waitFor();
-  await rowOf(leader).getByText("unknown").waitFor();
-  await page.locator("#ring .silent").getByText(`${leader.id}`).waitFor();
-  await page.locator("#log li").filter({ hasText: new RegExp(`term ${term}: \\w+`) }).first()
-    .waitFor();
+  await before.close();
+  await write(client, "b", 3);
+  const page = await visit(own, wrong); // it has not seen the failover
+  await showsFailover(page, [leader, own, other], term);
   await isWellShown(page, "failover");
 
   await kill(other);
-  await says(page, /There is no leader.*1 of 3.*a majority is 2/);
+  await says(page, new RegExp(`There is no leader\\. .* led term ${term}\\. Members \\d and \\d ` +
+    "do not answer\\. 1 of 3.*a majority is 2.*\\s+.*When member \\d or \\d is back"));
+  await showsFigure(page, /lacks1 voter1 of 3/);
   await isWellShown(page, "no-leader");
 
   await kill(own);
   await says(page, /This member does not answer\. The page shows what it said at \d/);
+  const links = await page.locator("#summary a").evaluateAll((all) => all.map((each) => each.href));
+  assert.deepEqual(links, members.filter((each) => each !== own).map((each) => each.url));
   await isWellShown(page, "silent");
 
   await Promise.all(members.map(start));
   await says(page, /All members answer/);
   assert.deepEqual(wrong, []);
+  await logOf(page, other).getByRole("link").click();
+  await page.getByText(`as member ${other.id} sees it`).waitFor();
 });
 
-test("tsc finds no mistake in the page's script", () => {
+test("tsc finds no mistake in the page's scripts", () => {
   const tsc = join(process.env.PACKAGES, "node_modules", "typescript", "bin", "tsc");
   const { status, stdout, stderr } = spawnSync(process.execPath,
     [tsc, "--project", "src/serve/ui"], { encoding: "utf8" });

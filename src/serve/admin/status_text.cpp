@@ -6,13 +6,14 @@
 #include <fmt/core.h>
 
 #include "node/event.h"
+#include "serve/advertised.h"
 #include "serve/json.h"
 #include "text/text.h"
 
 namespace raft::serve {
 namespace {
 
-using StatusRow = std::array<std::string, 8>;
+using StatusRow = std::array<std::string, 9>;
 
 std::string clusterName(const Status& status) { return fmt::format("{:016x}", status.cluster); }
 
@@ -36,6 +37,7 @@ std::string versionLine(const Status& status) {
 }
 
 StatusRow statusRowOf(const MemberStatus& member) {
+  const std::string clients = advertisedBy(member).clients;
   StatusRow row = {std::to_string(member.id.value),
                    text::printable(member.address),
                    member.answers ? "answers" : "no answer",
@@ -43,7 +45,8 @@ StatusRow statusRowOf(const MemberStatus& member) {
                    member.lag ? std::to_string(*member.lag) : "unknown",
                    "-",
                    "-",
-                   knownVersionText(member)};
+                   knownVersionText(member),
+                   clients.empty() ? "-" : clients};
   if (const std::optional<MemberReport>& report = member.report) {
     row[2] =
         member.isVoter || report->role == RoleName::Leader ? roleName(report->role) : "learner";
@@ -57,7 +60,7 @@ StatusRow statusRowOf(const MemberStatus& member) {
 
 std::string tableOfMembers(const std::vector<MemberStatus>& members) {
   std::vector<StatusRow> rows = {
-      {"member", "address", "role", "term", "lag", "disk", "free", "knows"}};
+      {"member", "address", "role", "term", "lag", "disk", "free", "knows", "clients"}};
   for (const MemberStatus& member : members) rows.push_back(statusRowOf(member));
   std::array<std::size_t, std::tuple_size_v<StatusRow>> widths = {};
   for (const StatusRow& row : rows) {
@@ -75,6 +78,18 @@ std::string tableOfMembers(const std::vector<MemberStatus>& members) {
 
 Json versionOrNull(std::optional<MachineVersion> version) {
   return version ? Json(version->value) : Json();
+}
+
+void addDetails(Json& json, const MemberStatus& member) {
+  const AdvertisedAddresses addresses = advertisedBy(member);
+  json["clientAddress"] = addresses.clients.empty() ? Json() : Json(addresses.clients);
+  json["httpAddress"] = addresses.http.empty() ? Json() : Json(addresses.http);
+  for (const char* key : {"commitIndex", "lastIndex", "newestTerms"}) json[key] = nullptr;
+  if (!member.details) return;
+  json["commitIndex"] = member.details->commitIndex.value;
+  json["lastIndex"] = member.details->lastIndex.value;
+  Json& terms = json["newestTerms"] = Json::array();
+  for (const Term term : member.details->newestTerms) terms.push_back(term.value);
 }
 
 Json jsonOfMember(const MemberStatus& member) {
@@ -97,6 +112,7 @@ Json jsonOfMember(const MemberStatus& member) {
   json["knownVersion"] = versionOrNull(member.knownVersion);
   json["allowedVersion"] = versionOrNull(member.allowedVersion);
   json["diverged"] = member.hasDiverged;
+  addDetails(json, member);
   return json;
 }
 

@@ -147,14 +147,17 @@ void writeProcessMetrics(MetricsWriter& out) {
   out.begin("raftlab_build_info", "gauge", "1, with the version as a label.");
   out.add("{version=\"" RAFTLAB_VERSION "\"}", 1);
   out.begin("process_resident_memory_bytes", "gauge", "The memory of the process.");
-  std::uint64_t allPages = 0;
-  std::uint64_t residentPages = 0;
-  if (std::ifstream("/proc/self/statm") >> allPages >> residentPages) {
-    out.add("", residentPages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
-  }
+  if (const std::optional<std::uint64_t> bytes = residentBytes()) out.add("", *bytes);
 }
 
 }  // namespace
+
+std::optional<std::uint64_t> residentBytes() {
+  std::uint64_t allPages = 0;
+  std::uint64_t residentPages = 0;
+  if (!(std::ifstream("/proc/self/statm") >> allPages >> residentPages)) return std::nullopt;
+  return residentPages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
 
 void Histogram::observe(Duration time) {
   const std::int64_t microseconds = std::chrono::ceil<std::chrono::microseconds>(time).count();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -62,6 +63,8 @@ struct MetricsSample {
   DroppedClients dropped = {};
   std::uint64_t commands = 0;
   std::uint64_t unreadMessageBytes = 0;
+  std::uint64_t requests = 0;  // that have had a reply
+  Duration requestTime = {};   // of them all, from submission to reply
 };
 
 // Measures the steps of the Raft server, and forwards each call to `next` unless that is null.
@@ -83,6 +86,9 @@ class StepMeter final : public StepListener {
   Term termWithLeader_ = 0;                         // the latest term with a known leader
   std::deque<std::pair<Index, Time>> uncommitted_;  // at a leader: entries, with their start
 };
+
+// The memory of this process. Nothing if the system does not tell it.
+std::optional<std::uint64_t> residentBytes();
 
 // In Prometheus's text format 0.0.4.
 std::string metricsText(const Status& status, const MetricsSample& sample);

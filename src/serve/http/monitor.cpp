@@ -16,8 +16,10 @@ HttpReply staticFile(const std::string& path) {
   if (path == "/") return {HTTP_STATUS_OK, std::string(pageHtml), "text/html; charset=utf-8"};
   if (path == "/page.css")
     return {HTTP_STATUS_OK, std::string(pageStyle), "text/css; charset=utf-8"};
-  if (path == "/page.js")
-    return {HTTP_STATUS_OK, std::string(pageScript), "text/javascript; charset=utf-8"};
+  for (const PageScript& script : pageScripts) {
+    if (path != script.path) continue;
+    return {HTTP_STATUS_OK, std::string(script.text), "text/javascript; charset=utf-8"};
+  }
   return {HTTP_STATUS_NOT_FOUND, "There is no such path. Try /, /metrics, /livez or /readyz.\n"};
 }
 
@@ -26,6 +28,23 @@ HttpReply replyWhileLoading(const std::string& path) {
   if (path == "/livez") return {HTTP_STATUS_OK, "ok\n"};
   if (path != "/readyz" && path != "/metrics" && path != "/page.json") return staticFile(path);
   return {HTTP_STATUS_SERVICE_UNAVAILABLE, node::words(runtime::loadingSentence, "\n")};
+}
+
+Json figuresAsJson(const MetricsSample& sample) {
+  const std::optional<std::uint64_t> resident = residentBytes();
+  return {{"keys", sample.keys},
+          {"dataBytes", sample.dataBytes},
+          {"maxDataBytes", sample.maxDataBytes},
+          {"residentBytes", resident ? Json(*resident) : Json()},
+          {"clients", sample.clients},
+          {"blockedClients", sample.blockedClients},
+          {"release", RAFTLAB_VERSION}};
+}
+
+// Whether this member lacks nothing but the result of an election.
+bool awaitsElection(const Status& status) {
+  if (status.id == ServerId{0} || status.noQuorum || answeringLeader(status)) return false;
+  return status.problem.empty() || status.problemCode == Error::Code::NoLeader;
 }
 
 }  // namespace
@@ -44,9 +63,11 @@ void Monitor::start(runtime::Member& member) {
 }
 
 void Monitor::publish(const MetricsSample& sample) {
+  const Status status = member_.load()->status();
   const std::lock_guard lock(mutex_);
   sample_ = sample;
   publishedAt_ = Clock::now();
+  history_.record(publishedAt_, sample, status);
 }
 
 void Monitor::route(const HttpRequest& request, const HttpServer::Respond& respond) const {
@@ -59,8 +80,8 @@ void Monitor::route(const HttpRequest& request, const HttpServer::Respond& respo
   if (!isOwnHost(request.host, addresses_)) {
     return respond({HTTP_STATUS_FORBIDDEN,
                     "This member does not show its page under this name. Use its IP address, "
-                    "localhost, or the name in its --http, --listen or --peer. A proxy must send "
-                    "one of these as the header Host.\n"});
+                    "localhost, or the name in its --http, --listen, --advertise or --peer. A "
+                    "proxy must send one of these as the header Host.\n"});
   }
   respond(path == "/page.json" ? pageData() : staticFile(path));
 }
@@ -97,12 +118,20 @@ void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
 HttpReply Monitor::pageData() const {
   const HttpReply live = liveness();
   const Status status = member_.load()->status();
+  // The member's loop must not wait while the JSON is written.
+  std::unique_lock lock(mutex_);
+  const MetricsSample sample = sample_;
+  const MetricsHistory history = history_;
+  lock.unlock();
   const Json data = {
       {"status", statusAsJson(status)},
       {"stuck", live.status == HTTP_STATUS_OK ? "" : live.body},
       {"log", recentLogAsJson()},
       {"noQuorum", status.noQuorum ? Json(node::sentenceOf(*status.noQuorum)) : Json()},
-      {"whyNotRaised", whyVersionIsLower(status)}};
+      {"whyNotRaised", whyVersionIsLower(status)},
+      {"awaitsElection", awaitsElection(status)},
+      {"figures", figuresAsJson(sample)},
+      {"history", history.asJson(Clock::now())}};
   return {HTTP_STATUS_OK, toUtf8Json(data) + "\n", "application/json"};
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "runtime/member.h"
+#include "serve/http/history.h"
 #include "serve/http/metrics.h"
 #include "serve/http/server.h"
 
@@ -23,7 +24,7 @@ class Monitor {
   void beginAnswering();
   // Starts serving. The member must outlive the monitor, but must stop before it is destroyed.
   void start(runtime::Member& member);
-  // The member's loop calls it at each tick, which also proves that the loop is alive.
+  // After start(), the member's loop calls it at each tick, which also proves that it is alive.
   void publish(const MetricsSample& sample);
 
  private:
@@ -38,8 +39,9 @@ class Monitor {
   const std::vector<std::string> addresses_;
   std::atomic<runtime::Member*> member_ = nullptr;
   std::once_flag answering_;
-  mutable std::mutex mutex_;  // guards sample_ and publishedAt_
+  mutable std::mutex mutex_;  // guards sample_, history_ and publishedAt_
   MetricsSample sample_;
+  MetricsHistory history_;
   Clock::time_point publishedAt_ = Clock::now();
   const std::unique_ptr<HttpServer> http_;  // last, since its thread uses the others
 };

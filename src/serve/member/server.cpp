@@ -89,9 +89,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!settings_.http.empty()) {
       Result<std::unique_ptr<HttpServer>> http = HttpServer::open(settings_.http);
       if (!http) return std::unexpected(http.error());
-      monitor_ = std::make_unique<Monitor>(
-          std::move(*http),
-          std::vector{settings_.http, settings_.listen, options.address, options.listen});
+      monitor_ =
+          std::make_unique<Monitor>(std::move(*http), std::vector{settings_.http, settings_.listen,
+                                                                  settings_.advertised.clients,
+                                                                  options.address, options.listen});
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
@@ -242,6 +243,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     sample_.maxDataBytes = settings_.limits.memoryBytes;
     sample_.steps = meter_->counts();
     sample_.failed = shared_.failed;
+    sample_.requests = shared_.requests.count;
+    sample_.requestTime = shared_.requests.time;
     sample_.clients = clients_->size();
     sample_.blockedClients = shared_.service.waiters->blockedCount();
     sample_.unreadMessageBytes = shared_.service.broker.heldBytes();
