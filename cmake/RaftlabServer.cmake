@@ -121,5 +121,6 @@ const std::string_view raft::serve::pageStyle = R"page~(@style@)page~";
 ]])
   add_library(raftlab_serve_page OBJECT "${written}")
   target_include_directories(raftlab_serve_page PRIVATE "${PROJECT_SOURCE_DIR}/src")
+  target_compile_features(raftlab_serve_page PRIVATE cxx_std_23)
   target_sources(raftlab_serve PRIVATE $<TARGET_OBJECTS:raftlab_serve_page>)
 endblock()
