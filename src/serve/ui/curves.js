@@ -41,7 +41,7 @@ const times = { scaleFor: logarithmicScale, tick: durationOf, text: durationOf }
 const curves = [
   { id: "commands", valueOf: (point) => (1000 * point.commands) / point.length,
     scaleFor: linearScale, tick: new Intl.NumberFormat("en", { notation: "compact" }).format,
-    text: (value) => `${countOf(Math.round(value))} a second`, none: "" },
+    text: (value) => `${countOf(Math.round(value))} per second`, none: "" },
   { id: "latency", valueOf: (point) => point.latency, ...times, none: "no request" },
   { id: "sync", valueOf: (point) => point.sync, ...times, none: "no write" },
 ];
