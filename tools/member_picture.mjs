@@ -14,6 +14,17 @@ async function writeFor(clients, seconds) {
   }));
 }
 
+/** Members report at different moments. This waits for one at which the leader's is the newest. */
+async function dataWithLeaderAhead({ url }) {
+  for (;;) {
+    const data = await (await fetch(`${url}page.json`)).json();
+    const { members, leader } = data.status;
+    const { lastIndex } = members.find((each) => each.id === leader);
+    if (members.every((each) => each.lastIndex <= lastIndex)) return data;
+    await sleep(20);
+  }
+}
+
 test("a member's page, light and dark", async (context) => {
   const members = await startCluster(context, 3);
   const first = await visit(members[0], []);
@@ -26,10 +37,14 @@ test("a member's page, light and dark", async (context) => {
   await writeFor(clients, 15);
   // With few writes, the reports of the two members are about the same entries.
   const few = writeFor(clients.slice(0, 1), 4);
+  await sleep(2000);
+  const json = await dataWithLeaderAhead(own);
+  await few;
   const page = await visit(own, []);
   await page.setViewportSize({ width: 1280, height: 720 });
-  await sleep(2000);
-  await page.route("**/page.json", () => {}); // both pictures show the same moment
+  await page.route("**/page.json", (route) => route.fulfill({ json }));
+  await page.reload();
+  await says(page, /does not answer/);
   const { y, height } = await page.locator("#curves").boundingBox();
   const clip = { x: 0, y: 0, width: 1280, height: y + height + 10 };
   for (const colorScheme of ["light", "dark"]) {
@@ -37,5 +52,4 @@ test("a member's page, light and dark", async (context) => {
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
     await page.screenshot({ path: `docs/member-${colorScheme}.png`, fullPage: true, clip });
   }
-  await few;
 });
