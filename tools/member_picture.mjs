@@ -14,13 +14,14 @@ async function writeFor(clients, seconds) {
   }));
 }
 
-/** Members report at different moments. This waits for one at which the leader's is the newest. */
+/** Members report at different moments. This waits until the leader is just ahead, or level. */
 async function dataWithLeaderAhead({ url }) {
   for (;;) {
     const data = await (await fetch(`${url}page.json`)).json();
     const { members, leader } = data.status;
     const { lastIndex } = members.find((each) => each.id === leader);
-    if (members.every((each) => each.lastIndex <= lastIndex)) return data;
+    const gaps = members.filter((each) => each.answers).map((each) => lastIndex - each.lastIndex);
+    if (gaps.every((gap) => gap >= 0 && gap <= 2)) return data;
     await sleep(20);
   }
 }

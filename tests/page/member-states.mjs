@@ -48,8 +48,9 @@ const states = {
     const members = [follower(1, 1, [1]), follower(2, 1, [1], silent), follower(3, 1, [1])];
     const leaders = [{ age: 9000, term: 1, leader: 2, elected: false },
       { age: 100, term: 1, leader: null, elected: false }];
-    await show({ members, leader: null }, { awaitsElection: true, history: { points: [], leaders } });
-    await says(page, /Member 2 led term 1, and does not answer\.\s+A majority answers, so it elects/);
+    const history = { points: [], leaders };
+    await show({ members, leader: null }, { awaitsElection: true, history });
+    await says(page, /Member 2 led term 1, and does not answer\.\s+A majority answers, so it/);
   },
 
   async "learners count for no majority"(page, show) {

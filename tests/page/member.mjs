@@ -16,7 +16,7 @@ async function write(client, name, count) {
   for (let i = 0; i < count; i++) assert.equal(await client(`SET secret-${name}-${i} 1`), "+OK");
 }
 
-/** Waits until the log of that member ends with an applied entry of that term, in the last place. */
+/** Waits until that member's log ends with an applied entry of that term, in the last place. */
 const endsWith = (page, member, term) =>
   logOf(page, member).locator(".e.c.a:last-child", { hasText: new RegExp(`^${term}$`) }).waitFor();
 
