@@ -172,6 +172,13 @@ constexpr std::size_t maxCommandNameBytes = 32;          // in the table, such a
 constexpr std::size_t maxDescribedCommands = 1000;       // in one COMMAND INFO or COMMAND DOCS
 constexpr std::uint64_t nameGlobStepBudget = 1'000'000;  // for CONFIG GET and COMMAND LIST
 
+// The slow log, as in Redis by default. The words are those of one entry.
+constexpr std::size_t maxSlowLogEntries = 128;
+constexpr std::size_t maxSlowLogWords = 32;
+constexpr std::size_t maxSlowLogWordBytes = 128;
+// For INFO commandstats: well above the number of rows in the command table.
+constexpr std::size_t commandStatsSlots = 1024;
+
 // The subscriptions of one connection, and the memory of all at one member.
 constexpr std::size_t maxSubscriptions = 100'000;
 constexpr std::uint64_t maxSubscribedNameBytes = std::uint64_t{8} << 20;

@@ -148,6 +148,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   const Args args = parser_.words();
   if (!command && looksLikeHttp(args)) return close();
   ++server_.commandsProcessed;
+  const std::size_t start = out.size();
   Reply reply(out, client.protocol);
   const std::optional<Rejection> rejection = command ? checkAllowed(**command) : command.error();
   if (rejection && equalsIgnoreCase(args[0], "exec")) {
@@ -159,7 +160,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   } else if (transaction && (*command)->name == "watch") {
     reply.error("ERR WATCH inside MULTI is not allowed");
   } else if (transaction && !runsAtOnceInMulti(**command)) {
-    queue(**command, *transaction, reply);
+    return queue(**command, *transaction, reply);
   } else if ((*command)->name == "ping" && server_.isLoading()) {
     reply.error("LOADING Redis is loading the dataset in memory");  // some clients match the words
   } else if ((*command)->name == "ping" && subscriber.isRestricted() && args.size() <= 2) {
@@ -170,6 +171,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
     std::get<CommandSpec::StatelessHandler>((*command)->handler)(
         {args, reply, latestVersion, client.database});
   }
+  countLocally(command, rejection.has_value(), std::string_view(out).substr(start));
 }
 
 // Returns nothing if this client may use the command now.
@@ -179,6 +181,9 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
   }
   if (transaction && std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) {
     return Rejection{RejectionCode::NotAllowedInTransaction};
+  }
+  if (!server_.adminPasswords.empty() && !client.isAdmin && isOnlyForAdmin(command)) {
+    return Rejection{RejectionCode::NeedsAdmin, command.name};
   }
   if (subscriber.isRestricted() && !pubsub::isAllowedWhileSubscribed(command)) {
     return Rejection{RejectionCode::NotAllowedWhileSubscribed, command.name};
@@ -226,6 +231,7 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
     }
     multi.mayAddData = multi.mayAddData || mayAddData(command);
   }
+  multi.rows.push_back(&command);
   reply.status("QUEUED");
 }
 
@@ -261,7 +267,8 @@ std::optional<PendingRequest> RespSession::makeCatchUpRequest(const Rejection& r
   return PendingRequest{.bytes = beginRequest({.limits = server_.limits})};
 }
 
-void RespSession::complete(std::string_view answer, std::string& out) {
+void RespSession::complete(std::string_view answer, std::string& out, Duration time) {
+  countAnswer(answer, time);
   if (catchUp_ == CatchUp::Pending) catchUp_ = CatchUp::Done;
   if (pending_.empty() || !pubsub::mayPublish(*pending_.back().command)) {
     subscriber.outbox.release(out);
@@ -316,7 +323,8 @@ void RespSession::completeExec(std::string_view answer, std::string& out) {
   }
 }
 
-void RespSession::fail(bool mayHappen, std::string_view reason, std::string& out) {
+void RespSession::fail(bool mayHappen, std::string_view reason, std::string& out, Duration time) {
+  countFailure(time);
   Reply reply(out, client.protocol);
   if (catchUp_ == CatchUp::Pending) {
     mayHappen = false;  // the command was not sent

@@ -16,6 +16,7 @@
 #include "redis/pubsub/broker.h"
 #include "redis/request.h"
 #include "redis/sentinel_view.h"
+#include "redis/statistics.h"
 
 namespace raft::redis {
 
@@ -40,8 +41,11 @@ struct ConnectionInfo {
 
 // What the sessions of one member share. The server sets all fields but the last three.
 struct ServerContext {
-  std::string password = {};  // empty: none
-  bool scripts = true;        // whether EVAL and SCRIPT are allowed
+  std::string password = {};        // empty: none
+  std::string secondPassword = {};  // it works, too, during a change; empty: none
+  // Each works as a password. If there is one, the RAFT commands other than STATUS need it.
+  std::vector<std::string> adminPasswords = {};
+  bool scripts = true;  // whether EVAL and SCRIPT are allowed
   Limits limits = {};
   Fields configuration = {};  // for CONFIG GET
   std::function<std::vector<InfoSection>()> info = {};
@@ -61,6 +65,7 @@ struct ServerContext {
   std::string whyNoRoom = {};
   Waiters* waiters = nullptr;  // null: no command blocks
   pubsub::Broker broker = {};
+  Statistics statistics = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -79,8 +84,9 @@ struct Transaction {
   // One element for each command: its words if the session runs it, and empty if the store does.
   // But the store also runs those that have pubsub::wordsToKeep().
   std::vector<std::vector<std::string>> queued = {};
-  std::uint64_t bytes = 0;  // counted against Limits::requestBytes
-  bool hasFailed = false;   // a command was rejected, so EXEC aborts
+  std::vector<const CommandSpec*> rows = {};  // of all of them
+  std::uint64_t bytes = 0;                    // counted against Limits::requestBytes
+  bool hasFailed = false;                     // a command was rejected, so EXEC aborts
   bool writes = false;
   bool visitsData = false;  // a command has CommandSpec::visitedBytes
   bool mayAddData = false;
@@ -106,6 +112,7 @@ struct ClientInfo {
   std::string libraryVersion = {};
   Protocol protocol = Protocol::Resp2;
   bool isAuthenticated = false;
+  bool isAdmin = false;  // its last password was the admin's
   DatabaseIndex database = 0;
   std::string_view lastCommand = "NULL";  // its name in the command table
 };
@@ -122,12 +129,13 @@ class RespSession {
 
   void receive(std::string_view bytes);
   // Answers commands until it reaches some that need the store or the server, and returns those as
-  // a request. The caller must then call complete() or fail().
+  // a request. The caller must then call complete() or fail(). Their `time` is how long the request
+  // has taken, for the statistics.
   std::optional<PendingRequest> processInput(std::string& out);
-  void complete(std::string_view answer, std::string& out);
+  void complete(std::string_view answer, std::string& out, Duration time = {});
   // Answers each pending command with an error that ends in the sentence `reason`. `mayHappen` says
   // that the outcome is unknown: the request may still be applied.
-  void fail(bool mayHappen, std::string_view reason, std::string& out);
+  void fail(bool mayHappen, std::string_view reason, std::string& out, Duration time = {});
 
   // Whether processInput() has anything to do. One call does a bounded amount of work.
   bool canProcessInput() const { return !isClosed_ && !isWaiting() && !needsInput_; }
@@ -172,6 +180,12 @@ class RespSession {
   void completeExec(std::string_view answer, std::string& out);
   void markAnswered(std::size_t end);
 
+  // session_statistics.cpp. All but countLocally() concern the pending request.
+  void countAnswer(std::string_view answer, Duration time);
+  void countFailure(Duration time);
+  void countLocally(const ResolvedCommand& command, bool isRejected, std::string_view reply);
+  void logIfSlow(std::uint64_t commands, Duration time);
+
   ServerContext& server_;
   Parser parser_ = {};
   std::string input_ = {};
@@ -184,6 +198,8 @@ class RespSession {
 
 // Adds the watches from the store's reply to WATCH, and writes the reply for the client.
 void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
+// Whether the command needs the admin's password at a member that has one.
+bool isOnlyForAdmin(const CommandSpec& command);
 // Discards the transaction and the watches.
 void endTransaction(RespSession& session);
 

@@ -78,7 +78,8 @@ Result<FlagValues> givenFlags(const Subcommand& command, const CLI::App& app) {
 Result<> configure(const Subcommand& command, const CLI::App& app) {
   Result<FlagValues> values = givenFlags(command, app);
   if (!values) return std::unexpected(values.error());
-  if (command.hasSettings) addEnvironment(allFlagsOf(command), *values);
+  if (!command.hasSettings) return setFlags(command.flags, *values);
+  addEnvironment(allFlagsOf(command), *values);
   if (const auto file = values->extract("settings")) {
     if (Result<> read = addSettingsFile(file.mapped(), command.flags, *values); !read) return read;
   }

@@ -75,25 +75,53 @@ void clientInfo(RespSession& session, Args, Reply& reply) {
   reply.verbatim("txt", clientListLine(session));
 }
 
-bool matchesFilter(const RespSession& session, std::string_view filter, std::string_view value) {
-  if (equalsIgnoreCase(filter, "id")) return value == std::to_string(session.client.id);
-  if (equalsIgnoreCase(filter, "addr")) return value == session.client.address;
+// `filter` is in lower case, and checkFilter() has accepted it.
+bool matchesFilter(RespSession& session, std::string_view filter, std::string_view value) {
+  const ClientInfo& client = session.client;
+  if (filter == "id") return value == std::to_string(client.id);
+  if (filter == "addr") return value == client.address;
+  if (filter == "laddr") return value == session.server().describe(client.id).localAddress;
+  if (filter == "user") return true;
   return equalsIgnoreCase(value, session.subscriber.count() != 0 ? "pubsub" : "normal");
 }
 
-void clientList(RespSession& session, Args args, Reply& reply) {
-  const bool isFiltered = args.size() > 2;
-  if (isFiltered && !(args.size() == 4 && equalsIgnoreCase(args[2], "type")) &&
-      !(args.size() >= 4 && equalsIgnoreCase(args[2], "id"))) {
-    return reply.error(syntaxError);
+// Returns the error reply for a filter of CLIENT KILL, or an empty string.
+std::string checkFilter(std::string_view filter, std::string_view value) {
+  const auto isOneOf = [value](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(words, [value](auto word) { return equalsIgnoreCase(value, word); });
+  };
+  const std::string quoted = "'" + std::string(value.substr(0, maxQuotedBytes)) + "'";
+  if (filter == "id") {
+    return parseInteger(value).value_or(0) > 0 ? "" : "ERR client-id should be greater than 0";
   }
+  if (filter == "type") {
+    const bool isType = isOneOf({"normal", "pubsub", "master", "replica", "slave"});
+    return isType ? "" : "ERR Unknown client type " + quoted;
+  }
+  if (filter == "user") return value == "default" ? "" : "ERR No such user " + quoted;
+  const bool isValid =
+      filter == "addr" || filter == "laddr" || (filter == "skipme" && isOneOf({"yes", "no"}));
+  return isValid ? "" : std::string(syntaxError);
+}
+
+// The same for the words after CLIENT LIST.
+std::string checkListFilter(Args words) {
+  if (words.empty()) return {};
+  if (words.size() == 2 && equalsIgnoreCase(words[0], "type")) return checkFilter("type", words[1]);
+  if (words.size() < 2 || !equalsIgnoreCase(words[0], "id")) return std::string(syntaxError);
+  const auto isId = [](std::string_view word) { return parseInteger(word).has_value(); };
+  return std::ranges::all_of(words.subspan(1), isId) ? "" : "ERR Invalid client ID";
+}
+
+void clientList(RespSession& session, Args args, Reply& reply) {
+  const std::string error = checkListFilter(args.subspan(2));
+  if (!error.empty()) return reply.error(error);
+  const std::string filter = args.size() > 2 ? lowerCase(args[2]) : "";
   std::string lines;
   for (const auto& entry : session.server().sessions) {
     RespSession& other = *entry.second;
-    const auto isMatch = [&](std::string_view value) {
-      return matchesFilter(other, args[2], value);
-    };
-    if (other.isClosed() || (isFiltered && !std::ranges::any_of(args.subspan(3), isMatch))) {
+    const auto isMatch = [&](std::string_view one) { return matchesFilter(other, filter, one); };
+    if (other.isClosed() || (!filter.empty() && !std::ranges::any_of(args.subspan(3), isMatch))) {
       continue;
     }
     lines += clientListLine(other);
@@ -101,27 +129,18 @@ void clientList(RespSession& session, Args args, Reply& reply) {
   reply.verbatim("txt", lines);
 }
 
-// Closes the sessions that match all filters, and counts them. Returns nothing for a syntax error.
-std::optional<std::int64_t> closeSessions(RespSession& caller, Args filters) {
-  std::map<std::string, std::string_view> wanted = {{"skipme", "yes"}};
-  for (; filters.size() >= 2; filters = filters.subspan(2)) {
-    const std::string filter = lowerCase(filters[0]);
-    if (filter != "id" && filter != "addr" && filter != "type" && filter != "skipme") break;
-    wanted[filter] = filters[1];
-  }
-  const std::string_view skipMe = wanted.extract("skipme").mapped();
-  if (!filters.empty() || !(equalsIgnoreCase(skipMe, "yes") || equalsIgnoreCase(skipMe, "no"))) {
-    return std::nullopt;
-  }
+using KillFilters = std::map<std::string, std::string_view>;
+
+// Closes the sessions that match all filters, and counts them.
+std::int64_t closeSessions(RespSession& caller, const KillFilters& filters, bool skipsCaller) {
   std::int64_t closed = 0;
   for (const auto& entry : caller.server().sessions) {
     RespSession& other = *entry.second;
     const auto isMatch = [&](const auto& one) {
       return matchesFilter(other, one.first, one.second);
     };
-    const bool isSkipped =
-        other.isClosed() || (&other == &caller && equalsIgnoreCase(skipMe, "yes"));
-    if (isSkipped || !std::ranges::all_of(wanted, isMatch)) continue;
+    const bool isSkipped = other.isClosed() || (&other == &caller && skipsCaller);
+    if (isSkipped || !std::ranges::all_of(filters, isMatch)) continue;
     other.close();
     if (&other != &caller) caller.server().closed(entry.first);
     ++closed;
@@ -131,11 +150,19 @@ std::optional<std::int64_t> closeSessions(RespSession& caller, Args filters) {
 
 void clientKill(RespSession& session, Args args, Reply& reply) {
   if (args.size() == 3) {
-    const std::array<std::string_view, 4> filters = {"addr", args[2], "skipme", "no"};
-    return closeSessions(session, filters) > 0 ? reply.ok() : reply.error("ERR No such client");
+    const std::int64_t closed = closeSessions(session, {{"addr", args[2]}}, false);
+    return closed > 0 ? reply.ok() : reply.error("ERR No such client");
   }
-  const std::optional<std::int64_t> closed = closeSessions(session, args.subspan(2));
-  closed ? reply.integer(*closed) : reply.error(syntaxError);
+  if (args.size() % 2 != 0) return reply.error(syntaxError);
+  KillFilters filters = {{"skipme", "yes"}};
+  for (Args pair = args.subspan(2); !pair.empty(); pair = pair.subspan(2)) {
+    const std::string filter = lowerCase(pair[0]);
+    const std::string error = checkFilter(filter, pair[1]);
+    if (!error.empty()) return reply.error(error);
+    filters[filter] = pair[1];
+  }
+  const bool skipsCaller = equalsIgnoreCase(filters.extract("skipme").mapped(), "yes");
+  reply.integer(closeSessions(session, filters, skipsCaller));
 }
 
 void clientUnblock(RespSession& session, Args args, Reply& reply) {

@@ -83,6 +83,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"connection", connectionCommands()},
                                     CommandGroup{"connection", clientCommands()},
                                     CommandGroup{"sentinel", sentinelCommands()},
+                                    CommandGroup{"server", slowlogCommands()},
                                     CommandGroup{"server", serverCommands()},
                                     CommandGroup{"server", configCommands()},
                                     CommandGroup{"server", introspectionCommands()}};

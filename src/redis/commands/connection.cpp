@@ -42,11 +42,13 @@ void reset(RespSession& session, Args, Reply& reply) {
   session.client.database = 0;
   session.client.protocol = Protocol::Resp2;
   session.client.isAuthenticated = session.server().password.empty();
+  session.client.isAdmin = false;
   reply.status("RESET");
 }
 
 // A constant-time comparison: its duration depends only on the length of the guess.
 bool passwordMatches(std::string_view guess, std::string_view password) {
+  if (password.empty()) return false;
   std::size_t difference = guess.size() ^ password.size();
   for (std::size_t i = 0; i < guess.size(); ++i) {
     difference |= static_cast<unsigned char>(guess[i] ^ password[i % password.size()]);
@@ -54,17 +56,29 @@ bool passwordMatches(std::string_view guess, std::string_view password) {
   return difference == 0;
 }
 
-// There is one user, `default`.
+bool isAdminPassword(const ServerContext& server, std::string_view guess) {
+  return std::ranges::any_of(server.adminPasswords,
+                             [&](const std::string& one) { return passwordMatches(guess, one); });
+}
+
+// There is one user, `default`. Its password decides whether the client is an admin.
 bool authenticate(RespSession& session, std::string_view user, std::string_view guess) {
-  const std::string& password = session.server().password;
-  if (user != "default" || !(password.empty() || passwordMatches(guess, password))) return false;
+  const ServerContext& server = session.server();
+  const bool isAdmin = isAdminPassword(server, guess);
+  const bool isRight = isAdmin || server.password.empty() ||
+                       passwordMatches(guess, server.password) ||
+                       passwordMatches(guess, server.secondPassword);
+  if (user != "default" || !isRight) return false;
   session.client.isAuthenticated = true;
+  session.client.isAdmin = isAdmin;
   return true;
 }
 
 void auth(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) return reply.error(syntaxError);
-  if (args.size() == 2 && session.server().password.empty()) {
+  const ServerContext& server = session.server();
+  if (args.size() == 2 && server.password.empty() && !isAdminPassword(server, args[1])) {
+    if (!server.adminPasswords.empty()) return reply.error(wrongPassword);
     return reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
@@ -165,6 +179,10 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
 });
 
 }  // namespace
+
+bool isOnlyForAdmin(const CommandSpec& command) {
+  return command.name.starts_with("raft|") && command.name != "raft|status";
+}
 
 std::span<const CommandSpec> connectionCommands() { return connectionRows; }
 

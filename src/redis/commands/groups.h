@@ -39,5 +39,6 @@ std::span<const CommandSpec> sentinelCommands();
 std::span<const CommandSpec> serverCommands();
 std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> introspectionCommands();
+std::span<const CommandSpec> slowlogCommands();
 
 }  // namespace raft::redis

@@ -36,6 +36,10 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case WrongArity: return wrongArityMessage(rejection.command);
     case WrongHelpArity: return wrongArityMessage(std::string(rejection.command) + "|help");
     case NotAuthenticated: return "Authentication required.";
+    case NeedsAdmin:
+      return "'" + std::string(rejection.command) +
+             "' needs the admin's password (--admin-password-file), and this connection has not "
+             "logged in with it.";
     case NotAllowedInTransaction: return "Command not allowed inside a transaction";
     case NotAllowedWhileSubscribed:
       return "Can't execute '" + std::string(rejection.command) +
@@ -55,6 +59,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
 // Returns nothing for the codes that have the generic prefix ERR.
 std::optional<std::string> specificPrefixOf(RejectionCode code) {
   if (code == RejectionCode::NotAuthenticated) return "NOAUTH ";
+  if (code == RejectionCode::NeedsAdmin) return "NOPERM ";
   if (code == RejectionCode::OutOfMemory || code == RejectionCode::NoRoom) return "OOM ";
   return std::nullopt;
 }

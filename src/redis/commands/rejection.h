@@ -14,6 +14,7 @@ enum class RejectionCode : std::uint8_t {
   WrongArity,
   WrongHelpArity,  // a HELP subcommand has arguments
   NotAuthenticated,
+  NeedsAdmin,  // the member has an admin's password, and the client has not given it
   NotAllowedInTransaction,
   NotAllowedWhileSubscribed,
   ScriptsDisabled,

@@ -16,9 +16,18 @@ void timeCommand(const ReadCall& call) {
   call.reply.bulk(std::to_string(now % 1000 * 1000));
 }
 
+bool selectsCommandStats(std::string_view word) {
+  return equalsIgnoreCase(word, "commandstats") || equalsIgnoreCase(word, "all") ||
+         equalsIgnoreCase(word, "everything");
+}
+
 void info(RespSession& session, Args args, Reply& reply) {
+  std::vector<InfoSection> sections = session.server().info();
+  if (std::ranges::any_of(args.subspan(1), selectsCommandStats)) {
+    sections.push_back({"Commandstats", session.server().statistics.commands.fields()});
+  }
   std::string text;
-  for (const InfoSection& section : session.server().info()) {
+  for (const InfoSection& section : sections) {
     const std::string name = lowerCase(section.name);
     const auto selectsSection = [&](std::string_view word) {
       return equalsIgnoreCase(word, name) || equalsIgnoreCase(word, "all") ||

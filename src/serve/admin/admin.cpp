@@ -7,7 +7,7 @@
 
 #include <fmt/core.h>
 
-#include "serve/flags/settings_file.h"
+#include "serve/admin/target.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "serve/limits.h"
@@ -29,6 +29,7 @@ Verbs:
 Examples:
   raftlab admin status
   raftlab admin --server db2:7001 --password-file password --tls-ca ca.pem remove 3
+  raftlab admin --settings /etc/raftlab/raftlab.conf backup monday.backup
 
 More: docs/operating.md.
 Exit codes: 0 done, 1 refused or no leader, 2 a bad flag or no connection, 3 it may still happen.)";
@@ -136,8 +137,7 @@ Result<Verb> parseVerb(const std::vector<std::string>& words) {
 }
 
 struct AdminFlags {
-  RespClientOptions target = {.address = "127.0.0.1:7001"};
-  Tls tls = {};
+  TargetFlags target = {};
   bool json = false;
   std::vector<std::string> words = {};
 };
@@ -164,16 +164,13 @@ bool lacksRaft(RespClient& server) {
   return info && !info->isError() && info->text.empty();
 }
 
-int runAdmin(AdminFlags flags) {
+int runAdmin(const AdminFlags& flags) {
   const Result<Verb> verb = parseVerb(flags.words);
   if (!verb) return reportBadInput(verb.error().message);
-  const Tls& tls = flags.tls;
-  if (tls.certificate.empty() != tls.key.empty() || (tls.ca.empty() && !tls.key.empty())) {
-    return reportBadInput("a certificate needs all of --tls-certificate, --tls-key and --tls-ca");
-  }
-  if (!tls.ca.empty()) flags.target.tls = tls;
+  const Result<RespClientOptions> target = resolveTarget(flags.target);
+  if (!target) return reportBadInput(target.error().message);
   catchStopSignals();
-  const auto client = connectAsAdmin(flags.target);
+  const auto client = connectAsAdmin(*target);
   const int code =
       client ? verb->run({**client, {flags.words.begin() + 1, flags.words.end()}, flags.json})
              : reportBadInput(client.error().message);
@@ -208,19 +205,14 @@ int AdminContext::fail(const Error& error) const {
 
 Subcommand adminSubcommand() {
   const auto flags = std::make_shared<AdminFlags>();
-  Tls& tls = flags->tls;
-  return {
-      .name = "admin",
-      .summary = "Show or change the members of a running cluster, or back it up",
-      .footer = adminFooter,
-      .flags = {memberFlag("server", flags->target.address, "The --listen of any member"),
-                passwordFlag(flags->target.password, "Send the password in this file"),
-                pathFlag("tls-ca", "FILE", tls.ca, "Use TLS, and trust this authority"),
-                pathFlag("tls-certificate", "FILE", tls.certificate, "Show this certificate"),
-                pathFlag("tls-key", "FILE", tls.key, "Its private key"),
-                switchFlag("json", flags->json, "Print one object of JSON, also for a refusal")},
-      .run = [flags] { return runAdmin(*flags); },
-      .operands = &flags->words};
+  std::vector<Flag> all = targetFlags(flags->target);
+  all.push_back(switchFlag("json", flags->json, "Print one object of JSON, also for a refusal"));
+  return {.name = "admin",
+          .summary = "Show or change the members of a running cluster, or back it up",
+          .footer = adminFooter,
+          .flags = all,
+          .run = [flags] { return runAdmin(*flags); },
+          .operands = &flags->words};
 }
 
 }  // namespace raft::serve

@@ -163,26 +163,29 @@ Result<std::vector<std::string>> readTextLines(const std::string& path) {
   return lines;
 }
 
-Result<std::string> readPassword(const std::string& path) {
+Result<std::vector<std::string>> readPasswords(const std::string& path) {
   Result<std::vector<std::string>> lines = readTextLines(path);
   if (!lines) return std::unexpected(lines.error());
   std::erase_if(*lines, [](const std::string& line) { return text::trimmed(line).empty(); });
   const auto wrong = [&](const char* what) { return notDone("'" + path + "' " + what); };
   if (lines->empty()) return wrong("is empty: expected a password on one line");
-  if (lines->size() > 1) return wrong("has several lines: expected a password on one line");
-  const std::string& password = lines->front();
-  if (text::trimmed(password) != password) {
-    return wrong("has a blank before or after the password: remove it");
+  if (lines->size() > 2) {
+    return wrong("has more than two lines: expected a password on one line, or two for a change");
   }
-  if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
-  return password;
+  for (const std::string& password : *lines) {
+    if (text::trimmed(password) != password) {
+      return wrong("has a blank before or after the password: remove it");
+    }
+    if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
+  }
+  return lines;
 }
 
 Flag passwordFlag(std::string& out, std::string help) {
   const auto set = [&out](const std::string& path) -> Result<> {
-    const Result<std::string> password = readPassword(path);
-    if (!password) return std::unexpected(password.error());
-    out = *password;
+    const Result<std::vector<std::string>> passwords = readPasswords(path);
+    if (!passwords) return std::unexpected(passwords.error());
+    out = passwords->front();
     return {};
   };
   return {"password-file", "FILE", std::move(help), set};

@@ -27,9 +27,9 @@ Result<> setFlags(const std::vector<Flag>& flags, const FlagValues& values);
 
 // The lines of a short text file, without a byte order mark and line ends.
 Result<std::vector<std::string>> readTextLines(const std::string& path);
-// Returns the one line of the file. An error never contains it.
-Result<std::string> readPassword(const std::string& path);
-// --password-file, which reads one into `out`.
+// Returns the file's password, or its two. An error never contains one.
+Result<std::vector<std::string>> readPasswords(const std::string& path);
+// --password-file, which reads the first into `out`.
 Flag passwordFlag(std::string& out, std::string help);
 
 }  // namespace raft::serve

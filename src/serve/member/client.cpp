@@ -103,6 +103,7 @@ bool ClientConnection::hasRoomForReplies() const {
 // client may have pipelined very many commands.
 void ClientConnection::proceed() {
   if (isDone_ || std::exchange(isProceeding_, true)) return;
+  idleSeconds_ = 0;
   if (loss() && !isDropped_) drop({});
   const std::size_t before = replies_.size();
   while (session_.canProcessInput() && hasRoomForReplies() && replies_.size() == before) {
@@ -292,23 +293,17 @@ void ClientConnection::complete(const Result<std::string>& answer) {
   isReadPostponed_ = false;
   countRequest();
   if (isInBlockingCommand_) return tellWaiters(answer);
+  const Duration time = std::exchange(requestTime_, {});
   if (answer) {
     replies_.reserve(replies_.size() + answer->size());
-    session_.complete(*answer, replies_);
+    session_.complete(*answer, replies_, time);
   } else {
     const bool mayHappen = answer.error().kind == Error::Kind::Unknown;
     ++(mayHappen ? shared_.failed.unknown : shared_.failed.notDone);
-    session_.fail(mayHappen, answer.error().message, replies_);
+    session_.fail(mayHappen, answer.error().message, replies_, time);
     if (shared_.isOutOfService) session_.close();
   }
   proceed();
-}
-
-void ClientConnection::countRequest() {
-  const auto since = std::exchange(submittedAt_, std::nullopt);
-  if (!since) return;
-  ++shared_.requests.count;
-  shared_.requests.time += std::chrono::ceil<Duration>(Clock::now() - *since);
 }
 
 void ClientConnection::tellWaiters(const Result<std::string>& answer) {

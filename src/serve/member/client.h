@@ -68,6 +68,8 @@ class ClientConnection {
   void proceed();
   // Call it once a second. It drops a client that has stalled.
   void checkForStall();
+  // The same. It drops a client that has been silent for so long, and waits for nothing.
+  void checkForIdleness(std::chrono::seconds timeout);
   // Closes the connection after one attempt to send `lastWords`. No further command runs.
   void drop(std::string_view lastWords);
   // Ends the connection after its replies, unless a request is open: that gets its error first.
@@ -120,10 +122,12 @@ class ClientConnection {
   const Clock::time_point openedAt_ = Clock::now();
   Clock::time_point activeAt_ = openedAt_;
   std::optional<Clock::time_point> submittedAt_ = {};  // of the request that the member has
+  Duration requestTime_ = {};                          // of the session's pending request so far
   std::string replies_ = {};
   std::string encodedRequest_ = {};
   std::optional<std::string> readResult_ = {};
   int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
+  int idleSeconds_ = 0;
   bool mayBeLongRead_ = false;
   bool isLongRead_ = false;
   bool isInBlockingCommand_ = false;

@@ -18,11 +18,12 @@ void logAcceptFailure(std::error_code error) {
 }  // namespace
 
 ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
-                       std::uint64_t maxClients)
+                       const ServerSettings& settings)
     : loop_(loop),
       shared_(shared),
       stats_(stats),
-      maxClients_(maxClients),
+      maxClients_(settings.maxClients),
+      idleTimeout_(settings.idleSeconds()),
       listener_(loop, {std::bind_front(&ClientPool::accept, this), logAcceptFailure}),
       budget_(shared.service.limits, [this] { resumeWaiting(); }) {
   shared_.budget = &budget_;
@@ -30,6 +31,10 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
   shared_.done = std::bind_front(&ClientPool::remove, this);
   shared_.service.closed = [this](std::uint64_t id) { clients_.at(id).proceed(); };
   shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
+  redis::Statistics& statistics = shared_.service.statistics;
+  statistics.slowLog.threshold = settings.slowLogThreshold;
+  statistics.slowLog.wallClock = wallClockMillis;
+  statistics.onReset = [this] { stats_.reset(shared_.service); };
   redis::pubsub::Broker& broker = shared_.service.broker;
   broker.maxUnreadBytes = shared_.service.limits.replyBytes;
   broker.maxHeldBytes = budget_.limit() / messageBufferDivisor;
@@ -87,8 +92,21 @@ void ClientPool::tick() {
   while (hasOldestStrangerHad(maxLoginTime)) dropOldestStranger(loginIsLate);
   updateListener();
   dropSlowClients();
+  noteMemoryLimit();
   if (ticks_ % (std::chrono::seconds(1) / tickInterval) != 0) return;
   for (auto& [id, client] : clients_) client.checkForStall();
+  if (idleTimeout_.count() == 0) return;
+  for (auto& [id, client] : clients_) client.checkForIdleness(idleTimeout_);
+}
+
+void ClientPool::noteMemoryLimit() {
+  if (!shared_.service.statistics.hasRefusedForMemory) return;
+  if (std::exchange(hasLoggedMemoryLimit_, true)) return;
+  writeLog({"other", "memoryLimitReached",
+            node::words("This member has refused a write with OOM: the data may have ",
+                        shared_.service.limits.memoryBytes,
+                        " bytes. Delete keys, or raise --max-memory at all members. Further "
+                        "refusals are not logged.")});
 }
 
 void ClientPool::dropSlowClients() {

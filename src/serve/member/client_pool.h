@@ -18,7 +18,7 @@ class ClientPool {
  public:
   // It fills in those fields of `shared` by which clients reach the pool.
   ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
-             std::uint64_t maxClients);
+             const ServerSettings& settings);
   ClientPool(const ClientPool&) = delete;
 
   // Call it before the destructor. No handler of the loop may run afterwards.
@@ -42,6 +42,7 @@ class ClientPool {
   bool hasOldestStrangerHad(Duration time) const;
   void updateListener();
   void dropSlowClients();
+  void noteMemoryLimit();
   void resumeWaiting();
   void serveSubscribers();
   void noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers);
@@ -50,12 +51,14 @@ class ClientPool {
   ClientConnection::Shared& shared_;
   ServerStats& stats_;
   const std::uint64_t maxClients_;
+  const std::chrono::seconds idleTimeout_;  // 0: none
   runtime::Listener listener_;
   BufferBudget budget_;
   std::map<std::uint64_t, ClientConnection> clients_;
   std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival
   std::uint64_t admitted_ = 0;
   std::int64_t ticks_ = 0;
+  bool hasLoggedMemoryLimit_ = false;
 };
 
 }  // namespace raft::serve

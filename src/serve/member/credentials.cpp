@@ -1,5 +1,6 @@
 #include "serve/member/credentials.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "runtime/certificates.h"
@@ -10,6 +11,19 @@
 
 namespace raft::serve {
 
+namespace {
+
+Result<PasswordFile> readPasswordsAgain(const PasswordFile& file, const std::string& flag) {
+  std::error_code ignored;
+  // A pipe can be read only once.
+  if (file.path.empty() || std::filesystem::is_other(file.path, ignored)) return file;
+  const auto lines = readPasswords(file.path);
+  if (!lines) return notDone(flag + ": " + lines.error().message + ".");
+  return PasswordFile{file.path, *lines};
+}
+
+}  // namespace
+
 Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
   if (files.certificate.empty()) return nullptr;
   Result<runtime::TlsContext> loaded = runtime::loadTlsForClients(files, "--tls-");
@@ -18,14 +32,12 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files) {
 }
 
 Result<ClientCredentials> readCredentials(const ServerSettings& settings) {
-  Result<std::string> password = settings.password;
-  std::error_code ignored;
-  // A pipe can be read only once.
-  if (!settings.passwordFile.empty() &&
-      !std::filesystem::is_other(settings.passwordFile, ignored)) {
-    password = readPassword(settings.passwordFile);
-  }
-  if (!password) return notDone("--password-file: " + password.error().message + ".");
+  const auto password = readPasswordsAgain(settings.password, "--password-file");
+  if (!password) return std::unexpected(password.error());
+  const auto admin = readPasswordsAgain(settings.adminPassword, "--admin-password-file");
+  if (!admin) return std::unexpected(admin.error());
+  const Result<> differ = checkPasswordsDiffer(*password, *admin);
+  if (!differ) return notDone(differ.error().message + ".");
   auto tls = tlsForClients(settings.tls);
   if (!tls) return std::unexpected(tls.error());
   const std::string invalid =
@@ -33,12 +45,28 @@ Result<ClientCredentials> readCredentials(const ServerSettings& settings) {
                                                     {.certificate = settings.tls.certificate}),
                               runtime::sinceEpochOf<std::chrono::system_clock>());
   if (!invalid.empty()) return notDone(invalid);
-  return ClientCredentials{std::move(*password), std::move(*tls)};
+  return ClientCredentials{*password, *admin, std::move(*tls)};
 }
 
 void logFailedReload(const Error& error) {
   writeLog({"other", "reloadFailed",
             "This member keeps the certificates and the password that it had. " + error.message});
+}
+
+Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword) {
+  if (std::ranges::find_first_of(password.lines, adminPassword.lines) == password.lines.end()) {
+    return {};
+  }
+  return notDone(
+      "--admin-password-file has a password of --password-file, so each client would be an admin: "
+      "give the admin another");
+}
+
+void setPasswords(redis::ServerContext& service, const PasswordFile& password,
+                  const PasswordFile& adminPassword) {
+  service.password = password.line(0);
+  service.secondPassword = password.line(1);
+  service.adminPasswords = adminPassword.lines;
 }
 
 }  // namespace raft::serve

@@ -1,9 +1,10 @@
-// The password and the files of TLS for the clients' port, at a start and at a reload.
+// The passwords and the files of TLS for the clients' port, at a start and at a reload.
 #pragma once
 #include <memory>
 #include <string>
 
 #include "node/result.h"
+#include "redis/session.h"
 #include "runtime/connection.h"
 #include "serve/member/settings.h"
 
@@ -14,12 +15,18 @@ Result<std::unique_ptr<asio::ssl::context>> tlsForClients(const Tls& files);
 
 // What a reload brings for the clients' port.
 struct ClientCredentials {
-  std::string password = {};
+  PasswordFile password = {};
+  PasswordFile adminPassword = {};
   std::shared_ptr<asio::ssl::context> tls = {};  // null without TLS
 };
 
 // Reads the files again. It fails if one is bad, or the certificate is not valid at present.
 Result<ClientCredentials> readCredentials(const ServerSettings& settings);
 void logFailedReload(const Error& error);
+
+// It fails if a client's password would make it an admin.
+Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword);
+void setPasswords(redis::ServerContext& service, const PasswordFile& password,
+                  const PasswordFile& adminPassword);
 
 }  // namespace raft::serve

@@ -8,6 +8,7 @@
 #include "raft/quorum.h"
 #include "redis/waiting/waiters.h"
 #include "serve/admin/status_text.h"
+#include "serve/member/process_info.h"
 
 namespace raft::serve {
 
@@ -47,11 +48,17 @@ Fields raftFields(const Status& status) {
   return fields;
 }
 
-Fields memoryFields(const ServerSettings& settings, const redis::Dataset& data) {
-  return {{"used_memory", to_string(data.bytes())},
-          {"maxmemory", to_string(settings.limits.memoryBytes)},
-          {"maxmemory_policy", "noeviction"},
-          {"number_of_cached_scripts", to_string(data.scripts.size())}};
+Fields memoryFields(const ServerSettings& settings, const ServerStats& stats,
+                    const redis::Store* store) {
+  Fields fields = processMemoryFields();
+  if (store == nullptr) return fields;
+  const redis::Dataset& data = store->data();
+  addBytes(fields, "used_memory", data.bytes());
+  addBytes(fields, "used_memory_peak", std::max(stats.peakDataBytes, data.bytes()));
+  addBytes(fields, "maxmemory", settings.limits.memoryBytes);
+  fields.emplace_back("maxmemory_policy", "noeviction");
+  fields.emplace_back("number_of_cached_scripts", to_string(data.scripts.size()));
+  return fields;
 }
 
 Fields keyspaceFields(const redis::Dataset& data) {
@@ -67,37 +74,51 @@ Fields keyspaceFields(const redis::Dataset& data) {
 
 }  // namespace
 
+void ServerStats::notePeak(const redis::Store* store) {
+  if (store != nullptr) peakDataBytes = std::max(peakDataBytes, store->data().bytes());
+}
+
+void ServerStats::reset(const redis::ServerContext& service) {
+  peakDataBytes = 0;
+  connectionsAtReset = connections;
+  refusedAtReset = refusedConnections;
+  commandsAtReset = service.commandsProcessed;
+}
+
 std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
                                              const redis::ServerContext& service,
                                              const ServerStats& stats, const Status& status,
                                              const redis::Store* store) {
-  return {{"Server",
-           {{"redis_version", std::string(redis::redisVersion)},
-            {"raftlab_version", RAFTLAB_VERSION},
-            {"redis_mode", "standalone"},
-            {"arch_bits", to_string(8 * sizeof(void*))},
-            {"process_id", to_string(::getpid())},
-            {"tcp_port", portOf(settings.listen)},
-            {"uptime_in_seconds", to_string(stats.uptimeSeconds)}}},
-          {"Clients",
-           {{"connected_clients", to_string(service.sessions.size())},
-            {"maxclients", to_string(settings.maxClients)},
-            {"blocked_clients", to_string(service.waiters->blockedCount())},
-            {"total_blocking_keys", to_string(service.waiters->keyCount())},
-            {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
-          {"Memory", store != nullptr ? memoryFields(settings, store->data()) : Fields()},
-          {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
-          {"Stats",
-           {{"total_connections_received", to_string(stats.connections)},
-            {"total_commands_processed", to_string(service.commandsProcessed)},
-            {"rejected_connections", to_string(stats.refusedConnections)},
-            {"pubsub_channels", to_string(service.broker.channels().size())},
-            {"pubsub_patterns", to_string(service.broker.patternCount())}}},
-          // Each member takes writes, so to a client each is a master.
-          {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
-          {"Cluster", {{"cluster_enabled", "0"}}},
-          {"Raft", raftFields(status)},
-          {"Keyspace", store != nullptr ? keyspaceFields(store->data()) : Fields()}};
+  return {
+      {"Server",
+       {{"redis_version", std::string(redis::redisVersion)},
+        {"raftlab_version", RAFTLAB_VERSION},
+        {"redis_mode", "standalone"},
+        {"arch_bits", to_string(8 * sizeof(void*))},
+        {"process_id", to_string(::getpid())},
+        {"tcp_port", portOf(settings.listen)},
+        {"uptime_in_seconds", to_string(stats.uptimeSeconds)},
+        {"uptime_in_days", to_string(stats.uptimeSeconds / 86400)}}},
+      {"Clients",
+       {{"connected_clients", to_string(service.sessions.size())},
+        {"maxclients", to_string(settings.maxClients)},
+        {"blocked_clients", to_string(service.waiters->blockedCount())},
+        {"total_blocking_keys", to_string(service.waiters->keyCount())},
+        {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
+      {"Memory", memoryFields(settings, stats, store)},
+      {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
+      {"Stats",
+       {{"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
+        {"total_commands_processed", to_string(service.commandsProcessed - stats.commandsAtReset)},
+        {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
+        {"pubsub_channels", to_string(service.broker.channels().size())},
+        {"pubsub_patterns", to_string(service.broker.patternCount())}}},
+      // Each member takes writes, so to a client each is a master.
+      {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
+      {"CPU", cpuFields()},
+      {"Cluster", {{"cluster_enabled", "0"}}},
+      {"Raft", raftFields(status)},
+      {"Keyspace", store != nullptr ? keyspaceFields(store->data()) : Fields()}};
 }
 
 Fields configParameters(const ServerSettings& settings) {
@@ -111,7 +132,9 @@ Fields configParameters(const ServerSettings& settings) {
           {"port", portOf(settings.listen)},
           {"proto-max-bulk-len", to_string(settings.limits.requestBytes)},
           {"save", ""},
-          {"timeout", "0"}};
+          {"slowlog-log-slower-than", to_string(settings.slowLogThreshold.count())},
+          {"slowlog-max-len", to_string(redis::maxSlowLogEntries)},
+          {"timeout", to_string(settings.idleSeconds().count())}};
 }
 
 std::uint64_t majorityOf(const Status& status) {

@@ -14,6 +14,16 @@ struct ServerStats {
   std::uint64_t uptimeSeconds = 0;
   std::uint64_t connections = 0;
   std::uint64_t refusedConnections = 0;
+  std::uint64_t peakDataBytes = 0;
+  // INFO counts from these values. The counters themselves never fall: they give ids and metrics.
+  std::uint64_t connectionsAtReset = 0;
+  std::uint64_t refusedAtReset = 0;
+  std::uint64_t commandsAtReset = 0;
+
+  // `store` may be null.
+  void notePeak(const redis::Store* store);
+  // For CONFIG RESETSTAT.
+  void reset(const redis::ServerContext& service);
 };
 
 // `store` is null while the member loads a snapshot.

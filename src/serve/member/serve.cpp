@@ -15,6 +15,7 @@
 #include "serve/flags/settings_file.h"
 #include "serve/flags/subcommand.h"
 #include "serve/limits.h"
+#include "serve/member/credentials.h"
 #include "serve/member/election_logger.h"
 #include "serve/member/log.h"
 #include "serve/member/replication_logger.h"
@@ -33,7 +34,7 @@ Examples:
 
 The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
-1000 bytes, and a KiB 1024. SIGHUP reloads the certificates and the password. More: docs/server.md.
+1000 bytes, and a KiB 1024. SIGHUP reloads the certificates and the passwords. More: docs/server.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
 or port, or a release that is too old for its cluster, 75 try again: the disk is full, or the
 machine does not have its name or address yet, 130 ended by a second signal.)";
@@ -73,13 +74,26 @@ Flag sentinelNameFlag(std::string& out) {
 }
 
 // It also keeps the path, for a reload.
-Flag passwordFileFlag(ServerSettings& out) {
-  Flag flag = passwordFlag(out.password, "Clients must send the password in this file");
-  flag.set = [&out, read = flag.set](const std::string& path) {
-    out.passwordFile = path;
-    return read(path);
+Flag passwordFileFlag(std::string name, PasswordFile& out, std::string help) {
+  const auto set = [&out](const std::string& path) -> Result<> {
+    const Result<std::vector<std::string>> lines = readPasswords(path);
+    if (!lines) return std::unexpected(lines.error());
+    out = {path, *lines};
+    return {};
   };
-  return flag;
+  return {std::move(name), "FILE", std::move(help), set};
+}
+
+std::vector<Flag> clientFlagsOf(ServerSettings& all) {
+  using std::chrono::hours;
+  return {passwordFileFlag("password-file", all.password,
+                           "Clients must send the password in this file, or one of its two"),
+          passwordFileFlag("admin-password-file", all.adminPassword,
+                           "Backups and changes of the members need the password in this file"),
+          timeFlag("idle-timeout", all.idleTimeout, {Duration(), hours(8760)},
+                   "Close a client that is idle for so long; 0 is never"),
+          timeFlag("slowlog-log-slower-than", all.slowLogThreshold, {Duration(), hours(1)},
+                   "SLOWLOG keeps the requests that take so long")};
 }
 
 std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
@@ -122,7 +136,6 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       logFormatFlag(out.logsJson),
       switchFlag("log-replication", out.logsReplication,
                  "Log the way of each write, if they are rare"),
-      passwordFileFlag(all),
       switchFlag("insecure", all.insecure,
                  "Go beyond loopback without a password, or without TLS for members"),
       switchFlag("no-scripts", out.noScripts, "Refuse Lua scripts"),
@@ -143,6 +156,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                "Take a snapshot after this much log"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
                 "Let the cluster's version rise no higher")};
+  std::ranges::move(clientFlagsOf(all), std::back_inserter(flags));
   std::ranges::move(tlsFlagsOf(out), std::back_inserter(flags));
   return flags;
 }
@@ -171,6 +185,8 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   if (hasAnyFile(tls) && (tls.certificate.empty() || tls.key.empty())) {
     return notDone("TLS for clients needs both --tls-certificate and --tls-key");
   }
+  const Result<> differ = checkPasswordsDiffer(settings.password, settings.adminPassword);
+  if (!differ) return std::unexpected(differ.error());
   Options& member = settings.member;
   if (const Tls& peer = flags.peerTls; hasAnyFile(peer)) {
     if (peer.certificate.empty() || peer.key.empty() || peer.ca.empty()) {
@@ -201,7 +217,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
   resolveAdvertised(settings);
   member.insecure = settings.insecure;
-  member.password = settings.password;
+  member.password = settings.password.line(0);
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.listener = makeElectionLogger();
   if (flags.logsReplication) member.listener = makeReplicationLogger(member.listener);

@@ -37,7 +37,7 @@ Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
                                  ips.error().message + ". Correct --listen.");
   }
   Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
-  if (runtime::areLoopback(endpoints) || !settings.password.empty() || settings.insecure) {
+  if (runtime::areLoopback(endpoints) || !settings.password.lines.empty() || settings.insecure) {
     return endpoints;
   }
   return notDone(
@@ -59,12 +59,12 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   RunningStoreServer(ServerSettings settings, Endpoints endpoints,
                      std::unique_ptr<asio::ssl::context> tls)
       : settings_(std::move(settings)), endpoints_(std::move(endpoints)), tls_(std::move(tls)) {
-    shared_.service = {.password = settings_.password,
-                       .scripts = settings_.scripts,
+    shared_.service = {.scripts = settings_.scripts,
                        .limits = settings_.limits,
                        .configuration = configParameters(settings_),
                        .info = [this] { return info(); },
                        .majority = [this] { return majorityOf(shared_.member->status()); }};
+    setPasswords(shared_.service, settings_.password, settings_.adminPassword);
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
     shared_.service.clusterSettings = [this] {
@@ -123,8 +123,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!fresh) return logFailedReload(fresh.error());
     const auto install = [this, fresh = *fresh](const Result<>& reloaded) {
       if (!reloaded) return logFailedReload(reloaded.error());
-      shared_.service.password = fresh.password;
-      shared_.member->setPassword(fresh.password);
+      setPasswords(shared_.service, fresh.password, fresh.adminPassword);
+      shared_.member->setPassword(shared_.service.password);
       if (tls_) {
         *tls_ = std::move(*fresh.tls);
         certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
@@ -143,7 +143,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     shared_.clusterTime = [time = std::move(time)] {
       return std::chrono::floor<std::chrono::milliseconds>(time()).count();
     };
-    clients_ = std::make_unique<ClientPool>(loop, shared_, stats_, settings_.maxClients);
+    clients_ = std::make_unique<ClientPool>(loop, shared_, stats_, settings_);
     if (const std::error_code error = clients_->listen(endpoints_)) {
       const char* advice = error.value() == EADDRINUSE
                                ? "Stop the program that has this port, or give --listen another."
@@ -211,6 +211,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_->expires_after(tickInterval);
     timer_->async_wait([this](std::error_code) {
       scheduleTick();
+      stats_.notePeak(peekAtStore());
       expireKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();

@@ -1,7 +1,9 @@
 // The settings of `raftlab-server serve`.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "redis/limits.h"
 #include "runtime/options.h"
@@ -9,22 +11,36 @@
 
 namespace raft::serve {
 
+struct PasswordFile {
+  std::string path = {};                // empty: none
+  std::vector<std::string> lines = {};  // one password, or two during a change
+
+  // Empty if there is no such line.
+  std::string line(std::size_t index) const { return index < lines.size() ? lines[index] : ""; }
+};
+
 struct ServerSettings {
   Options member = {};                    // `address` is the flag --peer
   std::string listen = "127.0.0.1:7001";  // for clients
-  std::string password = {};              // empty: none
-  std::string passwordFile = {};          // from which it came
-  bool insecure = false;                  // clients beyond loopback need no password
+  PasswordFile password = {};
+  PasswordFile adminPassword = {};
+  bool insecure = false;  // clients beyond loopback need no password
   // PEM files for clients' connections. Without a certificate there is no TLS. With `ca`, a client
   // must show a certificate of that authority.
   Tls tls = {};
   bool scripts = true;
   std::uint64_t maxClients = 10'000;
+  Duration idleTimeout = {};  // 0: none
+  Duration slowLogThreshold = std::chrono::milliseconds(100);
   redis::Limits limits = {};
   std::string http = {};     // for metrics, probes and the page; empty: none
   std::string restore = {};  // a backup, from which to found a cluster in an empty folder
   AdvertisedAddresses advertised = {};
   std::string sentinelName = "raftlab";
+
+  std::chrono::seconds idleSeconds() const {
+    return std::chrono::ceil<std::chrono::seconds>(idleTimeout);
+  }
 };
 
 }  // namespace raft::serve

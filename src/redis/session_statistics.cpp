@@ -1,0 +1,110 @@
+// How a session adds its commands to the member's statistics.
+#include <array>
+
+#include "redis/session.h"
+
+namespace raft::redis {
+
+namespace {
+
+std::int64_t countReplies(std::string_view answer) {
+  std::int64_t count = 0;
+  while (!takeReply(answer).empty()) ++count;
+  return count;
+}
+
+void countStoreReply(Statistics& statistics, const CommandSpec& command, std::string_view reply,
+                     std::chrono::nanoseconds time) {
+  const bool hasFailed = isErrorReply(reply);
+  statistics.commands.addCall(command, hasFailed, time);
+  // The store aborts a transaction for no other reason.
+  if (hasFailed && (reply.starts_with("-OOM ") || reply.starts_with("-EXECABORT "))) {
+    statistics.hasRefusedForMemory = true;
+  }
+}
+
+// As in Redis, EXEC has the whole time, and its commands have it again.
+void countTransaction(Statistics& statistics, const CommandSpec& exec, const Transaction& multi,
+                      std::string_view answer, std::chrono::nanoseconds time) {
+  const std::string_view outcome = takeReply(answer);
+  countStoreReply(statistics, exec, outcome, time);
+  if (!isStatusReply(outcome)) return;
+  const auto share = time / std::max<std::int64_t>(countReplies(answer), 1);
+  for (const CommandSpec* row : multi.rows) {
+    std::holds_alternative<CommandSpec::SessionHandler>(row->handler)
+        ? statistics.commands.addCall(*row, false, {})
+        : countStoreReply(statistics, *row, takeReply(answer), share);
+  }
+}
+
+// They are those that the store has run, so no AUTH is among them.
+std::vector<std::string> slowWordsOf(const Transaction& multi) {
+  const std::string request = beginRequest({}) + multi.commands;
+  RequestReader reader = RequestReader::open(request).value_or(RequestReader());
+  SlowWords words;
+  words.add(std::array<std::string_view, 1>{"MULTI"});
+  std::uint64_t commands = 2;
+  for (Args args = reader.next(); !args.empty(); args = reader.next(), ++commands) {
+    if (!words.isFull()) words.add(args);
+  }
+  if (!words.isFull()) words.add(std::array<std::string_view, 1>{"EXEC"});
+  return words.take(commands);
+}
+
+// Requires that the input begins with so many whole commands.
+std::vector<std::string> slowWordsOf(std::string_view input, std::uint64_t commands) {
+  SlowWords words;
+  Parser parser;
+  for (std::uint64_t i = 0; i < commands && !words.isFull(); ++i) {
+    if (parser.parse(input, maxItemBytes, true) != Parser::Outcome::Complete) break;
+    words.add(parser.words());
+    input.remove_prefix(parser.length());
+  }
+  return words.take(commands);
+}
+
+}  // namespace
+
+void RespSession::countAnswer(std::string_view answer, Duration time) {
+  if (answer.empty() || pending_.empty()) return;
+  Statistics& statistics = server_.statistics;
+  if (transaction) {
+    countTransaction(statistics, *pending_[0].command, *transaction, answer, time);
+    return logIfSlow(1, time);
+  }
+  const std::int64_t done = std::clamp<std::int64_t>(countReplies(answer), 1, std::ssize(pending_));
+  const auto share = std::chrono::nanoseconds(time) / done;
+  for (const PendingCommand& pending : std::span(pending_).first(done)) {
+    countStoreReply(statistics, *pending.command, takeReply(answer), share);
+  }
+  logIfSlow(done, time);
+}
+
+void RespSession::countFailure(Duration time) {
+  const auto share = std::chrono::nanoseconds(time) / std::ssize(pending_);
+  for (const PendingCommand& pending : pending_) {
+    server_.statistics.commands.addCall(*pending.command, true, share);
+  }
+  // That request did not have the command, which may even be one to queue.
+  if (catchUp_ != CatchUp::Pending) logIfSlow(pending_.size(), time);
+}
+
+void RespSession::countLocally(const ResolvedCommand& command, bool isRejected,
+                               std::string_view reply) {
+  CommandStats& stats = server_.statistics.commands;
+  if (!isRejected) return stats.addCall(**command, isErrorReply(reply), {});
+  const CommandSpec* row = command ? *command : findCommand(command.error().command, latestVersion);
+  if (row != nullptr) stats.addRejection(*row);
+}
+
+void RespSession::logIfSlow(std::uint64_t commands, Duration time) {
+  SlowLog& log = server_.statistics.slowLog;
+  if (!log.isSlow(time) || time == Duration()) return;  // the latter was not measured
+  const std::string_view input = std::string_view(input_).substr(answered_);
+  log.add({.time = time,
+           .words = transaction ? slowWordsOf(*transaction) : slowWordsOf(input, commands),
+           .address = client.address,
+           .clientName = client.name});
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,25 @@
+// The times of a client's connection: that of its requests, and that of its silence.
+#include <utility>
+
+#include "serve/member/client.h"
+
+namespace raft::serve {
+
+// A blocking command may make several requests, and waits between them.
+void ClientConnection::countRequest() {
+  const auto since = std::exchange(submittedAt_, std::nullopt);
+  if (!since) return;
+  const auto time = std::chrono::ceil<Duration>(Clock::now() - *since);
+  ++shared_.requests.count;
+  shared_.requests.time += time;
+  requestTime_ += time;
+}
+
+void ClientConnection::checkForIdleness(std::chrono::seconds timeout) {
+  const bool isExcused = session_.isWaiting() || session_.canProcessInput() || isInputHeld_ ||
+                         session_.subscriber.count() != 0 || unsentBytes() != 0;
+  if (isExcused || isDropped_ || isDone_ || !hasLoggedIn_) return;
+  if (++idleSeconds_ > timeout.count()) drop({});
+}
+
+}  // namespace raft::serve
