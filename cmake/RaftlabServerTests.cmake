@@ -77,6 +77,7 @@ raftlab_server_test(torment_ends tests/server_torment_test.py SLOW THREADS ARGS 
 raftlab_server_test(agrees_with_redis tests/server_agreement_test.py)
 raftlab_server_test(refuses_another_lua tests/server_lua_check_test.py)
 raftlab_server_test(admin tests/server_admin_test.py THREADS)
+raftlab_server_test(operators_tools tests/server_operators_test.py)
 raftlab_server_test(restarts_and_versions tests/server_restart_test.py ARGS Snapshots Versions)
 raftlab_server_test(long_start tests/server_loading_test.py THREADS ARGS LongStart)
 raftlab_server_test(memory_after_loading tests/server_loading_test.py ARGS Memory)

@@ -27,7 +27,7 @@ DEFAULT_SEEDS = len(SUBJECTS) * len(SIZES)
 # The commands that no seed compares, by the reason.
 NOT_COMPARED = {
     "it concerns a connection, and no data": "AUTH CLIENT HELLO QUIT",
-    "it describes the server": "COMMAND CONFIG INFO ROLE SENTINEL WAIT WAITAOF",
+    "it describes the server": "COMMAND CONFIG INFO ROLE SENTINEL SLOWLOG WAIT WAITAOF",
     "Redis 7 does not have it": "RAFT DELEX DELIFEQ",
     "no script can be stopped": "SCRIPT|KILL",
 }

@@ -78,8 +78,8 @@ class Mistakes(Program):
             (self.folder / "f").write_bytes(b"# mine\r\n\r\ndata = a\r\n" + line)
             self.refused(["serve", "--settings", "f"], f"f:4: {message}")
 
-    def test_a_password_is_one_line_that_is_not_empty(self):
-        for text, message in ((b"\xef\xbb\xbf\r\n", "is empty"), (b"a\nb", "has several lines"),
+    def test_a_password_file_has_one_line_or_two(self):
+        for text, message in ((b"\xef\xbb\xbf\r\n", "is empty"), (b"a\nb\nc", "has more than two"),
                               (b"a \r\n", "has a blank"), ("a".encode("utf-16"), "is in UTF-16")):
             (self.folder / "p").write_bytes(text)
             self.refused(["serve", "--password-file", "p"], f"--password-file: 'p' {message}")
