@@ -221,7 +221,7 @@ class Passwords(Operators):
             self.assertRegex(client.call("RAFT", *words.split()), "^-NOPERM .*admin's password")
         self.assertRegex(client.call("EVAL", "return redis.call('RAFT', 'SNAPSHOT')", 0),
                          "not allowed from script")
-        self.assertIn("members", client.call("RAFT", "STATUS"))
+        self.assertIn("Member 1 leads", client.call("RAFT", "STATUS"))
         self.assertIn("REMOVE", " ".join(client.call("RAFT", "HELP")))
         for steps_down in ([("AUTH", "old-secret")], [("RESET",), ("AUTH", "old-secret")]):
             client.call("HELLO", 2, "AUTH", "default", "boss-secret")
