@@ -95,6 +95,8 @@ class SlowLog(Operators):
         client = leader.client()
         with paused(*followers):
             self.assertRegex(client.call("SET", "a", 1), "^-(UNKNOWN|CLUSTERDOWN)")
+        cluster.leader()
+        client = leader.client()  # without a majority, the member closes its connections
         self.assertEqual(slow_words(client), [["SET", "a", "1"]])
         self.assertEqual(counts(leader, "set")["failed_calls"], 1)
         self.assertEqual(followers[0].call("SLOWLOG", "LEN"), 0)
