@@ -164,6 +164,10 @@ constexpr std::size_t maxWaitedKeys = 4096;
 constexpr std::uint64_t waitedKeyOverheadBytes = 512;
 // The pause after the member has refused a request for a waiting client.
 constexpr std::int64_t waiterRetryMillis = 50;
+// How long a member in trouble keeps a parked pop, before the leader has its elements put back.
+constexpr std::int64_t redeliveryDelayMillis = 5000;
+// The parked pops that one request releases or puts back.
+constexpr std::uint64_t maxVerdictsPerRequest = 1024;
 // An entry must have this much space beyond Limits::requestBytes.
 constexpr std::uint64_t maxRequestHeaderBytes = std::uint64_t{1} << 20;
 

@@ -5,12 +5,16 @@
 #include <utility>
 
 #include "redis/request.h"
+#include "redis/waiting/parking.h"
 
 namespace raft::redis {
 
 namespace {
 
-constexpr std::string_view snapshotMagic = "RLSTORE1";  // the digit is the format's version
+// The digit is the format's version. Only a dataset with extras, which version 1 of the store never
+// has, is saved in the second.
+constexpr std::string_view snapshotMagic = "RLSTORE1";
+constexpr std::string_view snapshotMagicWithExtras = "RLSTORE2";
 
 Millis millisOf(Duration time) {
   return std::chrono::floor<std::chrono::milliseconds>(time).count();
@@ -41,12 +45,19 @@ class AnswerBuilder {
     endReply(bytes_, offset);
   }
 
+  // Adds the reply that a command of this request writes.
+  void add(RequestState& request, const auto& write) {
+    add([&](Reply& reply) {
+      write(reply);
+      wasUnchanged_ = std::exchange(request.wasUnchanged, false);
+    });
+  }
+
   // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
   void add(Args args, RequestState& request, const auto& handle) {
     const auto command = resolve(args, version_);
-    add([&](Reply& reply) {
+    add(request, [&](Reply& reply) {
       command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
-      wasUnchanged_ = std::exchange(request.wasUnchanged, false);
     });
   }
 
@@ -127,9 +138,13 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
     return answer.take();
   }
   for (Args args = reader->next(); !args.empty(); args = reader->next()) {
-    answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
-      execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
-    });
+    if (parking::isOwnCommand(args, version)) {
+      answer.add(request, [&](Reply& reply) { parking::execute({args, reply, data_, request}); });
+    } else {
+      answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
+        execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
+      });
+    }
     if (header.isTransaction) continue;
     request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
     if (answer.isOverBudget() || request.work >= workBudget) break;
@@ -181,12 +196,14 @@ void Store::onTimeSet(Duration from, Duration to) {
 }
 
 void Store::Frozen::save(SnapshotSink& sink) const {
-  sink.write(snapshotMagic);
+  sink.write(data.hasExtras() ? snapshotMagicWithExtras : snapshotMagic);
   data.save(sink);
 }
 
 bool Store::load(SnapshotSource& source) {
-  return source.read(snapshotMagic.size()) == snapshotMagic && data_.load(source);
+  const std::string_view magic = source.read(snapshotMagic.size());
+  const bool hasExtras = magic == snapshotMagicWithExtras;
+  return (hasExtras || magic == snapshotMagic) && data_.load(source, hasExtras);
 }
 
 }  // namespace raft::redis

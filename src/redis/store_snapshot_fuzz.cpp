@@ -33,6 +33,7 @@ XREADGROUP GROUP g c COUNT 2 STREAMS x >
 XDEL x 1-1
 SCRIPT LOAD return
 COPY z z DB 1
+CONFIG SET redelivery yes
 )";
 
 constexpr std::string_view useEachType = R"(

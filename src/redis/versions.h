@@ -2,7 +2,8 @@
 //
 //   1   the commands of release 0.5.0
 //   2   adds the rows of the command table that have `.since = 2` and databases 1 to 15, counts all
-//       errors alike, and charges INCRBYFLOAT for numbers of hundreds of digits or places
+//       errors alike, and charges INCRBYFLOAT for numbers of hundreds of digits or places; it has
+//       the members' own commands of waiting/parking.h
 //
 // A released version never changes: not its commands, options, prices or words. Its recorded log in
 // tests/released/ guards that.

@@ -15,7 +15,9 @@
 #include <asio/post.hpp>
 #include <asio/ssl/context.hpp>
 #include <asio/ssl/stream.hpp>
+#include <linux/sockios.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -124,6 +126,20 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::uint64_t unsentBytes() const { return unsentBytes_; }
   // With those that are sent but not yet freed.
   std::uint64_t heldBytes() const { return unsentBytes_ + sentOfFirst_; }
+  // All that send() has queued since the start.
+  std::uint64_t queuedBytes() const { return writtenBytes_ + unsentBytes_; }
+  // How many of those the other side's TCP has acknowledged, at least. The bytes that TLS adds only
+  // lower that number while they are on their way.
+  std::uint64_t acknowledgedBytes() {
+    int inKernel = 0;
+    if (socket_.is_open() && ::ioctl(socket_.native_handle(), SIOCOUTQ, &inKernel) == 0) {
+      acknowledgedBytes_ =
+          writtenBytes_ - std::min(writtenBytes_, static_cast<std::uint64_t>(inKernel));
+    }
+    return acknowledgedBytes_;
+  }
+  // Whether this side has closed it, so that acknowledgedBytes() is final.
+  bool isClosed() const { return isBroken_; }
 
   // Stops or resumes reading, for backpressure.
   void pause(bool isPaused) {
@@ -166,6 +182,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
  private:
   void closeSocket() {
+    acknowledgedBytes();  // nobody can ask afterwards
     std::error_code ignored;
     std::ignore = socket_.close(ignored);
   }
@@ -240,6 +257,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void wrote(std::size_t size) {
     unsentBytes_ -= size;
+    writtenBytes_ += size;
     sentOfFirst_ += size;
     if (sentOfFirst_ < unsent_.front().size()) return;
     unsent_.pop_front();
@@ -271,6 +289,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::deque<std::string> unsent_;
   std::size_t sentOfFirst_ = 0;
   std::uint64_t unsentBytes_ = 0;
+  std::uint64_t writtenBytes_ = 0;
+  std::uint64_t acknowledgedBytes_ = 0;
   std::error_code writeError_;
   bool isOpen_ = false;
   bool isDeferred_ = false;

@@ -1,6 +1,9 @@
 #include "redis/keyspace/dataset.h"
 
 #include <algorithm>
+#include <string>
+
+#include "raft/little_endian.h"
 
 namespace raft::redis {
 
@@ -19,28 +22,45 @@ std::uint64_t Dataset::keyCount() const {
 std::uint64_t Dataset::digest() const {
   std::uint64_t digest = databases_[0].digest();
   for (const Keyspace& keys : databasesInUse().subspan(1)) digest = hashWith(digest, keys.digest());
-  return digest ^ scripts.digest();
+  if (settings != ClusterSettings()) {
+    digest = hashWith(hashWith(digest, settings.redelivery ? 1 : 0), settings.keyspaceEvents);
+  }
+  return digest ^ scripts.digest() ^ parked.digest();
 }
 
 std::uint64_t Dataset::bytes() const {
-  std::uint64_t bytes = scripts.bytes();
+  std::uint64_t bytes = scripts.bytes() + parked.bytes();
   for (const Keyspace& keys : databasesInUse()) bytes += keys.bytes();
   return bytes;
 }
 
 Dataset::Frozen Dataset::freeze() const {
-  Frozen frozen = {.scripts = scripts};
+  Frozen frozen = {.scripts = scripts, .settings = settings, .parked = parked};
   for (const Keyspace& keys : databasesInUse()) frozen.databases.push_back(keys.freeze());
   return frozen;
 }
 
 void Dataset::Frozen::save(SnapshotSink& sink) const {
+  if (hasExtras()) {
+    std::string head(1, settings.redelivery ? 1 : 0);
+    appendLittleEndian<4>(head, settings.keyspaceEvents);
+    sink.write(head);
+    parked.save(sink);
+  }
   databases[0].save(sink);
   scripts.save(sink);
   for (const Keyspace::Frozen& keys : std::span(databases).subspan(1)) keys.save(sink);
 }
 
-bool Dataset::load(SnapshotSource& source) {
+bool Dataset::loadExtras(SnapshotSource& source) {
+  const std::string_view head = source.read(1 + 4);
+  if (head.size() != 1 + 4 || (head[0] != 0 && head[0] != 1)) return false;
+  settings = {head[0] == 1, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
+  return parked.load(source) && freeze().hasExtras();
+}
+
+bool Dataset::load(SnapshotSource& source, bool hasExtras) {
+  if (hasExtras && !loadExtras(source)) return false;
   if (!databases_[0].load(source) || !scripts.load(source)) return false;
   for (; source.left() > 0; ++inUse_) {
     if (inUse_ == databaseCount) return false;

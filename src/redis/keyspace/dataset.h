@@ -1,4 +1,5 @@
-// The replicated state of the store: Redis's numbered databases, and the scripts.
+// The replicated state of the store: Redis's numbered databases, the scripts, the cluster's
+// settings, and the parked pops.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -7,6 +8,7 @@
 
 #include "redis/keyspace/cluster_settings.h"
 #include "redis/keyspace/keyspace.h"
+#include "redis/keyspace/parked_pops.h"
 #include "redis/keyspace/script_cache.h"
 
 namespace raft::redis {
@@ -39,21 +41,28 @@ class Dataset {
   std::uint64_t bytes() const;
 
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
-  // scripts, and then the other databases in use, to the end.
+  // scripts, and then the other databases in use, to the end. With extras, these come first:
+  // `redelivery` in one byte, `keyspaceEvents` in four little-endian bytes, and the parked pops.
   struct Frozen {
+    bool hasExtras() const { return settings != ClusterSettings() || parked.size() != 0; }
     void save(SnapshotSink& sink) const;
 
     std::vector<Keyspace::Frozen> databases = {};
     ScriptCache scripts = {};
+    ClusterSettings settings = {};
+    ParkedPops parked = {};
   };
   Frozen freeze() const;
   // Reads what save() wrote. Requires a new dataset. Returns false if the bytes are invalid.
-  bool load(SnapshotSource& source);
+  bool load(SnapshotSource& source, bool hasExtras = false);
 
   ScriptCache scripts = {};
   ClusterSettings settings = {};
+  ParkedPops parked = {};
 
  private:
+  bool loadExtras(SnapshotSource& source);
+
   std::array<Keyspace, databaseCount> databases_ = {};
   DatabaseIndex inUse_ = 1;
 };

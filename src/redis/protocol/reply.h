@@ -31,13 +31,20 @@ class Reply {
   Reply(std::string& out, Protocol protocol,
         std::uint64_t limit = std::numeric_limits<std::int64_t>::max(),
         ErrorSize errorSize = ErrorSize::Actual)
-      : out_(out), origin_(out.size()), limit_(limit), protocol_(protocol), errorSize_(errorSize) {}
+      : out_(out),
+        start_(out.size()),
+        origin_(start_),
+        limit_(limit),
+        protocol_(protocol),
+        errorSize_(errorSize) {}
 
   Protocol protocol() const { return protocol_; }
   // Whether the limit made it drop bytes. The output is then not a valid reply.
   bool isTruncated() const { return isTruncated_; }
   // The bytes that it has appended, with each error counted by the ErrorSize.
   std::uint64_t countedBytes() const { return out_.size() - origin_; }
+  // What it has appended. That is valid until the next change of the string.
+  std::string_view text() const { return std::string_view(out_).substr(start_); }
 
   // For bytes that the caller is about to write. Without room for them, the reply is truncated.
   bool hasRoom(std::uint64_t size) {
@@ -84,6 +91,7 @@ class Reply {
   void number(char type, std::uint64_t size) { number(type, static_cast<std::int64_t>(size)); }
 
   std::string& out_;
+  std::uint64_t start_;
   std::uint64_t origin_;  // the size of `out_` less the counted bytes, modulo 2^64
   std::uint64_t limit_;
   Protocol protocol_;

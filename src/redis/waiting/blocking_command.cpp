@@ -7,6 +7,7 @@
 #include "redis/commands/streams.h"
 #include "redis/commands/streams_read.h"
 #include "redis/keyspace/sorted_set.h"
+#include "redis/waiting/parking.h"
 
 namespace raft::redis {
 namespace waiting {
@@ -119,6 +120,15 @@ Args firstChunk(Args words, std::size_t width) {
   return words.first(count - (count % width));
 }
 
+// Backwards, the elements get their old order, and each score stands before its member. With NX, a
+// member that was added again keeps its later score.
+std::vector<std::string_view> undoOf(const Shape& shape, std::string_view key, Args elements) {
+  std::vector<std::string_view> words = {shape.undo, key};
+  if (shape.type == ValueType::SortedSet) words.emplace_back("nx");
+  words.insert(words.end(), elements.rbegin(), elements.rend());
+  return words;
+}
+
 std::string answerOf(Protocol protocol, const auto& write) {
   std::string answer;
   const std::size_t offset = beginReply(answer);
@@ -133,6 +143,14 @@ std::string answerOf(Protocol protocol, const auto& write) {
 
 bool mayBlock(const CommandSpec& command, Args args) {
   return command.has(CommandSpec::Blocking) && waiting::shapeOf(command.name, args);
+}
+
+std::vector<std::string_view> wordsToPutBack(Args pop, std::string_view reply) {
+  const waiting::Shape shape = waiting::shapeOf(lowerCase(pop[0]), pop).value_or(waiting::Shape());
+  if (shape.undo.empty()) return {};
+  const std::vector<std::string_view> scalars = waiting::scalarsOf(reply);
+  if (scalars.empty()) return {};
+  return waiting::undoOf(shape, scalars.front(), Args(scalars).subspan(1));
 }
 
 BlockingCommand::BlockingCommand(std::string_view request) {
@@ -185,11 +203,12 @@ void BlockingCommand::beginWaiting(const Dataset& data) {
   }
 }
 
-std::string BlockingCommand::request(Millis deadline) const {
+std::string BlockingCommand::request(Millis deadline, const std::optional<Receipt>& receipt) const {
   RequestHeader header = header_;
   if (consumes()) header.deadline = deadline;
   std::string request = beginRequest(header);
-  appendCommand(request, std::vector<std::string_view>(words_.begin(), words_.end()));
+  const std::vector<std::string_view> words(words_.begin(), words_.end());
+  receipt ? parking::appendPark(request, *receipt, words) : appendCommand(request, words);
   return request;
 }
 
@@ -201,10 +220,8 @@ std::string BlockingCommand::answerWithError(std::string_view error) const {
   return waiting::answerOf(header_.protocol, [&](Reply& reply) { reply.error(error); });
 }
 
-// Backwards, the elements get their old order, and each score stands before its member. With NX, a
-// member that was added again keeps its later score.
 std::vector<std::string> BlockingCommand::requestsToPutBack(std::string_view reply) const {
-  if (shape_.undo.empty()) return {};
+  if (!removes()) return {};
   const std::vector<std::string_view> scalars = waiting::scalarsOf(reply);
   if (scalars.empty()) return {};
   const bool hasScores = shape_.type == ValueType::SortedSet;
@@ -212,11 +229,8 @@ std::vector<std::string> BlockingCommand::requestsToPutBack(std::string_view rep
   for (Args rest = Args(scalars).subspan(1); !rest.empty();) {
     const Args chunk = waiting::firstChunk(rest, hasScores ? 2 : 1);
     rest = rest.subspan(chunk.size());
-    std::vector<std::string_view> words = {shape_.undo, scalars.front()};
-    if (hasScores) words.emplace_back("nx");
-    words.insert(words.end(), chunk.rbegin(), chunk.rend());
     requests.push_back(beginRequest({.limits = {.memoryBytes = 0}, .database = header_.database}));
-    appendCommand(requests.back(), words);
+    appendCommand(requests.back(), waiting::undoOf(shape_, scalars.front(), chunk));
   }
   return requests;
 }

@@ -14,6 +14,9 @@ namespace raft::redis {
 
 // Whether these words may let their client wait. Invalid ones do not: the store has the error.
 bool mayBlock(const CommandSpec& command, Args args);
+// The command that undoes a pop with this reply, for which mayBlock(). The words point into the
+// reply. There are none if it has taken nothing out of the store. The result is stored data.
+std::vector<std::string_view> wordsToPutBack(Args pop, std::string_view reply);
 
 class BlockingCommand {
  public:
@@ -38,6 +41,8 @@ class BlockingCommand {
   Millis timeout() const { return shape_.timeout; }
   // Whether it takes elements away from others. XREAD does not.
   bool consumes() const { return shape_.type != ValueType::Stream || shape_.group; }
+  // Whether its elements leave the store, unlike those of a move or a stream.
+  bool removes() const { return !shape_.undo.empty(); }
   // Whether it reads all its keys, and not only the first that has elements.
   bool readsAllKeys() const { return shape_.type == ValueType::Stream; }
   // The most elements that it takes from one key.
@@ -52,7 +57,8 @@ class BlockingCommand {
   void beginWaiting(const Dataset& data);
 
   // The request for one attempt. If that consumes, it does nothing after this time of the cluster.
-  std::string request(Millis deadline) const;
+  // With a receipt, the store parks what it removes.
+  std::string request(Millis deadline, const std::optional<Receipt>& receipt) const;
   // The answer to a request, with null as its reply, or with this error.
   std::string answerAtTimeout() const;
   std::string answerWithError(std::string_view error) const;

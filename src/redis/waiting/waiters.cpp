@@ -68,13 +68,21 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
     waiter.isCurrent = waiter.hasSeenEmpty = true;
     return waitOn(waiter);
   }
-  if (waiter.ending != Ending::Left && !host_.hasLeft(client)) return finish(waiter, answer);
-  std::ranges::move(waiter.command.requestsToPutBack(reply), std::back_inserter(toPutBack_));
+  if (waiter.ending != Ending::Left && !host_.hasLeft(client)) {
+    if (waiter.receipt) host_.deliver(client, *waiter.receipt, reply.size());
+    return finish(waiter, answer);
+  }
+  if (waiter.receipt) {
+    host_.abandon(*waiter.receipt);
+  } else {
+    std::ranges::move(waiter.command.requestsToPutBack(reply), std::back_inserter(toPutBack_));
+  }
   finish(waiter, {});
 }
 
 void Waiters::onFailure(ClientId client, Failure failure, std::string_view reason) {
   Waiter& waiter = endAttempt(client);
+  if (failure == Failure::Unknown && waiter.receipt) host_.abandon(*waiter.receipt);
   if (failure == Failure::Unknown && waiter.command.consumes()) return fail(waiter, true, reason);
   const bool canWaitOn = waiter.isBlocked && (waiter.hasSeenEmpty || waiter.ending == Ending::None);
   if (!canWaitOn || failure == Failure::RefusedForGood) return fail(waiter, false, reason);
@@ -163,9 +171,12 @@ void Waiters::attempt(Waiter& waiter, const Dataset* data) {
   waiter.isAttempting = true;
   if (consumes) ++openPops_;
   queues_.claim(waiter.ticket, data);
-  host_.attempt(waiter.client, {.bytes = waiter.command.request(host_.requestDeadline()),
-                                .isReadOnly = !consumes,
-                                .mayBeLongRead = !consumes});
+  const bool parks = waiter.command.removes() && data != nullptr && data->settings.redelivery;
+  waiter.receipt = parks ? std::optional(host_.openReceipt()) : std::nullopt;
+  host_.attempt(waiter.client,
+                {.bytes = waiter.command.request(host_.requestDeadline(), waiter.receipt),
+                 .isReadOnly = !consumes,
+                 .mayBeLongRead = !consumes});
 }
 
 Waiters::Waiter& Waiters::endAttempt(ClientId client) {

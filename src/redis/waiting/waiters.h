@@ -7,6 +7,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -44,6 +45,13 @@ class Waiters {
     virtual void attempt(ClientId client, PendingRequest request) = 0;
     // Proposes the request without a timeout. Then calls onPutBack().
     virtual void putBack(std::string request) = 0;
+
+    // For redelivery.h: the receipt for a pop, which an attempt() brings next.
+    virtual Receipt openReceipt() = 0;
+    // One of these follows for each pop that may have parked anything. After the first, finish()
+    // sends a reply of this size.
+    virtual void deliver(ClientId client, const Receipt& receipt, std::size_t replyBytes) = 0;
+    virtual void abandon(const Receipt& receipt) = 0;
 
     // One of these ends each wait. They are as RespSession::complete() and RespSession::fail(). The
     // answer for a client that has left is empty.
@@ -99,6 +107,7 @@ class Waiters {
     BlockingCommand command;
     std::uint64_t bytes = 0;
     Millis timeoutAt = never;
+    std::optional<Receipt> receipt = {};  // of its last attempt, if that parks
     Ending ending = Ending::None;
     bool isReading = false;
     bool isAttempting = false;

@@ -26,6 +26,7 @@ BlockedClients::BlockedClients(asio::io_context& loop, ClientConnection::Shared&
       clients_(clients),
       store_(std::move(store)),
       timeout_(timeout),
+      deliveries_(*shared.member),
       timer_(loop) {
   shared_.service.waiters = &waiters_;
 }
@@ -75,7 +76,9 @@ void BlockedClients::read(redis::Ticket ticket) {
   shared_.member->read([](const machine::Machine&) {}, done, {});
 }
 
+// A worker's next command has acknowledged its last reply, so the release shares the pop's entry.
 void BlockedClients::attempt(ClientId client, redis::PendingRequest request) {
+  deliveries_.check(client);
   clients_.at(client).submit(std::move(request));
 }
 
@@ -98,6 +101,12 @@ void BlockedClients::onPutBack(const Result<std::string>& answer) {
   const bool isHopeless = error.code == Error::Code::TooLarge || error.code == Error::Code::Stopped;
   if (isHopeless) logFailedPutBack(error.message);
   waiters_.onPutBack(isHopeless || error.kind == Error::Kind::Unknown);
+}
+
+void BlockedClients::deliver(ClientId client, const redis::Receipt& receipt,
+                             std::size_t replyBytes) {
+  const ClientConnection& to = clients_.at(client);
+  deliveries_.track(receipt, client, to.connection(), to.bytesBeforeReply() + replyBytes);
 }
 
 void BlockedClients::finish(ClientId client, std::string_view answer) {

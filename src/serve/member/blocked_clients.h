@@ -9,6 +9,7 @@
 
 #include "redis/waiting/waiters.h"
 #include "serve/member/client_pool.h"
+#include "serve/member/deliveries.h"
 
 namespace raft::serve {
 
@@ -22,6 +23,9 @@ class BlockedClients final : private redis::Waiters::Host {
                  GetStore store, Duration timeout);
   BlockedClients(const BlockedClients&) = delete;
 
+  // Call it every tickInterval.
+  void tick() { deliveries_.tick(data()); }
+
  private:
   using ClientId = redis::Waiters::ClientId;
 
@@ -33,6 +37,9 @@ class BlockedClients final : private redis::Waiters::Host {
   void read(redis::Ticket ticket) override;
   void attempt(ClientId client, redis::PendingRequest request) override;
   void putBack(std::string request) override;
+  redis::Receipt openReceipt() override { return deliveries_.open(); }
+  void deliver(ClientId client, const redis::Receipt& receipt, std::size_t replyBytes) override;
+  void abandon(const redis::Receipt& receipt) override { deliveries_.abandon(receipt); }
   void finish(ClientId client, std::string_view answer) override;
   void fail(ClientId client, bool mayHappen, std::string_view reason) override;
 
@@ -45,6 +52,7 @@ class BlockedClients final : private redis::Waiters::Host {
   const GetStore store_;
   const Duration timeout_;
   redis::Waiters waiters_{*this};
+  Deliveries deliveries_;
   asio::steady_timer timer_;
   redis::Millis timerAt_ = redis::never;
   bool isAdvanceRequested_ = false;

@@ -80,6 +80,11 @@ class ClientConnection {
   // For BlockedClients, which gets the answer to each request until it ends the wait.
   void submit(redis::PendingRequest request);
   void endWait(const Result<std::string>& answer);
+  const std::shared_ptr<runtime::Connection>& connection() const { return connection_; }
+  // The most bytes that its connection sends before the next reply.
+  std::uint64_t bytesBeforeReply() const {
+    return connection_->queuedBytes() + session_.subscriber.outbox.bytes() + replies_.size();
+  }
   bool hasLeft() const {
     return isInputClosed_ || session_.isClosed() || loss() || connection_->hasEnded();
   }

@@ -58,6 +58,7 @@ Fields memoryFields(const ServerSettings& settings, const ServerStats& stats,
   addBytes(fields, "maxmemory", settings.limits.memoryBytes);
   fields.emplace_back("maxmemory_policy", "noeviction");
   fields.emplace_back("number_of_cached_scripts", to_string(data.scripts.size()));
+  fields.emplace_back("parked_pops", to_string(data.parked.size()));
   return fields;
 }
 

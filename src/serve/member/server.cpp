@@ -216,6 +216,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();
       failover_->tick();
+      blocked_->tick();
     });
   }
 

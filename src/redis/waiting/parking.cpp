@@ -1,0 +1,102 @@
+// The undo of a parked pop is a stored format: the database in one byte, and then the words of the
+// command that puts the elements back. Each follows its length, in four little-endian bytes.
+#include "redis/waiting/parking.h"
+
+#include <utility>
+
+#include "raft/little_endian.h"
+#include "redis/request.h"
+#include "redis/waiting/blocking_command.h"
+
+namespace raft::redis::parking {
+namespace {
+
+constexpr std::string_view invalidCommand = "ERR this member cannot read the request";
+
+std::string encodeUndo(DatabaseIndex database, Args words) {
+  std::string undo(1, static_cast<char>(database));
+  for (const std::string_view word : words) {
+    appendLittleEndian<4>(undo, word.size());
+    undo += word;
+  }
+  return undo;
+}
+
+std::vector<std::string_view> wordsOfUndo(std::string_view undo) {
+  std::vector<std::string_view> words;
+  for (std::size_t at = 1; at + 4 <= undo.size(); at += 4 + words.back().size()) {
+    words.push_back(undo.substr(at + 4, loadLittleEndian<4>(undo.substr(at))));
+  }
+  return words;
+}
+
+void park(const WriteCall& call, const Receipt& receipt, Args pop) {
+  const ResolvedCommand command = resolve(pop, call.request.version);
+  if (!command || !mayBlock(**command, pop)) return call.reply.error(invalidCommand);
+  redis::execute(**command, {pop, call.reply, call.data, call.request});
+  if (call.reply.isTruncated()) return;
+  const std::vector<std::string_view> undo = wordsToPutBack(pop, call.reply.text());
+  if (!undo.empty()) call.data.parked.add(receipt, encodeUndo(call.request.database, undo));
+}
+
+void release(const WriteCall& call, const Receipt& receipt) {
+  call.reply.integer(call.data.parked.find(receipt) ? 1 : 0);
+  call.data.parked.remove(receipt);
+}
+
+// Returns the reply. Only a forged snapshot has an undo that is invalid.
+std::string runUndo(const WriteCall& call, std::string_view undo) {
+  const std::vector<std::string_view> words = wordsOfUndo(undo);
+  const bool isValid = words.size() >= 3 && static_cast<DatabaseIndex>(undo[0]) < databaseCount &&
+                       (words[0] == "lpush" || words[0] == "rpush" || words[0] == "zadd");
+  const ResolvedCommand command = isValid ? resolve(words, call.request.version) : nullptr;
+  std::string text;
+  Reply reply(text, Protocol::Resp2);
+  if (!command || *command == nullptr) {
+    reply.error(invalidCommand);
+    return text;
+  }
+  RequestState request = call.request;
+  request.database = static_cast<DatabaseIndex>(undo[0]);
+  request.limits.memoryBytes = 0;
+  request.work = 0;
+  redis::execute(**command, {words, reply, call.data, request});
+  call.request.work += request.work + undo.size();
+  return text;
+}
+
+}  // namespace
+
+void appendPark(std::string& request, const Receipt& receipt, Args pop) {
+  const std::string name = receipt.bytes();
+  std::vector<std::string_view> words = {"", "park", name};
+  words.insert(words.end(), pop.begin(), pop.end());
+  appendCommand(request, words);
+}
+
+void appendVerdict(std::string& request, const Receipt& receipt, Verdict verdict) {
+  const std::string name = receipt.bytes();
+  const std::vector<std::string_view> words = {
+      "", verdict == Verdict::Release ? "release" : "redeliver", name};
+  appendCommand(request, words);
+}
+
+void execute(const WriteCall& call) {
+  const Args args = call.args;
+  const std::optional<Receipt> receipt = Receipt::parse(args.size() >= 3 ? args[2] : "");
+  if (!receipt) return call.reply.error(invalidCommand);
+  if (args[1] == "park" && args.size() > 3) return park(call, *receipt, args.subspan(3));
+  if (args[1] == "release") return release(call, *receipt);
+  if (args[1] == "redeliver") return redeliver(call, *receipt);
+  call.reply.error(invalidCommand);
+}
+
+void redeliver(const WriteCall& call, const Receipt& receipt) {
+  const std::optional<std::string_view> undo = call.data.parked.find(receipt);
+  if (!undo) return call.reply.integer(0);
+  const std::string reply = runUndo(call, *undo);
+  call.data.parked.remove(receipt);
+  isErrorReply(reply) ? call.reply.error(wrongType) : call.reply.integer(1);
+}
+
+}  // namespace raft::redis::parking

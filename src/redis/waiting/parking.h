@@ -1,0 +1,33 @@
+// The store's side of redelivery (redelivery.h): three commands that only members send. The first
+// word of each is empty, so no session or script can resolve it. They belong to version 2.
+//
+//   "" park RECEIPT POP...   runs the blocking pop, and keeps a copy of what it takes
+//   "" release RECEIPT       forgets that copy
+//   "" redeliver RECEIPT     puts the elements back, and forgets the copy
+//
+// The last two reply 1, or 0 if there is no copy, or with the error of putting the elements back.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "redis/commands/command.h"
+
+namespace raft::redis::parking {
+
+enum class Verdict : std::uint8_t { Release, Redeliver };
+
+// These append a command to a request.
+void appendPark(std::string& request, const Receipt& receipt, Args pop);
+void appendVerdict(std::string& request, const Receipt& receipt, Verdict verdict);
+
+inline bool isOwnCommand(Args args, MachineVersion version) {
+  return args[0].empty() && version.value >= 2;
+}
+// Runs a command that isOwnCommand().
+void execute(const WriteCall& call);
+// Puts the elements of a parked pop back, as `redeliver` does. The call's words do not matter.
+void redeliver(const WriteCall& call, const Receipt& receipt);
+
+}  // namespace raft::redis::parking

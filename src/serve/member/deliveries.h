@@ -1,0 +1,51 @@
+// Gives redis::Redelivery the acknowledgements of the clients' TCP, its view of the cluster, and
+// its calls to the member. It lives on the member's loop.
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "redis/waiting/redelivery.h"
+#include "runtime/connection.h"
+#include "runtime/member.h"
+
+namespace raft::serve {
+
+class Deliveries {
+ public:
+  // No callback of the member may run after the destructor.
+  explicit Deliveries(runtime::Member& member);
+  Deliveries(const Deliveries&) = delete;
+
+  // Returns the receipt for a pop. If that may have parked anything, call track() or abandon().
+  redis::Receipt open();
+  // The pop's reply is among the first `end` bytes that this client's connection sends.
+  void track(const redis::Receipt& receipt, std::uint64_t client,
+             std::shared_ptr<runtime::Connection> connection, std::uint64_t end);
+  // No client gets the pop's reply.
+  void abandon(const redis::Receipt& receipt);
+
+  // Settles the pops of this client whose fate is known.
+  void check(std::uint64_t client);
+  // Call it every tickInterval. `data` is null while the member loads.
+  void tick(const redis::Dataset* data);
+
+ private:
+  struct InTransit {
+    std::shared_ptr<runtime::Connection> connection = {};
+    std::deque<std::pair<redis::Receipt, std::uint64_t>> ends = {};
+  };
+
+  bool settleKnown(InTransit& replies);
+  void propose();
+  void onAnswer(const Result<std::string>& answer);
+
+  runtime::Member& member_;
+  redis::Redelivery redelivery_;
+  bool knowsMember_ = false;
+  std::map<std::uint64_t, InTransit> inTransit_ = {};  // by client
+};
+
+}  // namespace raft::serve
