@@ -27,6 +27,7 @@ raftlab_server_test(sentinel tests/server_sentinel_test.py)
 raftlab_server_test(deepest_script tests/server_stack_test.py)
 raftlab_server_test(log tests/server_log_test.py)
 raftlab_server_test(waiting tests/server_waiting_test.py THREADS)
+raftlab_server_test(redelivery tests/server_redelivery_test.py ARGS OneReply)
 raftlab_server_test(python_client tests/server_clients_test.py THREADS ARGS Python)
 # Under sanitizers, these would say no more than the one above.
 if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
@@ -47,6 +48,9 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
   raftlab_server_test(failover_by_other_ways tests/server_failover_test.py THOROUGH
                       ARGS ${PROJECT_BINARY_DIR}/client_tests
                            SentinelWithoutPassword HAProxy OneName)
+  raftlab_server_test(twenty_kills tests/server_redelivery_test.py SLOW ARGS Plain)
+  raftlab_server_test(twenty_kills_sidekiq tests/server_redelivery_test.py THOROUGH ARGS Sidekiq)
+  raftlab_server_test(twenty_kills_celery tests/server_redelivery_test.py THOROUGH ARGS Celery)
   raftlab_server_test(manual tests/server_page_test.py)
   raftlab_server_test(sharding tests/server_sharding_test.py SLOW)
   raftlab_server_test(compose_file tests/server_compose_test.py SLOW)

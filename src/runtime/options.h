@@ -87,7 +87,7 @@ struct Options {
   // Without `tls`, a member talks only to those that it knows already, or that prove this password.
   // It encrypts nothing. Empty: anybody may join.
   std::string password = {};
-  // Up to 1,024 bytes that each member's status shows for this one, such as its address for clients.
+  // Up to 1,024 bytes that the status of each member shows for this one, such as an address.
   std::string metadata = {};
 };
 
