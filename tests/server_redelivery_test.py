@@ -82,7 +82,7 @@ class OneReply(RescueTest):
         turn_on(member)
         self.stall(member)
         backup = self.folder / "backup"
-        self.expect(run("admin", "--at", f"127.0.0.1:{member.port}", "backup", backup), 0)
+        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", backup), 0)
         self.await_return(self.plain_member().start("--restore", backup))
 
     def test_the_leader_puts_it_back_for_a_silent_member(self):

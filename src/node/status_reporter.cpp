@@ -67,8 +67,9 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
   const Reports::Received* received = reports_.of(member.id);
   if (isOwn) status.report = ownReport();
   if (received != nullptr) status.report = received->report.own;
-  if (const auto told = details_.find(member.id); told != details_.end())
+  if (const auto told = details_.find(member.id); told != details_.end()) {
     status.details = told->second;
+  }
   if (const std::optional<VersionReport> versions = links_.versionsOf(member.id)) {
     status.knownVersion = versions->known;
     status.allowedVersion = versions->allowed;

@@ -33,7 +33,7 @@ std::vector<std::string_view> wordsOfUndo(std::string_view undo) {
 void park(const WriteCall& call, const Receipt& receipt, Args pop) {
   const ResolvedCommand command = resolve(pop, call.request.version);
   if (!command || !mayBlock(**command, pop)) return call.reply.error(invalidCommand);
-  redis::execute(**command, {pop, call.reply, call.data, call.request});
+  redis::execute(**command, WriteCall{pop, call.reply, call.data, call.request});
   if (call.reply.isTruncated()) return;
   const std::vector<std::string_view> undo = wordsToPutBack(pop, call.reply.text());
   if (!undo.empty()) call.data.parked.add(receipt, encodeUndo(call.request.database, undo));
@@ -60,7 +60,7 @@ std::string runUndo(const WriteCall& call, std::string_view undo) {
   request.database = static_cast<DatabaseIndex>(undo[0]);
   request.limits.memoryBytes = 0;
   request.work = 0;
-  redis::execute(**command, {words, reply, call.data, request});
+  redis::execute(**command, WriteCall{words, reply, call.data, request});
   call.request.work += request.work + undo.size();
   return text;
 }

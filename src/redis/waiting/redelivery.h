@@ -27,8 +27,8 @@ class Redelivery {
   };
   // What an answer has brought, for the member's log.
   struct Outcome {
-    std::map<std::uint32_t, std::uint64_t> recovered =
-        {};                  // the pops of other processes, by member
+    // The pops of other processes, by member.
+    std::map<std::uint32_t, std::uint64_t> recovered = {};
     std::uint64_t lost = 0;  // their key has another type now
   };
 
