@@ -1,4 +1,5 @@
-"""Sends the same random commands to a real Redis and to raftlab-server, and compares the replies.
+"""Sends the same random commands to a real Redis and to raftlab-server, and compares the replies
+and the keyspace notifications.
 
 usage: server_agreement_test.py RAFTLAB-SERVER
 
@@ -13,6 +14,7 @@ import types
 
 from agreement.differences import is_comparable
 from agreement.dialogues import subscribe
+from agreement.events import Listener
 from agreement.families import FAMILIES, KEYS, SUBJECTS
 from agreement.generator import WRAPPERS, Generator, split
 from agreement.mirrors import mirror_maker, text
@@ -31,6 +33,21 @@ NOT_COMPARED = {
     "Redis 7 does not have it": "RAFT DELEX DELIFEQ",
     "no script can be stopped": "SCRIPT|KILL",
 }
+# All but those that agreement/events.py leaves out or renames.
+EVENTS = set("""
+    new del expire persist rename_from rename_to move_from move_to copy_to set setrange append
+    incrby incrbyfloat setbit lpush rpush lpop rpop linsert lset lrem ltrim hset hdel hincrby
+    hincrbyfloat sadd srem sinterstore sunionstore sdiffstore zadd zincr zrem zpopmin zpopmax
+    zremrangebyrank zremrangebyscore zremrangebylex zrangestore zinterstore zunionstore zdiffstore
+    xadd xtrim xdel xsetid xgroup-create xgroup-setid xgroup-destroy
+""".split())
+# With random words, these seldom change anything.
+RARELY_EFFECTIVE = """
+    FLUSHALL | ZADD z 1 a 1 b | ZINTERSTORE z 1 z | ZDIFFSTORE z 1 z | ZRANGESTORE z z 0 -1 |
+    ZREMRANGEBYLEX z - [a | EXPIRE z 1000 | PERSIST z | SADD s a | SINTERSTORE s s |
+    RPUSH l a | LINSERT l BEFORE a b | LSET l 0 c | LREM l 0 a | XADD x 1 a b | XDEL x 1 |
+    XSETID x 2
+"""
 
 # Each seed has a key of each type, so that each command meets wrong types.
 OF_EACH_TYPE = split("""
@@ -67,11 +84,14 @@ class Seed:
                 self.prepare(family.growth for family in self.focus)
             if step % 5 == 0:
                 self.hold_dialogue()
-            self.random.choice(self.pairs.drawing).run(self.pipeline())
+            self.run_step(self.random.choice(self.pairs.drawing), self.pipeline())
         subscribe(self.pairs, ["RESET"])
         for pair in self.pairs.drawing:
             pair.run([["RESET"]])
         self.compare_contents()
+
+    def run_step(self, pair, commands):
+        pair.run(commands)
 
     def prepare(self, tables):
         self.pairs.aside.run([self.generator.words(each) for each in split("|".join(tables))])
@@ -108,8 +128,43 @@ class Seed:
                  for command in (CONTENTS[text(kind)], "PEXPIRETIME {}")])
 
 
+class NotifyingSeed(Seed):
+    def __init__(self, seed, pairs, listener):
+        super().__init__(seed, pairs)
+        self.listener = listener
+
+    def run_step(self, pair, commands):
+        self.listener.compare("the preparation or the dialogue of a step")
+        pair.run(commands)
+        self.listener.compare(commands)
+
+    def run(self):
+        super().run()
+        self.run_step(self.pairs.aside, [each.split() for each in RARELY_EFFECTIVE.split("|")])
+
+    def hold_dialogue(self):
+        """Another subscriber would get the events that may differ."""
+        dialogues = [each for each in self.family().dialogues.items() if each[0] is not subscribe]
+        if dialogues:
+            dialogue, table = self.random.choice(dialogues)
+            dialogue(self.pairs, self.generator.draw(table))
+
+
 class Agreement(ServerTest):
     def test_random_commands_get_the_replies_of_redis(self):
+        server, record, seeds = self.run_seeds(lambda seed, pairs, _: Seed(seed, pairs))
+        if seeds >= DEFAULT_SEEDS:
+            self.check_coverage(server, record)
+
+    def test_random_commands_cause_the_notifications_of_redis(self):
+        seen = set()
+        *_, seeds = self.run_seeds(
+            lambda seed, pairs, connect: NotifyingSeed(seed, pairs, Listener(connect(2), seen)))
+        if seeds >= DEFAULT_SEEDS:
+            self.assertEqual(EVENTS - seen, set(), "each event must occur once")
+
+    def run_seeds(self, make_seed):
+        """Returns our server, the Record, and the number of seeds."""
         servers = [self.single(), self.redis("--hz", 500)]  # so that short timeouts are short
         version = tuple(map(int, servers[1].info("server")["redis_version"].split(".")))
         first, last = map(int, os.environ.get("RAFTLAB_SEEDS", f"1..{DEFAULT_SEEDS}").split(".."))
@@ -120,11 +175,10 @@ class Agreement(ServerTest):
                     pair = Pair(servers, protocol, version, record)
                     return stack.enter_context(contextlib.closing(pair))
                 protocol = 2 + seed // len(SUBJECTS) % 2
-                Seed(seed, types.SimpleNamespace(
+                make_seed(seed, types.SimpleNamespace(
                     version=version, drawing=[connect(2), connect(3)], aside=connect(protocol),
-                    waiter=connect(protocol), subscriber=connect(protocol))).run()
-        if last - first + 1 >= DEFAULT_SEEDS:
-            self.check_coverage(servers[0], record)
+                    waiter=connect(protocol), subscriber=connect(protocol)), connect).run()
+        return servers[0], record, last - first + 1
 
     def check_coverage(self, server, record):
         self.assertLessEqual({("*", tuple), ("*", type(None)), ("_", type(None)), ("-", bytes)},

@@ -4,7 +4,7 @@
 Usage: server_config_test.py <path of raftlab-server> [unittest arguments]
 """
 from process_test_support import until
-from server_test_support import PATIENT, ServerTest, main
+from server_test_support import PATIENT, ServerTest, encode, main
 
 EVENTS = "notify-keyspace-events"
 
@@ -43,6 +43,50 @@ class Settings(ServerTest):
         member = self.single("--max-version", 1, *PATIENT)
         self.assertRegex(member.call("CONFIG", "SET", "redelivery", "yes"), "^-ERR .*version 2")
         self.assertEqual(settings(member), ["", "no"])
+
+
+class Notifications(ServerTest):
+    def test_each_write_and_each_expiry_comes_once_through_a_failover(self):
+        cluster = self.cluster(*PATIENT)
+        leader, followers = cluster.leader(), cluster.followers()
+        self.assertEqual(leader.call("CONFIG", "SET", EVENTS, "K$x"), "OK")
+        listeners = [each.client() for each in followers]
+        for client in listeners:
+            client.call("PSUBSCRIBE", "__keyspace@0__:*")
+        writer = followers[0].client()
+        keys = [f"key{number}" for number in range(600)]
+
+        def write(some):
+            for number, key in enumerate(some):
+                writer.send(encode("SET", key, 1, "PX", 1 + 3 * number))
+
+        def hear(client, count):
+            return [client.read().plain()[2:] for _ in range(count)]
+
+        write(keys[:200])
+        first = hear(listeners[0], 200)
+        write(keys[200:400])
+        leader.kill()
+        write(keys[400:])
+        self.assertEqual([writer.read().plain() for _ in keys], ["OK"] * len(keys))
+        first += hear(listeners[0], 2 * len(keys) - len(first))  # nobody writes meanwhile
+        self.assertEqual(first, hear(listeners[1], 2 * len(keys)))
+        for key in keys:
+            self.assertEqual([event for channel, event in first if channel.endswith(":" + key)],
+                             ["set", "expired"])
+        writer.call("SET", "end", 1)
+        for client in listeners:
+            self.assertEqual(hear(client, 1), [["__keyspace@0__:end", "set"]])
+
+    def test_they_go_on_after_a_restart_from_a_snapshot(self):
+        member = self.single(*PATIENT)
+        self.assertEqual(member.call("CONFIG", "SET", EVENTS, "Eg"), "OK")
+        self.assertNotRegex(str(member.call("RAFT", "SNAPSHOT")), "^-")
+        member.stop()
+        listener = member.start().client()
+        listener.call("SUBSCRIBE", "__keyevent@0__:expire")
+        self.assertEqual(member.call("SET", "lock", 1, "EX", 100), "OK")
+        self.assertEqual(listener.read().plain(), ["message", "__keyevent@0__:expire", "lock"])
 
 
 if __name__ == "__main__":

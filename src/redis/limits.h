@@ -46,6 +46,11 @@ constexpr std::uint64_t workPerInstruction = 40;  // of Lua
 // bytes; and that of looking one up, adding or removing it.
 constexpr std::uint64_t workPerVisit = 64;
 constexpr std::uint64_t workPerLookup = 1024;
+// While notifications are on: the work of an event, and of each byte of its key; and that of each
+// expired key that FLUSHDB and its like must free first.
+constexpr std::uint64_t workPerEvent = 2 * workPerLookup;
+constexpr std::uint64_t workPerEventByte = 2;
+constexpr std::uint64_t workPerExpiredKey = 2 * workPerEvent;
 
 // The steps for the pattern of one KEYS or SCAN, beyond the free ones for each byte of a key.
 constexpr std::uint64_t globStepBudget = 30'000'000;

@@ -12,7 +12,8 @@ struct Observer {
   std::function<void(std::string_view key)> onKeyChanged = [](std::string_view) {};
   // The same for any number of keys.
   std::function<void()> onAllKeysChanged = [] {};
-  // A command has published this message. Each member hears of it once, in the order of the log.
+  // A message of PUBLISH, or a keyspace notification. Each member hears of it once, in the order of
+  // the log.
   std::function<void(std::string_view channel, std::string_view message)> onPublish =
       [](std::string_view, std::string_view) {};
 };

@@ -63,8 +63,10 @@ void bitop(const WriteCall& call) {
     operation->combine(result, source);
   }
   result.resize(size);
-  size > 0 ? call.keys().set(call.args[2], result) : void(call.keys().erase(call.args[2]));
   replyWithCount(call.reply, size);
+  if (size == 0) return void(deleteKey(call, call.args[2]));
+  call.keys().set(call.args[2], result);
+  notify(call, EventClass::String, "set", call.args[2]);
 }
 
 constexpr auto rows = std::to_array<CommandSpec>({

@@ -84,14 +84,24 @@ std::optional<std::int64_t> newNumber(const FieldOperation& operation, std::int6
 }
 
 // Requires that the key has no other type, and that its value has each field that is written.
-void perform(const WriteCall& call, const FieldOperation& operation) {
+// Returns whether it is a write that has not failed.
+bool perform(const WriteCall& call, const FieldOperation& operation) {
   const std::int64_t old = readField(valueOrEmpty(call.keys().find(call.args[1])), operation.field);
-  if (operation.action == Action::Get) return call.reply.integer(old);
-  const std::optional<std::int64_t> number = newNumber(operation, old);
-  if (!number) return call.reply.null();
+  const bool isGet = operation.action == Action::Get;
+  const std::optional<std::int64_t> number = isGet ? std::nullopt : newNumber(operation, old);
+  if (!number) {
+    isGet ? call.reply.integer(old) : call.reply.null();
+    return false;
+  }
   call.reply.integer(operation.action == Action::Set ? old : *number);
   // As in Redis, a write that changes nothing aborts no transaction that watches the key.
   if (*number != old) writeField(call, operation.field, *number);
+  return true;
+}
+
+// `revision` is the database's from before the command.
+void notifyIfChanged(const WriteCall& call, std::uint64_t revision) {
+  if (call.keys().revision() != revision) notify(call, EventClass::String, "setbit", call.args[1]);
 }
 
 // Reads a type such as i16, and an offset, which counts in fields if it begins with #.
@@ -179,7 +189,10 @@ void setbit(const WriteCall& call) {
     return call.reply.error("ERR bit is not an integer or out of range");
   }
   const Field bit = {.offset = *offset};
-  if (growValue(call, bit.endByte(), 0)) perform(call, {Action::Set, bit, isOne ? 1 : 0});
+  const std::uint64_t revision = call.asRead().keys().revision();
+  if (!growValue(call, bit.endByte(), 0)) return;
+  perform(call, {Action::Set, bit, isOne ? 1 : 0});
+  notifyIfChanged(call, revision);
 }
 
 void bitfield(const WriteCall& call) {
@@ -191,9 +204,12 @@ void bitfield(const WriteCall& call) {
   if (steps > maxWork) {
     return call.reply.error("ERR this BITFIELD has too many operations for its key: split it");
   }
+  const std::uint64_t revision = call.asRead().keys().revision();
   if (!growValue(call, operations->writtenSize, steps)) return;
   call.reply.array(operations->all.size());
-  for (const FieldOperation& operation : operations->all) perform(call, operation);
+  bool hasWritten = false;
+  for (const FieldOperation& operation : operations->all) hasWritten |= perform(call, operation);
+  if (hasWritten) notifyIfChanged(call, revision);
 }
 
 void bitfieldRo(const ReadCall& call) {

@@ -83,6 +83,8 @@ void removeNames(const WriteCall& call, ValueType type) {
     return removed > 0;
   });
   replyWithCount(call.reply, removed);
+  const EventClass kind = type == ValueType::Hash ? EventClass::Hash : EventClass::Set;
+  if (removed > 0) notifyRemoval(call, kind, call.args[0], call.args[1]);
 }
 
 bool checkDestination(const WriteCall& call, ValueType type) {
@@ -106,8 +108,11 @@ bool spendOnVisits(const ReadCall& call, std::uint64_t count) {
 void storeResult(const WriteCall& call, ValueType type, Elements result, std::uint64_t count) {
   if (!fitsInPlaceOf(call, call.keys().find(call.args[1]), result.bytes()))
     return replyOutOfMemory(call);
-  call.keys().set(call.args[1], type, std::move(result));
   replyWithCount(call.reply, count);
+  if (result.empty()) return void(deleteKey(call, call.args[1]));
+  call.keys().set(call.args[1], type, std::move(result));
+  const EventClass kind = type == ValueType::Set ? EventClass::Set : EventClass::SortedSet;
+  notify(call, kind, call.args[0], call.args[1]);
 }
 
 std::uint64_t bytesOfFirstKey(Args args, const Keyspace& keys) {

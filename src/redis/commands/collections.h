@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "redis/commands/command.h"
+#include "redis/commands/notifications.h"
 
 namespace raft::redis {
 
@@ -69,8 +69,8 @@ std::uint64_t workOfVisiting(const Elements& elements);
 // bytes count in the reply. If it returns false, it has replied with an error.
 bool spendOnVisits(const ReadCall& call, std::uint64_t count);
 
-// Ends a command that stores its result under its first key, and replies with `count`. It refuses a
-// result that does not fit in memory.
+// Ends a command that stores a set or a sorted set under its first key, and replies with `count`.
+// It refuses a result that does not fit in memory.
 void storeResult(const WriteCall& call, ValueType type, Elements result, std::uint64_t count);
 
 // For CommandSpec::visitedBytes: the value of the first key; those of all words that are keys; and

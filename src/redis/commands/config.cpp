@@ -92,6 +92,7 @@ void configSet(const WriteCall& call) {
     seen.push_back(parameter);
   }
   call.data.settings = settings;
+  call.data.updateEventSources();
   call.reply.ok();
 }
 

@@ -17,12 +17,18 @@ bool copyItem(const WriteCall& call, const Item& item, Keyspace& target, std::st
   return true;
 }
 
+void notifyRename(const WriteCall& call) {
+  notify(call, EventClass::Generic, "rename_from", call.args[1]);
+  notify(call, EventClass::Generic, "rename_to", call.args[2]);
+}
+
 void renameCommand(const WriteCall& call) {
   const Item* item = call.keys().find(call.args[1]);
   if (item == nullptr) return call.reply.error(noSuchKey);
   if (call.args[1] == call.args[2]) return call.reply.ok();
   if (!copyItem(call, *item, call.keys(), call.args[2])) return;
   call.keys().erase(call.args[1]);
+  notifyRename(call);
   call.reply.ok();
 }
 
@@ -33,6 +39,9 @@ void moveIfMissing(const WriteCall& call, const Item& item, Keyspace& target,
   if (!copyItem(call, item, target, key)) return;
   call.keys().erase(call.args[1]);
   call.reply.integer(1);
+  if (&target == &call.keys()) return notifyRename(call);
+  notify(call, EventClass::Generic, "move_from", call.args[1]);
+  notifyIn(target, call, EventClass::Generic, "move_to", key);
 }
 
 void renamenxCommand(const WriteCall& call) {
@@ -87,7 +96,9 @@ void copyCommand(const WriteCall& call) {
   if (item->type() != ValueType::String && !fitsInPlaceOf(call, old, item->bytes())) {
     return replyOutOfMemory(call);
   }
-  if (copyItem(call, *item, target, call.args[2])) call.reply.integer(1);
+  if (!copyItem(call, *item, target, call.args[2])) return;
+  notifyIn(target, call, EventClass::Generic, "copy_to", call.args[2]);
+  call.reply.integer(1);
 }
 
 bool isInt32(std::string_view word) {
@@ -101,6 +112,9 @@ void swapdbCommand(const WriteCall& call) {
   if (!isInt32(call.args[1])) return call.reply.error("ERR invalid first DB index");
   if (!isInt32(call.args[2])) return call.reply.error("ERR invalid second DB index");
   if (!one || !other) return call.reply.error(noSuchDatabase);
+  for (const DatabaseIndex index : {*one, *other}) {
+    if (!notifyAllExpired(call, call.data.open(index))) return;
+  }
   Keyspace::swap(call.data.open(*one), call.data.open(*other));
   call.reply.ok();
 }
@@ -110,6 +124,9 @@ void flush(const WriteCall& call, std::span<Keyspace> databases) {
   if (args.size() > 2 || (args.size() == 2 && !equalsIgnoreCase(args[1], "sync") &&
                           !equalsIgnoreCase(args[1], "async"))) {
     return call.reply.error(syntaxError);
+  }
+  for (Keyspace& keys : databases) {
+    if (!notifyAllExpired(call, keys)) return;
   }
   for (Keyspace& keys : databases) keys.clear();
   call.reply.ok();

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "redis/commands/groups.h"
+#include "redis/commands/notifications.h"
 
 namespace raft::redis {
 namespace {
@@ -56,7 +57,7 @@ void expireGeneric(const WriteCall& call, TimeFormat format) {
   if (item == nullptr || !options->allows(item->deadline(), *deadline)) {
     return call.reply.integer(0);
   }
-  expireKey(call.keys(), call.args[1], *deadline);
+  expireKey(call, *deadline);
   call.reply.integer(1);
 }
 
@@ -72,7 +73,7 @@ void ttlGeneric(const ReadCall& call, TimeFormat format) {
 void persistCommand(const WriteCall& call) {
   const Item* item = call.keys().find(call.args[1]);
   if (item == nullptr || item->deadline() == never) return call.reply.integer(0);
-  call.keys().setDeadline(call.args[1], never);
+  persistKey(call);
   call.reply.integer(1);
 }
 
@@ -157,9 +158,15 @@ std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::str
   return std::min(deadline, never - 1);
 }
 
-void expireKey(Keyspace& keys, std::string_view key, Millis deadline) {
-  if (deadline > keys.now()) return keys.setDeadline(key, deadline);
-  keys.erase(key);
+void expireKey(const WriteCall& call, Millis deadline) {
+  if (deadline <= call.keys().now()) return void(deleteKey(call, call.args[1]));
+  call.keys().setDeadline(call.args[1], deadline);
+  notify(call, EventClass::Generic, "expire", call.args[1]);
+}
+
+void persistKey(const WriteCall& call) {
+  call.keys().setDeadline(call.args[1], never);
+  notify(call, EventClass::Generic, "persist", call.args[1]);
 }
 
 std::span<const CommandSpec> expiryCommands() { return expiryRows; }

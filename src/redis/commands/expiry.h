@@ -25,7 +25,9 @@ constexpr TimeFormat atMillis = {1, true};
 std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::string_view word,
                                                  TimeFormat format, std::int64_t minimum);
 
-// Sets the deadline of an existing key. Deletes the key if the deadline is not in the future.
-void expireKey(Keyspace& keys, std::string_view key, Millis deadline);
+// These two require that the command's first key exists. A deadline that is not in the future
+// deletes it.
+void expireKey(const WriteCall& call, Millis deadline);
+void persistKey(const WriteCall& call);
 
 }  // namespace raft::redis

@@ -24,7 +24,7 @@ void replyWithField(Reply& reply, const Elements& hash, std::string_view field) 
 }
 
 // Requires that the key has no other type. Returns how many of the fields are new.
-std::uint64_t setFields(const WriteCall& call, Args pairs) {
+std::uint64_t setFields(const WriteCall& call, Args pairs, std::string_view event = "hset") {
   std::uint64_t added = 0;
   call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& hash) {
     for (std::size_t i = 0; i < pairs.size(); i += 2) {
@@ -32,6 +32,7 @@ std::uint64_t setFields(const WriteCall& call, Args pairs) {
     }
     return true;
   });
+  notify(call, EventClass::Hash, event, call.args[1]);
   return added;
 }
 
@@ -115,7 +116,7 @@ void hincrby(const WriteCall& call) {
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*old, *increment, &sum)) return call.reply.error(incrementOverflows);
   const std::string text = std::to_string(sum);
-  setFields(call, std::to_array<std::string_view>({call.args[2], text}));
+  setFields(call, std::to_array<std::string_view>({call.args[2], text}), "hincrby");
   call.reply.integer(sum);
 }
 
@@ -132,7 +133,7 @@ void hincrbyfloat(const WriteCall& call) {
   if (!old) return call.reply.error("ERR hash value is not a float");
   const std::optional<std::string> sum = formatSum(call, *old, *increment);
   if (!sum) return;
-  setFields(call, std::to_array<std::string_view>({call.args[2], *sum}));
+  setFields(call, std::to_array<std::string_view>({call.args[2], *sum}), "hincrbyfloat");
   call.reply.bulk(*sum);
 }
 

@@ -5,6 +5,7 @@
 
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
+#include "redis/commands/notifications.h"
 #include "redis/commands/scan.h"
 
 namespace raft::redis {
@@ -15,7 +16,7 @@ constexpr std::uint64_t stepsPerKey = 256;
 
 void delCommand(const WriteCall& call) {
   std::int64_t deleted = 0;
-  for (const std::string_view key : call.args.subspan(1)) deleted += call.keys().erase(key);
+  for (const std::string_view key : call.args.subspan(1)) deleted += deleteKey(call, key);
   call.reply.integer(deleted);
 }
 

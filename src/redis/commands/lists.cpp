@@ -20,6 +20,7 @@ void pushAll(const WriteCall& call, End end, bool needsKey) {
     replyWithCount(call.reply, list.size());
     return true;
   });
+  notify(call, EventClass::List, end == End::Left ? "lpush" : "rpush", call.args[1]);
 }
 
 void lpush(const WriteCall& call) { pushAll(call, End::Left, false); }
@@ -60,6 +61,7 @@ void lset(const WriteCall& call) {
     list.replace(place, {.value = call.args[3]});
     return true;
   });
+  notify(call, EventClass::List, "lset", call.args[1]);
   call.reply.ok();
 }
 
@@ -91,13 +93,18 @@ void ltrim(const WriteCall& call) {
   const std::optional<IndexRange> range = findRange(call.asRead());
   if (!range) return;
   call.reply.ok();
-  if (range->size() == 0) return void(call.keys().erase(call.args[1]));
+  if (range->size() == 0) {
+    if (call.keys().erase(call.args[1]))
+      notifyRemoval(call, EventClass::List, "ltrim", call.args[1]);
+    return;
+  }
   // As in Redis, it aborts the transactions that watch the key even if it removes nothing.
   call.keys().edit(call.args[1], ValueType::List, [kept = *range](Elements& list) {
     list.erase(kept.end, list.size() - kept.end);
     list.erase(0, kept.begin);
     return true;
   });
+  notifyRemoval(call, EventClass::List, "ltrim", call.args[1]);
 }
 
 // What LPOS, LREM and LINSERT look for.
@@ -153,6 +160,7 @@ void linsert(const WriteCall& call) {
     replyWithCount(call.reply, list.size());
     return true;
   });
+  notify(call, EventClass::List, "linsert", call.args[1]);
 }
 
 void lrem(const WriteCall& call) {
@@ -174,6 +182,7 @@ void lrem(const WriteCall& call) {
     return !places.empty();
   });
   replyWithCount(call.reply, places.size());
+  if (!places.empty()) notifyRemoval(call, EventClass::List, "lrem", call.args[1]);
 }
 
 struct LposOptions {

@@ -33,6 +33,7 @@ void remove(const WriteCall& call, std::string_view key, End end, std::uint64_t 
     list.erase(range.begin, range.size());
     return range.size() > 0;
   });
+  if (count > 0) notifyRemoval(call, EventClass::List, end == End::Left ? "lpop" : "rpop", key);
 }
 
 // Nobody would get the elements of a reply that is cut off, so they stay.
@@ -112,6 +113,7 @@ void move(const WriteCall& call, End from, End to) {
     push(list, to, value);
     return true;
   });
+  notify(call, EventClass::List, to == End::Left ? "lpush" : "rpush", call.args[2]);
   remove(call, call.args[1], from, 1);
 }
 

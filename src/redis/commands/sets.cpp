@@ -26,6 +26,7 @@ std::uint64_t addMembers(const WriteCall& call, std::string_view key, Args membe
     }
     return added > 0;
   });
+  if (added > 0) notify(call, EventClass::Set, "sadd", key);
   return added;
 }
 
@@ -46,6 +47,7 @@ void smove(const WriteCall& call) {
   if (!isMember || call.args[1] == call.args[2]) return;
   call.keys().edit(call.args[1], ValueType::Set,
                    [&](Elements& set) { return set.remove(hashed::keyOf(call.args[3])); });
+  notifyRemoval(call, EventClass::Set, "srem", call.args[1]);
   addMembers(call, call.args[2], call.args.subspan(3));
 }
 
@@ -95,6 +97,7 @@ void spop(const WriteCall& call) {
     for (auto place = places.rbegin(); place != places.rend(); ++place) set.erase(*place);
     return count > 0;
   });
+  if (count > 0) notifyRemoval(call, EventClass::Set, "spop", call.args[1]);
 }
 
 void srandmember(const ReadCall& call) { replyWithRandomMembers(call, {ValueType::Set}); }

@@ -48,17 +48,18 @@ bool spendOnMembers(const WriteCall& call, const Elements& set, IndexRange ranks
   return call.request.spend(work, call.reply);
 }
 
-void removeRanks(const WriteCall& call, std::string_view key, const Elements& set,
-                 IndexRange ranks) {
+void removeRanks(const WriteCall& call, std::string_view key, const Elements& set, IndexRange ranks,
+                 std::string_view event) {
   if (ranks.size() == 0) return;
   if (ranks.size() == sorted_set::sizeOf(set)) {
     call.keys().erase(key);
-    return;
+  } else {
+    call.keys().edit(key, ValueType::SortedSet, [&](Elements& edited) {
+      sorted_set::eraseRanks(edited, ranks.begin, ranks.size());
+      return true;
+    });
   }
-  call.keys().edit(key, ValueType::SortedSet, [&](Elements& edited) {
-    sorted_set::eraseRanks(edited, ranks.begin, ranks.size());
-    return true;
-  });
+  notifyRemoval(call, EventClass::SortedSet, event, key);
 }
 
 void storeEntries(const WriteCall& call, std::span<const Entry> entries) {
@@ -146,6 +147,8 @@ void add(const WriteCall& call, bool increments) {
     }
     return changed > 0;
   });
+  const std::string_view event = addition->increments ? "zincr" : "zadd";
+  if (changed > 0) notify(call, EventClass::SortedSet, event, call.args[1]);
   if (!addition->increments) {
     return replyWithCount(call.reply, addition->countsChanged ? changed : added);
   }
@@ -168,6 +171,7 @@ void zrem(const WriteCall& call) {
     return removed > 0;
   });
   replyWithCount(call.reply, removed);
+  if (removed > 0) notifyRemoval(call, EventClass::SortedSet, "zrem", call.args[1]);
 }
 
 void zcard(const ReadCall& call) {

@@ -26,9 +26,9 @@ void replyWithRanks(Reply& reply, Shape shape, const Elements& set, IndexRange r
 // Charges the work of removing or copying these members. If it returns false, it has replied with
 // an error.
 bool spendOnMembers(const WriteCall& call, const Elements& set, IndexRange ranks);
-// Requires that `set` is the key's value.
-void removeRanks(const WriteCall& call, std::string_view key, const Elements& set,
-                 IndexRange ranks);
+// Requires that `set` is the key's value. `event` is the name of its notification.
+void removeRanks(const WriteCall& call, std::string_view key, const Elements& set, IndexRange ranks,
+                 std::string_view event);
 // As storeResult(). Requires that the entries ascend.
 void storeEntries(const WriteCall& call, std::span<const Entry> entries);
 

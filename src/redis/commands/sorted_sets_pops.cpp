@@ -20,7 +20,8 @@ void take(const WriteCall& call, std::string_view key, const Elements& set, End 
   const IndexRange ranks = end == End::Min ? IndexRange{0, count} : IndexRange{size - count, size};
   if (!spendOnMembers(call, set, ranks)) return;
   writeReply(ranks);
-  call.reply.isTruncated() ? noteUnchanged(call) : removeRanks(call, key, set, ranks);
+  const std::string_view event = end == End::Min ? "zpopmin" : "zpopmax";
+  call.reply.isTruncated() ? noteUnchanged(call) : removeRanks(call, key, set, ranks, event);
 }
 
 template <End end>

@@ -188,7 +188,7 @@ void removeRange(const WriteCall& call) {
   if (!found) return;
   const bool isAll = found->ranks.size() == sorted_set::sizeOf(found->set);
   if (!isAll && !spendOnMembers(call, found->set, found->ranks)) return;
-  removeRanks(call, call.args[1], found->set, found->ranks);
+  removeRanks(call, call.args[1], found->set, found->ranks, call.args[0]);
   replyWithCount(call.reply, found->ranks.size());
 }
 

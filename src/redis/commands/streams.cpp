@@ -106,6 +106,12 @@ bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
   return checkRoomForWorker(call, nameBytes + (recordBytes * (newConsumers + newPending)));
 }
 
+void notifyIfNewConsumer(const WriteCall& call, std::string_view key, const Group& group,
+                         std::string_view consumer) {
+  if (!areEventsOn(call) || findConsumer(streamOrNone(call.keys(), key), group, consumer)) return;
+  notify(call, EventClass::Stream, "xgroup-createconsumer", key);
+}
+
 void replyWithEntry(Reply& reply, Entry entry) {
   // An entry that cannot fit is not walked, since the reply pays for that.
   if (!reply.hasRoom(entry.fields.size() / 2)) return;

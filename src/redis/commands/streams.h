@@ -45,6 +45,10 @@ std::optional<FoundGroup> findKeyAndGroup(const ReadCall& call);
 bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
                           std::uint64_t newConsumers, std::uint64_t newPending);
 
+// For a read or a claim that is about to put this consumer.
+void notifyIfNewConsumer(const WriteCall& call, std::string_view key, const Group& group,
+                         std::string_view consumer);
+
 // Calls `change(Elements&)` for a change of groups, consumers, pending entries or counters. As in
 // Redis, WATCH sees it only if the key is new.
 void editUnwatched(const WriteCall& call, std::string_view key, const auto& change) {

@@ -152,6 +152,8 @@ void addEntry(const WriteCall& call, const AddOptions& options, WantedId wanted)
     return true;
   });
   call.reply.bulk(id->text());
+  notify(call, EventClass::Stream, "xadd", call.args[1]);
+  if (trimmed > 0) notify(call, EventClass::Stream, "xtrim", call.args[1]);
 }
 
 void xadd(const WriteCall& call) {
@@ -182,6 +184,7 @@ void xtrim(const WriteCall& call) {
     return trimmed > 0;
   });
   replyWithCount(call.reply, trimmed);
+  if (trimmed > 0) notify(call, EventClass::Stream, "xtrim", call.args[1]);
 }
 
 constexpr auto addRows = std::to_array<CommandSpec>({

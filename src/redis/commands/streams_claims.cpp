@@ -58,6 +58,7 @@ class Claim {
 
   void commitIfReplied() {
     if (call_.reply.isTruncated()) return noteUnchanged(call_);
+    notifyIfNewConsumer(call_, call_.args[1], group_, call_.args[3]);
     editUnwatched(call_, call_.args[1], [&](Elements& stream) {
       stream = std::move(stream_);
       putConsumer(stream, group_, consumer_);

@@ -66,6 +66,7 @@ void xdel(const WriteCall& call) {
     return deleted > 0;
   });
   replyWithCount(call.reply, deleted);
+  if (deleted > 0) notify(call, EventClass::Stream, "xdel", call.args[1]);
 }
 
 struct SetIdWords {
@@ -128,6 +129,7 @@ void xsetid(const WriteCall& call) {
   const Parsed<Metadata> metadata = metadataAfter(*words, *old);
   if (!metadata) return call.reply.error(metadata.error());
   editUnwatched(call, call.args[1], [&](Elements& stream) { putMetadata(stream, *metadata); });
+  notify(call, EventClass::Stream, "xsetid", call.args[1]);
   call.reply.ok();
 }
 

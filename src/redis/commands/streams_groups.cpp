@@ -67,6 +67,7 @@ void createGroup(const WriteCall& call) {
   const Group group = {
       .name = call.args[3], .lastDeliveredId = *id, .entriesRead = options->entriesRead};
   editUnwatched(call, call.args[2], [&](Elements& stream) { addGroup(stream, group); });
+  notify(call, EventClass::Stream, "xgroup-create", call.args[2]);
   call.reply.ok();
 }
 
@@ -81,6 +82,7 @@ void setGroupId(const WriteCall& call) {
   if (!id) return call.reply.error(invalidId);
   const Group group = {found->group.name, found->group.number, *id, options->entriesRead};
   editUnwatched(call, call.args[2], [&](Elements& stream) { putGroup(stream, group); });
+  notify(call, EventClass::Stream, "xgroup-setid", call.args[2]);
   call.reply.ok();
 }
 
@@ -92,6 +94,7 @@ void destroyGroup(const WriteCall& call) {
   const Group& group = *found;
   if (!spendOnVisits(call.asRead(), contentsOf(*old, group).size())) return;
   editUnwatched(call, call.args[2], [&](Elements& stream) { removeGroup(stream, group); });
+  notify(call, EventClass::Stream, "xgroup-destroy", call.args[2]);
   call.reply.integer(1);
 }
 
@@ -104,6 +107,7 @@ void createConsumer(const WriteCall& call) {
   editUnwatched(call, call.args[2], [&](Elements& stream) {
     putConsumer(stream, group, openConsumer(stream, group, call.args[4], now));
   });
+  notify(call, EventClass::Stream, "xgroup-createconsumer", call.args[2]);
   call.reply.integer(1);
 }
 
@@ -118,6 +122,7 @@ void deleteConsumer(const WriteCall& call) {
   if (!call.request.spend(workPerLookup * pending, call.reply)) return;
   editUnwatched(call, call.args[2],
                 [&](Elements& stream) { removeConsumer(stream, group, consumer); });
+  notify(call, EventClass::Stream, "xgroup-delconsumer", call.args[2]);
   replyWithCount(call.reply, pending);
 }
 

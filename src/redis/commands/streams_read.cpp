@@ -215,8 +215,11 @@ void xreadgroup(const WriteCall& call) {
                      : delivery.deliverNew(source.key, call.reply);
     if (call.reply.isTruncated()) return noteUnchanged(call);
   }
-  for (auto& keyed : deliveries) {
-    editUnwatched(call, keyed.first, [&](Elements& stream) { keyed.second.commit(stream); });
+  for (const Source& source : *sources) {
+    const auto delivery = deliveries.extract(source.key);
+    if (delivery.empty()) continue;  // the key has occurred already
+    notifyIfNewConsumer(call, source.key, source.group, words->consumer);
+    editUnwatched(call, source.key, [&](Elements& stream) { delivery.mapped().commit(stream); });
   }
 }
 

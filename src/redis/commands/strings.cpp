@@ -57,6 +57,7 @@ void getrange(const ReadCall& call) {
 void setnx(const WriteCall& call) {
   if (call.keys().find(call.args[1]) != nullptr) return call.reply.integer(0);
   call.keys().set(call.args[1], call.args[2]);
+  notify(call, EventClass::String, "set", call.args[1]);
   call.reply.integer(1);
 }
 
@@ -65,13 +66,14 @@ void getset(const WriteCall& call) {
   if (!item) return;
   replyWithValue(call.reply, *item);
   call.keys().set(call.args[1], call.args[2]);
+  notify(call, EventClass::String, "set", call.args[1]);
 }
 
 void getdel(const WriteCall& call) {
   const auto item = call.findString(call.args[1]);
   if (!item) return;
   replyWithValue(call.reply, *item);
-  call.keys().erase(call.args[1]);
+  deleteKey(call, call.args[1]);
 }
 
 // Many small keys need far more memory than their request has bytes.
@@ -92,6 +94,7 @@ bool checkPairs(const WriteCall& call) {
 void setPairs(const WriteCall& call) {
   for (std::size_t i = 1; i < call.args.size(); i += 2) {
     call.keys().set(call.args[i], call.args[i + 1]);
+    notify(call, EventClass::String, "set", call.args[i]);
   }
 }
 
@@ -121,6 +124,7 @@ void writeAt(const WriteCall& call, const Item* item, std::int64_t offset, std::
   call.reply.integer(std::max(lengthOf(item), static_cast<std::int64_t>(end)));
   if (item == nullptr) call.keys().set(call.args[1], "");
   call.keys().write(call.args[1], static_cast<std::uint64_t>(offset), bytes);
+  notify(call, EventClass::String, call.args[0], call.args[1]);
 }
 
 void append(const WriteCall& call) {

@@ -1,6 +1,6 @@
 // The handlers that the table in strings.cpp takes from other files.
 #pragma once
-#include "redis/commands/command.h"
+#include "redis/commands/notifications.h"
 
 namespace raft::redis::strings {
 

@@ -15,6 +15,7 @@ void addInteger(const WriteCall& call, std::optional<std::int64_t> increment) {
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*old, *increment, &sum)) return call.reply.error(incrementOverflows);
   call.keys().set(call.args[1], std::to_string(sum), item != nullptr ? item->deadline() : never);
+  notify(call, EventClass::String, "incrby", call.args[1]);
   call.reply.integer(sum);
 }
 
@@ -46,6 +47,7 @@ void incrbyfloat(const WriteCall& call) {
   const std::optional<std::string> sum = formatSum(call, *old, *increment);
   if (!sum) return;
   call.keys().set(call.args[1], *sum, item != nullptr ? item->deadline() : never);
+  notify(call, EventClass::String, "incrbyfloat", call.args[1]);
   call.reply.bulk(*sum);
 }
 

@@ -123,13 +123,16 @@ void setWithOptions(const WriteCall& call, std::string_view value, const Options
     *isMet ? call.reply.ok() : call.reply.null();
   }
   if (options.hasTtlKeyword && old != nullptr) deadline = old->deadline();
-  if (*isMet) call.keys().set(call.args[1], value, deadline);
+  if (!*isMet) return;
+  call.keys().set(call.args[1], value, deadline);
+  notify(call, EventClass::String, "set", call.args[1]);
+  if (options.format) notify(call, EventClass::Generic, "expire", call.args[1]);
 }
 
 void deleteIf(const WriteCall& call, Condition condition, std::string_view word) {
   const auto isMet = meetsCondition(call, call.keys().find(call.args[1]), condition, word);
   if (!isMet) return;
-  call.reply.integer(*isMet && call.keys().erase(call.args[1]) ? 1 : 0);
+  call.reply.integer(*isMet && deleteKey(call, call.args[1]) ? 1 : 0);
 }
 
 }  // namespace
@@ -137,6 +140,7 @@ void deleteIf(const WriteCall& call, Condition condition, std::string_view word)
 void set(const WriteCall& call) {
   if (call.args.size() == 3) {  // the usual case need not look at the old value
     call.keys().set(call.args[1], call.args[2]);
+    notify(call, EventClass::String, "set", call.args[1]);
     return call.reply.ok();
   }
   const std::optional<Options> options = parseOptions(call.args.subspan(3), "keepttl");
@@ -157,7 +161,7 @@ void getex(const WriteCall& call) {
   if (!options || options->condition != Condition::None || options->returnsOldValue) {
     return call.reply.error(syntaxError);
   }
-  Keyspace& keys = call.keys();
+  call.data.open(call.request.database);  // even if the key is missing: that is stored data
   const auto found = call.findString(call.args[1]);
   if (!found) return;
   const Item* item = *found;
@@ -166,10 +170,10 @@ void getex(const WriteCall& call) {
     const auto deadline = parseDeadline(call, options->time, *format, 1);
     if (!deadline) return call.reply.error(deadline.error());
     call.reply.bulk(item->value());
-    return expireKey(keys, call.args[1], *deadline);
+    return expireKey(call, *deadline);
   }
   call.reply.bulk(item->value());
-  if (options->hasTtlKeyword && item->deadline() != never) keys.setDeadline(call.args[1], never);
+  if (options->hasTtlKeyword && item->deadline() != never) persistKey(call);
 }
 
 void delex(const WriteCall& call) {

@@ -56,6 +56,7 @@ bool Dataset::loadExtras(SnapshotSource& source) {
   const std::string_view head = source.read(1 + 4);
   if (head.size() != 1 + 4 || (head[0] != 0 && head[0] != 1)) return false;
   settings = {head[0] == 1, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
+  updateEventSources();
   return parked.load(source) && freeze().hasExtras();
 }
 

@@ -32,6 +32,13 @@ class Dataset {
     for (Keyspace& keys : databases_) keys.setObserver(observer);
   }
 
+  // Call it when `settings.keyspaceEvents` has changed.
+  void updateEventSources() {
+    for (DatabaseIndex index = 0; index < databaseCount; ++index) {
+      databases_[index].setEventSource({settings.keyspaceEvents, index});
+    }
+  }
+
   Millis now() const { return databases_[0].now(); }
   // These three are as those of a Keyspace, over all databases.
   Millis nextDeadline() const;

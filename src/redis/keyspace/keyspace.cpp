@@ -48,17 +48,19 @@ void Keyspace::advance(Millis now, std::uint64_t seed) {
   if (state_.salt == 0 && revision() == 0) state_.salt = mixBits(seed) | 1;
   const std::uint64_t maxFreed = now > state_.now ? maxKeysFreedAtNewTime : maxKeysFreedAtSameTime;
   state_.now = std::max(state_.now, now);
-  for (std::uint64_t i = 0; i < maxFreed && nextDeadline() < state_.now; ++i) {
-    remove(sortKeyOf(byDeadline_.at(0).key()));
-  }
+  for (std::uint64_t i = 0; i < maxFreed && nextDeadline() < state_.now; ++i) expireFirst();
   garbage_.freeLeaves(maxFreed / keysPerLeaf);
+}
+
+void Keyspace::freeExpired() {
+  while (nextDeadline() < now()) expireFirst();
 }
 
 // A key that moves does not pass those before it, so the next one is always at the same place.
 void Keyspace::setTimeBack(Millis from, Millis to) {
   from = std::max(from, now());
   if (from <= to) return;
-  while (nextDeadline() < from) remove(sortKeyOf(byDeadline_.at(0).key()));
+  while (nextDeadline() < from) expireFirst();
   state_.now = to;
   for (std::uint64_t place = 0; place < byDeadline_.size(); ++place) {
     const Item& item = byDeadline_.at(place);
@@ -106,18 +108,24 @@ std::uint64_t Keyspace::scan(std::uint64_t cursor, std::uint64_t count,
 }
 
 void Keyspace::set(std::string_view key, std::string_view value, Millis deadline) {
-  put(sortKeyOf(key), Item::make(key, value), deadline);
+  const ItemTree::SortKey sortKey = sortKeyOf(key);
+  noteNewItem(sortKey);
+  put(sortKey, Item::make(key, value), deadline);
 }
 
 void Keyspace::set(std::string_view key, ValueType type, Elements elements, Millis deadline) {
   if (elements.empty()) return void(erase(key));
   freeGarbageFor(elements.bytes());
-  put(sortKeyOf(key), Item::make(key, type, std::move(elements)), deadline);
+  const ItemTree::SortKey sortKey = sortKeyOf(key);
+  noteNewItem(sortKey);
+  put(sortKey, Item::make(key, type, std::move(elements)), deadline);
 }
 
 void Keyspace::copy(std::string_view key, const Item& item) {
   if (item.type() != ValueType::String) freeGarbageFor(item.bytes());
-  put(sortKeyOf(key),
+  const ItemTree::SortKey sortKey = sortKeyOf(key);
+  noteNewItem(sortKey, true);  // as in Redis, also in the place of another
+  put(sortKey,
       item.type() == ValueType::String ? Item::make(key, item.value())
                                        : Item::make(key, item.type(), item.elements()),
       item.deadline());
@@ -140,6 +148,7 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
     ++state_.revision;
   } else if (hasChanged || edit.oldBytes == 0) {
     freeGarbageFor(edit.item->bytes() - std::min(edit.item->bytes(), edit.oldBytes));
+    if (edit.oldBytes == 0) noteNewItem(sortKey);
     const Millis deadline = edit.item->deadline();
     put(sortKey, std::move(edit.item), deadline);
   } else {
@@ -198,6 +207,7 @@ void Keyspace::clear() {
 void Keyspace::swap(Keyspace& one, Keyspace& other) {
   if (&one == &other) return;
   std::swap(one, other);
+  std::swap(one.events_, other.events_);  // each keeps its number
   const std::uint64_t revision = std::max(one.revision(), other.revision()) + 1;
   for (Keyspace* keys : {&one, &other})
     keys->state_.tombstones.horizon = keys->state_.revision = revision;
@@ -261,6 +271,21 @@ void Keyspace::remove(ItemTree::SortKey sortKey) {
   state_.tombstones.add(sortKey.rank, old->revision());
   noteChange(*old);
   garbage_.add(*old);
+}
+
+void Keyspace::expireFirst() {
+  const std::string_view key = byDeadline_.at(0).key();
+  notify(EventClass::Expired, "expired", key);
+  remove(sortKeyOf(key));
+}
+
+// Call it before a new item is put. The item that it replaces may have expired.
+void Keyspace::noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew) const {
+  if (events_.classes == 0) return;
+  const Item* old = state_.items.find(sortKey);
+  const bool hasExpired = old != nullptr && !isLive(*old);
+  if (hasExpired) notify(EventClass::Expired, "expired", sortKey.key);
+  if (old == nullptr || hasExpired || isAlwaysNew) notify(EventClass::NewKey, "new", sortKey.key);
 }
 
 void Keyspace::noteChange(const Item& item) const {

@@ -10,12 +10,11 @@
 #include "raft/random.h"
 #include "redis/keyspace/garbage.h"
 #include "redis/keyspace/item.h"
+#include "redis/keyspace/keyspace_events.h"
 #include "redis/keyspace/tree.h"
 #include "redis/limits.h"
 
 namespace raft::redis {
-
-struct Observer;
 
 // The revisions at which deleted keys were last written, for WATCH. The table has a fixed size, so
 // a new tombstone may evict an older one. That can cause false positives, but no false negatives.
@@ -41,6 +40,13 @@ class Keyspace {
  public:
   // Tells it of later changes, but not of a load(). It must outlive them.
   void setObserver(const Observer* observer) { observer_ = observer; }
+  // The keyspace itself publishes `new`, and `expired` when it frees or replaces an expired key.
+  // The commands publish all other events, by notify().
+  void setEventSource(EventSource events) { events_ = events; }
+  void notify(EventClass kind, std::string_view event, std::string_view key) const {
+    if (events_.has(kind) && observer_ != nullptr) events_.publish(*observer_, event, key);
+  }
+  bool publishes(EventClass kind) const { return events_.has(kind); }
 
   // The store calls this before each request. It moves the time forward, never back, and frees a
   // bounded number of expired keys. The first seed becomes the salt of the keys' hash.
@@ -48,6 +54,8 @@ class Keyspace {
   // Moves the time forward to `from`, and then back to `to`, with all deadlines. It visits each key
   // that has a deadline. It does nothing unless `from` or now() is after `to`.
   void setTimeBack(Millis from, Millis to);
+  // Frees all keys that have expired, however many they are.
+  void freeExpired();
   Millis now() const { return state_.now; }
   std::uint64_t salt() const { return state_.salt; }
   // The earliest deadline of a key that is not freed yet, or `never`.
@@ -83,7 +91,7 @@ class Keyspace {
   void setDeadline(std::string_view key, Millis deadline);
   // Returns whether the key existed.
   bool erase(std::string_view key);
-  // Deletes all keys. Later changes free their memory incrementally.
+  // Deletes all keys, without events. Later changes free their memory incrementally.
   void clear();
   // Exchanges all keys of two databases. For WATCH, each key of both has changed then.
   static void swap(Keyspace& one, Keyspace& other);
@@ -133,6 +141,8 @@ class Keyspace {
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
   void remove(ItemTree::SortKey sortKey);
+  void expireFirst();
+  void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;
   void noteChange(const Item& item) const;
   bool loadItems(SnapshotSource& source);
 
@@ -145,6 +155,7 @@ class Keyspace {
 
   Garbage garbage_ = {};
   const Observer* observer_ = nullptr;
+  EventSource events_ = {};
 };
 
 }  // namespace raft::redis

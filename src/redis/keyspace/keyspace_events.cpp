@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
+
+#include "redis/observer.h"
+#include "redis/protocol/words.h"
 
 namespace raft::redis {
 namespace {
@@ -63,6 +65,16 @@ std::string formatKeyspaceEvents(std::uint32_t classes) {
     classes &= ~one.classes;
   }
   return letters;
+}
+
+void EventSource::publish(const Observer& observer, std::string_view event,
+                          std::string_view key) const {
+  const std::string name = lowerCase(event);
+  const auto channel = [&](std::string_view prefix, std::string_view subject) {
+    return std::string(prefix).append(std::to_string(database)).append("__:").append(subject);
+  };
+  if (has(EventClass::KeyspaceChannel)) observer.onPublish(channel("__keyspace@", key), name);
+  if (has(EventClass::KeyeventChannel)) observer.onPublish(channel("__keyevent@", name), key);
 }
 
 }  // namespace raft::redis

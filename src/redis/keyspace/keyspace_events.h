@@ -1,4 +1,4 @@
-// Keyspace notifications: the setting notify-keyspace-events.
+// Keyspace notifications: their setting, notify-keyspace-events, and their channels.
 #pragma once
 #include <cstdint>
 #include <expected>
@@ -6,6 +6,8 @@
 #include <string_view>
 
 namespace raft::redis {
+
+struct Observer;
 
 // The bits of ClusterSettings::keyspaceEvents. They are stored data.
 enum class EventClass : std::uint16_t {
@@ -28,5 +30,15 @@ enum class EventClass : std::uint16_t {
 std::expected<std::uint32_t, std::string_view> parseKeyspaceEvents(std::string_view letters);
 // Returns the letters in Redis's order.
 std::string formatKeyspaceEvents(std::uint32_t classes);
+
+// Which events one database publishes, and under which number.
+struct EventSource {
+  std::uint32_t classes = 0;
+  std::uint8_t database = 0;
+
+  bool has(EventClass kind) const { return (classes & static_cast<std::uint32_t>(kind)) != 0; }
+  // Publishes on the channels that `classes` has. It writes the event's name in lower case.
+  void publish(const Observer& observer, std::string_view event, std::string_view key) const;
+};
 
 }  // namespace raft::redis
