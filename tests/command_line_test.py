@@ -12,7 +12,7 @@ import unittest
 
 from cli_test_support import ELECTION, PROGRAM, ROOT, Cli, run
 
-OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "torment")
+OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "import", "export", "torment")
 
 
 class Quantities(Cli):
@@ -127,7 +127,8 @@ class Server(Cli):
 
     def test_help_lists_the_flags(self):
         for command, flag in zip(OF_THE_SERVER, ("--listen", "--servers", "--server", "--json",
-                                                 "--data", "--faults"), strict=True):
+                                                 "--data", "--tls-ca", "--tls-ca", "--faults"),
+                                 strict=True):
             page = self.typed("raftlab", "help", command).stdout
             self.assertIn(f"Usage: raftlab {command}", page)
             self.assertIn(f"\n  {flag} ", page)

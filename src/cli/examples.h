@@ -101,7 +101,7 @@ The grader starts the program once for each server, and writes a failure to fail
 no sandbox: the program has your rights. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
 2 a bad file or flag, or a program that does not start, 3 inconclusive, 130 interrupted.)";
 
-// The program raftlab-server has the flags of the next six.
+// The program raftlab-server has the flags of the next eight.
 inline constexpr const char* serveExamples = R"(
   raftlab serve                             a cluster of one, for clients at port 7001
   raftlab serve --data new --listen 127.0.0.1:7004 --join 127.0.0.1:8001
@@ -132,6 +132,18 @@ inline constexpr const char* recoverExamples = R"(
   raftlab recover --data raftlab-data       says what may be lost, and asks
 
 It runs the program raftlab-server. More: docs/operating.md.)";
+
+inline constexpr const char* importExamples = R"(
+  raftlab import redis://old:6379 store.backup      for `raftlab serve --restore`
+  raftlab import --help                             its flags, for a password and TLS
+
+It runs the program raftlab-server. More: docs/moving.md.)";
+
+inline constexpr const char* exportExamples = R"(
+  raftlab export store.backup redis://new:6379      it refuses a server that has keys
+  raftlab export --help                             its flags, for a password and TLS
+
+It runs the program raftlab-server. More: docs/moving.md.)";
 
 inline constexpr const char* tormentExamples = R"(
   raftlab torment --time 5min --seed 7      kills, pauses, partitions and more, and a verdict

@@ -340,6 +340,8 @@ void addSubcommands(CLI::App& app, Options& options) {
   add("admin", "Show or change the members of a running cluster, or back it up", adminExamples);
   add("inspect", "Verify a member's data folder or a backup", inspectExamples);
   add("recover", "Make a new cluster of one member, after the loss of a majority", recoverExamples);
+  add("import", "Copy the data of a running Redis or Valkey into a backup", importExamples);
+  add("export", "Copy the data of a backup into an empty Redis or Valkey", exportExamples);
   group = "Get help";
   add("help", "Show this help, or that of a subcommand", helpExamples);
 }

@@ -14,7 +14,7 @@ constexpr const char* serverProgram = "raftlab-server";
 
 bool belongsToServer(const std::string& word) {
   return word == "serve" || word == "cluster" || word == "admin" || word == "inspect" ||
-         word == "recover" || word == "torment";
+         word == "recover" || word == "import" || word == "export" || word == "torment";
 }
 
 // Returns the error, if it returns.

@@ -4,17 +4,13 @@
 #include <stdexcept>
 #include <utility>
 
+#include "redis/keyspace/snapshot.h"
 #include "redis/request.h"
 #include "redis/waiting/parking.h"
 
 namespace raft::redis {
 
 namespace {
-
-// The digit is the format's version. Only a dataset with extras, which version 1 of the store never
-// has, is saved in the second.
-constexpr std::string_view snapshotMagic = "RLSTORE1";
-constexpr std::string_view snapshotMagicWithExtras = "RLSTORE2";
 
 Millis millisOf(Duration time) {
   return std::chrono::floor<std::chrono::milliseconds>(time).count();

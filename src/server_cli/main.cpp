@@ -8,6 +8,7 @@
 
 #include "serve/flags/settings_file.h"
 #include "serve/flags/subcommand.h"
+#include "serve/transfer/transfer.h"
 #include "text/text.h"
 #include "torment/torment.h"
 #include "torment/wall_clock.h"
@@ -19,8 +20,14 @@ using Words = std::vector<std::string>;
 
 std::vector<Subcommand> allSubcommands() {
   return {
-      serveSubcommand(),   clusterSubcommand(), adminSubcommand(),
-      inspectSubcommand(), recoverSubcommand(), torment::tormentSubcommand(),
+      serveSubcommand(),
+      clusterSubcommand(),
+      adminSubcommand(),
+      inspectSubcommand(),
+      recoverSubcommand(),
+      transfer::importSubcommand(),
+      transfer::exportSubcommand(),
+      torment::tormentSubcommand(),
   };
 }
 

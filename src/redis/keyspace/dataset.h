@@ -62,14 +62,14 @@ class Dataset {
   Frozen freeze() const;
   // Reads what save() wrote. Requires a new dataset. Returns false if the bytes are invalid.
   bool load(SnapshotSource& source, bool hasExtras = false);
+  // Reads only the extras, with which those bytes begin.
+  bool loadExtras(SnapshotSource& source);
 
   ScriptCache scripts = {};
   ClusterSettings settings = {};
   ParkedPops parked = {};
 
  private:
-  bool loadExtras(SnapshotSource& source);
-
   std::array<Keyspace, databaseCount> databases_ = {};
   DatabaseIndex inUse_ = 1;
 };

@@ -144,7 +144,6 @@ class Keyspace {
   void expireFirst();
   void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;
   void noteChange(const Item& item) const;
-  bool loadItems(SnapshotSource& source);
 
   Frozen state_ = {};
 

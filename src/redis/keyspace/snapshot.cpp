@@ -26,6 +26,8 @@
 // | 4     | for each: the size of its key                                       |
 // | 4     | the size of its value                                               |
 // |       | its key, then its value                                             |
+#include "redis/keyspace/snapshot.h"
+
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -34,7 +36,6 @@
 
 #include "raft/little_endian.h"
 #include "redis/keyspace/hashed.h"
-#include "redis/keyspace/keyspace.h"
 #include "redis/keyspace/sorted_set.h"
 #include "redis/keyspace/stream.h"
 
@@ -171,7 +172,55 @@ bool loadElements(SnapshotSource& source, ValueType type, Elements& elements) {
   return isWellFormed(type, elements);
 }
 
-// Returns null if the bytes are invalid.
+void writeHead(KeyspaceWriter& out, const Keyspace::Frozen& state, std::uint64_t items) {
+  out.number<1>(keyspaceVersion);
+  out.number(state.salt);
+  out.number(static_cast<std::uint64_t>(state.now));
+  out.number(state.revision);
+  saveTombstones(out, state.tombstones);
+  out.number(items);
+}
+
+void writeItem(KeyspaceWriter& out, const Item& item) {
+  out.number<1>(std::to_underlying(item.type()));
+  out.number(static_cast<std::uint64_t>(item.deadline()));
+  out.number(item.revision());
+  out.pair(item.key(), item.value());
+  if (item.type() == ValueType::String) return;
+  out.number(item.elements().size());
+  item.elements().visit([&](Element element) {
+    out.pair(element.key, element.value);
+    return true;
+  });
+}
+
+}  // namespace
+
+void saveKeyspaceHead(SnapshotSink& sink, const Keyspace::Frozen& state, std::uint64_t items) {
+  KeyspaceWriter out(sink);
+  writeHead(out, state, items);
+  out.flush();
+}
+
+void saveItem(SnapshotSink& sink, const Item& item) {
+  KeyspaceWriter out(sink);
+  writeItem(out, item);
+  out.flush();
+}
+
+std::optional<std::uint64_t> loadKeyspaceHead(SnapshotSource& source, Keyspace::Frozen& state) {
+  RecordReader head(source, 1 + 8 + 8 + 8);
+  if (!head.isComplete() || head.number<1>() != keyspaceVersion) return std::nullopt;
+  state.salt = head.number();
+  state.now = static_cast<Millis>(head.number());
+  state.revision = head.number();
+  if (state.now < 0 || state.revision > maxLoadedRevision) return std::nullopt;
+  if (!loadTombstones(source, state.revision, state.tombstones)) return std::nullopt;
+  RecordReader items(source, 8);
+  if (!items.isComplete()) return std::nullopt;
+  return items.number();
+}
+
 ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
   RecordReader head(source, 1 + 8 + 8);
   if (!head.isComplete()) return {};
@@ -189,47 +238,21 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
   return item;
 }
 
-}  // namespace
-
 void Keyspace::Frozen::save(SnapshotSink& sink) const {
   KeyspaceWriter out(sink);
-  out.number<1>(keyspaceVersion);
-  out.number(salt);
-  out.number(static_cast<std::uint64_t>(now));
-  out.number(revision);
-  saveTombstones(out, tombstones);
-  out.number(items.size());
+  writeHead(out, *this, items.size());
   items.visitFrom(0, [&](std::uint64_t, const Item& item) {
-    out.number<1>(std::to_underlying(item.type()));
-    out.number(static_cast<std::uint64_t>(item.deadline()));
-    out.number(item.revision());
-    out.pair(item.key(), item.value());
-    if (item.type() == ValueType::String) return true;
-    out.number(item.elements().size());
-    return item.elements().visit([&](Element element) {
-      out.pair(element.key, element.value);
-      return true;
-    });
+    writeItem(out, item);
+    return true;
   });
   out.flush();
 }
 
 bool Keyspace::load(SnapshotSource& source) {
-  RecordReader head(source, 1 + 8 + 8 + 8);
-  if (!head.isComplete() || head.number<1>() != keyspaceVersion) return false;
-  state_.salt = head.number();
-  state_.now = static_cast<Millis>(head.number());
-  state_.revision = head.number();
-  return now() >= 0 && revision() <= maxLoadedRevision &&
-         loadTombstones(source, revision(), state_.tombstones) && loadItems(source);
-}
-
-bool Keyspace::loadItems(SnapshotSource& source) {
-  RecordReader head(source, 8);
-  if (!head.isComplete()) return false;
-  const std::uint64_t count = head.number();
+  const std::optional<std::uint64_t> count = loadKeyspaceHead(source, state_);
+  if (!count) return false;
   ItemTree::SortKey last;
-  for (std::uint64_t i = 0; i < count; ++i) {
+  for (std::uint64_t i = 0; i < *count; ++i) {
     const ItemPointer item = loadItem(source, revision());
     if (!item) return false;
     const ItemTree::SortKey sortKey = sortKeyOf(item->key());

@@ -22,14 +22,6 @@ std::string encodeUndo(DatabaseIndex database, Args words) {
   return undo;
 }
 
-std::vector<std::string_view> wordsOfUndo(std::string_view undo) {
-  std::vector<std::string_view> words;
-  for (std::size_t at = 1; at + 4 <= undo.size(); at += 4 + words.back().size()) {
-    words.push_back(undo.substr(at + 4, loadLittleEndian<4>(undo.substr(at))));
-  }
-  return words;
-}
-
 void park(const WriteCall& call, const Receipt& receipt, Args pop) {
   const ResolvedCommand command = resolve(pop, call.request.version);
   if (!command || !mayBlock(**command, pop)) return call.reply.error(invalidCommand);
@@ -44,28 +36,36 @@ void release(const WriteCall& call, const Receipt& receipt) {
   call.data.parked.remove(receipt);
 }
 
-// Returns the reply. Only a forged snapshot has an undo that is invalid.
-std::string runUndo(const WriteCall& call, std::string_view undo) {
-  const std::vector<std::string_view> words = wordsOfUndo(undo);
-  const bool isValid = words.size() >= 3 && static_cast<DatabaseIndex>(undo[0]) < databaseCount &&
-                       (words[0] == "lpush" || words[0] == "rpush" || words[0] == "zadd");
-  const ResolvedCommand command = isValid ? resolve(words, call.request.version) : nullptr;
+// Returns the reply.
+std::string runUndo(const WriteCall& call, std::string_view bytes) {
+  const std::optional<Undo> undo = parseUndo(bytes);
+  const ResolvedCommand command = undo ? resolve(undo->words, call.request.version) : nullptr;
   std::string text;
   Reply reply(text, Protocol::Resp2);
-  if (!command || *command == nullptr) {
+  if (!undo || !command) {
     reply.error(invalidCommand);
     return text;
   }
   RequestState request = call.request;
-  request.database = static_cast<DatabaseIndex>(undo[0]);
+  request.database = undo->database;
   request.limits.memoryBytes = 0;
   request.work = 0;
-  redis::execute(**command, WriteCall{words, reply, call.data, request});
-  call.request.work += request.work + undo.size();
+  redis::execute(**command, WriteCall{undo->words, reply, call.data, request});
+  call.request.work += request.work + bytes.size();
   return text;
 }
 
 }  // namespace
+
+std::optional<Undo> parseUndo(std::string_view bytes) {
+  std::vector<std::string_view> words;
+  for (std::size_t at = 1; at + 4 <= bytes.size(); at += 4 + words.back().size()) {
+    words.push_back(bytes.substr(at + 4, loadLittleEndian<4>(bytes.substr(at))));
+  }
+  if (words.size() < 3 || static_cast<DatabaseIndex>(bytes[0]) >= databaseCount) return {};
+  if (words[0] != "lpush" && words[0] != "rpush" && words[0] != "zadd") return {};
+  return Undo{static_cast<DatabaseIndex>(bytes[0]), std::move(words)};
+}
 
 void appendPark(std::string& request, const Receipt& receipt, Args pop) {
   const std::string name = receipt.bytes();

@@ -8,6 +8,7 @@
 // The last two reply 1, or 0 if there is no copy, or with the error of putting the elements back.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,14 @@ enum class Verdict : std::uint8_t { Release, Redeliver };
 // These append a command to a request.
 void appendPark(std::string& request, const Receipt& receipt, Args pop);
 void appendVerdict(std::string& request, const Receipt& receipt, Verdict verdict);
+
+// The command that puts the elements of a parked pop back. Its second word is the key.
+struct Undo {
+  DatabaseIndex database = 0;
+  std::vector<std::string_view> words = {};
+};
+// The words point into the bytes. Only a forged snapshot has an undo that is invalid.
+std::optional<Undo> parseUndo(std::string_view bytes);
 
 inline bool isOwnCommand(Args args, MachineVersion version) {
   return args[0].empty() && version.value >= 2;

@@ -1,8 +1,5 @@
 // `admin backup FILE`: downloads into a temporary file, verifies it, and renames it.
 #include <algorithm>
-#include <array>
-#include <climits>
-#include <csignal>
 
 #include <fmt/core.h>
 #include <unistd.h>
@@ -11,6 +8,7 @@
 #include "serve/admin/admin.h"
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
+#include "serve/admin/unfinished_backup.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "text/text.h"
@@ -19,23 +17,6 @@
 
 namespace raft::serve {
 namespace {
-
-std::array<char, PATH_MAX> unfinishedBackup = {};
-
-void removeBackupAndExit(int) {
-  ::unlink(unfinishedBackup.data());
-  ::_exit(exitInterrupted);
-}
-
-// A sync may take long, and a signal must not wait for it.
-void removeOnSignal(const std::string& path) {
-  path.copy(unfinishedBackup.data(), unfinishedBackup.size() - 1);
-  for (const int stop : {SIGINT, SIGTERM, SIGHUP}) {
-    // A signal that is ignored, as under nohup, stays ignored.
-    if (std::signal(stop, removeBackupAndExit) == SIG_IGN) std::ignore = std::signal(stop, SIG_IGN);
-  }
-  std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
-}
 
 // One line on a terminal. The destructor erases it.
 class ProgressBar {

@@ -60,6 +60,9 @@ std::string timeOfBackup(const wal::BackupHeader& header) {
 }
 
 std::string backupSummary(const wal::BackupHeader& header) {
+  if (header.cluster == 0) {
+    return text::counted(header.keys, "key") + ", imported at " + timeOfBackup(header);
+  }
   return fmt::format("{} of cluster {}, taken at {}", text::counted(header.keys, "key"),
                      clusterIdText(header.cluster), timeOfBackup(header));
 }

@@ -18,7 +18,7 @@ std::string warningOfWrongMember(const node::Roster& roster);
 std::string logLines(const node::LogSummary& log);
 // "2030-01-31T23:59:59Z".
 std::string timeOfBackup(const wal::BackupHeader& header);
-// "3 keys of cluster …, taken at …".
+// "3 keys of cluster …, taken at …". The backup of an import names no cluster.
 std::string backupSummary(const wal::BackupHeader& header);
 
 // Writes to standard output, with control characters as \xNN. Complains if it cannot.

@@ -6,45 +6,16 @@
 #include "redis/protocol/words.h"
 #include "runtime/listener.h"
 #include "serve/flags/subcommand.h"
-#include "serve/limits.h"
 
 namespace raft::serve {
 namespace {
 
 using ReplyKind = RespReply::Kind;
 
-enum class ParseResult : std::uint8_t { Complete, Incomplete, Malformed };
-
-ParseResult parseReply(std::string_view& bytes, RespReply& reply, int depth = 0) {
-  if (bytes.empty()) return ParseResult::Incomplete;
-  const std::size_t type = std::string_view("+-:$*").find(bytes[0]);
-  if (type == std::string_view::npos || depth > maxRespReplyDepth) return ParseResult::Malformed;
-  const std::size_t end = bytes.find("\r\n");
-  if (end == std::string_view::npos) return ParseResult::Incomplete;
-  reply = {static_cast<ReplyKind>(type + 1), std::string(bytes.substr(1, end - 1))};
-  bytes.remove_prefix(end + 2);
-  if (reply.kind < ReplyKind::Bulk) return ParseResult::Complete;
-  const std::int64_t size = redis::parseInteger(std::exchange(reply.text, {})).value_or(-2);
-  if (size < 0) {
-    reply.kind = ReplyKind::Null;
-    return size == -1 ? ParseResult::Complete : ParseResult::Malformed;
-  }
-  if (reply.kind == ReplyKind::Bulk) {
-    if (std::ssize(bytes) - 2 < size) return ParseResult::Incomplete;
-    reply.text = bytes.substr(0, size);
-    bytes.remove_prefix(size + 2);
-    return ParseResult::Complete;
-  }
-  ParseResult parsed = ParseResult::Complete;
-  while (parsed == ParseResult::Complete && std::ssize(reply.elements) < size) {
-    parsed = parseReply(bytes, reply.elements.emplace_back(), depth + 1);
-  }
-  return parsed;
-}
-
 class AsioRespClient final : public RespClient {
  public:
-  AsioRespClient(std::string address, runtime::TlsContext tls) : address_(std::move(address)) {
+  AsioRespClient(const RespClientOptions& target, runtime::TlsContext tls)
+      : address_(target.address), maxReplyBytes_(target.maxReplyBytes) {
     if (tls) tls_ = std::make_unique<asio::ssl::context>(tls.release());
     runtime::Connection::Handlers handlers = {
         .received = [this](std::string_view bytes) { input_ += bytes; },
@@ -63,21 +34,10 @@ class AsioRespClient final : public RespClient {
   }
 
   Result<RespReply> receive(Duration timeout) override {
-    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    deadline_ = std::chrono::steady_clock::now() + timeout;
+    allowedBytes_ = maxReplyBytes_;
     connection_->flush();
-    while (!hasFailed_) {
-      std::string_view rest = input_;
-      RespReply reply;
-      const ParseResult parsed = parseReply(rest, reply);
-      if (parsed == ParseResult::Complete) {
-        input_.erase(0, input_.size() - rest.size());
-        return reply;
-      }
-      if (parsed == ParseResult::Malformed || input_.size() > maxRespReplyBytes) {
-        failure_ = "It does not speak the protocol of Redis";
-      }
-      awaitBytes(deadline);
-    }
+    if (RespReply reply; !hasFailed_ && readReply(reply, 0)) return reply;
     const std::string sentence = "No reply from " + address_ + ": " + failure_ + ".";
     return connection_->hasOpened() ? unknown(Error::Code::Unreachable, sentence)
                                     : notDone(Error::Code::Unreachable, sentence);
@@ -86,7 +46,7 @@ class AsioRespClient final : public RespClient {
   bool awaitInput(Duration timeout) override {
     const auto deadline = std::chrono::steady_clock::now() + timeout;
     connection_->flush();
-    while (input_.empty() && failure_.empty()) {
+    while (unread().empty() && failure_.empty()) {
       if (io_.run_one_until(deadline) == 0) return false;
     }
     return true;
@@ -95,24 +55,83 @@ class AsioRespClient final : public RespClient {
   void endSending() override { connection_->endSending(); }
 
  private:
+  std::string_view unread() const { return std::string_view(input_).substr(readBytes_); }
+
+  // Takes the next bytes, and skips the line break after them. Requires that they have arrived.
+  std::string take(std::size_t size) {
+    std::string bytes(unread().substr(0, size));
+    readBytes_ += size + 2;
+    allowedBytes_ -= std::min<std::uint64_t>(allowedBytes_, size + 2);
+    return bytes;
+  }
+
+  // It waits wherever bytes are missing, so it reads each byte once. The next three functions
+  // return false if the connection has failed.
+  bool readReply(RespReply& reply, int depth) {
+    if (!awaitUnread(1)) return false;
+    const std::size_t type = std::string_view("+-:$*").find(unread()[0]);
+    if (type == std::string_view::npos || depth > maxRespReplyDepth) return refuse();
+    std::size_t end = 0;
+    while ((end = unread().find("\r\n", end)) == std::string_view::npos) {
+      end = unread().size() - 1;
+      if (!awaitUnread(end + 2)) return false;
+    }
+    reply = {static_cast<ReplyKind>(type + 1), take(end).substr(1)};
+    if (reply.kind < ReplyKind::Bulk) return true;
+    const std::int64_t size = redis::parseInteger(std::exchange(reply.text, {})).value_or(-2);
+    if (size < 0) {
+      reply.kind = ReplyKind::Null;
+      return size == -1 || refuse();
+    }
+    if (reply.kind == ReplyKind::Bulk) {
+      if (!awaitUnread(static_cast<std::uint64_t>(size) + 2)) return false;
+      reply.text = take(size);
+      return true;
+    }
+    while (std::ssize(reply.elements) < size) {
+      if (!readReply(reply.elements.emplace_back(), depth + 1)) return false;
+    }
+    return true;
+  }
+
+  bool awaitUnread(std::uint64_t size) {
+    if (size > allowedBytes_) return refuse();
+    while (unread().size() < size && !hasFailed_) {
+      input_.erase(0, std::exchange(readBytes_, 0));
+      awaitBytes();
+    }
+    return !hasFailed_;
+  }
+
+  bool refuse() {
+    failure_ = "It does not speak the protocol of Redis";
+    awaitBytes();
+    return false;
+  }
+
   // Returns when more bytes have arrived, or the connection has failed.
-  void awaitBytes(std::chrono::steady_clock::time_point deadline) {
+  void awaitBytes() {
     constexpr auto pollInterval = std::chrono::milliseconds(100);
     for (const std::size_t before = input_.size(); input_.size() == before && !hasFailed_;) {
       const auto now = std::chrono::steady_clock::now();
       if (failure_.empty() && isStopRequested()) failure_ = "Interrupted";
-      if (failure_.empty() && now >= deadline) failure_ = "Timed out";
+      if (failure_.empty() && now >= deadline_) failure_ = "Timed out";
       hasFailed_ = !failure_.empty();
       hasFailed_ ? connection_->fail(failure_)
-                 : static_cast<void>(io_.run_one_until(std::min(deadline, now + pollInterval)));
+                 : static_cast<void>(io_.run_one_until(std::min(deadline_, now + pollInterval)));
     }
   }
 
   std::string address_;
+  std::uint64_t maxReplyBytes_;
   std::unique_ptr<asio::ssl::context> tls_;
   asio::io_context io_{1};
   std::shared_ptr<runtime::Connection> connection_;
   std::string input_;
+  std::size_t readBytes_ = 0;  // of the input
+  // These two are for the reply that is being read.
+  std::chrono::steady_clock::time_point deadline_ = {};
+  std::uint64_t allowedBytes_ = 0;
   std::string failure_;
   bool hasFailed_ = false;
 };
@@ -129,7 +148,7 @@ Result<std::unique_ptr<RespClient>> RespClient::open(const RespClientOptions& ta
   Result<runtime::TlsContext> tls = runtime::TlsContext(nullptr, SSL_CTX_free);
   if (target.tls) tls = runtime::loadTlsOfClient(*target.tls, "--tls-");
   if (!tls) return std::unexpected(tls.error());
-  auto client = std::make_unique<AsioRespClient>(target.address, std::move(*tls));
+  auto client = std::make_unique<AsioRespClient>(target, std::move(*tls));
   client->connection().connect(*address, runtime::endpointsOf(*ips, address->port));
   if (target.password.empty()) return client;
   const Result<RespReply> reply = client->call({"AUTH", target.password}, timeout);

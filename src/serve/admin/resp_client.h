@@ -8,6 +8,7 @@
 
 #include "node/result.h"
 #include "runtime/options.h"
+#include "serve/limits.h"
 
 namespace raft::serve {
 
@@ -27,6 +28,7 @@ struct RespClientOptions {
   std::string password = {};  // empty: none
   // `ca` verifies the server. The other two are needed only if the server asks for a certificate.
   std::optional<Tls> tls = {};
+  std::uint64_t maxReplyBytes = maxRespReplyBytes;
 };
 
 // One thread at a time uses it. After an Error, the connection is closed, and all calls fail.

@@ -1,0 +1,27 @@
+// The parts of a keyspace's snapshot, for programs that write or read one without holding all keys.
+// snapshot.cpp has the format, and dataset.h the order of the databases.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "machine/state_machine.h"
+#include "redis/keyspace/keyspace.h"
+
+namespace raft::redis {
+
+// The store's snapshot begins with one of these. The digit is the format's version. Only a dataset
+// with extras, which version 1 of the store never has, is saved in the second.
+constexpr std::string_view snapshotMagic = "RLSTORE1";
+constexpr std::string_view snapshotMagicWithExtras = "RLSTORE2";
+
+// Writes all of `state` but its items. So many must follow, in the order of their ranks and keys.
+void saveKeyspaceHead(SnapshotSink& sink, const Keyspace::Frozen& state, std::uint64_t items);
+void saveItem(SnapshotSink& sink, const Item& item);
+
+// Returns the number of items that follow, or nothing if the bytes are invalid.
+std::optional<std::uint64_t> loadKeyspaceHead(SnapshotSource& source, Keyspace::Frozen& state);
+// Returns null if the bytes are invalid. `lastRevision` is that of the head.
+ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision);
+
+}  // namespace raft::redis

@@ -1,0 +1,25 @@
+// Reads all keys of one database of a running Redis.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "redis/keyspace/item.h"
+#include "serve/transfer/progress.h"
+#include "serve/transfer/remote.h"
+
+namespace raft::serve::transfer {
+
+// Gets the keys. As SCAN, it may get one twice, and gets none that vanishes while it is read.
+struct KeyHandlers {
+  // It may throw an UnfitKey. The item has its deadline, and revision 1.
+  std::function<void(const redis::Item& item)> take;
+  std::function<void(std::string_view key, std::string_view reason)> leaveOut;
+};
+
+// Requires that the database is selected. Throws a Failure.
+void readDatabase(Remote& remote, const RemoteInfo::Database& database, Progress& progress,
+                  const KeyHandlers& handlers);
+
+}  // namespace raft::serve::transfer

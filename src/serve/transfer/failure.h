@@ -1,0 +1,43 @@
+// How `import` and `export` end early. Any step may fail, and all failures end the same way, so
+// this folder throws them.
+#pragma once
+#include <functional>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "serve/flags/subcommand.h"
+
+namespace raft::serve::transfer {
+
+struct Failure : std::runtime_error {
+  explicit Failure(const std::string& sentence, int code = exitFailure)
+      : std::runtime_error(sentence), exitCode(code) {}
+
+  int exitCode;
+};
+
+// Returns the value of a result, or throws its error.
+auto require(auto result, int exitCode = exitFailure) {
+  if (!result) throw Failure(result.error().message, exitCode);
+  return std::move(result).value();
+}
+
+// Runs a subcommand, which Ctrl-C may interrupt, and returns its exit code. It prints a Failure,
+// and then what `outcome` says of the data.
+inline int runTransfer(const std::function<int()>& run,
+                       const std::function<std::string()>& outcome) {
+  catchStopSignals();
+  try {
+    return run();
+  } catch (const Failure& failure) {
+    if (isStopRequested()) {
+      printError("Interrupted. " + outcome());
+      return exitInterrupted;
+    }
+    printError(failure.what() + (failure.exitCode == exitBadInput ? "" : " " + outcome()));
+    return failure.exitCode;
+  }
+}
+
+}  // namespace raft::serve::transfer

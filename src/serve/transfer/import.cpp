@@ -1,0 +1,211 @@
+// The subcommand `import`: it reads a running Redis, sorts its keys on disk, and writes a backup.
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <memory>
+#include <tuple>
+
+#include <fmt/core.h>
+
+#include "redis/keyspace/snapshot.h"
+#include "runtime/backup_path.h"
+#include "runtime/callback_sink.h"
+#include "runtime/system.h"
+#include "serve/admin/folder_text.h"
+#include "serve/admin/status_text.h"
+#include "serve/admin/unfinished_backup.h"
+#include "serve/transfer/database_reader.h"
+#include "serve/transfer/failure.h"
+#include "serve/transfer/limits.h"
+#include "serve/transfer/sorted_items.h"
+#include "serve/transfer/transfer.h"
+#include "serve/transfer/value_reader.h"
+#include "text/text.h"
+#include "wal/format.h"
+
+namespace raft::serve::transfer {
+namespace {
+
+constexpr const char* importFooter = R"(
+It takes the URL of the server, and then the file of the backup. It only reads from the server.
+Stop all writers first, for an exact copy.
+
+Examples:
+  raftlab import redis://old:6379 store.backup
+  raftlab import --password-file password --tls-ca ca.pem rediss://reader@old:6380 store.backup
+  raftlab serve --restore store.backup      a new cluster with that data
+
+More: docs/moving.md.
+Exit codes: 0 done, 1 failed, 2 a bad flag or no connection, 3 saved, but without some keys.)";
+
+constexpr int exitKeysLeftOut = 3;
+
+// The size of the key, the string or the largest element, whichever is largest.
+std::uint64_t largestPartOf(const redis::Item& item) {
+  std::uint64_t largest = std::max(item.key().size(), item.value().size());
+  if (item.type() == redis::ValueType::String) return largest;
+  item.elements().visit([&](redis::Element element) {
+    largest = std::max<std::uint64_t>({largest, element.key.size(), element.value.size()});
+    return true;
+  });
+  return largest;
+}
+
+// A slip such as `import redis://old dump.rdb` must not destroy the old data.
+runtime::BackupPath placeOfBackup(const std::string& path) {
+  runtime::BackupPath place = require(runtime::BackupPath::of(path), exitBadInput);
+  std::error_code isMissing;
+  const bool hasBytes = std::filesystem::file_size(path, isMissing) > 0 && !isMissing;
+  if (hasBytes && !require(wal::isBackup(*place.folder, place.name), exitBadInput)) {
+    throw Failure(path + " exists, and is no backup. Name another file.", exitBadInput);
+  }
+  return place;
+}
+
+class Import {
+ public:
+  explicit Import(std::string path)
+      : path_(std::move(path)),
+        place_(placeOfBackup(path_)),
+        items_(*place_.folder, head_.salt, progress_) {}
+
+  void read(Remote& remote) {
+    const RemoteInfo info = remote.info();
+    progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
+                               text::counted(info.keys(), "key"), remote.address()));
+    if (info.field("master_link_status") == "down") {
+      progress_.note("It is a replica that has lost its master, so its data may be old.");
+    }
+    progress_.begin("Reading", info.keys());
+    for (const auto& [number, database] : info.databases) {
+      if (number < redis::databaseCount) {
+        readOne(remote, static_cast<redis::DatabaseIndex>(number), database);
+      } else {
+        leaveOut(fmt::format("database {}, with {}", number, text::counted(database.keys, "key")),
+                 fmt::format("Raftlab has databases 0 to {}", redis::databaseCount - 1),
+                 database.keys);
+      }
+    }
+  }
+
+  // Returns the exit code.
+  int save() {
+    totals_ = items_.sort();
+    wal::BackupHeader header = {.milliseconds = static_cast<std::uint64_t>(head_.now),
+                                .keys = totals_.keys,
+                                .blockBytes = backupBlockBytes,
+                                .size = totals_.savedBytes,
+                                .version = version_};
+    runtime::CallbackSink counter([&](std::string_view bytes) { header.size += bytes.size(); });
+    saveStore(counter, [](std::uint64_t) {});
+    writeFile(header);
+    progress_.erase();
+    if (!writeOutput(summary(header))) return exitBadInput;
+    return keysLeftOut_ == 0 ? exitSuccess : exitKeysLeftOut;
+  }
+
+ private:
+  void readOne(Remote& remote, redis::DatabaseIndex number, const RemoteInfo::Database& database) {
+    const auto take = [&](const redis::Item& item) {
+      const std::uint64_t largest = largestPartOf(item);
+      checkSize(largest);
+      largestPart_ = std::max(largestPart_, largest);
+      if (number != 0 || item.type() != redis::ValueType::String) version_ = 2;
+      items_.add(number, item);
+    };
+    const auto leaveKeyOut = [&](std::string_view key, std::string_view reason) {
+      leaveOut(describeKey(number, key), reason, 1);
+    };
+    // A connection begins in database 0, and some hosted servers refuse SELECT.
+    if (number != 0) remote.call({"SELECT", std::to_string(number)});
+    readDatabase(remote, database, progress_, {take, leaveKeyOut});
+  }
+
+  void leaveOut(const std::string& what, std::string_view reason, std::uint64_t keys) {
+    keysLeftOut_ += keys;
+    if (++named_ <= maxNamedKeys) progress_.note(fmt::format("Not taken: {}: {}.", what, reason));
+    if (named_ == maxNamedKeys + 1) progress_.note("Further keys that are not taken are counted.");
+  }
+
+  // Writes what redis::Store::save() would. `saveItems` writes the next so many items.
+  void saveStore(SnapshotSink& sink, const std::function<void(std::uint64_t)>& saveItems) const {
+    sink.write(redis::snapshotMagic);
+    std::uint64_t left = totals_.keys;
+    for (std::size_t number = 0; number == 0 || left > 0; ++number) {
+      const std::uint64_t keys = totals_.keysIn.at(number);
+      redis::saveKeyspaceHead(sink, head_, keys);
+      saveItems(keys);
+      if (number == 0) redis::ScriptCache().save(sink);
+      left -= keys;
+    }
+  }
+
+  void writeFile(const wal::BackupHeader& header) {
+    progress_.begin("Writing", header.keys);
+    const std::string stem = runtime::unfinishedBackupStem();
+    removeOnSignal(place_.folder->pathOf(stem + std::string(wal::unfinishedSuffix)));
+    const auto file = require(wal::NewFile::create(*place_.folder, stem));
+    std::uint64_t offset = 0;
+    wal::BackupEncoder encoder(header, [&](const std::string& piece) {
+      require(file->file().write(offset, piece));
+      offset += piece.size();
+    });
+    runtime::CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
+    saveStore(sink, [&](std::uint64_t count) { items_.saveNext(count, sink); });
+    require(file->publish(place_.name));
+  }
+
+  std::string summary(const wal::BackupHeader& header) const {
+    const redis::Limits defaults;
+    std::string lines = fmt::format(
+        "Saved {} ({}): {}.\nThe data needs {} of --max-memory, {} its default of {}.\n", path_,
+        formatBytes(header.fileBytes()), backupSummary(header), formatBytes(totals_.memoryBytes),
+        totals_.memoryBytes > defaults.memoryBytes ? "so raise" : "which is within",
+        formatBytes(defaults.memoryBytes));
+    if (largestPart_ > defaults.requestBytes) {
+      lines += fmt::format("The largest value has {}. To write such values, raise --max-request.\n",
+                           formatBytes(largestPart_));
+    }
+    if (keysLeftOut_ == 0) return lines;
+    return lines + "The backup lacks " + text::counted(keysLeftOut_, "key") + ".\n";
+  }
+
+  const std::string path_;
+  const runtime::BackupPath place_;
+  // Of each database.
+  const redis::Keyspace::Frozen head_ = {
+      .salt = runtime::randomSeed() | 1, .now = currentMillis(), .revision = 1};
+  Progress progress_;
+  SortedItems items_;
+  SortedItems::Totals totals_ = {};
+  std::uint32_t version_ = 1;  // the lowest of the store that has the data (redis/versions.h)
+  std::uint64_t largestPart_ = 0;
+  std::uint64_t keysLeftOut_ = 0;
+  std::uint64_t named_ = 0;
+};
+
+int runImport(const Arguments& arguments) {
+  const auto run = [&] {
+    arguments.checkOperands(0, "redis://HOST:PORT FILE");
+    std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
+    Remote remote(arguments.operands[0], arguments);
+    Import job(arguments.operands[1]);
+    job.read(remote);
+    return job.save();
+  };
+  return runTransfer(run, [] { return "No backup was saved."; });
+}
+
+}  // namespace
+
+Subcommand importSubcommand() {
+  const auto arguments = std::make_shared<Arguments>();
+  return {.name = "import",
+          .summary = "Copy the data of a running Redis or Valkey into a backup",
+          .footer = importFooter,
+          .flags = arguments->flags(),
+          .run = [arguments] { return runImport(*arguments); },
+          .operands = &arguments->operands};
+}
+
+}  // namespace raft::serve::transfer

@@ -1,0 +1,226 @@
+#include "serve/transfer/remote.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include <fmt/core.h>
+#include <openssl/x509.h>
+
+#include "redis/protocol/words.h"
+#include "runtime/address.h"
+#include "runtime/system.h"
+#include "serve/flags/settings_file.h"
+#include "serve/transfer/failure.h"
+#include "serve/transfer/limits.h"
+#include "text/text.h"
+
+namespace raft::serve::transfer {
+namespace {
+
+[[noreturn]] void refuseInput(const std::string& sentence) {
+  throw Failure(sentence, exitBadInput);
+}
+
+// Removes the text up to the first separator, and that too. Returns the text.
+std::string_view takeUntil(std::string_view& text, char separator) {
+  const std::string_view first = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(text.size(), first.size() + 1));
+  return first;
+}
+
+std::string percentDecoded(std::string_view text) {
+  std::string bytes(text.substr(0, text.find('%')));
+  for (text.remove_prefix(bytes.size()); !text.empty(); text.remove_prefix(1)) {
+    auto byte = static_cast<unsigned char>(text[0]);
+    if (byte == '%') {
+      const char* digits = text.data() + 1;
+      if (text.size() < 3 || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) {
+        refuseInput("the URL has a % without two hexadecimal digits: write % itself as %25");
+      }
+      text.remove_prefix(2);
+    }
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+struct Url {
+  bool hasTls = false;
+  std::string user = {};
+  std::string password = {};
+  std::string address = {};
+};
+
+Url parseUrl(std::string_view text, const std::string& passwordOfFile) {
+  Url url = {.hasTls = text.starts_with("rediss://"), .password = passwordOfFile};
+  if (!url.hasTls && !text.starts_with("redis://")) {
+    refuseInput("the URL must begin with redis:// or, for TLS, with rediss://");
+  }
+  text.remove_prefix(text.find("//") + 2);
+  if (const std::size_t at = text.rfind('@'); at != std::string_view::npos) {
+    std::string_view login = text.substr(0, at);
+    text.remove_prefix(at + 1);
+    // A word without a colon is the password, as for redis-cli, unless a file has that.
+    if (login.contains(':') || !url.password.empty()) {
+      url.user = percentDecoded(takeUntil(login, ':'));
+    }
+    if (!login.empty() && !url.password.empty()) {
+      refuseInput("the URL has a password, and --password-file names one: leave one out");
+    }
+    url.password += percentDecoded(login);
+  }
+  url.address = takeUntil(text, '/');
+  if (!text.empty() || url.address.contains('?')) {
+    refuseInput("the URL must end after its port: all databases are copied, each to its number");
+  }
+  if (!url.address.contains(':') || url.address.ends_with(']')) url.address += ":6379";
+  if (!runtime::parseAddress(url.address)) {
+    refuseInput("the URL has no valid host and port: expected one such as redis://db1:6379");
+  }
+  return url;
+}
+
+std::optional<Tls> tlsFor(const Url& url, Tls files) {
+  if (files.certificate.empty() != files.key.empty()) {
+    refuseInput("a certificate needs both --tls-certificate and --tls-key");
+  }
+  if (!url.hasTls) {
+    if (files.ca.empty() && files.key.empty()) return std::nullopt;
+    refuseInput("the flags for TLS need a URL that begins with rediss://");
+  }
+  if (files.ca.empty()) files.ca = X509_get_default_cert_file();
+  return files;
+}
+
+// Reads "keys=2,expires=1,…". Redis and Valkey have different names for the hashes in question.
+RemoteInfo::Database parseDatabaseLine(std::string_view pairs) {
+  RemoteInfo::Database database;
+  while (!pairs.empty()) {
+    std::string_view value = takeUntil(pairs, ',');
+    const std::string_view name = takeUntil(value, '=');
+    if (name == "keys") database.keys = text::parseCount(value).value_or(0);
+    if (name == "subexpiry" || name == "keys_with_volatile_items") {
+      database.hasExpiringFields = value != "0";
+    }
+  }
+  return database;
+}
+
+RemoteInfo parseInfo(std::string_view lines) {
+  RemoteInfo info;
+  while (!lines.empty()) {
+    std::string_view value = takeUntil(lines, '\n');
+    if (value.ends_with('\r')) value.remove_suffix(1);
+    const std::string_view name = takeUntil(value, ':');
+    info.fields[std::string(name)] = value;
+    const auto number = name.starts_with("db") ? text::parseCount(name.substr(2)) : std::nullopt;
+    if (number) info.databases[*number] = parseDatabaseLine(value);
+  }
+  std::erase_if(info.databases, [](const auto& each) { return each.second.keys == 0; });
+  return info;
+}
+
+void checkKindOfServer(const std::string& address, const RemoteInfo& info) {
+  if (info.field("cluster_enabled") == "1") {
+    refuseInput(address + " is a node of a Redis Cluster, and has only a part of its keys. Use a " +
+                "single Redis in between (docs/moving.md).");
+  }
+  if (info.fields.contains("sentinel_masters")) {
+    refuseInput(address + " is a Sentinel, which has no keys. Name the Redis itself.");
+  }
+  if (!info.fields.contains("# Keyspace")) {
+    refuseInput(address + " does not list its databases in INFO. If it is a proxy, name the " +
+                "Redis behind it.");
+  }
+}
+
+}  // namespace
+
+std::vector<Flag> Arguments::flags() {
+  return {passwordFlag(password, "Send the password in this file"),
+          pathFlag("tls-ca", "FILE", tls.ca, "Trust this authority, and not the system's"),
+          pathFlag("tls-certificate", "FILE", tls.certificate, "Show this certificate"),
+          pathFlag("tls-key", "FILE", tls.key, "Its private key")};
+}
+
+void Arguments::checkOperands(std::size_t placeOfUrl, std::string_view usage) const {
+  if (operands.size() == 2 && !operands[1 - placeOfUrl].contains("://")) return;
+  refuseInput(fmt::format("expected two words, in this order: {}", usage));
+}
+
+std::uint64_t RemoteInfo::keys() const {
+  std::uint64_t sum = 0;
+  for (const auto& [number, database] : databases) sum += database.keys;
+  return sum;
+}
+
+std::string RemoteInfo::field(const std::string& name) const {
+  const auto found = fields.find(name);
+  return found == fields.end() ? "" : found->second;
+}
+
+Remote::Remote(std::string_view url, const Arguments& arguments) {
+  const Url parts = parseUrl(url, arguments.password);
+  address_ = parts.address;
+  const RespClientOptions options = {
+      .address = address_, .tls = tlsFor(parts, arguments.tls), .maxReplyBytes = maxReplyBytes};
+  client_ = require(RespClient::open(options, adminTimeout), exitBadInput);
+  const Result<RespReply> pong = client_->call({"PING"}, adminTimeout);
+  if (!pong) {
+    refuseInput(pong.error().message +
+                (parts.hasTls ? " The URL must name a running Redis with TLS, which may need "
+                                "--tls-ca, --tls-certificate and --tls-key."
+                              : " The URL must name a running Redis; if that has TLS, write "
+                                "rediss://."));
+  }
+  if (!parts.user.empty() || !parts.password.empty()) logIn(parts.user, parts.password);
+  send({"INFO"});
+  const RespReply info = receive();
+  if (info.errorCode() == "NOAUTH") {
+    refuseInput(address_ + " needs a password. Give --password-file.");
+  }
+  if (info.isError()) refuseInput(address_ + " refuses INFO: " + info.text);
+  checkKindOfServer(address_, parseInfo(info.text));
+}
+
+// The words of the server's error could repeat the password.
+void Remote::logIn(const std::string& user, const std::string& password) {
+  send(user.empty() ? Words{"AUTH", password} : Words{"AUTH", user, password});
+  const RespReply reply = receive();
+  if (!reply.isError()) return;
+  refuseInput(address_ + " refuses the password" + (user.empty() ? "" : " or the user") +
+              (reply.errorCode() == "WRONGPASS" ? "." : ". It may need none."));
+}
+
+RemoteInfo Remote::info() { return parseInfo(call({"INFO"}).text); }
+
+RespReply Remote::receive() { return require(client_->receive(replyTimeout)); }
+
+RespReply Remote::call(const Words& command) {
+  send(command);
+  RespReply reply = receive();
+  if (!reply.isError()) return reply;
+  throw Failure(fmt::format("{} refuses {}: \"{}\".", address_, command[0], reply.text));
+}
+
+void throwUnexpectedReply() { throw Failure("The server has sent a reply that Redis would not."); }
+
+const RespReply& elementAt(const RespReply& array, std::size_t index) {
+  if (index >= array.elements.size()) throwUnexpectedReply();
+  return array.elements[index];
+}
+
+std::int64_t integerIn(const RespReply& reply) {
+  const std::optional<std::int64_t> number = redis::parseInteger(reply.text);
+  if (!number) throwUnexpectedReply();
+  return *number;
+}
+
+redis::Millis currentMillis() {
+  const Duration now = runtime::sinceEpochOf<std::chrono::system_clock>();
+  return std::chrono::floor<std::chrono::milliseconds>(now).count();
+}
+
+}  // namespace raft::serve::transfer

@@ -1,0 +1,10 @@
+// The subcommands that move data between a running Redis and a backup (docs/moving.md).
+#pragma once
+#include "serve/flags/subcommand.h"
+
+namespace raft::serve::transfer {
+
+Subcommand importSubcommand();
+Subcommand exportSubcommand();
+
+}  // namespace raft::serve::transfer
