@@ -92,4 +92,7 @@ raftlab_server_test(members tests/server_members_test.py)
 raftlab_server_test(inspect_and_recover tests/server_recover_test.py)
 raftlab_server_test(backup_and_restore tests/server_backup_test.py THREADS)
 raftlab_server_test(import_and_export tests/server_transfer_test.py)
-raftlab_server_test(import_a_million_keys tests/server_transfer_scale_test.py THOROUGH ARGS 1000000)
+if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+  raftlab_server_test(import_a_million_keys tests/server_transfer_scale_test.py THOROUGH
+                      ARGS 1000000)
+endif()

@@ -97,8 +97,8 @@ class ThereAndBack(TransferTest):
         self.expect(run("export", self.file, url(new)), 0, "Wrote 625 keys")
         self.assertEqual(self.expect_equal(old, member, new), 625)
         for each in (old, member, new):  # the queue goes on where it was
-            self.assertEqual(each.call("XREADGROUP", "GROUP", "group", "a", "STREAMS", "holes", ">"),
-                             [["holes", [["9-0", ["n", "9"]]]]])
+            read = each.call("XREADGROUP", "GROUP", "group", "a", "STREAMS", "holes", ">")
+            self.assertEqual(read, [["holes", [["9-0", ["n", "9"]]]]])
 
     def test_no_keys_and_more_bytes_than_are_sorted_in_memory(self):
         old = self.redis()

@@ -57,6 +57,7 @@ def comparable_stream(reply):
     stream = {name: value for name, value in pairs(reply).items() if not name.startswith("radix")}
     stream["groups"] = [pairs(each) for each in stream["groups"]]
     for group in stream["groups"]:
+        del group["lag"]  # each version of Redis derives it differently from the other fields
         group["consumers"] = {each["name"]: [entry[0] for entry in each["pending"]]
                               for each in map(pairs, group["consumers"])}
         for entry in group["pending"][EXACT_DELIVERIES:]:
