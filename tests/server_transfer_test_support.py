@@ -27,6 +27,8 @@ end
 READS = {"string": ("GET", None), "list": ("LRANGE", None, 0, -1), "hash": ("HGETALL", None),
          "set": ("SMEMBERS", None), "zset": ("ZRANGE", None, 0, -1, "WITHSCORES"),
          "stream": ("XINFO", "STREAM", None, "FULL", "COUNT", 0)}
+STREAM_FIELDS = {"length", "last-generated-id", "max-deleted-entry-id", "entries-added",
+                 "recorded-first-entry-id", "entries", "groups"}
 # An import takes the time of a group's further deliveries from their age.
 EXACT_DELIVERIES = 128
 
@@ -54,7 +56,7 @@ def pairs(words):
 
 def comparable_stream(reply):
     """Without Redis's layout in memory, and the times of consumers, which no command can set."""
-    stream = {name: value for name, value in pairs(reply).items() if not name.startswith("radix")}
+    stream = {name: value for name, value in pairs(reply).items() if name in STREAM_FIELDS}
     stream["groups"] = [pairs(each) for each in stream["groups"]]
     for group in stream["groups"]:
         del group["lag"]  # each version of Redis derives it differently from the other fields
