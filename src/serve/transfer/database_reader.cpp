@@ -34,8 +34,11 @@ class DatabaseReader {
       Words keys;
       for (const RespReply& key : elementAt(page, 1).elements) keys.push_back(key.text);
       readTogether(keys, elementsPerPipelinedPage, maxPipelinedValueBytes);
-      for (const Retry& retry : std::exchange(retries_, {})) readAlone(retry.key);
-      progress_.advance(keys.size());
+      progress_.advance(keys.size() - retries_.size());
+      for (const Retry& retry : std::exchange(retries_, {})) {
+        readAlone(retry.key);
+        progress_.advance(1);
+      }
     } while (cursor != "0");
   }
 
