@@ -16,9 +16,8 @@ TEST(Details, ReachTheOtherMemberAndOutlastTheirSender) {
   cluster.startFounders();
   for (int count = 0; count < 40; ++count) ASSERT_TRUE(cluster[1].propose("x"));
   const Status sender = cluster[1].status();
-  ASSERT_TRUE(eventually([&] {
-    return detailsOf(sender.id, cluster[0].status()).commitIndex >= sender.commitIndex;
-  }));
+  ASSERT_TRUE(eventually(
+      [&] { return detailsOf(sender.id, cluster[0].status()).commitIndex >= sender.commitIndex; }));
   cluster[1].stop();
   const MemberDetails details = detailsOf(sender.id, cluster[0].status());
   EXPECT_EQ(details.metadata, cluster.options[1].metadata);
