@@ -157,6 +157,14 @@ class Import(TransferTest):
                     r"key 'secret\x0a\x1b[0m' in database 0", "NOPERM", "database 17, with 1 key")
         self.assertEqual(self.restored().call("KEYS", "*"), ["app:x"])
 
+    def test_it_refuses_a_server_that_would_evict_keys(self):
+        old = self.redis("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru")
+        old.call("SET", "a", 1)
+        self.expect(run("import", url(old), self.file), 2, "maxmemory-policy noeviction")
+        self.expect_only(None)
+        old.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
+        self.expect(run("import", url(old), self.file), 0)
+
     def test_a_writer_harms_no_other_key(self):
         old = self.redis()
         pipeline(old.client(), [("SET", f"still-{n}", n) for n in range(1000)])

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "redis/commands/groups.h"
 #include "redis/pubsub/commands.h"
 #include "redis/waiting/blocking_command.h"
 
@@ -190,6 +191,9 @@ std::optional<Rejection> RespSession::checkAllowed(const CommandSpec& command) c
   }
   if (!server_.scripts && groupOf(command) == scriptingGroup) {
     return Rejection{RejectionCode::ScriptsDisabled};
+  }
+  if (command.name == "config|set") {
+    if (auto rejection = checkSettingNames(parser_.words())) return rejection;
   }
   if (!server_.whyNoRoom.empty() &&
       (mayAddData(command) || (command.name == "exec" && transaction && transaction->mayAddData))) {

@@ -64,12 +64,19 @@ void configGet(RespSession& session, Args args, Reply& reply) {
   }
 }
 
+const ClusterParameter* findParameter(std::string_view name) {
+  const auto* found = std::ranges::find_if(
+      clusterParameters, [&](const auto& one) { return equalsIgnoreCase(name, one.name); });
+  return found == clusterParameters.end() ? nullptr : found;
+}
+
 // It begins with Redis's words, which some clients match.
-std::string unknownParameterText(std::string_view name) {
-  return "ERR Unknown option or number of arguments for CONFIG SET - '" +
-         std::string(name.substr(0, maxQuotedBytes)) +
-         "' is unknown, or a flag of each member (raftlab-server --help). The settings of the "
-         "cluster are notify-keyspace-events and redelivery";
+Rejection unknownParameter(std::string_view name) {
+  return {.code = RejectionCode::UnknownSetting,
+          .reason = "Unknown option or number of arguments for CONFIG SET - '" +
+                    std::string(name.substr(0, maxQuotedBytes)) +
+                    "' is unknown, or a flag of each member (raftlab-server --help). The settings "
+                    "of the cluster are notify-keyspace-events and redelivery"};
 }
 
 void configSet(const WriteCall& call) {
@@ -77,11 +84,8 @@ void configSet(const WriteCall& call) {
   ClusterSettings settings = call.data.settings;
   std::vector<const ClusterParameter*> seen;
   for (Args pair = call.args.subspan(2); !pair.empty(); pair = pair.subspan(2)) {
-    const auto* parameter = std::ranges::find_if(
-        clusterParameters, [&](const auto& one) { return equalsIgnoreCase(pair[0], one.name); });
-    if (parameter == clusterParameters.end()) {
-      return call.reply.error(unknownParameterText(pair[0]));
-    }
+    const ClusterParameter* parameter = findParameter(pair[0]);
+    if (parameter == nullptr) return call.reply.error(errorText(unknownParameter(pair[0])));
     const std::string_view problem = std::ranges::count(seen, parameter) != 0
                                          ? "duplicate parameter"
                                          : parameter->set(settings, pair[1]);
@@ -114,5 +118,12 @@ constexpr auto configRows = std::to_array<CommandSpec>({
 }  // namespace
 
 std::span<const CommandSpec> configCommands() { return configRows; }
+
+std::optional<Rejection> checkSettingNames(Args configSet) {
+  for (std::size_t at = 2; at + 1 < configSet.size(); at += 2) {
+    if (findParameter(configSet[at]) == nullptr) return unknownParameter(configSet[at]);
+  }
+  return std::nullopt;
+}
 
 }  // namespace raft::redis

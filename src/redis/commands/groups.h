@@ -41,4 +41,7 @@ std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> introspectionCommands();
 std::span<const CommandSpec> slowlogCommands();
 
+// Rejects a CONFIG SET with an unknown name. Its value may be a password, which no log may get.
+std::optional<Rejection> checkSettingNames(Args configSet);
+
 }  // namespace raft::redis

@@ -55,6 +55,14 @@ std::string runUndo(const WriteCall& call, std::string_view bytes) {
   return text;
 }
 
+void redeliver(const WriteCall& call, const Receipt& receipt) {
+  const std::optional<std::string_view> undo = call.data.parked.find(receipt);
+  if (!undo) return call.reply.integer(0);
+  const std::string reply = runUndo(call, *undo);
+  call.data.parked.remove(receipt);
+  isErrorReply(reply) ? call.reply.error(wrongType) : call.reply.integer(1);
+}
+
 }  // namespace
 
 std::optional<Undo> parseUndo(std::string_view bytes) {
@@ -89,14 +97,6 @@ void execute(const WriteCall& call) {
   if (args[1] == "release") return release(call, *receipt);
   if (args[1] == "redeliver") return redeliver(call, *receipt);
   call.reply.error(invalidCommand);
-}
-
-void redeliver(const WriteCall& call, const Receipt& receipt) {
-  const std::optional<std::string_view> undo = call.data.parked.find(receipt);
-  if (!undo) return call.reply.integer(0);
-  const std::string reply = runUndo(call, *undo);
-  call.data.parked.remove(receipt);
-  isErrorReply(reply) ? call.reply.error(wrongType) : call.reply.integer(1);
 }
 
 }  // namespace raft::redis::parking

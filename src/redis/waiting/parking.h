@@ -36,7 +36,5 @@ inline bool isOwnCommand(Args args, MachineVersion version) {
 }
 // Runs a command that isOwnCommand().
 void execute(const WriteCall& call);
-// Puts the elements of a parked pop back, as `redeliver` does. The call's words do not matter.
-void redeliver(const WriteCall& call, const Receipt& receipt);
 
 }  // namespace raft::redis::parking

@@ -1,11 +1,12 @@
 #include "serve/member/process_info.h"
 
-#include <fstream>
 #include <string_view>
 
 #include <fmt/core.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "serve/http/metrics.h"
 
 namespace raft::serve {
 
@@ -36,11 +37,7 @@ void addBytes(redis::Fields& fields, const std::string& name, std::uint64_t byte
 redis::Fields processMemoryFields() {
   const auto pageBytes = static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
   redis::Fields fields;
-  std::uint64_t mappedPages = 0;
-  std::uint64_t residentPages = 0;
-  if (std::ifstream("/proc/self/statm") >> mappedPages >> residentPages) {
-    addBytes(fields, "used_memory_rss", residentPages * pageBytes);
-  }
+  if (const auto bytes = residentBytes()) addBytes(fields, "used_memory_rss", *bytes);
   if (const auto pages = ::sysconf(_SC_PHYS_PAGES); pages > 0) {
     addBytes(fields, "total_system_memory", static_cast<std::uint64_t>(pages) * pageBytes);
   }

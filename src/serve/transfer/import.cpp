@@ -62,6 +62,16 @@ runtime::BackupPath placeOfBackup(const std::string& path) {
   return place;
 }
 
+// The replies to an import count towards the server's limit, so they could push keys out.
+void refuseServerThatEvicts(const RemoteInfo& info, const std::string& address) {
+  const std::string limit = info.field("maxmemory");
+  if (limit.empty() || limit == "0" || info.field("maxmemory_policy") == "noeviction") return;
+  throw Failure(address +
+                    " evicts keys when its memory is full, and the replies to an import take "
+                    "memory. First run `CONFIG SET maxmemory-policy noeviction` there.",
+                exitBadInput);
+}
+
 class Import {
  public:
   explicit Import(std::string path)
@@ -71,6 +81,7 @@ class Import {
 
   void read(Remote& remote) {
     const RemoteInfo info = remote.info();
+    refuseServerThatEvicts(info, remote.address());
     progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
                                text::counted(info.keys(), "key"), remote.address()));
     if (info.field("master_link_status") == "down") {

@@ -13,7 +13,8 @@ constexpr auto replyTimeout = std::chrono::minutes(2);
 // It is high, so that a key with huge elements can be named, and does not end the import.
 constexpr std::uint64_t maxReplyBytes = std::uint64_t{16} << 30;
 
-// Reading. Redis keeps the replies of a pipeline in its memory, so these are small.
+// Reading. Redis keeps the replies of a pipeline in its memory: at most the short strings and the
+// first pages of one SCAN's keys.
 
 constexpr std::size_t keysPerScan = 200;
 // A key leaves the pipeline if it has more bytes than this, and is read alone.
