@@ -1,6 +1,5 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
-import dataclasses
 import pathlib
 import random
 import select
@@ -11,30 +10,14 @@ import time
 
 import server_latency
 import server_queues
+import server_rates
 import server_types
-from server_bench import PEERS, Bench, Figures, Scale, in_turns, print_load, ratio
+from server_bench import PEERS, Bench, Figures, Scale, ratio
 from server_client import HOST
-from server_contenders import Contender, Etcd, Ours, Process, Redis, RedisWithReplicas
+from server_contenders import Contender, Etcd, Ours, Process, Redis
+from server_rates import KEYS, LOADS
 
-KEYS = 10_000
 KILLS = 7
-
-
-@dataclasses.dataclass(frozen=True)
-class Load:
-    title: str
-    operation: str
-    clients: int
-    depth: int
-
-
-LOADS = {
-    "set1": Load("SET, 1 client", "set", 1, 1),
-    "set64": Load("SET, 64 clients", "set", 64, 1),
-    "set64x16": Load("SET, 64 clients with 16 in flight each", "set", 64, 16),
-    "get64": Load("GET, 64 clients", "get", 64, 1),
-    "get64x16": Load("GET, 64 clients with 16 in flight each", "get", 64, 16),
-}
 QUEUE_ROWS = {
     "types64": server_types.rates,
     "sizes": server_types.sizes,
@@ -44,22 +27,7 @@ QUEUE_ROWS = {
     "bullmq": server_queues.bullmq,
     "types-memory": server_types.memory,
 }
-ROWS = [*LOADS, "failover", "memory", *QUEUE_ROWS]
-
-
-def rates(bench: Bench, loads: list[Load], rounds: int, seconds: float) -> None:
-    print(f"Values of 256 bytes at {KEYS:,} keys; medians of {rounds} rounds of {seconds:g} s."
-          " Processor time is that of all servers, for one request.", flush=True)
-    with bench.running(Ours, Redis, RedisWithReplicas, Etcd) as all_stores:
-        for store in all_stores:
-            bench.fill(store, KEYS)
-        for load in loads:
-            # With replicas, Redis reads as it does alone.
-            stores = [store for store in all_stores
-                      if load.operation == "set" or not isinstance(store, RedisWithReplicas)]
-            work = load.operation, load.clients, load.depth, KEYS, seconds
-            results = in_turns(stores, rounds, lambda store: bench.load(store, *work))
-            print_load(load.title, {store.name: each for store, each in zip(stores, results)})
+ROWS = [*LOADS, "failover", "memory", "peak-memory", *QUEUE_ROWS]
 
 
 def await_write(store: Contender, members: list[Process]) -> None:
@@ -138,6 +106,19 @@ def memory(bench: Bench, keys: int) -> None:
             print(f"  {name:14} {size / (1 << 20):6.0f} MiB{ratio(name, sizes)}", flush=True)
 
 
+def peak_memory(bench: Bench, keys: int) -> None:
+    peaks: Figures = {}
+    for kind in (Ours, Redis):
+        with bench.running(kind) as stores:
+            for store in stores:
+                bench.call(store, store.leader().port, "fill", 64, 16, keys, 300,
+                           "SET key:# " + 100 * "x", "+OK\r\n")
+                peaks[store.name] = max(member.resident_bytes("VmHWM") for member in store.members)
+    print(f"Peak resident memory of one server while {keys:,} keys of 100 bytes are written:")
+    for name, size in peaks.items():
+        print(f"  {name:14} {size / (1 << 20):6.0f} MiB{ratio(name, peaks)}", flush=True)
+
+
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("for the part server")
     group.add_argument("--rows", nargs="+", choices=[*ROWS, "queues"], default=ROWS,
@@ -159,11 +140,13 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     bench = Bench(folder.resolve(), servers, arguments.peers)
     scale = Scale(arguments.rounds, *((0.3, 100_000) if arguments.quick else (1.25, 1_000_000)))
     if loads := [load for name, load in LOADS.items() if name in arguments.rows]:
-        rates(bench, loads, scale.rounds, scale.seconds)
+        server_rates.rates(bench, loads, scale)
     if "failover" in arguments.rows:
         failovers(bench, 1 if arguments.quick else KILLS)
     if "memory" in arguments.rows:
         memory(bench, scale.elements)
+    if "peak-memory" in arguments.rows:
+        peak_memory(bench, scale.elements * 13 // 10)
     for name, row in QUEUE_ROWS.items():
         if name in arguments.rows or "queues" in arguments.rows:
             row(bench, scale)

@@ -67,19 +67,24 @@ class Bench:
             yield [kind(name, program, self.folder, stack)
                    for name, (kind, program) in self.entries.items() if kind in kinds]
 
-    def call(self, store: Contender, *work: object) -> str:
-        command = [self.folder / "server_load", store.protocol, store.leader().port, *work]
+    def call(self, store: Contender, port: int, *work: object) -> str:
+        command = [self.folder / "server_load", store.protocol, port, *work]
         done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
         if done.returncode != 0:
             store.fail(f"the load has failed: {done.stderr.strip().rstrip('.')}")
         return done.stdout
 
     def fill(self, store: Contender, keys: int) -> None:
-        self.call(store, "fill", 64, 16, keys, 300)
+        self.call(store, store.leader().port, "fill", 64, 16, keys, 300)
 
-    def load(self, store: Contender, *work: object) -> Figures:
+    def figures(self, store: Contender, port: int, *work: object) -> Figures:
+        figures: Figures = json.loads(self.call(store, port, *work))
+        return figures
+
+    def load(self, store: Contender, *work: object, at_follower: bool = False) -> Figures:
+        member = store.follower() if at_follower else store.leader()
         before = store.processor_seconds()
-        figures: Figures = json.loads(self.call(store, *work))
+        figures = self.figures(store, member.port, *work)
         figures["processor"] = (store.processor_seconds() - before) / figures["requests"]
         return figures
 

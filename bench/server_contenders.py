@@ -44,9 +44,9 @@ class Process:
         fields = pathlib.Path(f"/proc/{self.child.pid}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
-    def resident_bytes(self) -> int:
+    def resident_bytes(self, field: str = "VmRSS") -> int:
         status = pathlib.Path(f"/proc/{self.child.pid}/status").read_text()
-        return 1024 * int(re.findall(r"VmRSS:\s*(\d+)", status)[0])
+        return 1024 * int(re.findall(field + r":\s*(\d+)", status)[0])
 
     def info(self, section: str) -> dict[str, str]:
         """The fields of INFO."""
@@ -83,6 +83,10 @@ class Contender:
     def leader(self) -> Process:
         """Waits until all members are ready and follow it."""
         return self.until(self.agreed_leader, "a leader")
+
+    def follower(self) -> Process:
+        leader = self.leader()
+        return next(member for member in self.members if member is not leader)
 
     def restart(self, member: Process) -> None:
         member.kill()

@@ -4,7 +4,8 @@
 // Each client sends DEPTH requests, waits for all replies and sends again, as `redis-benchmark -P`
 // does. `set` and `get` choose among KEYS keys for SECONDS, and print their figures as JSON. `fill`
 // writes each key once. `repeat` is like `set`, but a request is the given commands (see Commands
-// in server_protocols.h). Any reply but a success ends it with exit code 1.
+// in server_protocols.h), and `fill` may name them, too. Any reply but a success ends it with exit
+// code 1.
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -45,17 +46,18 @@ struct Work {
   std::size_t depth = 0;
   std::size_t keys = 0;
   double seconds = 0;
-  std::vector<Exchange> exchanges;  // for `repeat`
+  std::vector<Exchange> exchanges;  // in place of SET or GET
 };
 
 Work workOf(const std::vector<std::string>& words) {
   const bool isResp = !words.empty() && (words[0] == "resp" || words[0] == "resp+wait");
-  const bool repeats = isResp && words.size() > 7 && words.size() % 2 == 1 && words[2] == "repeat";
-  if (!repeats && (words.size() != 7 || (!isResp && words[0] != "grpc") ||
-                   (words[2] != "set" && words[2] != "get" && words[2] != "fill"))) {
+  const bool hasCommands = isResp && words.size() > 7 && words.size() % 2 == 1 &&
+                           (words[2] == "repeat" || words[2] == "fill");
+  if (!hasCommands && (words.size() != 7 || (!isResp && words[0] != "grpc") ||
+                       (words[2] != "set" && words[2] != "get" && words[2] != "fill"))) {
     throw std::runtime_error(
         "usage: server_load resp|resp+wait|grpc PORT set|get|fill CLIENTS DEPTH KEYS SECONDS\n"
-        "       server_load resp|resp+wait PORT repeat CLIENTS DEPTH KEYS SECONDS\n"
+        "       server_load resp|resp+wait PORT repeat|fill CLIENTS DEPTH KEYS SECONDS\n"
         "                   COMMAND REPLY [COMMAND REPLY]...");
   }
   std::vector<Exchange> exchanges;
@@ -92,7 +94,7 @@ class Connection {
     const bool writes = work.operation != "get";
     if (work.protocol == "grpc") {
       protocol_ = std::make_unique<Grpc>(writes);
-    } else if (work.operation == "repeat") {
+    } else if (!work.exchanges.empty()) {
       protocol_ = std::make_unique<Commands>(work.exchanges, work.protocol == "resp+wait", index);
     } else {
       protocol_ = std::make_unique<Resp>(writes, work.protocol == "resp+wait");
