@@ -30,6 +30,7 @@ std::pair<std::string, std::uint64_t> play(std::string_view format, std::string_
   const bool hasCompiled =
       lua::run({.source = fuzzedScript, .arguments = arguments}, {{}, reply, data, request});
   RAFT_ASSERT(hasCompiled, "The script compiles.");
+  RAFT_ASSERT(lua::isFresh(request.version), "A script leaves no trace.");
   return {result, request.scriptInstructions};
 }
 

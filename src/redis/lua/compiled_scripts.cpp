@@ -85,8 +85,9 @@ void CompiledScript::saveStringTable(lua_State* state) {
 
 void CompiledScript::push(lua_State* state) {
   for (const Word& word : changedWords_) std::memcpy(word.place, &word.bits, sizeof word.bits);
-  std::ranges::copy(buckets_, table_);
   Sandbox& sandbox = Sandbox::of(state);
+  // A table of strings in the image is among the changed words.
+  if (!sandbox.heap().isInImage(static_cast<void*>(table_))) std::ranges::copy(buckets_, table_);
   sandbox.skipTo(reading_);
   sandbox.hasCompiled = true;
 }

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "redis/lua/lua.h"
 #include "redis/request.h"
 #include "redis/store.h"
 
@@ -21,6 +22,7 @@ class ScriptTest : public testing::Test {
     for (const Words& words : commands) appendCommand(request, words);
     ++context.index;
     const std::string answer = store.apply(context, request);
+    EXPECT_TRUE(lua::isFresh(context.version));
     std::vector<std::string> replies;
     for (std::string_view rest = answer; !rest.empty();) {
       std::string& reply = replies.emplace_back(takeReply(rest));

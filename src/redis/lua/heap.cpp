@@ -53,8 +53,13 @@ void Heap::saveImage() {
 }
 
 void Heap::restoreImage() {
+  const Range whole = {.end = image_.size()};
+  restoreImage({&whole, 1});
+}
+
+void Heap::restoreImage(std::span<const Range> changed) {
   if (end_ > heapStep) madvise(base_ + heapStep, writable_ - heapStep, MADV_DONTNEED);
-  image_.copy(base_, image_.size());
+  for (const auto [begin, end] : changed) std::memcpy(base_ + begin, &image_[begin], end - begin);
   end_ = maxImageBytes;
 }
 

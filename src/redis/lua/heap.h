@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "redis/limits.h"
 
@@ -31,6 +32,13 @@ class Heap {
   void saveImage();
   // Resets the heap to the image.
   void restoreImage();
+  // The same, if nothing of the image has changed but these ranges of offsets.
+  struct Range {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+  };
+  void restoreImage(std::span<const Range> changed);
+  bool equalsImage() const { return std::string_view(base_, image_.size()) == image_; }
   // The part of the heap that restoreImage() overwrites.
   std::span<char> imageArea() { return {base_, image_.size()}; }
   bool isInImage(const void* object) const { return offsetOf(object) < image_.size(); }

@@ -14,6 +14,12 @@ static_assert(LUA_VERSION_NUM == 501);
 
 namespace raft::redis::lua::layout {
 
+// Lua's GCheader, with which each table, function and coroutine begins.
+struct Object {
+  const void* next;
+  std::uint8_t type;
+};
+
 // Lua's TString.
 struct String {
   const String* next;  // in its bucket of the string table

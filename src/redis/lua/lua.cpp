@@ -2,10 +2,12 @@
 
 #include <clocale>
 #include <utility>
+#include <vector>
 
 #include "redis/lua/compiled_scripts.h"
 #include "redis/lua/compiler.h"
 #include "redis/lua/library.h"
+#include "redis/lua/mutable_ranges.h"
 
 namespace raft::redis::lua {
 namespace {
@@ -14,11 +16,14 @@ namespace {
 class Interpreter {
  public:
   explicit Interpreter(MachineVersion version)
-      : version_(version), state_(lua_newstate(allocateUnmetered, &heap_)) {
+      : version_(version), state_(lua_newstate(BlockTracker::allocate, &tracker_)) {
     lua_gc(state_, LUA_GCSTOP, 0);
     checkLayout(state_);
     openLibraries(state_, version);
     heap_.saveImage();
+    stringBuckets_ = stringBuckets();
+    mutableRanges_ = tracker_.findMutableRanges(state_);
+    heap_.restoreImage();
   }
 
   MachineVersion version() const { return version_; }
@@ -28,17 +33,18 @@ class Interpreter {
 
   void reset() {
     compiledScripts_.endRun(state_);
-    heap_.restoreImage();
+    stringBuckets() == stringBuckets_ ? heap_.restoreImage(mutableRanges_) : heap_.restoreImage();
   }
 
  private:
-  static void* allocateUnmetered(void* heap, void* block, std::size_t oldSize, std::size_t size) {
-    return size == 0 ? nullptr : static_cast<Heap*>(heap)->resize(block, oldSize, size);
-  }
+  std::uint32_t stringBuckets() const { return layout::threadOf(state_).strings->size; }
 
   MachineVersion version_;
   Heap heap_;
+  BlockTracker tracker_{heap_};
   lua_State* state_;
+  std::uint32_t stringBuckets_ = 0;  // in the image
+  std::vector<Heap::Range> mutableRanges_;
   CompiledScripts compiledScripts_;
 };
 
@@ -200,6 +206,8 @@ std::optional<std::string> checkSyntax(std::string_view source, const WriteCall&
 bool run(const Script& script, const WriteCall& call) {
   return runAndReply(interpreterOfThread(call.request.version), script, call);
 }
+
+bool isFresh(MachineVersion version) { return interpreterOfThread(version).heap().equalsImage(); }
 
 bool runInNewInterpreter(const Script& script, const WriteCall& call) {
   Interpreter interpreter(call.request.version);

@@ -32,4 +32,7 @@ bool run(const Script& script, const WriteCall& call);
 // As run(), but it leaves the thread no interpreter, which would reserve much address space.
 bool runInNewInterpreter(const Script& script, const WriteCall& call);
 
+// For tests: whether no script has left a trace in the state that the thread's next one gets.
+bool isFresh(MachineVersion version);
+
 }  // namespace raft::redis::lua

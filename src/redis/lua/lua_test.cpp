@@ -250,6 +250,35 @@ TEST_F(Lua, NothingDependsOnAddressesOrEarlierScripts) {
   EXPECT_NE(eval(script), first);
 }
 
+// Each request of these tests checks that the next script gets a fresh state.
+TEST_F(Lua, NoCallOfTheLibrariesLeavesATrace) {
+  constexpr std::string_view callEverything = R"(
+    local library = _G[ARGV[1]]
+    local values = {string, math, _G, getmetatable(''), redis.call, cjson.null, 'len', '__index', 1}
+    local calls = 0
+    for _, member in pairs(library) do
+      for _, first in ipairs(values) do
+        for _, second in ipairs(values) do
+          pcall(member, first, second, second)
+          calls = calls + 1
+        end
+      end
+    end
+    return calls > 0)";
+  header.limits.scriptInstructions = 1'000'000'000;
+  for (const char* library : {"_G", "bit", "cjson", "cmsgpack", "coroutine", "math", "redis",
+                              "string", "struct", "table"}) {
+    EXPECT_EQ(say({"EVAL", callEverything, "0", library}), ":1") << library;
+  }
+}
+
+TEST_F(Lua, ATableOfStringsThatGrowsLeavesNoTrace) {
+  for (int strings = 1; strings < 3000; strings += 1 + (strings / 8)) {
+    const std::string count = std::to_string(strings);
+    EXPECT_EQ(say({"EVAL", "for i = 1, ARGV[1] do local _ = 's' .. i end", "0", count}), "$-1");
+  }
+}
+
 TEST_F(Lua, RandomNumbersKeepToTheirRange) {
   EXPECT_EQ(eval("local seen = {} for i = 1, 200 do seen[math.random(-1, 1) + 2] = 1 "
                  "local x = math.random() assert(x >= 0 and x < 1) end return table.maxn(seen)"),
