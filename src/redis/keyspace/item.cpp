@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <memory>
 #include <new>
 #include <utility>
@@ -31,7 +32,7 @@ std::uint64_t xxh3(std::string_view bytes, std::uint64_t seed) {
 
 ItemPointer Item::make(std::string_view key, std::string_view value) {
   ItemPointer item = allocate(key, value, value.size());
-  item->valueHash_ = item->hashOfBlocks(0, value.size());
+  item->valueHash_ = hashOfBlocks(value, 0, value.size());
   return item;
 }
 
@@ -62,18 +63,31 @@ void Item::setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revisio
   item->revision_ = revision & maxRevision;
 }
 
+void Item::assign(ItemPointer& item, std::string_view value) {
+  const std::uint64_t size = value.size();
+  const bool fits = size <= item->capacity_ && item->capacity_ <= size + (size / 8) + 8;
+  if (!fits || item.isShared()) {
+    item = make(item->key(), value);
+    return;
+  }
+  // Hashing the copy would wait for the processor to store it.
+  item->valueHash_ = hashOfBlocks(value, 0, size);
+  if (size != 0) std::memmove(item->text() + item->keySize_, value.data(), size);
+  item->valueSize_ = static_cast<std::uint32_t>(size);
+}
+
 void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes) {
   const std::uint64_t oldSize = item->valueSize_;
   const std::uint64_t begin = std::min(offset, oldSize);
   const std::uint64_t end = offset + bytes.size();
   const std::uint64_t newSize = std::max(oldSize, end);
   makeUnique(item, newSize);
-  item->valueHash_ -= item->hashOfBlocks(begin, end);
+  item->valueHash_ -= hashOfBlocks(item->value(), begin, end);
   char* value = item->text() + item->keySize_;
   std::fill(value + begin, value + offset, '\0');
   std::ranges::copy(bytes, value + offset);
   item->valueSize_ = static_cast<std::uint32_t>(newSize);
-  item->valueHash_ += item->hashOfBlocks(begin, end);
+  item->valueHash_ += hashOfBlocks(item->value(), begin, end);
 }
 
 std::uint64_t Item::digest() const {
@@ -116,12 +130,12 @@ void Item::makeUnique(ItemPointer& item, std::uint64_t valueSize) {
 }
 
 // The hash of a value is a sum over its blocks, so a write hashes only the blocks that it touches.
-std::uint64_t Item::hashOfBlocks(std::uint64_t begin, std::uint64_t end) const {
+std::uint64_t Item::hashOfBlocks(std::string_view value, std::uint64_t begin, std::uint64_t end) {
   constexpr std::uint64_t blockBytes = 1024;
-  end = std::min<std::uint64_t>(end, valueSize_);
+  end = std::min<std::uint64_t>(end, value.size());
   std::uint64_t sum = 0;
   for (std::uint64_t at = begin - begin % blockBytes; at < end; at += blockBytes) {
-    sum += hashWith(xxh3(value().substr(at, blockBytes), 0), at);
+    sum += hashWith(xxh3(value.substr(at, blockBytes), 0), at);
   }
   return sum;
 }

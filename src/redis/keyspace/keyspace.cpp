@@ -13,6 +13,8 @@ namespace {
 // About the number of keys in a leaf, and fewer than the bytes in a leaf of elements.
 constexpr std::uint64_t keysPerLeaf = 16;
 constexpr std::uint64_t bytesPerLeaf = 128;
+// A write adds to at most two trees, so two steps free garbage faster than writes can create it.
+constexpr std::uint64_t leavesFreedPerWrite = 2;
 // A cursor is the upper 53 bits of a hash, since some clients keep it in a double.
 constexpr int cursorShift = 11;
 
@@ -107,10 +109,25 @@ std::uint64_t Keyspace::scan(std::uint64_t cursor, std::uint64_t count,
   return next;
 }
 
+// Writes an item that stays in the tree. It leaves byDeadline_ first, so that `change(item)` can
+// work in place unless a copy of the trees holds it.
+void Keyspace::rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change) {
+  removeDerived(rank, *item);
+  change(item);
+  Item::setMetadata(item, std::max<Millis>(deadline, 0), ++state_.revision);
+  noteChange(*item);
+  addDerived(rank, item);
+  garbage_.freeLeaves(leavesFreedPerWrite);
+}
+
 void Keyspace::set(std::string_view key, std::string_view value, Millis deadline) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
   noteNewItem(sortKey);
-  put(sortKey, Item::make(key, value), deadline);
+  ItemPointer* old = state_.items.findToChange(sortKey);
+  if (old == nullptr || (*old)->type() != ValueType::String) {
+    return put(sortKey, Item::make(key, value), deadline);
+  }
+  rewrite(sortKey.rank, *old, deadline, [&](ItemPointer& item) { Item::assign(item, value); });
 }
 
 void Keyspace::set(std::string_view key, ValueType type, Elements elements, Millis deadline) {
@@ -163,18 +180,16 @@ void Keyspace::freeGarbageFor(std::uint64_t newBytes) {
   garbage_.freeLeaves(newBytes / bytesPerLeaf);
 }
 
-// The item leaves the trees first, so that it can change in place unless a copy of them holds it.
 void Keyspace::write(std::string_view key, std::uint64_t offset, std::string_view bytes) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
-  ItemPointer item = exchange(sortKey, {});
-  Item::write(item, offset, bytes);
-  const Millis deadline = item->deadline();
-  put(sortKey, std::move(item), deadline);
+  ItemPointer& found = *state_.items.findToChange(sortKey);
+  rewrite(sortKey.rank, found, found->deadline(),
+          [&](ItemPointer& item) { Item::write(item, offset, bytes); });
 }
 
 void Keyspace::setDeadline(std::string_view key, Millis deadline) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
-  put(sortKey, exchange(sortKey, {}), deadline);
+  rewrite(sortKey.rank, *state_.items.findToChange(sortKey), deadline, [](ItemPointer&) {});
 }
 
 bool Keyspace::erase(std::string_view key) {
@@ -236,21 +251,22 @@ std::uint64_t Keyspace::expiredCount() const { return byDeadline_.countBelow(tim
 // Inserts, replaces or removes an item, and updates all that is derived from the items.
 ItemPointer Keyspace::exchange(ItemTree::SortKey sortKey, const ItemPointer& item) {
   ItemPointer old = state_.items.exchange(sortKey, item);
-  if (old) {
-    bytes_ -= old->bytes();
-    itemsDigest_ -= hashWith(sortKey.rank, old->digest());
-    if (old->deadline() != never) {
-      byDeadline_.exchange({timeRank(old->deadline()), sortKey.key}, {});
-    }
-  }
-  if (item) {
-    bytes_ += item->bytes();
-    itemsDigest_ += hashWith(sortKey.rank, item->digest());
-    if (item->deadline() != never) {
-      byDeadline_.exchange({timeRank(item->deadline()), sortKey.key}, item);
-    }
-  }
+  if (old) removeDerived(sortKey.rank, *old);
+  if (item) addDerived(sortKey.rank, item);
   return old;
+}
+
+void Keyspace::addDerived(std::uint64_t rank, const ItemPointer& item) {
+  bytes_ += item->bytes();
+  itemsDigest_ += hashWith(rank, item->digest());
+  if (item->deadline() == never) return;
+  byDeadline_.exchange({timeRank(item->deadline()), item->key()}, item);
+}
+
+void Keyspace::removeDerived(std::uint64_t rank, const Item& item) {
+  bytes_ -= item.bytes();
+  itemsDigest_ -= hashWith(rank, item.digest());
+  if (item.deadline() != never) byDeadline_.exchange({timeRank(item.deadline()), item.key()}, {});
 }
 
 void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline) {
@@ -260,8 +276,7 @@ void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline)
     noteChange(*old);
     garbage_.add(*old);
   }
-  // A write adds to at most two trees, so two steps free garbage faster than writes can create it.
-  garbage_.freeLeaves(2);
+  garbage_.freeLeaves(leavesFreedPerWrite);
 }
 
 // The tombstone has the revision of the key's last write, not of its deletion. So freeing a key

@@ -139,7 +139,10 @@ class Keyspace {
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
   bool isLive(const Item& item) const { return item.deadline() >= now(); }
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
+  void addDerived(std::uint64_t rank, const ItemPointer& item);
+  void removeDerived(std::uint64_t rank, const Item& item);
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
+  void rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change);
   void remove(ItemTree::SortKey sortKey);
   void expireFirst();
   void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;

@@ -314,6 +314,24 @@ TEST(Keyspace, AppendsSeldomMoveTheValue) {
   EXPECT_LT(moves, 50);
 }
 
+TEST(Keyspace, OverwritesAValueInPlaceUnlessACopyHoldsItOrItWouldWasteMemory) {
+  Keyspace keys;
+  keys.set("key", std::string(100, 'a'), 5000);
+  const Item* first = keys.find("key");
+  keys.set("key", first->value().substr(5), 6000);
+  EXPECT_EQ(keys.find("key"), first);
+  EXPECT_EQ(keys.nextDeadline(), 6000);
+
+  const Keyspace copy = keys;
+  keys.set("key", std::string(95, 'b'));
+  EXPECT_EQ(copy.find("key")->value(), std::string(95, 'a'));
+  EXPECT_EQ(keys.expiringCount(), 0U);
+
+  const Item* second = keys.find("key");
+  keys.set("key", "short");
+  EXPECT_NE(keys.find("key"), second);
+}
+
 TEST(Keyspace, TheDigestTellsEachPartOfAnItem) {
   const auto digestOf = [](std::string_view key, const std::string& value, Millis deadline) {
     Keyspace keys = filled(0);

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "redis/keyspace/prefetch.h"
+
 namespace raft::redis {
 
 // A node has from 1 to width - 1 slots between changes.
@@ -67,7 +69,28 @@ struct ItemTree::Node::Typed : Node {
         });
     return static_cast<std::uint32_t>(end - slots.begin());
   }
-  std::uint32_t childFor(SortKey sortKey) const { return std::max(slotsUpTo(sortKey), 1U) - 1; }
+  // The last slot of at most this rank, or else the first. It has no branch to mispredict.
+  std::uint32_t lastUpTo(std::uint64_t rank) const {
+    std::uint32_t at = 0;
+    for (std::uint32_t step = width / 2; step > 0; step /= 2) {
+      const bool isUsed = at + step < size;
+      const bool isUpTo = slots[at + step].rank <= rank;
+      at += step * (static_cast<std::uint32_t>(isUsed) & static_cast<std::uint32_t>(isUpTo));
+    }
+    return at;
+  }
+  std::uint32_t childFor(SortKey sortKey) const {
+    const std::uint32_t at = lastUpTo(sortKey.rank);
+    return slots[at].rank != sortKey.rank ? at : std::max(slotsUpTo(sortKey), 1U) - 1;
+  }
+  // In a leaf: the pointer to that item, or null.
+  Pointer* find(SortKey sortKey) {
+    for (std::uint32_t at = lastUpTo(sortKey.rank); slots[at].rank == sortKey.rank; --at) {
+      if (firstKey(slots[at].pointer) == sortKey.key) return &slots[at].pointer;
+      if (at == 0) break;
+    }
+    return nullptr;
+  }
   bool holds(std::uint32_t slot, SortKey sortKey) const {
     return slots[slot].rank == sortKey.rank && firstKey(slots[slot].pointer) == sortKey.key;
   }
@@ -207,10 +230,21 @@ const Item* ItemTree::find(SortKey sortKey) const {
   Node* node = &Node::of(root_);
   while (!node->isLeaf) {
     node = &Node::of(node->branch().slots[node->branch().childFor(sortKey)].pointer);
+    prefetchBytes(node, sizeof(Node::Leaf));
   }
-  const Node::Leaf& leaf = node->leaf();
-  const std::uint32_t slot = leaf.childFor(sortKey);
-  return leaf.holds(slot, sortKey) ? leaf.slots[slot].pointer.get() : nullptr;
+  const ItemPointer* item = node->leaf().find(sortKey);
+  return item != nullptr ? item->get() : nullptr;
+}
+
+ItemPointer* ItemTree::findToChange(SortKey sortKey) {
+  if (!root_) return nullptr;
+  Node* node = &Node::makeUnique(root_);
+  while (!node->isLeaf) {
+    NodePointer& child = node->branch().slots[node->branch().childFor(sortKey)].pointer;
+    prefetchBytes(child.get(), sizeof(Node::Leaf));
+    node = &Node::makeUnique(child);
+  }
+  return node->leaf().find(sortKey);
 }
 
 const Item& ItemTree::at(std::uint64_t index) const {

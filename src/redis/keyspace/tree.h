@@ -31,6 +31,9 @@ class ItemTree {
   // Visits the items of this rank and above, in order.
   void visitFrom(std::uint64_t rank, const Visitor& visitor) const;
 
+  // Returns the pointer to that item, in nodes that no copy shares, or null if there is none. The
+  // caller may put another item with the same key there.
+  ItemPointer* findToChange(SortKey sortKey);
   // Inserts or replaces an item, or removes it if `item` is null. Returns the previous one, or
   // null.
   ItemPointer exchange(SortKey sortKey, ItemPointer item);
