@@ -156,6 +156,12 @@ constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
 constexpr std::size_t maxShortReadRequestBytes = 2 * batchBudgetBytes;
 constexpr std::uint64_t maxShortReadVisitedBytes = std::uint64_t{1} << 20;
 
+// The keys of a pipeline that go down the tree together. So much of each item, and of a request, is
+// brought into the processor's cache beforehand.
+constexpr std::size_t maxPrefetchedKeys = 16;
+constexpr std::size_t prefetchedItemBytes = 320;
+constexpr std::size_t prefetchedRequestBytes = std::size_t{8} << 10;
+
 // A connection frees larger buffers after use.
 constexpr std::size_t maxIdleInputBytes = std::size_t{64} << 10;
 constexpr std::size_t maxIdleWords = 1024;

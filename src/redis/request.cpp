@@ -16,6 +16,7 @@
 #include <cstring>
 
 #include "raft/wire.h"
+#include "redis/keyspace/prefetch.h"
 
 namespace raft::redis {
 
@@ -47,11 +48,26 @@ void readDatabases(wire::Reader& reader, RequestHeader& header) {
   for (Watch& watch : header.watches) watch.database = next();
 }
 
+// As Reader::number(), and quick for the usual one or two bytes.
+std::uint64_t readSize(wire::Reader& reader) {
+  if (reader.rest.size() < 2) return reader.number();
+  const auto low = static_cast<std::uint8_t>(reader.rest[0]);
+  const auto high = static_cast<std::uint8_t>(reader.rest[1]);
+  if (low >= 0x80 && (high == 0 || high >= 0x80)) return reader.number();
+  reader.rest.remove_prefix(low < 0x80 ? 1 : 2);
+  return low < 0x80 ? low : (low & 0x7fU) | (std::uint64_t{high} << 7);
+}
+
+// Appends the words of one command.
 void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
-  words.clear();
-  const std::uint64_t count = reader.number(reader.rest.size());
+  std::uint64_t count = readSize(reader);
   if (count == 0) reader.refuse("A command has no name.");
-  while (words.size() < count && reader.problem == nullptr) reader.take(words.emplace_back());
+  for (; count > 0 && reader.problem == nullptr; --count) {
+    const std::uint64_t size = readSize(reader);
+    if (size > reader.rest.size()) return reader.refuse("The bytes end early.");
+    words.emplace_back(reader.rest.data(), size);
+    reader.rest.remove_prefix(size);
+  }
 }
 
 }  // namespace
@@ -107,20 +123,17 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
     readDatabases(reader, header);
     header.deadline = static_cast<Millis>(reader.number(INT64_MAX));
   }
-  opened.commands_ = opened.rest_ = reader.rest;
-  opened.words_.reserve(8);
-  while (!reader.rest.empty() && reader.problem == nullptr) readCommand(reader, opened.words_);
+  // An entry has left the caches since it came, and only each size tells where the next one is.
+  prefetchBytes(reader.rest.data(), std::min(reader.rest.size(), prefetchedRequestBytes));
+  opened.words_.reserve(3 * maxPrefetchedKeys);
+  opened.ends_.reserve(maxPrefetchedKeys);
+  while (!reader.rest.empty() && reader.problem == nullptr) {
+    readCommand(reader, opened.words_);
+    opened.ends_.push_back(opened.words_.size());
+  }
   if (format != header.since().value || protocol < 2 || reader.problem != nullptr)
     return std::nullopt;
   return opened;
-}
-
-Args RequestReader::next() {
-  if (rest_.empty()) return {};
-  wire::Reader reader{.rest = rest_};
-  readCommand(reader, words_);
-  rest_ = reader.rest;
-  return words_;
 }
 
 std::size_t beginReply(std::string& answer) {

@@ -49,15 +49,21 @@ class RequestReader {
   static std::optional<RequestReader> open(std::string_view request);
 
   const RequestHeader& header() const { return header_; }
-  // Returns the next command, or no words at the end. They are valid until the next call.
-  Args next();
-  void rewind() { rest_ = commands_; }
+  // The number of commands.
+  std::size_t size() const { return ends_.size(); }
+  // Requires index < size(). The words are valid as long as the reader is.
+  Args command(std::size_t index) const {
+    const std::size_t begin = index == 0 ? 0 : ends_[index - 1];
+    return Args(words_).subspan(begin, ends_[index] - begin);
+  }
+  // Returns the next command, or no words at the end.
+  Args next() { return next_ < size() ? command(next_++) : Args(); }
 
  private:
   RequestHeader header_ = {};
-  std::string_view commands_ = {};
-  std::string_view rest_ = {};
-  std::vector<std::string_view> words_ = {};
+  std::vector<std::string_view> words_ = {};  // of all commands
+  std::vector<std::size_t> ends_ = {};        // of each command, in words_
+  std::size_t next_ = 0;
 };
 
 // The store's answer is a list of replies, each of which begins with its length.

@@ -261,5 +261,21 @@ TEST(Requests, ThatAreCutOrOfNoFormatChangeNothing) {
   EXPECT_EQ(store.data().keyCount(), 0U);
 }
 
+TEST(Requests, HaveWordsOfAnySizeAndOneFormForEach) {
+  for (const std::size_t size : {0, 1, 127, 128, 16'383, 16'384}) {
+    const std::string word(size, 'x');
+    std::string request = beginRequest({});
+    appendCommand(request, std::vector<std::string_view>{"echo", word});
+    appendCommand(request, std::vector<std::string_view>{word});
+    const RequestReader reader = RequestReader::open(request).value_or(RequestReader());
+    ASSERT_EQ(reader.size(), 2U);
+    EXPECT_THAT(reader.command(0), testing::ElementsAre("echo", word));
+    EXPECT_THAT(reader.command(1), testing::ElementsAre(word));
+  }
+  using namespace std::string_literals;
+  EXPECT_TRUE(RequestReader::open(beginRequest({}) + "\x01\x01x"));
+  EXPECT_FALSE(RequestReader::open(beginRequest({}) + "\x01\x81\x00x"s));
+}
+
 }  // namespace
 }  // namespace raft::redis::session_test

@@ -1,5 +1,6 @@
 #include "redis/store.h"
 
+#include <array>
 #include <chrono>
 #include <stdexcept>
 #include <utility>
@@ -86,18 +87,29 @@ void throwIfLaterFormat(std::string_view request) {
                            "unless its folder is that of another program.");
 }
 
-bool mayNeedMemory(RequestReader& reader, MachineVersion version) {
-  bool needsMemory = false;
-  for (Args args = reader.next(); !args.empty() && !needsMemory; args = reader.next()) {
-    const auto command = resolve(args, version);
-    needsMemory = command && (*command)->has(CommandSpec::DenyOom);
+// Call it before each command. It guesses the first key of each: a wrong one only wastes time.
+void prefetchKeys(const RequestReader& reader, std::size_t first, const Keyspace& keyspace) {
+  if (first % maxPrefetchedKeys != 0 || first + 1 == reader.size()) return;
+  std::array<std::string_view, maxPrefetchedKeys> keys;
+  std::size_t count = 0;
+  for (std::size_t i = first; i < std::min(reader.size(), first + keys.size()); ++i) {
+    const Args args = reader.command(i);
+    const std::size_t key = equalsIgnoreCase(args[0], "evalsha") ? 3 : 1;
+    if (key < args.size() && args[key].size() <= prefetchedItemBytes) keys[count++] = args[key];
   }
-  reader.rewind();
-  return needsMemory;
+  keyspace.prefetch(std::span(keys).first(count));
+}
+
+bool mayNeedMemory(const RequestReader& reader, MachineVersion version) {
+  for (std::size_t i = 0; i < reader.size(); ++i) {
+    const auto command = resolve(reader.command(i), version);
+    if (command && (*command)->has(CommandSpec::DenyOom)) return true;
+  }
+  return false;
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(RequestReader& reader, const Dataset& data, MachineVersion version,
+bool beginTransaction(const RequestReader& reader, const Dataset& data, MachineVersion version,
                       AnswerBuilder& answer) {
   const bool isOutOfMemory =
       isOverMemoryLimit(data, reader.header().limits) && mayNeedMemory(reader, version);
@@ -133,7 +145,9 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   if (header.isTransaction && !beginTransaction(*reader, data_, version, answer)) {
     return answer.take();
   }
-  for (Args args = reader->next(); !args.empty(); args = reader->next()) {
+  for (std::size_t i = 0; i < reader->size(); ++i) {
+    prefetchKeys(*reader, i, std::as_const(data_).database(request.database));
+    const Args args = reader->command(i);
     if (parking::isOwnCommand(args, version)) {
       answer.add(request, [&](Reply& reply) { parking::execute({args, reply, data_, request}); });
     } else {
@@ -161,7 +175,9 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
   const bool isTransaction = reader->header().isTransaction;
   AnswerBuilder answer(reader->header(), version);
   if (isTransaction) answer.add([](Reply& reply) { reply.ok(); });
-  for (Args args = reader->next(); !args.empty(); args = reader->next()) {
+  for (std::size_t i = 0; i < reader->size(); ++i) {
+    prefetchKeys(*reader, i, data_.database(request.database));
+    const Args args = reader->command(i);
     answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});
     });

@@ -1,6 +1,7 @@
 #include "redis/keyspace/keyspace.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
@@ -81,6 +82,12 @@ Millis Keyspace::nextLiveDeadline() const {
 const Item* Keyspace::find(std::string_view key) const {
   const Item* item = state_.items.find(sortKeyOf(key));
   return item != nullptr && isLive(*item) ? item : nullptr;
+}
+
+void Keyspace::prefetch(std::span<const std::string_view> keys) const {
+  std::array<std::uint64_t, maxPrefetchedKeys> ranks = {};
+  std::ranges::transform(keys, ranks.begin(), [&](auto key) { return sortKeyOf(key).rank; });
+  state_.items.prefetch(std::span(ranks).first(keys.size()));
 }
 
 const Item* Keyspace::randomItem(Random& random, std::uint64_t& skipped) const {

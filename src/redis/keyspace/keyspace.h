@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -65,6 +66,8 @@ class Keyspace {
 
   // Returns null if the key is missing or has expired. The item is valid until the next change.
   const Item* find(std::string_view key) const;
+  // A hint that these keys are used next. Requires at most maxPrefetchedKeys.
+  void prefetch(std::span<const std::string_view> keys) const;
   // Returns null if there is no key. Adds the number of expired keys that it skips to `skipped`.
   const Item* randomItem(Random& random, std::uint64_t& skipped) const;
   // Looks at about `count` keys from the cursor on, and visits those that have not expired. Returns

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "redis/keyspace/prefetch.h"
+#include "redis/limits.h"
 
 namespace raft::redis {
 
@@ -234,6 +235,24 @@ const Item* ItemTree::find(SortKey sortKey) const {
   }
   const ItemPointer* item = node->leaf().find(sortKey);
   return item != nullptr ? item->get() : nullptr;
+}
+
+// All leaves have the same depth, so the searches go down together.
+void ItemTree::prefetch(std::span<const std::uint64_t> ranks) const {
+  if (!root_ || ranks.empty()) return;
+  std::array<Node*, maxPrefetchedKeys> nodes = {};
+  nodes.fill(&Node::of(root_));
+  while (!nodes[0]->isLeaf) {
+    for (std::size_t i = 0; i < ranks.size(); ++i) {
+      const Node::Branch& branch = nodes[i]->branch();
+      nodes[i] = &Node::of(branch.slots[branch.lastUpTo(ranks[i])].pointer);
+      prefetchBytes(nodes[i], sizeof(Node::Leaf));
+    }
+  }
+  for (std::size_t i = 0; i < ranks.size(); ++i) {
+    const Node::Leaf& leaf = nodes[i]->leaf();
+    prefetchBytes(leaf.slots[leaf.lastUpTo(ranks[i])].pointer.get(), prefetchedItemBytes);
+  }
 }
 
 ItemPointer* ItemTree::findToChange(SortKey sortKey) {

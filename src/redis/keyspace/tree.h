@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -30,6 +31,10 @@ class ItemTree {
   std::uint64_t countBelow(std::uint64_t rank) const;
   // Visits the items of this rank and above, in order.
   void visitFrom(std::uint64_t rank, const Visitor& visitor) const;
+
+  // Begins to bring the items of these ranks into the cache, so that the waits for memory overlap.
+  // Requires at most maxPrefetchedKeys.
+  void prefetch(std::span<const std::uint64_t> ranks) const;
 
   // Returns the pointer to that item, in nodes that no copy shares, or null if there is none. The
   // caller may put another item with the same key there.
