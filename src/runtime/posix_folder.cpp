@@ -107,6 +107,14 @@ class PosixFolder::OpenFile final : public wal::File {
     return {};
   }
 
+  bool allocate(std::uint64_t from, std::uint64_t to) override {
+    if (folder_.isAbandoned_) return false;
+    return retryOnInterrupt([&] {
+             return ::fallocate(descriptor_, 0, static_cast<off_t>(from),
+                                static_cast<off_t>(to - from));
+           }) == 0;
+  }
+
   wal::Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     std::string bytes(size, '\0');
     for (std::uint64_t done = 0; done < bytes.size();) {

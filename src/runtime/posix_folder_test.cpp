@@ -52,6 +52,13 @@ TEST_F(OnDisk, AnOpenFileKeepsItsBytesWhenItIsRenamedAndReplaced) {
   EXPECT_EQ(reader->read(far + 1, 10).value(), "bc");
 }
 
+TEST_F(OnDisk, AnAllocationKeepsTheBytesAndAddsZeros) {
+  const auto file = folder->create("file").value();
+  ASSERT_TRUE(file->write(0, "abc"));
+  if (!file->allocate(3, 10'000)) GTEST_SKIP() << "this file system has no fallocate()";
+  EXPECT_EQ(file->read(0, 20'000).value(), "abc" + std::string(9997, '\0'));
+}
+
 TEST_F(OnDisk, AnErrorNamesThePathTheActionAndTheCause) {
   EXPECT_EQ(folder->openToRead("none").error().message,
             "Cannot open " + path + "/none: No such file or directory.");

@@ -17,6 +17,9 @@ class File {
   virtual ~File() = default;
   // Writes all bytes, and extends the file if they end beyond it.
   virtual Result<> write(std::uint64_t offset, std::string_view bytes) = 0;
+  // Extends the file from `from` to `to` with zeros that the disk need not write. Like a write, it
+  // needs a sync(). Returns false if it cannot. The file may then have some of the zeros.
+  virtual bool allocate(std::uint64_t /*from*/, std::uint64_t /*to*/) { return false; }
   // Returns fewer than `size` bytes only at the end of the file.
   virtual Result<std::string> read(std::uint64_t offset, std::uint64_t size) = 0;
   virtual Result<std::uint64_t> size() = 0;

@@ -22,6 +22,9 @@ constexpr std::uint64_t maxUnsyncedSnapshotBytes = std::uint64_t{4} << 20;
 // A segment is preallocated with zeros, in steps between these fractions of its full size.
 constexpr std::uint64_t minPreallocationDivisor = 1024;
 constexpr std::uint64_t maxPreallocationDivisor = 8;
+// A record is large from this fraction of a segment on. Written zeros would double the disk's work
+// for such records. For small ones they are better: a sync then changes no metadata.
+constexpr std::uint64_t largeRecordDivisor = 512;
 // The most zeros in one write.
 constexpr std::uint64_t zeroBufferBytes = std::uint64_t{64} << 10;
 // A snapshot leaves so many steps of the reserve to the log.

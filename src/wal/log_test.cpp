@@ -94,6 +94,29 @@ TEST(Log, AnAppendSyncsOnceHoweverManyWritesItHas) {
   EXPECT_EQ(disk.folder.syncs(), syncs + 2);
 }
 
+// Appends 2 MB in records of that size, and cuts the power.
+void appendAndCrash(Disk& disk, std::uint64_t recordBytes) {
+  disk.log = Log::read(disk.folder, identity, true, 1 << 20);
+  for (std::uint64_t bytes = 0; bytes < 2'000'000; bytes += recordBytes) {
+    ASSERT_TRUE(disk.append({disk.adding(std::string(recordBytes, 'x'))}));
+  }
+  disk.folder.crash();
+  EXPECT_EQ(disk.start(), "whole");
+}
+
+TEST(Log, OnlyLargeRecordsGetAllocatedZerosAndTheFilesAreTheSame) {
+  Disk small;
+  appendAndCrash(small, 1000);
+  EXPECT_EQ(small.folder.allocatedBytes(), 0U);
+  Disk large;
+  appendAndCrash(large, 10'000);
+  EXPECT_GT(large.folder.allocatedBytes(), 1'900'000U);
+  Disk unable;
+  unable.folder.setCanAllocate(false);
+  appendAndCrash(unable, 10'000);
+  EXPECT_TRUE(unable.folder.files() == large.folder.files());
+}
+
 TEST(Log, ASnapshotReplacesTheOlderSegments) {
   Disk disk;
   disk.add(8);

@@ -65,6 +65,14 @@ class MemoryFolder::OpenFile final : public File {
     return failure;
   }
 
+  // It takes no failure that was meant for a write, since its caller does not report one.
+  bool allocate(std::uint64_t from, std::uint64_t to) override {
+    if (!folder_.canAllocate_ || folder_.writesUntilFailure_) return false;
+    const bool isDone = write(from, std::string(to - from, '\0')).has_value();
+    folder_.allocatedBytes_ += isDone ? to - from : 0;
+    return isDone;
+  }
+
   Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     if (!spendOperation()) return folder_.failure(name_, noPower);
     return offset < inode_->cached.size() ? inode_->cached.substr(offset, size) : std::string();

@@ -53,6 +53,10 @@ class MemoryFolder final : public Folder {
   // A write fails at the byte that would take usedBytes() beyond this. At first UINT64_MAX.
   void setCapacity(std::uint64_t bytes) { capacity_ = bytes; }
   std::uint64_t capacity() const { return capacity_; }
+  // Whether File::allocate() works. At first it does.
+  void setCanAllocate(bool can) { canAllocate_ = can; }
+  // How many zeros it has added.
+  std::uint64_t allocatedBytes() const { return allocatedBytes_; }
   // Of the files that have a name.
   std::uint64_t usedBytes() const;
   // How many syncs of files and of the folder have succeeded.
@@ -100,6 +104,8 @@ class MemoryFolder final : public Folder {
   std::vector<NameChange> unsyncedNames_;
   std::uint64_t sectorBytes_ = 16;
   std::uint64_t capacity_ = UINT64_MAX;
+  bool canAllocate_ = true;
+  std::uint64_t allocatedBytes_ = 0;
   std::uint64_t crashes_ = 0;
   std::uint64_t syncs_ = 0;
   std::optional<std::uint64_t> operationsLeft_;

@@ -29,6 +29,7 @@ class ReservedFolder::WrittenFile final : public File {
       taken_ += taken;
     }
   }
+  bool allocate(std::uint64_t from, std::uint64_t to) override { return file_->allocate(from, to); }
   Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     return file_->read(offset, size);
   }

@@ -130,7 +130,8 @@ Result<> SegmentWriter::publish() {
 Result<> SegmentWriter::append(std::string_view body) {
   if (bytesNeededFor(body) > header_.fileBytes) {
     // The record will state the new size, so that must be durable first.
-    if (Result<> grown = preallocate(bytesNeededFor(body)); !grown) return grown;
+    const bool isLarge = body.size() >= segmentBytes_ / largeRecordDivisor;
+    if (Result<> grown = preallocate(bytesNeededFor(body), isLarge); !grown) return grown;
     if (Result<> synced = sync(); !synced) return synced;
   }
   if (Result<> written = writeRecord(false, body); !written) return written;
@@ -154,10 +155,11 @@ std::uint64_t SegmentWriter::bytesNeededFor(std::string_view body) const {
 
 // Extends the file with zeros. The steps grow with the file, so an idle member wastes little space,
 // and they are bounded, so a busy one does not stall. On a full disk, the needed size is enough.
-Result<> SegmentWriter::preallocate(std::uint64_t needed) {
+Result<> SegmentWriter::preallocate(std::uint64_t needed, bool isForLargeRecord) {
   const std::uint64_t step = std::clamp(end_, segmentBytes_ / minPreallocationDivisor,
                                         segmentBytes_ / maxPreallocationDivisor);
   const std::uint64_t size = std::max(needed, std::min(needed + step, segmentBytes_));
+  if (isForLargeRecord && file_->file().allocate(header_.fileBytes, size)) header_.fileBytes = size;
   const std::string zeros(std::min(size - header_.fileBytes, zeroBufferBytes), '\0');
   for (std::uint64_t at = header_.fileBytes; at < size; at += zeros.size()) {
     Result<> written = file_->file().write(at, std::string_view(zeros).substr(0, size - at));

@@ -85,7 +85,7 @@ class SegmentWriter {
 
  private:
   std::uint64_t bytesNeededFor(std::string_view body) const;
-  Result<> preallocate(std::uint64_t needed);
+  Result<> preallocate(std::uint64_t needed, bool isForLargeRecord = false);
   Result<> writeRecord(bool isEnd, std::string_view body);
   Result<> sync();
 
