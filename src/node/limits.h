@@ -109,6 +109,8 @@ constexpr int timeoutsToStop = 4;
 
 // How long one turn applies entries, or serves reads, before the node looks at the network again.
 constexpr Duration applyTimeBudget = std::chrono::milliseconds(2);
+// A follower puts off applying for at most this part of an election timeout, while it writes.
+constexpr std::int64_t applyDeferralDivisor = 50;
 // The search for expired calls visits all calls, so it runs at most this often.
 constexpr Duration expiryInterval = std::chrono::milliseconds(5);
 

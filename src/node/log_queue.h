@@ -33,6 +33,8 @@ class LogQueue {
   // Starts a job if one is due. With `closing`, it seals the log at once, and retries nothing.
   void turn(bool closing);
   bool isBusy() const { return isBusy_; }
+  // Whether a job runs, or writes wait for one.
+  bool hasWork() const { return isBusy_ || !queued_.empty(); }
   std::uint64_t jobsBegun() const { return jobsBegun_; }
   // Why the last job failed. Empty if it did not.
   const std::string& problem() const { return problem_; }

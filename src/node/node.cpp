@@ -317,17 +317,6 @@ void RunningNode::advance() {
   if (phase_ == Phase::Stopping) continueShutdown();
 }
 
-// An entry may take long, so the peers first get what they wait for.
-void RunningNode::applyCommitted() {
-  applier_.setLimit(announcer_.announce());
-  if (!applier_.hasWork()) return applier_.saveIfDue();
-  links_.flush();
-  host_.flush();
-  const Time began = host_.now();
-  applier_.turn();
-  liveness_.onApplied(began);
-}
-
 // The periodic work, once in each heartbeat interval.
 void RunningNode::tick() {
   liveness_.update();
@@ -388,7 +377,7 @@ Time RunningNode::deadline() const {
   if (!isActive()) return Time::max();
   const bool canForward =
       forwarder_.route().exists() && (proposals_.canSend() || reads_.needsRequest());
-  if (applier_.hasWork() || canServeRead() || canForward) return host_.now();
+  if ((applier_.hasWork() && !defersApplying()) || canServeRead() || canForward) return host_.now();
   const bool hasTimer = server_.id != ServerId{0} && !awaitsContacts_;
   const Time server = hasTimer ? server_.deadline() : Time::max();
   return std::min({server, tickAt_, nextExpiry(), stopAt_});

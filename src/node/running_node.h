@@ -100,10 +100,13 @@ class RunningNode final : public Node {
   void onVersionInForce(Index index);
   void saveRosterIfChanged();
   void advance();
-  void applyCommitted();
   void tick();
   void watchDisk();
   void reconcileMembers();
+
+  // applying.cpp
+  void applyCommitted();
+  bool defersApplying() const;
 
   // admission.cpp
   void watchContacts();
@@ -169,6 +172,7 @@ class RunningNode final : public Node {
   Reason whyNotServing_ = {};   // as Contacts::mustNotServe() says
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
+  Time appliedAt_ = {};
   Time retryMembershipAt_ = {};
   Time retryRaiseAt_ = {};
   Time lastExpiryAt_ = {};

@@ -287,11 +287,11 @@ class EventLoop final : public Member,
   }
 
   void turn() {
-    const bool isStopRequested =
-        isStopRequested_;  // read first, so that calls made before stop() go first
+    const bool mustStop = isStopRequested_;  // read first: calls made before stop() go first
     calls_.begin(*node_);
-    if (isStopRequested && !std::exchange(isStopping_, true)) node_->stop();
+    if (mustStop && !std::exchange(isStopping_, true)) node_->stop();
     node_->turn();
+    network_->flush();  // before the callbacks, which may answer many clients
     if (now() >= measureAt_) measureDisk();
     trimmer_.turn(now());
     backups_.turn();
