@@ -21,11 +21,10 @@ bool Forwarder::updateRoute() {
 
 bool Forwarder::submit(const machine::Payload& payload) {
   if (!route_.exists()) return false;
-  const std::string bytes = wire::bytesOf(payload);
   if (route_.link == 0) {
-    inbox_.enqueue(bytes);
+    inbox_.enqueueOwn(payload);
   } else {
-    links_.send(route_.link, ProposeRequest{route_.term, bytes});
+    links_.send(route_.link, ProposeRequest{route_.term, wire::bytesOf(payload)});
   }
   return true;
 }

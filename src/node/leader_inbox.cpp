@@ -4,16 +4,37 @@
 
 #include "node/limits.h"
 #include "node/membership.h"
+#include "node/nested.h"
 #include "node/time_requests.h"
 #include "raft/wire.h"
 
 namespace raft::node {
 
-bool LeaderInbox::enqueue(std::string_view payload) {
-  const auto time = static_cast<std::uint64_t>(clock_.now().count());
-  queued_.emplace_back(wire::bytesOf(machine::StampedPayload{time, random_.next(), payload}));
-  queuedBytes_ += payload.size() + callOverheadBytes;
+// Encodes a machine::StampedPayload.
+bool LeaderInbox::stampAndQueue(std::uint64_t expectedBytes, const auto& writePayload) {
+  stamped_.clear();
+  stamped_.reserve(expectedBytes + callOverheadBytes);
+  wire::Writer writer{stamped_, UINT8_MAX};
+  writer.put(static_cast<std::uint64_t>(clock_.now().count()));
+  writer.put(random_.next());
+  appendNested(stamped_, expectedBytes, writePayload);
+  queued_.emplace_back(stamped_);
+  queuedBytes_ += stamped_.size() + callOverheadBytes;
+  if (stamped_.capacity() > 2 * maxBatchBytes) std::string().swap(stamped_);
   return queuedBytes_ <= maxWaitingBytes;
+}
+
+bool LeaderInbox::enqueue(std::string_view payload) {
+  return stampAndQueue(payload.size(), [&] { stamped_ += payload; });
+}
+
+void LeaderInbox::enqueueOwn(const machine::Payload& payload) {
+  constexpr std::uint64_t lengthBytes = 4;
+  std::uint64_t bytes = 0;
+  if (const auto* batch = std::get_if<machine::CommandBatch>(&payload)) {
+    for (const std::string_view command : batch->commands) bytes += lengthBytes + command.size();
+  }
+  stampAndQueue(bytes, [&] { wire::Writer{stamped_, UINT8_MAX}.put(payload); });
 }
 
 void LeaderInbox::proposeQueued() {
@@ -37,7 +58,7 @@ void LeaderInbox::setTime(std::uint64_t requestId) {
   if (!queued_.empty() || clock_.isBeingSet() || !whyTimeStays(links_, server_.id, {}).empty())
     return;
   const auto time = static_cast<std::uint64_t>(clock_.corrected().count());
-  enqueue(wire::bytesOf(machine::Payload(machine::SetTime{requestId, time})));
+  enqueueOwn(machine::SetTime{requestId, time});
   proposeQueued();
   dropQueued();
 }

@@ -5,9 +5,11 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "machine/entry.h"
 #include "node/clock.h"
 #include "node/links.h"
 
@@ -29,12 +31,14 @@ class LeaderInbox {
         random_(random),
         callbacks_(std::move(callbacks)) {}
 
-  // Whether this member leads that term. The next five functions require it.
+  // Whether this member leads that term. The next six functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
   // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
   // queue is then too long.
   bool enqueue(std::string_view payload);
+  // The same for one of this member's own, which it encodes.
+  void enqueueOwn(const machine::Payload& payload);
   // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns
   // false, and drops the request, if too many are pending.
   bool requestReadIndex(LinkId link, std::uint64_t requestId);
@@ -52,6 +56,7 @@ class LeaderInbox {
   void answerReads(const Effects& effects);
 
  private:
+  bool stampAndQueue(std::uint64_t expectedBytes, const auto& writePayload);
   void dropQueued();
 
   struct PendingReadIndex {
@@ -66,6 +71,7 @@ class LeaderInbox {
   const ServerSet& diverged_;
   Random& random_;
   Callbacks callbacks_;
+  std::string stamped_ = {};  // reused, to save allocations
   std::vector<Command> queued_ = {};
   std::uint64_t queuedBytes_ = 0;
   std::deque<PendingReadIndex> reads_ = {};

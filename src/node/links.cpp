@@ -6,6 +6,7 @@
 #include "machine/replicated.h"
 #include "node/frame.h"
 #include "node/limits.h"
+#include "node/nested.h"
 #include "node/words.h"
 #include "raft/wire.h"
 
@@ -18,6 +19,20 @@ using Kind = Handshake::Kind;
 void appendPacket(const Packet& packet, std::string& out) {
   const std::uint64_t begin = beginFrame(out);
   wire::Writer{out, UINT8_MAX}.put(packet);
+  endFrame(out, begin);
+}
+
+// As appendPacket() of an Rpc, but it copies the entries only once.
+void appendRpc(const Envelope& envelope, std::uint8_t codec, std::string& out) {
+  constexpr std::uint64_t fieldBytes = 32;  // about those of a message, or of an entry
+  std::uint64_t bytes = fieldBytes;
+  if (const auto* request = std::get_if<AppendEntries::Request>(&envelope.message)) {
+    for (const Entry& entry : request->entries) bytes += fieldBytes + entry.command.bytes().size();
+  }
+  out.reserve(out.size() + frameHeaderBytes + bytes + (8 * fieldBytes));
+  const std::uint64_t begin = beginFrame(out);
+  wire::Writer{out, UINT8_MAX}.put(Packet(Rpc{}).index());
+  appendNested(out, bytes, [&] { encode(envelope, out, codec); });
   endFrame(out, begin);
 }
 
@@ -264,11 +279,9 @@ void Links::send(LinkId id, const Packet& packet) {
 void Links::send(const Envelope& envelope) {
   const auto found = links_.find(to(envelope.to));
   if (found == links_.end()) return;
-  encodeBuffer_.clear();
   const std::optional<Envelope> heartbeat =
       sentEntries_[envelope.to].replace(found->first, envelope);
-  encode(heartbeat ? *heartbeat : envelope, encodeBuffer_, found->second.codec);
-  appendPacket(Rpc{encodeBuffer_}, found->second.out);
+  appendRpc(heartbeat ? *heartbeat : envelope, found->second.codec, found->second.out);
 }
 
 bool Links::isAnswering(LinkId id) const {

@@ -151,7 +151,6 @@ class Links {
   Time disputedUntil_ = {};
   Contacts contacts_{settings_, roster_};
   Time probeAt_ = {};
-  std::string encodeBuffer_ = {};  // reused, to save allocations
 };
 
 }  // namespace raft::node

@@ -63,13 +63,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::function<void()> opened = {};
   };
   struct Sizes {
-    std::size_t read;         // the size of the read buffer
+    std::size_t read;         // the size up to which the read buffer grows
     std::uint64_t maxUnsent;  // beyond that, the connection fails
   };
 
   // `tls` is null for plain TCP. The handlers run as events of the socket's context.
   Connection(Socket socket, asio::ssl::context* tls, Handlers handlers,
-             Sizes sizes = {socketBufferBytes, node::maxUnsentBytes})
+             Sizes sizes = {maxSocketReadBytes, node::maxUnsentBytes})
       : socket_(std::move(socket)),
         tlsContext_(tls),
         handlers_(std::move(handlers)),
@@ -205,7 +205,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void begin() {
     isOpen_ = true;
-    buffer_.resize(sizes_.read);
+    buffer_.resize(std::min(sizes_.read, socketBufferBytes));
     if (handlers_.opened) handlers_.opened();
     read();
     write();
@@ -216,6 +216,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     auto done = [self = shared_from_this()](std::error_code error, std::size_t size) {
       if (error) return self->stopReading(error);
       if (!self->isBroken_) self->handlers_.received({self->buffer_.data(), size});
+      if (size == self->buffer_.size()) self->buffer_.resize(std::min(self->sizes_.read, 2 * size));
       self->isReading_ = false;
       self->read();
     };
