@@ -51,6 +51,22 @@ std::optional<std::int64_t> parseLengthLine(std::string_view line) {
   return parseInteger(line.substr(1, line.size() - 2));
 }
 
+// Consumes a line such as "$12\r\n" with a number from 1 to 9999999, and returns that. Returns 0
+// for anything else.
+std::uint64_t takeUsualLength(std::string_view& text, char type) {
+  constexpr std::size_t maxDigits = 7;
+  if (text.size() < 4 || text[0] != type || text[1] == '0') return 0;
+  const std::size_t last = std::min(1 + maxDigits, text.size() - 2);
+  std::uint64_t number = 0;
+  std::size_t end = 1;
+  for (; end < last && text[end] >= '0' && text[end] <= '9'; ++end) {
+    number = (10 * number) + static_cast<std::uint64_t>(text[end] - '0');
+  }
+  if (text[end] != '\r' || text[end + 1] != '\n') return 0;
+  text.remove_prefix(end + 2);
+  return number;
+}
+
 }  // namespace
 
 Parser::Outcome Parser::parse(std::string_view input, std::uint64_t limit, bool isAuthenticated) {
@@ -59,6 +75,7 @@ Parser::Outcome Parser::parse(std::string_view input, std::uint64_t limit, bool 
   isAuthenticated_ = isAuthenticated;
   if (input.empty()) return Outcome::Incomplete;
   if (input[0] != '*') return parseInline(input);
+  if (offset_ == 0 && isAuthenticated && parseUsual(input.substr(0, limit))) return complete(input);
   Outcome outcome = wordCount_ ? Outcome::Complete : parseCount(input);
   while (outcome == Outcome::Complete && slices_.size() < wordCount_) outcome = parseWord(input);
   return outcome == Outcome::Complete ? complete(input) : outcome;
@@ -73,6 +90,25 @@ void Parser::reset() {
   if (slices_.capacity() <= maxIdleWords) return;
   slices_.shrink_to_fit();
   words_.shrink_to_fit();
+}
+
+// Takes a command that is whole and has no empty word, in one pass. It leaves all others, and all
+// errors, to the general steps.
+bool Parser::parseUsual(std::string_view input) {
+  std::string_view rest = input;
+  std::uint64_t count = takeUsualLength(rest, '*');
+  if (count == 0 || count > maxIdleWords) return false;
+  for (; count > 0; --count) {
+    const std::uint64_t size = takeUsualLength(rest, '$');
+    if (size == 0 || rest.size() < size + 2 || rest[size] != '\r' || rest[size + 1] != '\n') {
+      words_.clear();
+      return false;
+    }
+    words_.emplace_back(rest.data(), size);
+    rest.remove_prefix(size + 2);
+  }
+  offset_ = input.size() - rest.size();
+  return true;
 }
 
 Parser::Outcome Parser::parseInline(std::string_view input) {

@@ -38,6 +38,7 @@ class Parser {
   };
 
   void reset();
+  bool parseUsual(std::string_view input);
   Outcome parseInline(std::string_view input);
   Outcome parseCount(std::string_view input);
   Outcome parseWord(std::string_view input);
