@@ -58,6 +58,11 @@ class AnswerBuilder {
     });
   }
 
+  // Makes room for so many replies like those that it has, up to the budget of an answer.
+  void reserveTimes(std::size_t count) {
+    bytes_.reserve(std::min(count * bytes_.size(), answerBudgetBytes));
+  }
+
   std::uint64_t written() const { return written_; }
   bool isOverBudget() const {
     return written() >= std::min(answerBudgetBytes, limit_ / answerBudgetDivisor);
@@ -155,6 +160,7 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
         execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
       });
     }
+    if (i == 0) answer.reserveTimes(reader->size());
     if (header.isTransaction) continue;
     request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
     if (answer.isOverBudget() || request.work >= workBudget) break;
@@ -181,6 +187,7 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
     answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});
     });
+    if (i == 0) answer.reserveTimes(reader->size());
     if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
     if (!isTransaction && (answer.isOverBudget() || request.work >= workBudget)) break;
   }

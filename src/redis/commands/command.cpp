@@ -13,6 +13,14 @@ bool isContainer(const CommandSpec& command) {
   return std::holds_alternative<std::monostate>(command.handler) || command.name == "command";
 }
 
+constexpr std::size_t nameBuckets = 1024;
+
+// Requires a name that is not empty. It ignores the case.
+std::size_t bucketOfName(std::string_view name) {
+  const auto letter = [](char c) { return static_cast<std::size_t>(c) % 32; };
+  return ((name.size() * 211) + (letter(name.front()) * 29) + letter(name.back())) % nameBuckets;
+}
+
 void help(const StatelessCall& call) {
   const auto& [args, reply, version, database] = call;
   const std::vector<const CommandSpec*> rows =
@@ -99,16 +107,16 @@ std::string_view groupOf(const CommandSpec& command) {
 }
 
 const CommandSpec* findCommand(std::string_view name, MachineVersion version) {
-  static const auto byLength = [] {
-    std::array<std::vector<const CommandSpec*>, maxCommandNameBytes + 1> all;
+  static const auto buckets = [] {
+    std::array<std::vector<const CommandSpec*>, nameBuckets> all;
     for (const CommandGroup& group : commandGroups()) {
       for (const CommandSpec& command : group.commands)
-        all.at(command.name.size()).push_back(&command);
+        all.at(bucketOfName(command.name)).push_back(&command);
     }
     return all;
   }();
-  if (name.size() > maxCommandNameBytes) return nullptr;
-  for (const CommandSpec* command : byLength.at(name.size())) {
+  if (name.empty() || name.size() > maxCommandNameBytes) return nullptr;
+  for (const CommandSpec* command : buckets.at(bucketOfName(name))) {
     if (equalsIgnoreCase(name, command->name) && command->since <= version) return command;
   }
   return nullptr;

@@ -9,6 +9,7 @@ inline void prefetchBytes(const void* first, std::size_t bytes) {
   constexpr std::size_t lineBytes = 64;
   for (std::size_t at = 0; at < bytes; at += lineBytes) {
     __builtin_prefetch(static_cast<const char*>(first) + at);
+    __asm__ volatile("");  // else GCC drops a loop, or a function, that only prefetches
   }
 }
 
