@@ -36,27 +36,28 @@ Duration ClusterClock::ownClock() const {
   return std::clamp(host_.wallTime(), Duration::zero(), maxClockTime);
 }
 
-Duration ClusterClock::earliestOf(const PeerClock& peer) const {
-  return peer.time + (host_.now() - peer.receivedAt);
+Duration ClusterClock::earliestOf(const PeerClock& peer, Time now) {
+  return peer.time + (now - peer.receivedAt);
 }
 
 // A clock that may be equal to this member's counts as equal. So a changing delay of reports does
 // not move the time.
-Duration ClusterClock::clockOf(const PeerClock& peer, Duration own) const {
-  const Duration earliest = earliestOf(peer);
+Duration ClusterClock::clockOf(const PeerClock& peer, Duration own, Time now) {
+  const Duration earliest = earliestOf(peer, now);
   const bool mayBeEqual =
       earliest <= own && own - earliest <= std::min(peer.roundTrip, maxClockSkew);
   return mayBeEqual ? own : earliest;
 }
 
-bool ClusterClock::isRecent(const PeerClock& peer) const {
-  return host_.now() - peer.receivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
+bool ClusterClock::isRecent(const PeerClock& peer, Time now) const {
+  return now - peer.receivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
 }
 
 // Without recent reports of a majority, it is the earliest of all clocks that it has heard of.
 Duration ClusterClock::majorityClock() const {
   const ServerSet voters = server_.configuration.allVoters();
   const Duration own = ownClock();
+  const Time now = host_.now();
   Duration earliest = own;
   std::vector<Duration> clocks;
   clocks.reserve(voters.size());
@@ -64,9 +65,9 @@ Duration ClusterClock::majorityClock() const {
     if (voter == server_.id || withoutReports_.contains(voter)) {
       clocks.push_back(own);
     } else if (const auto peer = peers_.find(voter); peer != peers_.end()) {
-      const Duration theirs = clockOf(peer->second, own);
+      const Duration theirs = clockOf(peer->second, own, now);
       earliest = std::min(earliest, theirs);
-      if (isRecent(peer->second)) clocks.push_back(theirs);
+      if (isRecent(peer->second, now)) clocks.push_back(theirs);
     }
   }
   const std::uint32_t needed = majority(voters.size());
@@ -135,8 +136,8 @@ std::string ClusterClock::whyWrong() const {
   ServerSet agreeing = voters & (withoutReports_ | ServerSet{server_.id});
   std::string difference;
   for (const auto& [id, peer] : peers_) {
-    if (!voters.contains(id) || !isRecent(peer)) continue;
-    const Duration lead = ownClock() - earliestOf(peer);
+    if (!voters.contains(id) || !isRecent(peer, host_.now())) continue;
+    const Duration lead = ownClock() - earliestOf(peer, host_.now());
     if (-lead > maxClockSkew) {
       difference = words(spanText(-lead), " behind that of member ", id);
     } else if (lead - peer.roundTrip > maxClockSkew) {

@@ -51,9 +51,9 @@ class ClusterClock {
   };
 
   Duration ownClock() const;
-  Duration earliestOf(const PeerClock& peer) const;
-  Duration clockOf(const PeerClock& peer, Duration own) const;
-  bool isRecent(const PeerClock& peer) const;
+  static Duration earliestOf(const PeerClock& peer, Time now);
+  static Duration clockOf(const PeerClock& peer, Duration own, Time now);
+  bool isRecent(const PeerClock& peer, Time now) const;
   Duration majorityClock() const;
   Duration runningTime() const;
   std::string whyWrong() const;

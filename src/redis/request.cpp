@@ -13,7 +13,6 @@
 #include "redis/request.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "raft/wire.h"
 #include "redis/keyspace/prefetch.h"
@@ -23,7 +22,6 @@ namespace raft::redis {
 namespace {
 
 constexpr std::uint64_t latestFormat = 2;
-using ReplyLength = std::uint64_t;  // in native byte order: an answer never leaves its process
 
 void forEachLimit(auto& limits, const auto& visit) {
   for (auto* limit : {&limits.requestBytes, &limits.replyBytes, &limits.memoryBytes,
@@ -134,25 +132,6 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
   if (format != header.since().value || protocol < 2 || reader.problem != nullptr)
     return std::nullopt;
   return opened;
-}
-
-std::size_t beginReply(std::string& answer) {
-  answer.append(sizeof(ReplyLength), '\0');
-  return answer.size();
-}
-
-void endReply(std::string& answer, std::size_t offset) {
-  const ReplyLength length = answer.size() - offset;
-  std::memcpy(&answer[offset - sizeof length], &length, sizeof length);
-}
-
-std::string_view takeReply(std::string_view& answer) {
-  ReplyLength length = 0;
-  if (answer.size() < sizeof length) return {};
-  std::memcpy(&length, answer.data(), sizeof length);
-  const std::string_view reply = answer.substr(sizeof length, length);
-  answer.remove_prefix(sizeof length + reply.size());
-  return reply;
 }
 
 }  // namespace raft::redis

@@ -1,6 +1,7 @@
 // The encoding of a request, which is a batch of one client's commands, and of the store's answer.
 #pragma once
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -73,11 +74,27 @@ class RequestReader {
 //   only the reply to EXEC.
 // - An empty answer means that nothing ran: the entry had used its budget, or came after the
 //   deadline. The session sends the request again.
-//
+using ReplyLength = std::uint64_t;  // in native byte order: an answer never leaves its process
+
 // To add a reply: call beginReply(), append the reply, and pass the returned offset to endReply().
-std::size_t beginReply(std::string& answer);
-void endReply(std::string& answer, std::size_t offset);
+inline std::size_t beginReply(std::string& answer) {
+  answer.append(sizeof(ReplyLength), '\0');
+  return answer.size();
+}
+
+inline void endReply(std::string& answer, std::size_t offset) {
+  const ReplyLength length = answer.size() - offset;
+  std::memcpy(&answer[offset - sizeof length], &length, sizeof length);
+}
+
 // Removes the first reply from the answer and returns it. It is empty if there is none.
-std::string_view takeReply(std::string_view& answer);
+inline std::string_view takeReply(std::string_view& answer) {
+  ReplyLength length = 0;
+  if (answer.size() < sizeof length) return {};
+  std::memcpy(&length, answer.data(), sizeof length);
+  const std::string_view reply = answer.substr(sizeof length, length);
+  answer.remove_prefix(sizeof length + reply.size());
+  return reply;
+}
 
 }  // namespace raft::redis

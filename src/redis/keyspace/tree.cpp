@@ -70,15 +70,19 @@ struct ItemTree::Node::Typed : Node {
         });
     return static_cast<std::uint32_t>(end - slots.begin());
   }
-  // The last slot of at most this rank, or else the first. It has no branch to mispredict.
+  // The last slot of at most this rank, or else the first. It has no branch to mispredict. It first
+  // reads one slot of each cache line, which fetches them all in parallel.
   std::uint32_t lastUpTo(std::uint64_t rank) const {
-    std::uint32_t at = 0;
-    for (std::uint32_t step = width / 2; step > 0; step /= 2) {
-      const bool isUsed = at + step < size;
-      const bool isUpTo = slots[at + step].rank <= rank;
-      at += step * (static_cast<std::uint32_t>(isUsed) & static_cast<std::uint32_t>(isUpTo));
-    }
-    return at;
+    constexpr std::uint32_t slotsPerLine = 4;
+    const auto isUpTo = [&](std::uint32_t slot) {
+      return static_cast<std::uint32_t>(slot < size) &
+             static_cast<std::uint32_t>(slots[slot].rank <= rank);
+    };
+    std::uint32_t line = 0;
+    for (std::uint32_t i = slotsPerLine; i < width; i += slotsPerLine) line += isUpTo(i);
+    std::uint32_t last = line * slotsPerLine;
+    for (std::uint32_t i = 1; i < slotsPerLine; ++i) last += isUpTo((line * slotsPerLine) + i);
+    return last;
   }
   std::uint32_t childFor(SortKey sortKey) const {
     const std::uint32_t at = lastUpTo(sortKey.rank);
@@ -231,7 +235,6 @@ const Item* ItemTree::find(SortKey sortKey) const {
   Node* node = &Node::of(root_);
   while (!node->isLeaf) {
     node = &Node::of(node->branch().slots[node->branch().childFor(sortKey)].pointer);
-    prefetchBytes(node, sizeof(Node::Leaf));
   }
   const ItemPointer* item = node->leaf().find(sortKey);
   return item != nullptr ? item->get() : nullptr;
@@ -259,9 +262,7 @@ ItemPointer* ItemTree::findToChange(SortKey sortKey) {
   if (!root_) return nullptr;
   Node* node = &Node::makeUnique(root_);
   while (!node->isLeaf) {
-    NodePointer& child = node->branch().slots[node->branch().childFor(sortKey)].pointer;
-    prefetchBytes(child.get(), sizeof(Node::Leaf));
-    node = &Node::makeUnique(child);
+    node = &Node::makeUnique(node->branch().slots[node->branch().childFor(sortKey)].pointer);
   }
   return node->leaf().find(sortKey);
 }
