@@ -113,6 +113,7 @@ def peak_memory(bench: Bench, keys: int) -> None:
             for store in stores:
                 bench.call(store, store.leader().port, "fill", 64, 16, keys, 300,
                            "SET key:# " + 100 * "x", "+OK\r\n")
+                store.leader()  # until the followers have all keys
                 peaks[store.name] = max(member.resident_bytes("VmHWM") for member in store.members)
     print(f"Peak resident memory of one server while {keys:,} keys of 100 bytes are written:")
     for name, size in peaks.items():

@@ -85,6 +85,7 @@ class Bench:
         member = store.follower() if at_follower else store.leader()
         before = store.processor_seconds()
         figures = self.figures(store, member.port, *work)
+        store.leader()  # the followers may still have work
         figures["processor"] = (store.processor_seconds() - before) / figures["requests"]
         return figures
 
@@ -122,6 +123,7 @@ def print_load(title: str, results: dict[str, list[Figures]]) -> None:
               f" median {medians('median')[name] * 1e3:5.2f} ms,"
               f" 99 % {medians('p99')[name] * 1e3:6.2f} ms,"
               f" processor {medians('processor')[name] * 1e6:5.1f} µs"
+              + (f", writes {medians('writes')[name]:,.0f}" if "writes" in rounds[0] else "") +
               f"{ratio(name, medians('rate'))}", flush=True)
 
 

@@ -61,13 +61,15 @@ def measure(bench: Bench, store: Contender, load: Load, seconds: float) -> Figur
     with concurrent.futures.ThreadPoolExecutor() as threads:
         writes = threads.submit(bench.figures, store, port, "set", load.writers, 1, KEYS, seconds)
         figures = bench.figures(store, port, load.operation, *size)
-        requests = figures["requests"] + writes.result()["requests"]
-    return {**figures, "processor": (store.processor_seconds() - before) / requests}
+    store.leader()  # the followers may still have work
+    requests = figures["requests"] + writes.result()["requests"]
+    return {**figures, "writes": writes.result()["rate"],
+            "processor": (store.processor_seconds() - before) / requests}
 
 
 def rates(bench: Bench, loads: list[Load], scale: Scale) -> None:
-    print(f"Values of 256 bytes at {KEYS:,} keys; medians of {scale.rounds} rounds of"
-          f" {scale.seconds:g} s. Processor time is that of all servers, for one request.",
+    print(f"{KEYS:,} keys, for SET and GET with 256 bytes; medians of {scale.rounds} rounds"
+          f" of {scale.seconds:g} s. Processor time is that of all servers, for one request.",
           flush=True)
     with bench.running(*EVERY_KIND) as all_stores:
         for store in all_stores:
