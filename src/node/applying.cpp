@@ -7,22 +7,26 @@ namespace raft::node {
 // An entry may take long, so the peers and the disk first get their work.
 void RunningNode::applyCommitted() {
   applier_.setLimit(announcer_.announce());
-  if (!applier_.hasWork() || defersApplying()) return applier_.saveIfDue();
+  if (host_.now() < applyingDueAt()) return applier_.saveIfDue();
   forwardCalls();
   inbox_.proposeQueued();
   links_.flush();
   host_.flush();
   log_.turn(false);
-  appliedAt_ = host_.now();
+  const Time began = host_.now();
   applier_.turn();
-  liveness_.onApplied(appliedAt_);
+  liveness_.onApplied(began);
+  // A member that has fallen behind does not pause, or it would never catch up.
+  const Duration pause = settings_.electionTimeout / applyDeferralDivisor;
+  applyBy_ = applier_.hasWork() ? began : began + pause;
 }
 
-// The leader waits for a follower's log. Unless it has calls, its state can wait a little.
-bool RunningNode::defersApplying() const {
-  if (server_.isLeader() || !proposals_.empty() || reads_.size() != 0) return false;
-  return log_.hasWork() &&
-         host_.now() < appliedAt_ + settings_.electionTimeout / applyDeferralDivisor;
+// The leader waits for a follower's log. Unless the follower has calls, its state can wait a
+// little.
+Time RunningNode::applyingDueAt() const {
+  if (!applier_.hasWork()) return Time::max();
+  const bool isAwaited = server_.isLeader() || !proposals_.empty() || reads_.size() != 0;
+  return isAwaited || !log_.hasWork() ? Time{} : applyBy_;
 }
 
 }  // namespace raft::node

@@ -377,10 +377,11 @@ Time RunningNode::deadline() const {
   if (!isActive()) return Time::max();
   const bool canForward =
       forwarder_.route().exists() && (proposals_.canSend() || reads_.needsRequest());
-  if ((applier_.hasWork() && !defersApplying()) || canServeRead() || canForward) return host_.now();
+  const Time now = host_.now();
+  if (applyingDueAt() <= now || canServeRead() || canForward) return now;
   const bool hasTimer = server_.id != ServerId{0} && !awaitsContacts_;
   const Time server = hasTimer ? server_.deadline() : Time::max();
-  return std::min({server, tickAt_, nextExpiry(), stopAt_});
+  return std::min({server, tickAt_, nextExpiry(), stopAt_, applyingDueAt()});
 }
 
 }  // namespace raft::node

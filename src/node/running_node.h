@@ -106,7 +106,7 @@ class RunningNode final : public Node {
 
   // applying.cpp
   void applyCommitted();
-  bool defersApplying() const;
+  Time applyingDueAt() const;
 
   // admission.cpp
   void watchContacts();
@@ -172,7 +172,7 @@ class RunningNode final : public Node {
   Reason whyNotServing_ = {};   // as Contacts::mustNotServe() says
   Time stopAt_ = Time::max();
   Time tickAt_ = {};
-  Time appliedAt_ = {};
+  Time applyBy_ = {};  // a follower that writes may put off applying until then
   Time retryMembershipAt_ = {};
   Time retryRaiseAt_ = {};
   Time lastExpiryAt_ = {};

@@ -1,4 +1,5 @@
 // A busy member is not a dead one, and a dead one is still replaced.
+#include <algorithm>
 #include <vector>
 
 #include "node/simulator/fixture.h"
@@ -47,6 +48,30 @@ TEST_F(Busy, ALongApplyCausesNoElection) {
     ASSERT_TRUE(write(follower()));
     expectSameLeader();
   }
+}
+
+TEST_F(Busy, FollowersWhoseLogsAreNeverIdleKeepUpWithTheLeader) {
+  constexpr int commands = 2000;
+  for (SimulatedMember& member : cluster.members) {
+    member.settings.snapshotAfterBytes = 1 << 30;  // a snapshot may hold up the machine, too
+    member.settings.snapshotAfterApplying = 1h;
+    member.crash(Crash::Kill);
+    ASSERT_TRUE(member.start());
+  }
+  first = &leader();
+  ASSERT_TRUE(write(*first));
+  applyTakes(1ms, 1ms, commands);
+  for (SimulatedMember& member : cluster.members) member.jobTime = 20ms;
+  std::uint64_t longestLag = 0;
+  for (int i = 0; i < commands; ++i) {
+    ASSERT_TRUE(eventually([&] { return first->isAwake(); }));
+    first->call({.value = "v"}, 5s);
+    timeline.run(1200us);
+    const Status status = follower().status();
+    longestLag = std::max(longestLag, status.commitIndex.value - status.lastApplied.value);
+  }
+  EXPECT_LT(longestLag, 200U);
+  EXPECT_TRUE(write(follower()));
 }
 
 TEST_F(Busy, TheLeaderMayApplyHalfAsFast) {
