@@ -43,6 +43,36 @@ TEST_F(Sessions, GiveTheSameRepliesAtEverySplitOfTheBytes) {
   }
 }
 
+// What the parser makes of the bytes if it gets so many more at each call.
+std::string parsedInPieces(std::string_view bytes, std::size_t piece, std::uint64_t limit) {
+  Parser parser;
+  Parser::Outcome outcome = Parser::Outcome::Incomplete;
+  for (std::size_t size = 0; outcome == Parser::Outcome::Incomplete && size < bytes.size();) {
+    size += piece;
+    outcome = parser.parse(bytes.substr(0, size), limit, true);
+  }
+  if (outcome == Parser::Outcome::Incomplete) return "incomplete";
+  if (outcome == Parser::Outcome::Failed) return parser.error();
+  std::string words = std::to_string(parser.length());
+  for (const std::string_view word : parser.words()) words.append("|").append(word);
+  return words;
+}
+
+TEST(Parser, ReadsAWholeCommandAsOneThatComesByteByByte) {
+  const std::string command = inResp({"SET", "key", "ten\r\nbytes"});
+  for (std::uint64_t limit = 1; limit <= command.size(); ++limit) {
+    EXPECT_EQ(parsedInPieces(command, 100, limit), parsedInPieces(command, 1, limit));
+  }
+  for (std::size_t at = 1; at < command.size(); ++at) {
+    for (const char other : std::string_view("019-+ $*\r\n")) {
+      for (const std::size_t replaced : {0, 1}) {
+        const std::string bytes = std::string(command).replace(at, replaced, 1, other);
+        EXPECT_EQ(parsedInPieces(bytes, 100, 100), parsedInPieces(bytes, 1, 100)) << bytes;
+      }
+    }
+  }
+}
+
 TEST_F(Sessions, ReadQuotesAsRedisDoes) {
   EXPECT_EQ(talk("echo 'it\\'s \\n'\r\n"), "$7\r\nit's \\n\r\n");
   EXPECT_EQ(talk("echo a\"b c\"\r\n"), "$4\r\nab c\r\n");

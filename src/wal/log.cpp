@@ -21,9 +21,8 @@ namespace {
 //   0   8   n
 //   8   n   raft::encode(write)
 std::string encodeBody(std::span<const Write> writes) {
-  std::uint64_t bytes =
-      writes.size() *
-      sizeof(Write);  // about those of the body, so that it need not move as it grows
+  // About the size of the body, so that it need not move as it grows.
+  std::uint64_t bytes = writes.size() * sizeof(Write);
   for (const Write& write : writes) {
     for (const Entry& entry : write.entries) bytes += sizeof(Entry) + entry.command.bytes().size();
   }

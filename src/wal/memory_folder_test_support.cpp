@@ -67,7 +67,7 @@ class MemoryFolder::OpenFile final : public File {
 
   // It takes no failure that was meant for a write, since its caller does not report one.
   bool allocate(std::uint64_t from, std::uint64_t to) override {
-    if (!folder_.canAllocate_ || folder_.writesUntilFailure_) return false;
+    if (!folder_.canAllocate_ || folder_.writesUntilFailure_ == 0U) return false;
     const bool isDone = write(from, std::string(to - from, '\0')).has_value();
     folder_.allocatedBytes_ += isDone ? to - from : 0;
     return isDone;

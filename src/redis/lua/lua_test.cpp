@@ -272,6 +272,13 @@ TEST_F(Lua, NoCallOfTheLibrariesLeavesATrace) {
   }
 }
 
+TEST_F(Lua, ALimitWithinAParserOfALibrarysStringLeavesNoTrace) {
+  for (std::uint64_t limit = 200; limit < 800; ++limit) {
+    header.limits.scriptInstructions = limit;
+    EXPECT_TRUE(eval("return cjson.decode(redis.REDIS_VERSION)").starts_with('-'));
+  }
+}
+
 TEST_F(Lua, ATableOfStringsThatGrowsLeavesNoTrace) {
   for (int strings = 1; strings < 3000; strings += 1 + (strings / 8)) {
     const std::string count = std::to_string(strings);

@@ -2,8 +2,9 @@
 // that restores only them is much quicker.
 //
 // No garbage is ever collected, and the libraries are read-only. So the strings, the functions and
-// the keys and values of the libraries stay as they are, with one exception: when Lua's table of
-// strings grows, it links all strings anew.
+// the keys and values of the libraries stay as they are, with two exceptions. When Lua's table
+// of strings grows, it links all strings anew. And Meter::deferStop() may clear a string, which the
+// meter itself puts back.
 #pragma once
 #include <cstddef>
 #include <cstdint>
