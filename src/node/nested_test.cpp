@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace raft::node {
+namespace raft::node::nested_test {
 
 TEST(Nested, HasTheBytesOfTheWriterWhateverWasExpected) {
   const auto sizes = {0U, 1U, 127U, 128U, 16'383U, 16'384U};
@@ -16,4 +16,4 @@ TEST(Nested, HasTheBytesOfTheWriterWhateverWasExpected) {
   }
 }
 
-}  // namespace raft::node
+}  // namespace raft::node::nested_test

@@ -63,8 +63,8 @@ class RequestReader {
  private:
   RequestHeader header_ = {};
   std::vector<std::string_view> words_ = {};  // of all commands
-  std::vector<std::size_t> ends_ = {};        // of each command, in words_
-  std::size_t next_ = 0;
+  std::vector<std::uint64_t> ends_ = {};      // of each command, in words_
+  std::uint64_t next_ = 0;
 };
 
 // The store's answer is a list of replies, each of which begins with its length.

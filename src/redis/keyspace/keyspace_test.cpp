@@ -321,12 +321,10 @@ TEST(Keyspace, OverwritesAValueInPlaceUnlessACopyHoldsItOrItWouldWasteMemory) {
   keys.set("key", first->value().substr(5), 6000);
   EXPECT_EQ(keys.find("key"), first);
   EXPECT_EQ(keys.nextDeadline(), 6000);
-
   const Keyspace copy = keys;
   keys.set("key", std::string(95, 'b'));
   EXPECT_EQ(copy.find("key")->value(), std::string(95, 'a'));
   EXPECT_EQ(keys.expiringCount(), 0U);
-
   const Item* second = keys.find("key");
   keys.set("key", "short");
   EXPECT_NE(keys.find("key"), second);

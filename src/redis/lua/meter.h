@@ -63,7 +63,7 @@ class Meter {
   }
   // For a C function that allocates outside the heap, and would leak on a jump. Until the next
   // charge(), an exceeded limit does not jump. It zeroes `input` instead, which makes a parser
-  // stop. protect() puts those bytes back, since they may belong to a cached script or to the libraries.
+  // stop. protect() puts those bytes back, since they may be a cached script's or a library's.
   void deferStop(std::span<char> input) {
     mayJump_ = false;
     input_ = input;
