@@ -1,5 +1,5 @@
-// Finds the parts of the heap's image that a script can change. They are a sixth of it, so a reset
-// that restores only them is much quicker.
+// Finds the parts of the heap's image that a script can change. A reset that restores only them is
+// quicker.
 //
 // No garbage is ever collected, and the libraries are read-only. So the strings, the functions and
 // the keys and values of the libraries stay as they are, with two exceptions. When Lua's table
