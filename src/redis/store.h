@@ -34,7 +34,7 @@ class Store {
   // Whether read() may take long. Another thread may then call it on a copy of the store.
   bool isLongRead(std::string_view request, MachineVersion version) const;
 
-  // Each key keeps the time that it has left.
+  // Each key keeps the time that it has left, and a stream keeps its idle times.
   void onTimeSet(Duration from, Duration to);
 
   const Dataset& data() const { return data_; }

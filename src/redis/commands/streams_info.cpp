@@ -73,7 +73,20 @@ void writeBriefly(Reply& reply, const Elements& stream) {
 struct FullDescription {
   std::uint64_t work() const {
     const std::uint64_t length = lengthOf(stream);
-    return workPerVisit * std::min(length, count) + workPerDescription * (stream.size() - length);
+    std::uint64_t records = stream.size() - length;
+    const Positions groups = groupsOf(stream);
+    stream.visit(groups.begin, groups.end, [&](Element element) {
+      records -= recordsLeftOut(groupFrom(element));
+      return true;
+    });
+    return workPerVisit * std::min(length, count) + workPerDescription * records;
+  }
+
+  // At least so many. A pending entry has a record for its group's list and one for its consumer's.
+  std::uint64_t recordsLeftOut(const Group& group) const {
+    const std::uint64_t pending = pendingOf(stream, group).size();
+    const std::uint64_t perList = std::min(pending, count);
+    return 2 * pending - perList - std::min(pending, perList * consumersOf(stream, group).size());
   }
 
   void write() const {
@@ -143,7 +156,11 @@ void describeStream(const ReadCall& call) {
   if (!count) return call.reply.error(notAnInteger);
   FullDescription full = {.reply = call.reply, .stream = *stream};
   if (*count >= 0) full.count = *count == 0 ? UINT64_MAX : static_cast<std::uint64_t>(*count);
-  if (call.request.spend(full.work(), call.reply)) full.write();
+  // Finding the price visits each group, so a call that is then refused pays for that.
+  const std::uint64_t workOfGroups = workPerDescription * groupsOf(*stream).size();
+  if (!call.request.allows(workOfGroups, call.reply)) return;
+  if (call.request.spend(full.work(), call.reply)) return full.write();
+  call.request.work += workOfGroups;
 }
 
 void describeGroups(const ReadCall& call) {

@@ -88,9 +88,32 @@ TEST_F(Streams, AConsumerIsSeenWhenItAsksAndActiveWhenItGets) {
   wait(4);
   say("XREADGROUP GROUP g c STREAMS s >");
   EXPECT_EQ(say("XINFO CONSUMERS s g"), "*1 *8 name c pending :1 idle :0 inactive :4");
-  keys().setTimeBack(keys().now(), 10);
-  EXPECT_EQ(say("XINFO CONSUMERS s g"), "*1 *8 name c pending :1 idle :0 inactive :0");
-  EXPECT_EQ(say("XPENDING s g - + 1;XCLAIM s g d 0 1 JUSTID"), "*1 *4 1-0 c :0 :1 *1 1-0");
+}
+
+TEST_F(Streams, IdleTimesGoOnWhenTheTimeIsSetBack) {
+  fill(2);
+  say("XGROUP CREATE s g 0;XREADGROUP GROUP g a STREAMS s >;XCLAIM s g a 0 2 TIME 1 JUSTID");
+  say("XGROUP CREATE s h 0;XGROUP CREATECONSUMER s h b;COPY s t;PEXPIRE t 50");
+  keys().setTimeBack(1004, 100);
+  EXPECT_EQ(say("XINFO CONSUMERS s g"), "*1 *8 name a pending :2 idle :4 inactive :4");
+  EXPECT_EQ(say("XINFO CONSUMERS t h;PTTL t"), "*1 *8 name b pending :0 idle :4 inactive :-1 :46");
+  EXPECT_EQ(say("XPENDING s g - + 9"), "*2 *4 1-0 a :4 :1 *4 2-0 a :100 :1");  // no time is below 0
+  EXPECT_EQ(say("XCLAIM s g c 5 1 JUSTID"), "*0");
+  wait(1);
+  EXPECT_EQ(say("XCLAIM s g c 5 1 JUSTID"), "*1 1-0");
+}
+
+TEST_F(Streams, AFullDescriptionPaysOnlyForThePendingEntriesThatItShows) {
+  const auto workOf = [&](std::string_view command) {
+    say(command);
+    return request.work;
+  };
+  fill(300);
+  say("XGROUP CREATE s g 0;XREADGROUP GROUP g a COUNT 10 STREAMS s >");
+  const std::uint64_t ofTen = workOf("XINFO STREAM s FULL");
+  say("XREADGROUP GROUP g a STREAMS s >");
+  EXPECT_EQ(workOf("XINFO STREAM s FULL"), ofTen);
+  EXPECT_GT(workOf("XINFO STREAM s FULL COUNT 0"), 20 * ofTen);
 }
 
 TEST_F(Streams, ADeletedEntryMakesTheLagUnknownUntilTheGroupHasPassedIt) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "raft/assert.h"
+#include "redis/keyspace/stream_groups.h"
 #include "redis/observer.h"
 
 namespace raft::redis {
@@ -68,6 +69,16 @@ void Keyspace::setTimeBack(Millis from, Millis to) {
   for (std::uint64_t place = 0; place < byDeadline_.size(); ++place) {
     const Item& item = byDeadline_.at(place);
     setDeadline(std::string(item.key()), item.deadline() - (from - to));
+  }
+  std::vector<std::string> streamKeys;
+  scan(0, UINT64_MAX, [&](const Item& item) {
+    if (item.type() == ValueType::Stream) streamKeys.emplace_back(item.key());
+  });
+  for (const std::string& key : streamKeys) {
+    edit(key, ValueType::Stream, [&](Elements& stream) {
+      streams::moveTimes(stream, from, to);
+      return false;
+    });
   }
 }
 

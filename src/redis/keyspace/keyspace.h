@@ -52,8 +52,8 @@ class Keyspace {
   // The store calls this before each request. It moves the time forward, never back, and frees a
   // bounded number of expired keys. The first seed becomes the salt of the keys' hash.
   void advance(Millis now, std::uint64_t seed);
-  // Moves the time forward to `from`, and then back to `to`, with all deadlines. It visits each key
-  // that has a deadline. It does nothing unless `from` or now() is after `to`.
+  // Moves the time forward to `from`, and then back to `to`, with all deadlines and the times of
+  // streams' groups. It visits each key. It does nothing unless `from` or now() is after `to`.
   void setTimeBack(Millis from, Millis to);
   // Frees all keys that have expired, however many they are.
   void freeExpired();

@@ -151,6 +151,31 @@ bool removePending(Elements& stream, const Group& group, Id id) {
   return true;
 }
 
+void moveTimes(Elements& stream, Millis from, Millis to) {
+  const auto moved = [&](Millis time) { return std::max<Millis>(to - elapsed(time, from), 0); };
+  const Elements before = stream;
+  const auto forEach = [&](Positions positions, const auto& change) {
+    before.visit(positions.begin, positions.end, [&](Element element) {
+      change(element);
+      return true;
+    });
+  };
+  forEach(groupsOf(before), [&](Element ofGroup) {
+    const Group group = groupFrom(ofGroup);
+    forEach(consumersOf(before, group), [&](Element element) {
+      Consumer consumer = consumerFrom(element);
+      consumer.seenTime = moved(consumer.seenTime);
+      if (consumer.activeTime != neverActive) consumer.activeTime = moved(consumer.activeTime);
+      putConsumer(stream, group, consumer);
+    });
+    forEach(pendingOf(before, group), [&](Element element) {
+      Pending pending = pendingFrom(before, group, element);
+      pending.deliveryTime = moved(pending.deliveryTime);
+      putPending(stream, group, pending);
+    });
+  });
+}
+
 // Clients can set the counters to any value, so their arithmetic is unsigned, and may wrap.
 
 Progress::Progress(const Elements& stream)

@@ -71,7 +71,10 @@ void putPending(Elements& stream, const Group& group, const Pending& pending);
 // Returns whether it was pending.
 bool removePending(Elements& stream, const Group& group, Id id);
 
-// An operator can set the cluster's time back, so `then` may be later than `now`.
+// Each consumer and pending entry is then as idle at `to` as it was at `from`. The ids stay.
+void moveTimes(Elements& stream, Millis from, Millis to);
+
+// `then` may be later than `now` if a release before 0.13.0 has set the cluster's time back.
 constexpr Millis elapsed(Millis then, Millis now) { return now > then ? now - then : 0; }
 
 // Counts the entries that a group has read and has yet to read. Deleted entries can make either
