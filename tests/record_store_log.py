@@ -2,17 +2,18 @@
 
 usage: record_store_log.py RAFTLAB-SERVER FOLDER
 
-It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-2:
+It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-3:
 
   entries.gz    the entries of the server's log that hold a payload: each one's index and bytes
   replies.gz    the bytes of each reply that the store gave its clients, in order
   snapshot.gz   the store's snapshot at the end, from a backup
 
 Numbers and bytes have the encoding of src/raft/wire.h. The commands come from a seed. The times and
-the seeds in the entries are the server's, so no two recordings are equal.
+the seeds in the entries are the server's, so no two recordings are equal. It needs libfaketime.
 """
 
 import contextlib
+import glob
 import gzip
 import hashlib
 import io
@@ -27,6 +28,7 @@ from process_test_support import until
 from server_test_support import PATIENT, PROGRAM, ServerTest, encode, main
 
 ONE_READ = 16000  # bytes that the server takes at once, and so as one request
+FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 
 
 def number_bytes(number: int) -> bytes:
@@ -123,7 +125,6 @@ class Connection:
 
     def send(self, commands: list[list]) -> None:
         data = b"".join(encode(*words) for words in commands)
-        assert len(data) <= ONE_READ
         keep_log(self.server)
         self.client.send(data)
 
@@ -138,12 +139,12 @@ class Connection:
         self.send([words])
         return self.record_reply()
 
-    def pipeline(self, *commands: list) -> None:
+    def pipeline(self, *commands: list) -> list:
         """A write goes first and last, so that each part of a cut pipeline needs an entry."""
         commands = [["INCR", "n"], *commands, ["INCR", "n"]]
+        assert sum(len(encode(*words)) for words in commands) <= ONE_READ
         self.send(commands)
-        for _ in commands:
-            self.record_reply()
+        return [self.record_reply() for _ in commands][1:-1]
 
     def queue(self, *commands: list) -> None:
         """It adds a write that needs no memory, since a search alone needs no entry."""
@@ -161,8 +162,9 @@ class Recorder(ServerTest):
     def start(self, *flags: object) -> list[Connection]:
         """Returns a connection in each protocol."""
         self.server.start(*flags)
-        latest = self.server.info().get("raft_known_version")  # 0.5.0 has neither field
-        until(lambda: self.server.info().get("raft_version") == latest, "the latest version")
+        if "--max-version" not in flags:
+            latest = self.server.info()["raft_known_version"]
+            until(lambda: self.server.info()["raft_version"] == latest, "the latest version")
         connections = [Connection(self.server, self.replies, protocol) for protocol in (2, 3)]
         connections[0].write("INCR", "starts")
         return connections
@@ -174,6 +176,16 @@ class Recorder(ServerTest):
             for write in writes_in(segment.read_bytes()):
                 self.entries |= entries_in(write)
         self.assertEqual(sorted(self.entries), list(range(1, len(self.entries) + 1)))
+
+    def run_with_a_clock_ahead(self) -> None:
+        plain = self.server.command
+        self.server.command = ["env", f"LD_PRELOAD={FAKETIME[0]}", "FAKETIME=+8h",
+                               "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                               *plain]
+        workloads.while_the_time_is_ahead(*self.start())
+        keep_log(self.server)
+        self.server.stop()  # libfaketime cleans up only after a clean stop
+        self.server.command = plain
 
     def crowd_an_entry(self, commands: list[list]) -> None:
         """Transactions of many clients arrive at once. Their order must change no reply."""
@@ -197,6 +209,9 @@ class Recorder(ServerTest):
         for flags, work in workloads.PHASES:
             work(*self.start(*flags))
             self.kill()
+        self.run_with_a_clock_ahead()
+        workloads.set_the_time_back(*self.start())
+        self.kill()
         connections = self.start()
         workloads.pass_the_budgets(connections[0], self.crowd_an_entry)
         workloads.leave_a_state(*connections)
@@ -222,6 +237,8 @@ def save(files: dict[str, bytes]) -> None:
 if __name__ == "__main__":
     if len(sys.argv) != 2 or pathlib.Path(sys.argv[1]).exists():
         sys.exit(f"{__doc__}\nFOLDER must not exist yet.")
+    if not FAKETIME:
+        sys.exit("libfaketime is missing (Debian: apt-get install libfaketime)")
     FOLDER = pathlib.Path(sys.argv.pop())
     sys.setrecursionlimit(5000)  # for a reply that is nested as deeply as a script may
     main()

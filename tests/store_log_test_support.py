@@ -3,10 +3,15 @@
 They leave out what may differ between processors, such as the last bit of math.sin.
 """
 
+import socket
 import time
 
 from agreement.families import FAMILIES, PUBSUB, STRINGS
-from agreement.generator import FUTURE, Generator
+from agreement.generator import FUTURE, Generator, split
+from agreement.keys import KEYS
+from process_test_support import until
+from store_log_tables_test_support import (ON_SAMPLES, PRICED, RARE_COMMANDS, SAMPLE_KEYS, SAMPLES,
+                                           SCRIPTS, SHEBANGS, WAKINGS)
 
 # Those that the recorded server does not know are dropped. A member answers PUBSUB itself.
 DRAWN = [family for family in FAMILIES if family is not PUBSUB]
@@ -20,112 +25,6 @@ STATELESS = {"PING", "ECHO", "SELECT"}
 # Outside a transaction, a member lets these wait, and answers some without the store.
 BLOCKING = {"BLPOP", "BRPOP", "BLMPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX", "BZMPOP",
             "XREAD", "XREADGROUP"}
-
-# Between bars: commands with errors or replies that chance seldom draws.
-RARE_COMMANDS = """
-    PING | PING a | PING a b | SELECT 0 | SELECT 1 | SELECT x | SCRIPT KILL | SCRIPT FLUSH x
-    RAFT HELP | SCRIPT HELP | CLIENT HELP | CONFIG HELP | COMMAND HELP | MSET a 1 b | MSETNX a 1 b
-    SET a 9223372036854775807 | INCR a | DECRBY a -9223372036854775808 | INCRBYFLOAT a inf
-    INCRBYFLOAT a x | SET a v IFDEQ 2d | DELEX a IFEQ | DELEX a XX 1 | SETRANGE a -1 x
-    SETRANGE a 99999999 x | EXPIRE a 1 NX XX | EXPIRE a 1 GT LT | EXPIRE a 1 other | SET a v EX 0
-    SETEX a 0 v | PSETEX a 0 v | GETEX a EX 0 | EXPIRE a 9223372036854775807 | SCAN x | COPY a a
-    COPY a b DB 1 | COPY a b DB 9999999999 | RENAME missing a | EVALSHA x 0 | EVAL a x | EVAL a -1
-    EVAL a 1 | EVAL ( 0 | SCRIPT LOAD ( | SCRIPT LOAD #! | EVALSHA_RO x 0
-"""
-
-# One on each line. Their replies show the words of errors, and the conversions of values.
-SCRIPTS = r"""
-return redis.call()
-return redis.pcall('get', {})
-return redis.pcall('nosuch')
-return redis.pcall('setbit', 'bits', 7, 1)
-return {redis.pcall('getbit'), redis.pcall('bitcount', 'a'), redis.pcall('raft', 'snapshot')}
-return {redis.pcall('get'), redis.pcall('multi'), redis.pcall('info'), redis.pcall('command')}
-return {redis.call('raft', 'help'), redis.call('time'), redis.pcall('raft', 'help', 'me')}
-return redis.call('set', 'a', ('x'):rep(5000))
-return ('x'):rep(3000)
-return ('x'):rep(2^30)
-return redis.sha1hex()
-return {redis.error_reply(), redis.error_reply('-word\n'), redis.status_reply('fine')}
-redis.setresp()
-redis.setresp(4)
-redis.log(1)
-redis.log('x', 'y')
-redis.log(9, 'y')
-redis.set_repl()
-redis.set_repl(9)
-error({})
-error({err = 'MINE own'})
-error(7)
-return missing
-x = 1
-rawset(string, 'x', 1)
-return unpack({}, 1, 1e6)
-return math.random(1, 2, 3)
-return math.random(0)
-return {math.random(1000), tostring(math.random()), tostring({}), tostring(type)}
-local t = {} t[1] = t return t
-local t = {} t[1] = t return cjson.encode(t)
-return cjson.decode('{')
-return ('a'):find('%1')
-return ('a'):find('(a')
-return ('a'):find('%')
-return ('a'):find('[a')
-return ('a'):match('a)')
-return ('a'):find('%b')
-return ('a'):find('%fa')
-return ('a'):rep(300):find(('a?'):rep(300))
-return ('a'):find(('()'):rep(40))
-return ('a'):gsub('a', '%2')
-return ('a'):gsub('a', {a = {}})
-return ('a'):gsub('a', true)
-redis.setresp(3) return {true, false, {double = 0.1}, {big_number = '1'}, {map = {a = 1, b = 2}}}
-return {{set = {a = 1, [2] = 1}}, {verbatim_string = {format = 'txt', string = 'v'}}, 1e300}
-local all = {} for k in pairs(_G) do all[#all + 1] = k end return all
-local all = {} for k in pairs(redis) do all[#all + 1] = k end return all
-while true do redis.call('incr', 'turns') end
-"""
-SHEBANGS = ["#!lua", "#!lua flags=no-writes", "#!lua flags=allow-oom,no-cluster", "#!js",
-            "#!lua flags=x", "#!lua name=x"]
-
-# One on each line. The recording finds the exact price of each. `s` is a string, `t` a list.
-PRICED = r"""
-local a = 1
-local a = 2 ^ 3 + '4' * -'5' % 3 for i = '1', '2' do end
-local a = s .. 1 .. s, s < s .. 'x'
-local a, b, c, d, e, f, g, h, i local f = function(...) return a, b, ... end f(1, 2, 3, 4, 5, 6)
-local u = {} for i = 1, 40 do u[i] = i u['k' .. i] = #u end
-local u = setmetatable({}, {__index = t, __newindex = {}}) u.x = u[1] or u.y and 1
-for k, v in pairs(t) do end for i, v in ipairs(t) do end next(t, 3)
-rawset(t, 'k', rawget(t, 1)) rawequal(t, t) select('#', unpack(t)) type(t) assert(s)
-tostring(t) tostring(1.5) tonumber(s) getmetatable(s)
-pcall(error, s, 40) xpcall(function() return t.x.y end, error)
-coroutine.resume(coroutine.create(function() error(s) end)) coroutine.wrap(function() end)()
-table.concat(t, s:sub(1, 20)) table.insert(t, 1, 5) table.remove(t, 2) table.insert(t, -3, 5)
-table.sort(t) table.sort({s, s .. 'a', s .. 'b'}) table.maxn(t) table.getn(t)
-table.foreach(t, rawequal) table.foreachi(t, function() end)
-s:upper() s:lower() s:reverse() s:len() s:sub(2) s:byte(1, 9) string.char(65) s:rep(3)
-string.format('%s %d %f', s, 1, 1e30)
-s:find('b', 1, true) s:find('ab') s:match('^(a-)[b-d]*$')
-s:sub(1, 40):gsub('%a', '%0%0') for w in s:sub(1, 20):gmatch('%w') do end
-s:sub(1, 9):gsub('.', {a = 1}) s:sub(1, 9):gsub('%f[a]%baa', string.upper)
-math.floor(1.5) math.fmod(1e30, 3) math.max(1, 2) math.randomseed(1) math.random(9)
-bit.tohex(bit.band(255, '7'), 4)
-cjson.encode({t, s, {k = 1.5}, {[5] = 1}}) cjson.encode_max_depth(9)
-cjson.decode('[1, {"a": "' .. s .. '"}]')
-redis.call('set', 'p', s) redis.call('get', 'p') redis.call('mget', 'p', 'missing', 1.5)
-local c = redis.call c('del', 'q') c('setrange', 'q', 9000, 'x') c('copy', 'q', 'r', 'replace')
-redis.call('keys', '*x*y') redis.call('scan', 0, 'count', 100) redis.call('randomkey')
-redis.call('set', 'p', 'x') for i = 1, 5 do redis.pcall('incr', 'p') end
-for i = 1, 5 do redis.pcall('nosuch') pcall(redis.call, 'get') pcall(redis.setresp) end
-redis.pcall('setbit', 'bits', 7, 1) redis.pcall('bitcount', 'p') redis.call('raft', 'help')
-redis.sha1hex(s) redis.log(1, s) redis.error_reply(s) redis.status_reply(s)
-return {s, t, {ok = s}, {err = s}, {map = t}, {double = 1.5}, {big_number = s}}
-return redis.pcall('nosuch')
-redis.call('nosuch')
-error(s)
-error({})
-"""
 PRICE_LIMIT = 12000
 
 
@@ -133,12 +32,22 @@ def lines(text):
     return text.strip().splitlines()
 
 
-def draw_commands(connections, seed, steps):
-    generator = Generator(seed, FAMILIES, STRINGS.keys)
+def draw_commands(connections, seed, steps, family=None):
+    """With a family, it concentrates on that one, and lets its values grow."""
+    own_keys = [key for key in family.keys if "{" not in key] if family else ["l1", "z1", "x1"]
+    generator = Generator(seed, FAMILIES, [*STRINGS.keys, *own_keys])
+    generator.size = 140
     chance = generator.random
-    for _ in range(steps):
+    table = family.table((8, 4)) if family else COMMANDS
+    for step in range(steps):
         connection = chance.choice(connections)
-        drawn = [generator.command(COMMANDS) for _ in range(chance.choice([1, 3, 6, 12]))]
+        if family and step % 40 == 0:
+            growth = family.growth if step % 80 else ""
+            for pattern in split(family.setup + "|" + growth):
+                connection.write(*generator.words(pattern))
+        tables = [*[table] * 9, KEYS.commands]
+        drawn = [generator.command(chance.choice(tables))
+                 for _ in range(chance.choice([1, 3, 6, 12]))]
         drawn = [words for words in drawn if words[0] not in NOT_FOR_THE_STORE
                  and sum(map(len, words)) < 2000 and connection.accepts(words)]
         while sum(100 + sum(map(len, words)) for words in drawn) > 3800:  # below each --max-request
@@ -150,12 +59,14 @@ def draw_commands(connections, seed, steps):
             connection.transaction(*drawn)
         else:
             connection.pipeline(*(words for words in drawn if words[0] not in STATELESS | BLOCKING))
+    for connection in connections:
+        connection.client.call("UNWATCH")
+        connection.client.call("SELECT", 0)
 
 
 def reach_the_errors(connection):
-    for line in lines(RARE_COMMANDS):
-        for command in line.split("|"):
-            connection.transaction(command.split())
+    for command in split(RARE_COMMANDS):
+        connection.transaction(command)
     for script in lines(SCRIPTS):
         connection.write("EVAL", script, 0)
     for shebang in SHEBANGS:
@@ -166,42 +77,151 @@ def reach_the_errors(connection):
     connection.write("EVAL", "return {" + "1," * 1500 + "}", 0)
 
 
-def find_prices(connection):
-    """Pads each script until it just passes its limit, so that any other price changes a reply.
+def find_price(connection, body, *before):
+    """Pads the script until it just passes its limit, so that any other price changes a reply.
 
     Each turn of the padding costs 1. Their number comes as a key's deadline: a string in ARGV
-    would change the price by its hash.
+    would change the price by its hash. The commands `before` precede each run.
     """
-    for body in lines(PRICED):
-        script = (f"for i = {FUTURE}, redis.call('expiretime', 'padding') do end "
-                  "local s, t = ('a'):rep(700), {3, 1, 2, 9, 8, 7, 5} "
-                  f"local function run() {body} end return {{run(), tostring({{}})}}")
-        sha = connection.write("SCRIPT", "LOAD", script)
-        fits, passes = -1, PRICE_LIMIT
-        while fits + 1 < passes:
-            turns = (fits + passes) // 2
-            connection.write("SET", "padding", "", "EXAT", FUTURE + turns)
-            if "--script-instructions" in str(connection.write("EVALSHA", sha, 0)):
-                passes = turns
-            else:
-                fits = turns
-        assert fits >= 0, f"it passes the limit without padding: {body}"
+    script = (f"for i = {FUTURE}, redis.call('expiretime', 'padding') do end "
+              "local s, t = ('a'):rep(700), {3, 1, 2, 9, 8, 7, 5} "
+              f"local function run() {body} end return {{run(), tostring({{}})}}")
+    sha = connection.write("SCRIPT", "LOAD", script)
+    fits, passes = -1, PRICE_LIMIT
+    while fits + 1 < passes:
+        turns = (fits + passes) // 2
+        replies = connection.pipeline(*before, ["SET", "padding", "", "EXAT", FUTURE + turns],
+                                      ["EVALSHA", sha, 0])
+        if "--script-instructions" in str(replies[-1]):
+            passes = turns
+        else:
+            fits = turns
+    assert fits >= 0, f"it passes the limit without padding: {body}"
+
+
+def set_events(connection, letters):
+    assert connection.write("CONFIG", "SET", "notify-keyspace-events", letters) == "OK"
+
+
+def find_prices_of_commands(connection):
+    connection.transaction(["FLUSHALL"], ["SELECT", 9], *SAMPLES, ["SELECT", 0])
+    script = ("local c = redis.call c('flushdb') c('select', 2) c('flushdb') c('select', 9) "
+              f"for k in ('{SAMPLE_KEYS}'):gmatch('.') do c('copy', k, k, 'db', 0) end")
+    renew = ["EVALSHA", connection.write("SCRIPT", "LOAD", script), 0]
+    for words in split(ON_SAMPLES):
+        find_price(connection, f"redis.call({', '.join(map(repr, words))})", renew)
+    set_events(connection, "KEAn")
+    find_price(connection, "redis.call('rpush', s, 1) redis.call('lpop', s)")
+    for words in split(ON_SAMPLES):
+        connection.transaction(renew, words)
+
+
+def find_prices_of_kept_scripts(connection):
+    """The refund for compiling ends with too much text, as at first, or with too many scripts."""
+    find_price(connection, "")
+    connection.write("SCRIPT", "FLUSH")
+    for first in range(0, 1023, 93):
+        connection.pipeline(*(["EVAL", f"--{first + i}", 0] for i in range(93)))
+    find_price(connection, "")
+    connection.write("SCRIPT", "LOAD", "-- one too many")
+    find_price(connection, "")
+    connection.write("SCRIPT", "FLUSH")
+    find_price(connection, "local a = s" + " or s" * 200)
+
+
+def under_version_1(first, _):
+    """Its keys and scripts are there after the rise."""
+    first.pipeline(["SET", "a", 1, "EX", 99999], ["MSET", "b", 2, "c", 3], ["DEL", "c"])
+    for script in lines(SCRIPTS)[:-1]:
+        first.write("EVAL", script, 0)
+    first.write("SCRIPT", "LOAD", " " * (2 << 20))
 
 
 def with_few_instructions(*connections):
-    connections[0].pipeline(["PING"], ["ECHO", "a"], ["RAFT", "HELP"])
-    draw_commands(connections, seed=1, steps=700)
-    for connection in connections:
-        connection.client.call("UNWATCH")
-        reach_the_errors(connection)
-    find_prices(connections[0])
+    first = connections[0]
+    first.pipeline(["PING"], ["ECHO", "a"], ["RAFT", "HELP"], ["MGET", "a", "b"], ["TTL", "a"])
+    reach_the_errors(first)
+    find_prices_of_kept_scripts(first)
+    draw_commands(connections, seed=1, steps=500)
+    reach_the_errors(connections[1])
+    first.pipeline(["FLUSHALL"], ["MSET", *range(40)])
+    for body in lines(PRICED):
+        find_price(first, body)
+    find_prices_of_commands(first)
+
+
+def with_each_family(*connections):
+    for seed, family in enumerate(DRAWN, start=10):
+        set_events(connections[0], "KEAn")
+        draw_commands(connections, seed, max(100, 6 * len(split(family.commands))), family)
+    for letter in "g$lshztn":
+        set_events(connections[0], "E" + letter)
+        connections[0].transaction(["DEL", *SAMPLE_KEYS], *SAMPLES)
+    set_events(connections[0], "")
+    for script in lines(SCRIPTS)[:-1]:
+        connections[0].write("EVAL", script, 0)
+
+
+def await_info(connection, section, field, value):
+    until(lambda: connection.server.info(section)[field] == str(value), f"{field}:{value}")
+
+
+def stall_a_pop(connection, push, pop):
+    """Returns a client whose pop stays parked, since its TCP cannot take all of the reply."""
+    client = connection.server.client()
+    client.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+    client.call("SELECT", 3)
+    connection.write("EVAL", f"redis.call('select', 3) redis.call({push}, ('x'):rep(2^20))", 0)
+    client.send(pop.encode() + b"\r\n")
+    await_info(connection, "memory", "parked_pops", 1)
+    return client
+
+
+def with_waiting_clients(*connections):
+    first = connections[0]
+    first.write("FLUSHALL")
+    set_events(first, "KA")
+    for redelivery in ("no", "yes"):
+        first.write("CONFIG", "SET", "redelivery", redelivery)
+        for waiter, pusher in (connections, connections[::-1]):
+            for pop, push in map(split, lines(WAKINGS)):
+                waiter.send([pop])
+                await_info(first, "clients", "blocked_clients", 1)
+                pusher.write(*push)
+                if redelivery == "yes" and "taken" not in pop:
+                    waiter.client.read()  # it answers a member's own command
+                else:
+                    waiter.record_reply()
+                pusher.write("DEL", "w")
+    await_info(first, "memory", "parked_pops", 0)
+    for push, pop, meanwhile in [("'rpush', 'l', 'a', 'b'", "BLMPOP 0 1 l RIGHT COUNT 2", "LLEN l"),
+                                 ("'zadd', 'z', 1.5", "BZPOPMIN z 0", "ZADD z 2 a"),
+                                 ("'rpush', 'lost'", "BLPOP lost 0", "SET lost a")]:
+        with stall_a_pop(first, push, pop):
+            first.transaction(["SELECT", 3], meanwhile.split(), ["SELECT", 0])
+        await_info(first, "memory", "parked_pops", 0)
+    first.transaction(["SELECT", 3], *split("LRANGE l 0 1 | LLEN l | ZCOUNT z 1.5 1.5 | GET lost"))
+
+
+def while_the_time_is_ahead(first, _):
+    first.transaction(["FLUSHALL"], ["SELECT", 5], *SAMPLES, ["EXPIRE", "h", 9999],
+                      ["XADD", "x", "*", "f", "v"], ["XGROUP", "CREATECONSUMER", "x", "g", "d"])
+
+
+def set_the_time_back(first, _):
+    look = split("TIME | PTTL h | XINFO STREAM x FULL | XINFO CONSUMERS x g | XADD x * f v")
+    first.client.call("SELECT", 5)
+    before = first.pipeline(*look)
+    first.client.call("RAFT", "SETTIME")
+    after = first.pipeline(*look, ["XAUTOCLAIM", "x", "g", "d", 1, 0])
+    assert int(after[0][0]) < int(before[0][0]), "the time was not set back"
+    first.write("FLUSHALL")
 
 
 def with_little_room(*connections):
     first = connections[0]
     first.pipeline(["FLUSHALL"], ["SCRIPT", "FLUSH"])
     draw_commands(connections, seed=2, steps=400)
-    first.client.call("UNWATCH")
     # Only the lengths of the errors decide where these are cut, and which reply passes the limit.
     for length in range(1, 130, 4):
         failing = [["EXPIRE", "a", 1, "x" * length], ["RENAME", "missing", "a"], ["INCR", "n"]]
@@ -212,7 +232,31 @@ def with_little_room(*connections):
     first.write("MSET", *range(200))
     first.pipeline(*(["SETRANGE", key, 3000, "x"] for key in "abc"), ["GET", "a"])
     reach_the_errors_of_full_memory(first)
+    first.pipeline(["FLUSHALL"], ["SCRIPT", "FLUSH"])
+    take_too_long_replies(first)
+    work_in_full_memory(first)
     first.write("FLUSHALL")
+
+
+def take_too_long_replies(connection):
+    for add, takes in [("RPUSH k", "LPOP k | LMPOP 1 k LEFT | RPOPLPUSH k o | LRANGE k 0 0"),
+                       ("SADD k", "SPOP k | SPOP k 2"), ("ZADD k 1", "ZPOPMIN k | ZMPOP 1 k MAX"),
+                       ("XADD k 1 f", "XGROUP CREATE k g 0 | XREADGROUP GROUP g c STREAMS k > |"
+                                      "XCLAIM k g c 0 1 FORCE | XPENDING k g")]:
+        connection.write(*add.split(), "x" * 2100)
+        connection.pipeline(*split(takes), ["DEL", "k"])
+
+
+def work_in_full_memory(connection):
+    """Each command meets full memory. Then a worker goes on up to its own, higher limit."""
+    fill = "".join(f"c({','.join(map(repr, words))})" for words in SAMPLES[1:])
+    sha = connection.write("SCRIPT", "LOAD", f"local c = redis.call {fill}")
+    for words in split(ON_SAMPLES):
+        assert connection.pipeline(["FLUSHALL"], ["EVALSHA", sha, 0], words)[1] is None
+    connection.write("EVALSHA", sha, 0)
+    for name in ["c" * 257, *(f"{i:256}" for i in range(40))]:
+        connection.write("XREADGROUP", "GROUP", "g", name, "COUNT", 1, "STREAMS", "x", ">")
+    connection.pipeline(*(["RPOPLPUSH", "l", i] for i in range(9)), ["SMOVE", "s", "o", "m10"])
 
 
 def reach_the_errors_of_full_memory(connection):
@@ -234,14 +278,16 @@ def pass_the_budgets(connection, crowd_an_entry):
     connection.write("EVAL", "redis.call('set', ('a'):rep(1e6), 1)", 0)
     scan = ["SCAN", 0, "COUNT", 1000, "TYPE", "list"]
     connection.pipeline(*[scan, ["INCR", "n"]] * 5)
-    connection.transaction(*[scan] * 130, ["COPY", "large", "copy"], ["INCR", "n"])
+    connection.transaction(*SAMPLES, *[scan] * 130, ["COPY", "large", "copy"], ["INCR", "n"],
+                           *split(ON_SAMPLES)[:-1])
+    connection.write("XREADGROUP", "GROUP", "g", "c" * 2**20, "STREAMS", *"x" * 64, *">" * 64)
     crowd_an_entry([scan, scan])
     connection.pipeline(["KEYS", "*" + "a" * 200 + "b"])
     connection.write("FLUSHALL")
 
 
 def leave_a_state(*connections):
-    """Keys expire in great numbers. The end has keys, deadlines, tombstones and scripts."""
+    """Keys expire in great numbers. The end has all that a snapshot can hold."""
     fill = "for i = 1, 1100 do redis.call('set', i, i, 'px', ARGV[1]) end"
     first = connections[0]
     first.pipeline(["EVAL", fill, 0, 100000], ["FLUSHALL"], ["EVAL", fill, 0, 30])
@@ -251,11 +297,17 @@ def leave_a_state(*connections):
     draw_commands(connections, seed=3, steps=100)
     first.pipeline(*(["SET", f"key {i}", "v" * i, "EX", 1000 * i] for i in range(1, 30)),
                    ["SETRANGE", "blocks", 5000, "x"])
+    first.transaction(["SELECT", 15], ["FLUSHDB"], *SAMPLES, ["EXPIRE", "z", 99999],
+                      ["RPUSH", "long", *range(900)])
+    stall_a_pop(first, "'rpush', 'jobs'", "BLPOP jobs 0")
 
 
 # The server's flags, and what its two clients then do.
 PHASES = [
+    (["--max-version", 1], under_version_1),
     (["--script-instructions", PRICE_LIMIT], with_few_instructions),
+    ([], with_each_family),
     (["--max-request", "4KiB", "--max-reply", "2KiB", "--max-memory", "5KiB",
       "--script-memory", "64KiB", "--script-instructions", 20000], with_little_room),
+    ([], with_waiting_clients),
 ]

@@ -1,6 +1,7 @@
 // Replays the logs that released servers wrote (tests/record_store_log.py). Today's store must give
 // the replies that their clients got, and reach the state that they saved.
 #include <array>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "redis/keyspace/keyspace_test_support.h"
 #include "redis/request.h"
 #include "redis/store.h"
+#include "redis/waiting/parking.h"
 
 namespace raft::redis::recorded_log_test {
 namespace {
@@ -36,13 +38,34 @@ struct Seen {
   };
   std::vector<Call> calls = {};
   std::uint64_t cutPipelines = 0;
-  std::uint64_t crowdedOut = 0;  // requests beyond the budget of their entry
+  std::uint64_t crowdedOut = 0;          // requests beyond the budget of their entry
+  std::set<std::string> succeeded = {};  // the names of commands, under the last version
+  MachineVersion version = 1;
+  // A hash of the published messages, and of the replies to a member's own commands.
+  std::uint64_t toMember = 0;
+
+  void noteToMember(std::string_view bytes) { toMember = xxh3(bytes, toMember); }
 };
+
+void noteSuccesses(const RequestReader& request, std::string_view answer, Seen& seen) {
+  if (request.header().isTransaction) takeReply(answer);
+  for (std::size_t i = 0; i < request.size() && !answer.empty(); ++i) {
+    const Args args = request.command(i);
+    const bool hasFailed = isErrorReply(takeReply(answer));
+    std::string_view name = parking::isOwnCommand(args, seen.version) ? args[1] : "";
+    if (const ResolvedCommand command = resolve(args, seen.version)) name = (*command)->name;
+    if (!hasFailed || name == "script|kill") seen.succeeded.emplace(name);  // it always fails
+  }
+}
 
 void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
   for (Args args = request.next(); !args.empty(); args = request.next()) {
     if (answer.empty()) return void(++seen.cutPipelines);
     const std::string_view reply = takeReply(answer);
+    if (parking::isOwnCommand(args, seen.version)) {
+      seen.noteToMember(reply);
+      continue;
+    }
     const bool isWatch = equalsIgnoreCase(args[0], "watch") && isStatusReply(reply);
     Seen::Call& call = seen.calls.emplace_back("", std::string(isWatch ? "+OK\r\n" : reply));
     for (const std::string_view word : args.first(std::min<std::size_t>(args.size(), 6))) {
@@ -65,6 +88,9 @@ struct ObservedStore : Store {
   std::string apply(const Context& context, std::string_view bytes) {
     std::string answer = Store::apply(context, bytes);
     RequestReader request = RequestReader::open(bytes).value_or(RequestReader());
+    if (seen->version != context.version) seen->succeeded.clear();
+    seen->version = context.version;
+    noteSuccesses(request, answer, *seen);
     if (answer.empty()) {
       seen->crowdedOut += request.next().empty() ? 0 : 1;
     } else if (request.header().isTransaction) {
@@ -105,11 +131,15 @@ void expectReplies(std::string_view replies, const Seen& seen) {
 }
 
 // `digest` is what the release's Store::digest() returns for the recorded snapshot.
-void expectAsRecorded(MachineVersion version, std::uint64_t digest) {
+Seen expectAsRecorded(MachineVersion version, std::uint64_t digest) {
   const std::string folder =
       RAFTLAB_SOURCE_DIR "/tests/released/store-log-" + std::to_string(version.value);
   Seen seen;
-  machine::MachineOf<ObservedStore> store([&] { return ObservedStore{{}, &seen}; });
+  const Observer observer = {.onPublish = [&](std::string_view channel, std::string_view message) {
+    seen.noteToMember(channel);
+    seen.noteToMember(message);
+  }};
+  machine::MachineOf<ObservedStore> store([&] { return ObservedStore{Store(&observer), &seen}; });
   applyAll(unzipped(folder + "/entries.gz"), store);
   EXPECT_EQ(store.version, version);
   expectReplies(unzipped(folder + "/replies.gz"), seen);
@@ -122,10 +152,35 @@ void expectAsRecorded(MachineVersion version, std::uint64_t digest) {
   EXPECT_GT(seen.calls.size(), 3000U);
   EXPECT_GT(seen.cutPipelines, 50U);
   EXPECT_GT(seen.crowdedOut, 0U);
+  return seen;
+}
+
+void expectEveryCommand(const Seen& seen) {
+  std::vector<std::string> names = {"park", "release", "redeliver"};
+  for (const CommandGroup& group : commandGroups()) {
+    for (const CommandSpec& row : group.commands) {
+      const bool reachesStore =
+          std::holds_alternative<CommandSpec::StatelessHandler>(row.handler) ||
+          std::holds_alternative<CommandSpec::ReadHandler>(row.handler) ||
+          std::holds_alternative<CommandSpec::WriteHandler>(row.handler);
+      if (reachesStore && row.since <= seen.version) names.emplace_back(row.name);
+    }
+  }
+  for (const std::string& name : names) {
+    EXPECT_TRUE(seen.succeeded.contains(name))
+        << name << " never succeeds in the log. A new command needs a new version.";
+  }
 }
 
 TEST(RecordedLog, OfVersion1GivesTheRepliesAndTheStateOfItsRelease) {
   expectAsRecorded(1, 0xa70735544e4333e);
+}
+
+TEST(RecordedLog, OfVersion2GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
+  const Seen seen = expectAsRecorded(2, 0x52f19d3cf2518892);
+  EXPECT_EQ(seen.toMember, 0xe378f76bc2273829U)
+      << "A message, a notification or a parked pop differs.";
+  expectEveryCommand(seen);
 }
 
 }  // namespace
