@@ -5,8 +5,8 @@
 //       errors alike, and charges INCRBYFLOAT for numbers of hundreds of digits or places; it has
 //       the members' own commands of waiting/parking.h
 //
-// A released version never changes: not its commands, options, prices or words. Its recorded log in
-// tests/released/ guards that.
+// Neither ever changes: not its commands, options, prices or words. Their recorded logs in
+// tests/released/ guard that. A change needs a new version.
 #pragma once
 #include "machine/state_machine.h"
 #include "redis/protocol/reply.h"
