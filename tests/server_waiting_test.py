@@ -3,6 +3,7 @@
 
 Usage: server_waiting_test.py <path of raftlab-server> [unittest arguments]
 """
+import re
 import socket
 
 from process_test_support import until
@@ -87,10 +88,16 @@ class OneMember(ServerTest):
         self.assertEqual(blocked(self.server), 0)
 
     def test_a_client_that_has_closed_its_side_is_not_served(self):
-        # The second sends so much that the member stops reading.
-        for padding in (0, (1 << 20) + (20 << 10)):
+        def unanswered():
+            return int(re.search(r" flags=b .* qbuf=(\d+)", self.call("CLIENT", "LIST"))[1])
+
+        # With the last byte of the second, the member stops reading. Any further byte could wait
+        # for TCP's window, and the end of the stream behind it.
+        for size in (100, (1 << 20) + 1):
             client = block(self.server, "BLPOP", "q", 0)
-            client.send(encode("SET", "later", "x" * padding))
+            commands = encode("SET", "later", "x") + encode("ECHO", "x" * size)
+            client.send(commands[:size - unanswered()])
+            until(lambda: unanswered() == size, "that the member has read everything")
             client.socket.shutdown(socket.SHUT_WR)
             self.assertRaises(ConnectionError, client.read)
         self.call("LPUSH", "q", "a")
