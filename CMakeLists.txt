@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.12.0 LANGUAGES CXX
+project(raftlab VERSION 0.13.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM
@@ -83,6 +83,9 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES yaml-cpp fmt nlohmann_json)
   raftlab_floor(hunt INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
+  raftlab_floor(explore INSTALL LINKS scenario sim check history linear explain trace kv raft
+                PACKAGES fmt)
+  raftlab_cold(raftlab_explore -O2 -O1)
   raftlab_floor(measure INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
   raftlab_floor(page INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
@@ -96,8 +99,8 @@ if(RAFTLAB_BUILD_PROGRAM)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD AS_ONE 8 HEADERS app.h
-                LINKS grade page hunt measure scenario sim check history linear explain trace kv
-                      raft
+                LINKS grade page hunt explore measure scenario sim check history linear explain
+                      trace kv raft
                 PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
   include(RaftlabDemo)

@@ -124,6 +124,11 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_files_and_opens_a_browser
                       COMMAND ${RAFTLAB_PYTHON} tests/output_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/explores
+                      COMMAND ${RAFTLAB_PYTHON} tests/explore_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME house/explore_finds_mutants SLOW
+                      COMMAND ${RAFTLAB_PYTHON} tests/explore_mutants_test.py $<TARGET_FILE:raftlab>
+                              ${CMAKE_CXX_COMPILER})
   raftlab_script_test(NAME cli/keeps_its_limits THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/limits_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_pages_and_diagrams

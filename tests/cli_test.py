@@ -274,8 +274,8 @@ class Flags(Cli):
         self.refused(run("x.yaml"), "raftlab run x.yaml")
         self.refused(run("frobnicate"),
                      "expected one of: demo, lab, list, show, run, why, grade, hunt, report, "
-                     "check, measure, torment, cluster, serve, admin, inspect, recover, import, "
-                     "export or help")
+                     "explore, check, measure, torment, cluster, serve, admin, inspect, recover, "
+                     "import, export or help")
 
     def test_help_and_version(self):
         for arguments in ((), ("--help",), ("help",)):

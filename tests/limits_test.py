@@ -90,6 +90,10 @@ class Terminated(Cli):
         self.assertIn(f"interrupted: seeds {runs + 1}..90000000 are not hunted", out)
         self.assertIn(f"seeds 1..{runs}: ", run("report", self.folder).stdout)
 
+    def test_a_search_says_how_far_it_is_complete(self):
+        out = self.terminate("explore", "--terms", "9")
+        self.assertRegex(out, r"was interrupted, and is complete only up to depth \d")
+
     def test_a_measurement_does_not_wait_for_a_long_run(self):
         self.terminate("measure", self.file("long.yaml", "until: 100000 min\n" + MEASURE))
 

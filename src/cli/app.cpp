@@ -56,7 +56,7 @@ int list(const Options& options) {
 const std::map<std::string, int (*)(const Options&)> commands = {
     {"run", run},   {"demo", demo},     {"list", list},   {"show", show},
     {"lab", lab},   {"why", why},       {"check", check}, {"measure", measure},
-    {"hunt", hunt}, {"report", report}, {"grade", grade}};
+    {"hunt", hunt}, {"report", report}, {"grade", grade}, {"explore", explore}};
 
 // For words that `app` or its subcommand does not accept. `command` is the name of the subcommand.
 std::string leftOver(const CLI::App& app, const std::string& command) {

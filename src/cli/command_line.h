@@ -15,7 +15,7 @@ void addSubcommands(CLI::App& app, Options& options);
 // "-q" and "--quiet". Empty for an argument without a flag.
 std::vector<std::string> namesOf(const CLI::Option& option);
 // The words that an option accepts. Empty: any.
-std::vector<std::string> wordsFor(const CLI::Option& option);
+std::vector<std::string> wordsFor(const CLI::App& command, const CLI::Option& option);
 
 // Uses the macros of man(7).
 std::string manPage(const CLI::App& app);

@@ -15,7 +15,9 @@ std::string valuesOf(const CLI::App& command, const CLI::Option& option) {
   const std::string type = option.get_type_name();
   if (type == "DIR") return ":directory\n";
   if (type == "PROGRAM" || option.check_lname("replay")) return ":file\n";
-  if (!type.starts_with("FILE")) return fmt::format("{}\n", fmt::join(wordsFor(option), "\n"));
+  if (!type.starts_with("FILE")) {
+    return fmt::format("{}\n", fmt::join(wordsFor(command, option), "\n"));
+  }
   std::set<std::string> scenarios;
   if (command.get_name() != "check") {
     for (const auto& [name, file] : shippedFiles()) {

@@ -69,6 +69,14 @@ inline constexpr const char* huntExamples = R"(
 More: docs/hunting.md. Exit codes: 0 nothing found, 1 something found, 2 a bad flag or folder,
 130 interrupted.)";
 
+inline constexpr const char* exploreExamples = R"(
+  raftlab explore --terms 2 --commands 2 --crashes 1
+  raftlab explore --until "there are two leaders" --out two.yaml
+  raftlab explore --terms 3 --time 1min     says up to which depth it is complete
+
+More: docs/hunting.md. Exit codes: 0 nothing is violated, or a run reaches the condition; 1 a
+violation, or no run reaches it; 2 a bad flag; 3 stopped at a limit; 130 interrupted.)";
+
 inline constexpr const char* reportExamples = R"(
   raftlab report found                      the result of the hunt in this folder
   raftlab report machine-1 machine-2        the sum of several

@@ -31,6 +31,8 @@ const Choices<check::Judges> judges = {
     {"properties", {.invariants = false}},
     {"invariants", {.properties = false}},
     {"specification", {.properties = false, .invariants = false, .specification = true}}};
+const Choices<check::Judges> judgesOfStates = {judges[0], judges[1]};
+const Choices<bool> onOrOff = {{"on", true}, {"off", false}};
 const Choices<bool> failedCas = {{"ignored", false}, {"compared", true}};
 const Choices<std::string> languages = {{"python", "python"}, {"javascript", "javascript"},
                                         {"cpp", "cpp"},       {"c++", "cpp"},
@@ -113,14 +115,6 @@ scenario::Parsed<Seeds> parseSeeds(const std::string& text) {
     return Wrong("'{}' are too many: expected at most {}", text, mostSeeds);
   }
   return {Seeds{*first, *last}};
-}
-
-// "p99", "p99.9": parts of a thousand.
-scenario::Parsed<std::uint32_t> parsePercentile(const std::string& text) {
-  const auto share = scenario::parsePercent(text.starts_with('p') ? text.substr(1) + " %" : "");
-  const std::uint32_t perMille = share.value.value_or(0) / 1000;
-  if (perMille != 0 && perMille * 1000 == *share.value) return {perMille};
-  return Wrong("'{}' is no percentile: expected such as p50, p99 or p99.9", text);
 }
 
 scenario::Parsed<history::Form> parseInitial(const std::string& text) {
@@ -260,6 +254,34 @@ void addHunt(CLI::App& hunt, Options& options) {
   addAscii(hunt, options);
 }
 
+void addExplore(CLI::App& app, Options& options) {
+  const auto addBound = [&](const char* flag, auto& out, std::uint32_t min, std::uint32_t max,
+                            const char* help) {
+    add<std::uint32_t>(app, flag, "N", out, std::bind_front(parseBound, min, max), help);
+  };
+  explore::Bounds& bounds = options.bounds;
+  addBound("--terms", bounds.terms, 1, explore::maxTerms, "The highest term (default: 2)");
+  addBound("--commands", bounds.commands, 0, explore::maxCommands,
+           "The most commands in a run (default: 1)");
+  addBound("--crashes", bounds.crashes, 0, explore::maxCrashes,
+           "The most crashes, each with a restart (default: 0)");
+  addBound("--heartbeats", bounds.heartbeats, 0, explore::maxHeartbeats,
+           "The most heartbeats, besides a leader's first (default: 0)");
+  addBound("--in-flight", bounds.inFlight, 1, explore::maxInFlight,
+           "The most messages in flight at once (default: no limit)");
+  app.add_flag("--slow-disks", bounds.slowDisks, "A write may become durable at any later step");
+  app.add_flag("--duplicates", bounds.duplicates, "A message may arrive twice");
+  addChoice(app, "--no-op", "WHAT", bounds.noop, onOrOff,
+            "Whether a new leader appends a no-op: on (default) or off");
+  addChoice(app, "--judge", "JUDGE", options.judges, judgesOfStates,
+            "Look only for violations of properties (Figure 3), or of invariants");
+  add(app, "--until", "CONDITION", options.goal, "Find a shortest run to this state");
+  add(app, "--out", "OUT.yaml", options.out, "Write the run that it finds as a scenario");
+  addTime(app, "--time", options.time, "Stop after this time, such as 60s");
+  add<std::uint64_t>(app, "--max-memory", "SIZE", options.run.limits.memory, parseMemory,
+                     "Stop beyond this much memory (default: 4GB)");
+}
+
 void addReport(CLI::App& report, Options& options) {
   add(report, "folder", "DIR", options.files, "Folders that `hunt --out` has filled");
   addAscii(report, options);
@@ -330,6 +352,8 @@ void addSubcommands(CLI::App& app, Options& options) {
   group = "Find bugs and measure";
   add("hunt", "Search random runs for violations, and shrink them", huntExamples, addHunt);
   add("report", "Add up the records of hunts", reportExamples, addReport);
+  add("explore", "Visit each state of three servers, within bounds", exploreExamples, addExplore,
+      addTelling);
   add("check", "Check histories of clients for linearizability", checkExamples, addCheck);
   add("measure", "Measure how long something takes, over many seeds", measureExamples, addMeasure,
       addLimits);
@@ -353,10 +377,13 @@ std::vector<std::string> namesOf(const CLI::Option& option) {
   return out;
 }
 
-std::vector<std::string> wordsFor(const CLI::Option& option) {
+std::vector<std::string> wordsFor(const CLI::App& command, const CLI::Option& option) {
   if (option.check_lname("model")) return wordsOf(models());
   if (option.check_lname("failed-cas")) return wordsOf(failedCas);
-  if (option.check_lname("judge")) return wordsOf(judges);
+  if (option.check_lname("judge")) {
+    return wordsOf(command.get_name() == "explore" ? judgesOfStates : judges);
+  }
+  if (option.check_lname("no-op")) return wordsOf(onOrOff);
   if (option.check_lname("new")) return wordsOf(languages);
   if (option.check_lname("topic")) return grade::topics();
   return {};

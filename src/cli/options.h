@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/terminal.h"
+#include "explore/bounds.h"
 #include "history/judgement.h"
 #include "scenario/language/words.h"
 #include "scenario/run/run.h"
@@ -41,7 +42,7 @@ struct Options {
 
   std::optional<Duration> time = {};  // no run begins after this real time
   bool untilFirstFinding = false;
-  std::string out = {};  // a folder for the findings and the record; empty: they are printed
+  std::string out = {};  // a folder or a file for the findings; empty: they are printed
   check::Judges judges = {};
   std::string program = "raftlab";  // the program in the advice for a finding
 
@@ -66,6 +67,9 @@ struct Options {
   std::optional<scenario::DurationRange> electionTimeout = {};  // instead of the program's word
   bool keepGoing = false;  // all tests run, also after a failure
   bool strict = false;     // a note of the grader fails
+
+  explore::Bounds bounds = {};
+  std::string goal = {};  // a condition at which a search ends; empty: none
 
   Style style() const { return {colour}; }
   // Escapes characters that could harm a terminal. With `ascii`, also replaces our signs.
@@ -92,6 +96,8 @@ int check(const Options& options);
 int measure(const Options& options);
 // Searches random runs for violations, and shrinks them.
 int hunt(const Options& options);
+// Visits the states of a small cluster within bounds.
+int explore(const Options& options);
 // Sums up the records of hunts.
 int report(const Options& options);
 // Tests a Raft in any language, or writes the skeleton of one.

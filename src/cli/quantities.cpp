@@ -53,4 +53,19 @@ scenario::Parsed<std::uint64_t> parseMemory(const std::string& given) {
                          given);
 }
 
+scenario::Parsed<std::uint32_t> parsePercentile(const std::string& text) {
+  const auto share = scenario::parsePercent(text.starts_with('p') ? text.substr(1) + " %" : "");
+  const std::uint32_t perMille = share.value.value_or(0) / 1000;
+  if (perMille != 0 && perMille * 1000 == *share.value) return {perMille};
+  return scenario::Wrong("'{}' is no percentile: expected such as p50, p99 or p99.9", text);
+}
+
+scenario::Parsed<std::uint32_t> parseBound(std::uint32_t min, std::uint32_t max,
+                                           const std::string& given) {
+  const std::optional<std::uint64_t> bound = scenario::parseCount(given);
+  if (bound && min <= *bound && *bound <= max) return {static_cast<std::uint32_t>(*bound)};
+  return scenario::Wrong("'{}' is no possible bound: expected a whole number from {} to {}", given,
+                         min, max);
+}
+
 }  // namespace raft::cli
