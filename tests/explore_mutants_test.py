@@ -12,7 +12,7 @@ import subprocess
 import sys
 import unittest
 
-from cli_test_support import PROGRAM, ROOT, Cli, run
+from cli_test_support import PROGRAM, ROOT, Cli
 
 COMPILER = sys.argv.pop(1)
 
@@ -44,7 +44,7 @@ class Mutants(Cli):
         out = self.call(1, "./mutant", "explore", "--out", "found.yaml", *flags.split())
         self.assertIn(finding, out)
         self.assertIn("is violated", self.call(1, "./mutant", "run", "found.yaml"))
-        self.assertNotIn("is violated", run("run", self.folder / "found.yaml").stdout)
+        self.assertIn("nothing was violated", self.call(0, PROGRAM, "run", "found.yaml"))
         return out
 
     def violates(self, name, flags, steps, what):
@@ -73,6 +73,7 @@ class Mutants(Cli):
     def test_acknowledges_all_it_has(self):
         self.violates("acknowledges-all-it-has", "--terms 3 --commands 0 --heartbeats 1", 12,
                       "LeaderCompleteness")
+        self.assertIn("hold in all states", self.call(0, "./mutant", "explore"))
 
     def test_own_vote_forgotten(self):
         self.violates("own-vote-forgotten", "--slow-disks --crashes 1", 11, "ElectionSafety")

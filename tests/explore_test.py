@@ -3,9 +3,10 @@
 
 Usage: explore_test.py <path of raftlab> [unittest arguments]
 """
+import subprocess
 import unittest
 
-from cli_test_support import Cli, run
+from cli_test_support import PROGRAM, Cli, run
 
 
 class Explore(Cli):
@@ -40,6 +41,13 @@ class Explore(Cli):
         self.assertIn("A run of 6 steps reaches 'there are two leaders'", out)
         self.assertIn("the one expectation holds", run("run", path).stdout)
 
+    def test_a_finding_is_written_although_it_cannot_be_told(self):
+        path = self.folder / "one.yaml"
+        with open("/dev/full", "wb") as full:
+            subprocess.run([PROGRAM, "explore", "--until", "A is leader", "--out", path],
+                           stdout=full, stderr=full, check=False)
+        self.assertEqual(run("run", path).returncode, 0)
+
     def test_conditions_of_each_kind(self):
         for condition, steps in (("there is no leader", 0), ("C is leader in term 2", 4),
                                  ("B has voted for C", 2), ("A follows C", 4),
@@ -61,7 +69,7 @@ class Explore(Cli):
     def test_a_limit_ends_the_search_without_a_claim_about_all_states(self):
         for flag, value in (("--time", "100ms"), ("--max-memory", "5MB")):
             out = self.explore(3, "--terms", 9, flag, value)
-            self.assertRegex(out, rf"has reached {flag}, and is complete only up to depth \d")
+            self.assertRegex(out, rf"\({flag}\), and is complete only up to depth \d")
             self.assertNotRegex(out, r"\ball\b")
 
     def test_mistakes_are_refused_before_the_search(self):
@@ -73,7 +81,9 @@ class Explore(Cli):
                 ("--until", "D is leader", "'D'"), ("--until", "A crashes", "roles, terms"),
                 ("--until", "A is down", "roles, terms"), ("--until", "", "needs a value"),
                 ("--until", "A has SetX=2", "--commands is 1"),
-                ("--out", self.folder / "no" / "x.yaml", "x.yaml")):
+                ("--until", "A is leader and B is leader", "several conditions"),
+                ("--duplicates", "--in-flight=1", "at least 2"),
+                ("--out", self.folder / "no" / "x.yaml", "--out: ")):
             self.refused(run("explore", flag, value), flag, words)
 
 

@@ -45,8 +45,11 @@ class Exploring {
   explicit Exploring(const Options& options) : options_(options) {}
 
   int run() {
+    if (options_.bounds.duplicates && options_.bounds.inFlight == 1U) {
+      return refuse("--duplicates needs an --in-flight of at least 2, for a message and its copy");
+    }
     if (!options_.goal.empty() && !setGoal()) return exitBadInput;
-    if (!options_.out.empty() && !canWrite(options_.out, "--out")) return exitBadInput;
+    if (!options_.out.empty() && !canWrite(options_.out, "--out: ")) return exitBadInput;
     Progress progress;
     search_.stop = [&](const explore::Counts& counts) {
       progress.say("depth {}, {}, {} MB", counts.depth, inGroups(counts.states, "state"),
@@ -93,9 +96,9 @@ class Exploring {
   }
 
   int tellIncomplete() const {
-    const char* why = result_.ending == Ending::MemoryLimit ? "has reached --max-memory"
+    const char* why = result_.ending == Ending::MemoryLimit ? "is out of memory (--max-memory)"
                       : interrupted()                       ? "was interrupted"
-                                                            : "has reached --time";
+                                                            : "is out of time (--time)";
     say(fmt::format("The search {}, and is complete only up to depth {}.", why,
                     result_.counts.depth));
     say(fmt::format("{} hold in each run of up to {} within these bounds: {}.", checksText(),
@@ -106,6 +109,8 @@ class Exploring {
 
   int tellFinding() const {
     const std::string text = scenarioText();
+    // The file comes first: a closed pipe ends the program.
+    const bool isWritten = !options_.out.empty() && writeFile(options_.out, text, "--out: ");
     const std::optional<scenario::Scenario> scenario = scenario::readYaml(text).scenario;
     if (!scenario || !explore::confirms(*scenario, search_, result_)) {
       printError("raftlab: the simulator does not confirm this finding; please report it:\n" +
@@ -115,7 +120,6 @@ class Exploring {
     Options telling = options_;
     telling.run = {.judges = options_.judges};
     playAll({{options_.out, text, *scenario}}, telling);
-    const bool isWritten = !options_.out.empty() && writeFile(options_.out, text, "--out");
     print(isWritten ? "\nThe scenario is in " + printable(options_.out) + ".\n\n"
                     : "\nThe scenario:\n\n" + text + "\n");
     say(fmt::format("{} A run of {} reaches {}. No run is shorter within these bounds: {}.",
@@ -135,7 +139,7 @@ class Exploring {
 
   std::string findingText() const {
     if (!result_.violated) return goalText();
-    if (result_.violated == check::Property::Own) return "a failed assertion";
+    if (result_.violated == explore::failedAssertion) return "a failed assertion";
     if (result_.violated == check::Property::Invariant) return "a violation of an invariant";
     return std::string("a violation of ") + check::nameOf(*result_.violated);
   }

@@ -23,7 +23,7 @@ struct Bounds {
   std::uint32_t commands = 1;
   std::uint32_t crashes = 0;
   std::uint32_t heartbeats = 0;                // besides those of a leader that is just elected
-  std::optional<std::uint32_t> inFlight = {};  // of more messages, any are lost
+  std::optional<std::uint32_t> inFlight = {};  // the network loses the excess
   bool slowDisks = false;                      // otherwise a write is durable at once
   bool duplicates = false;                     // a message may arrive twice
   bool noop = true;                            // the setting noopAtElection

@@ -19,7 +19,7 @@ bool addElection(History& history, const Server& leader) {
 bool addCommits(History& history, const Apply& apply, Term term) {
   auto& all = history.commits;
   std::uint64_t place = apply.first.value - 1;
-  if (place > all.size()) return true;  // an invariant reports the gap
+  if (place > all.size()) return true;  // a gap violates an invariant, not Figure 3
   for (const Entry& entry : apply.entries) {
     if (place == all.size()) all.push_back({entry, term});
     History::Commit& commit = all[place++];

@@ -33,12 +33,25 @@ scenario::Cast castWith(std::uint32_t commands) {
   return cast;
 }
 
+// In a scenario, these would be a list.
+bool areSeveral(std::string_view text, const scenario::Cast& cast) {
+  constexpr std::string_view joint = " and ";
+  const std::size_t at = text.rfind(joint);
+  return text.starts_with('[') ||
+         (at != text.npos && scenario::parseCondition(text.substr(0, at), cast).value &&
+          scenario::parseCondition(text.substr(at + joint.size()), cast).value);
+}
+
 }  // namespace
 
 scenario::Parsed<scenario::Condition> parseGoal(std::string_view text, const Bounds& bounds) {
   scenario::Cast withAnyCommand = castWith(0);
   withAnyCommand.commands.admitAll();
   scenario::Parsed<scenario::Condition> parsed = scenario::parseCondition(text, withAnyCommand);
+  if (!parsed.value && areSeveral(text, withAnyCommand)) {
+    return scenario::Wrong(
+        "'{}' are several conditions: expected one, such as 'A and B are leaders'", text);
+  }
   if (!parsed.value) return parsed;
   if (!isAboutServers(parsed.value->what)) {
     return scenario::Wrong(

@@ -65,8 +65,8 @@ Model::Transition Model::compute(Id host, Action action, Id argument) {
   out.changesLog = before.server.log != outcome.after.server.log;
   out.concernsHistory = outcome.after.server.isLeader() || !outcome.applied.empty();
   if (outcome.breaksInvariant && judges_.invariants) out.violated = Property::Invariant;
-  if (outcome.breaksAssertion) out.violated = Property::Own;
-  sound_.symmetry = sound_.symmetry && isSymmetric(before, choice, outcome, bounds_);
+  if (outcome.breaksAssertion) out.violated = failedAssertion;
+  sound_.symmetry = sound_.symmetry && isSymmetric(before, choice, bounds_);
   sound_.dropping = sound_.dropping && stageOf(before) <= stageOf(outcome.after);
   return out;
 }
@@ -196,6 +196,9 @@ void Model::auditPair(Id host, Id message) {
   sound_.dropping = replies.has_value();
   if (!replies) return;
   for (const Envelope& reply : *replies) intern(reply);
+  // The search may meet this host under one of its names only.
+  const Choice delivery{.action = Action::Deliver, .message = messages_[message]};
+  sound_.symmetry = sound_.symmetry && isSymmetric(hosts_[host], delivery, bounds_);
 }
 
 // What a value has on the heap is about as large as the value, or as a host for one with logs.

@@ -17,6 +17,9 @@
 
 namespace raft::explore {
 
+// The simulator reports one in the same way.
+inline constexpr Property failedAssertion = Property::Own;
+
 struct State {
   struct Used {
     std::uint8_t commands = 0;
@@ -57,7 +60,7 @@ class Model {
   struct Successor {
     State state = {};
     const Transition* by = nullptr;
-    std::optional<Property> violated = {};  // Property::Own: an assertion has failed
+    std::optional<Property> violated = {};
   };
   using Visit = std::function<void(const Successor&)>;
 

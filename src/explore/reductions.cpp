@@ -17,8 +17,8 @@ Stage ignoresRefusalsIn(Term term, const Bounds& bounds) {
 
 }  // namespace
 
-bool isSymmetric(const Host& host, const Choice& choice, const Outcome& outcome,
-                 const Bounds& bounds) {
+bool isSymmetric(const Host& host, const Choice& choice, const Bounds& bounds) {
+  const Outcome outcome = outcomeOf(host, choice, bounds);
   return std::all_of(renamings.begin() + 1, renamings.end(), [&](const Renaming& ids) {
     return outcomeOf(renamed(host, ids), renamed(choice, ids), bounds) == renamed(outcome, ids);
   });

@@ -17,9 +17,9 @@ struct Reductions {
   bool operator==(const Reductions&) const = default;
 };
 
-// Whether the step has this outcome under all names of the servers.
-bool isSymmetric(const Host& host, const Choice& choice, const Outcome& outcome,
-                 const Bounds& bounds);
+// Whether the step has the same outcome under all names of the servers. A heartbeat need not: a
+// leader's `round` rises for each peer, in the order of their ids.
+bool isSymmetric(const Host& host, const Choice& choice, const Bounds& bounds);
 
 // How far a server has come: its durable term, and in that candidate, leader or follower. In a
 // correct core it never falls, not even by a crash.
@@ -29,7 +29,7 @@ Stage stageOf(const Host& host);
 // A message is dropped when both its ends have reached these stages.
 struct Expiry {
   Stage receiver = 0;  // the message cannot change it any more
-  Stage sender = 0;    // nor can the reply change that
+  Stage sender = 0;    // the reply cannot change it any more
 };
 Expiry expiryOf(const Envelope& message, const Bounds& bounds);
 

@@ -178,7 +178,7 @@ std::string scenarioOf(const std::vector<Move>& path, const Bounds& bounds) {
 bool confirms(const scenario::Scenario& scenario, const SearchOptions& options,
               const Result& result) {
   scenario::Run run(scenario, {.judges = options.judges});
-  if (scenario::brokenBy(run, [&] { run.finish(); })) return result.violated == Property::Own;
+  if (scenario::brokenBy(run, [&] { run.finish(); })) return result.violated == failedAssertion;
   if (result.violated) {
     return std::ranges::count(run.violations(), *result.violated, &check::Violation::property) != 0;
   }

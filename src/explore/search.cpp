@@ -1,6 +1,7 @@
 #include "explore/search.h"
 
 #include <deque>
+#include <new>
 
 namespace raft::explore {
 namespace {
@@ -43,7 +44,7 @@ class Search {
         result_{.reductions = reductions} {}
 
   // If an audit fails, the result has only the reductions that are left.
-  Result run() {
+  Result run() try {
     add({.state = model_.initial()}, {});
     State state;
     Origin origin;
@@ -66,6 +67,8 @@ class Search {
     }
     if (isFound_) result_.path = pathToLast();
     return result_;
+  } catch (const std::bad_alloc&) {
+    return {Ending::MemoryLimit, result_.counts, result_.reductions};
   }
 
  private:
@@ -140,8 +143,6 @@ class Search {
 
 Result search(const SearchOptions& options) {
   Reductions reductions = options.reductions;
-  // With a heartbeat, a leader's `round` rises for each peer, in the order of their ids.
-  if (options.bounds.heartbeats != 0) reductions.symmetry = false;
   for (;;) {
     Result result = Search(options, reductions).run();
     if (result.reductions == reductions) return result;

@@ -26,7 +26,7 @@ struct SearchOptions {
   std::uint64_t maxBytes = UINT64_MAX;
   // Ends the search by returning true. With symmetry, it sees only one renaming of each state.
   std::function<bool(const Servers&)> goal = {};
-  // The same. It is called many times a second.
+  // Ends the search by returning true. It is called many times a second.
   std::function<bool(const Counts&)> stop = {};
 };
 
@@ -35,9 +35,9 @@ enum class Ending : std::uint8_t { Complete, Violation, Goal, Stopped, MemoryLim
 struct Result {
   Ending ending = Ending::Complete;
   Counts counts = {};
-  Reductions reductions = {};             // that it has used
-  std::vector<Move> path = {};            // a shortest one to the violation or the goal
-  std::optional<Property> violated = {};  // Property::Own: an assertion has failed
+  Reductions reductions = {};   // that it has used
+  std::vector<Move> path = {};  // a shortest one to the violation or the goal
+  std::optional<Property> violated = {};
 };
 
 // Requires bounds within the limits of bounds.h, and that no other thread runs the core.

@@ -74,15 +74,23 @@ TEST(Reductions, HideNoneWithAnyKindOfBound) {
   expectNothingHidden({.terms = 1, .commands = 0, .duplicates = true});
 }
 
-TEST(Reductions, TheAuditFindsThatHeartbeatsAreNotSymmetric) {
-  Model model({.heartbeats = 1}, {}, {});
-  std::vector<State> level = {model.initial()};
-  for (int depth = 1; depth <= 4; ++depth) {  // three steps elect a leader
-    for (const State& state : std::exchange(level, {})) {
-      model.eachSuccessor(state, [&](const Model::Successor& it) { level.push_back(it.state); });
-    }
-    EXPECT_EQ(model.audit(), Reductions{.symmetry = depth < 4});
-  }
+TEST(Reductions, TheSearchStartsAgainSinceHeartbeatsAreNotSymmetric) {
+  const Bounds bounds{.terms = 1, .commands = 0, .heartbeats = 1};
+  const Result result = search({.bounds = bounds});
+  EXPECT_EQ(result.reductions, Reductions{.symmetry = false});
+  EXPECT_EQ(result.counts.states,
+            search({.bounds = bounds, .reductions = {.symmetry = false}}).counts.states);
+}
+
+TEST(Reductions, TheAuditRefusesAMessageThatChangesItsReceiverOrItsSender) {
+  const Bounds bounds{.terms = 2};
+  const auto passesIn = [&](Term term) {
+    const Envelope request{2, 1, RequestVote::Request{1, 2, 0, 0}};
+    return auditExpired(startHost(1, bounds, {.currentTerm = term}), request, bounds).has_value();
+  };
+  EXPECT_FALSE(passesIn(1));  // it votes
+  EXPECT_TRUE(passesIn(2));
+  EXPECT_FALSE(passesIn(3));  // its refusal has a term that the sender lacks
 }
 
 TEST(Search, AnyMessageMayBeTheOneThatIsLost) {

@@ -103,7 +103,7 @@ TEST_F(Streams, IdleTimesGoOnWhenTheTimeIsSetBack) {
   EXPECT_EQ(say("XCLAIM s g c 5 1 JUSTID"), "*1 1-0");
 }
 
-TEST_F(Streams, AFullDescriptionPaysOnlyForThePendingEntriesThatItShows) {
+TEST_F(Streams, AFullDescriptionPaysForAtMostCountPendingEntriesOfAList) {
   const auto workOf = [&](std::string_view command) {
     say(command);
     return request.work;
