@@ -56,7 +56,7 @@ scenario::Parsed<std::uint64_t> parseMemory(const std::string& given) {
 scenario::Parsed<std::uint32_t> parsePercentile(const std::string& text) {
   const auto share = scenario::parsePercent(text.starts_with('p') ? text.substr(1) + " %" : "");
   const std::uint32_t perMille = share.value.value_or(0) / 1000;
-  if (perMille != 0 && perMille * 1000 == *share.value) return {perMille};
+  if (perMille != 0 && perMille * 1000 == share.value) return {perMille};
   return scenario::Wrong("'{}' is no percentile: expected such as p50, p99 or p99.9", text);
 }
 

@@ -51,7 +51,7 @@ struct Changer {
       (*this)(value.back());
     } else if constexpr (requires { *value; }) {
       set(value, std::remove_reference_t<decltype(*value)>{});
-      (*this)(*value);
+      if (value) (*this)(*value);
     } else {
       set(value, value + 1);
     }
