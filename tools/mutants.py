@@ -250,7 +250,7 @@ def hunt(program, judges, result, last):
         finally:
             result["seconds"] += processor_time() - began
         if done.returncode not in (0, 1):
-            result["found"] = ENDLESS if "bad_alloc" in done.stderr else (
+            result["found"] = ENDLESS if "out of memory" in done.stderr else (
                 f"the hunt ended with {done.returncode}: {done.stderr[-300:]}")
             return
         finds = json.loads(next(pathlib.Path(folder).glob("seeds-*.json")).read_text())["finds"]

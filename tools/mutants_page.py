@@ -74,7 +74,8 @@ HEAD_OF_HUNTS = """## Hunts
 
 Each column shows what `raftlab hunt --first` finds with only this [judge](../hunting.md#a-finding),
 and after how many runs. An assertion of the core ends any hunt. The processor time includes the
-shrinking; it depends on the machine, so it is only a guide.
+shrinking; it depends on the machine, so it is only a guide. A hunt that finds nothing ends after
+the runs of `./dev mutants --seeds N`.
 
 *Steps* is the length of the scenario that the hunt for properties shrinks. In brackets is that of
 the written one in [`mutants/stories/`](../../mutants/stories)."""

@@ -8,4 +8,5 @@ steps:
     message: {A -> C: is lost}
   - every: 3 ms
     propose: SetX=1
-until: 20 s
+until: 1 s
+expect: C has entry 100
