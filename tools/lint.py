@@ -1,4 +1,4 @@
-"""Lints new files: clang-tidy for C++, flake8 for Python, and mypy for Python that is no test.
+"""Lints new files with clang-tidy, ESLint and flake8, and Python that is no test with mypy.
 
 usage: lint.py INCLUDE [COMMIT] [--no-analyzer]
 
@@ -17,10 +17,12 @@ import subprocess
 import sys
 
 from lint_cpp import ROOT, Command, Linter, findings
+from lint_js import eslint
 
 CPP = (".cpp", ".h")
+SCRIPTS = (".js", ".mjs", ".ts")
 LUA_HEADERS = "/usr/include/lua5.1"
-GRADING_MODULE = ROOT / "grading" / "cpp"  # tests/grading/filled.cpp includes it as a student does
+GRADING_MODULE = ROOT / "grading" / "cpp"  # a test's filled.cpp includes it as a student does
 
 
 def exempt() -> set[str]:
@@ -43,7 +45,7 @@ def new_files(commit: str | None) -> list[str]:
     known = git("diff", "--name-only", commit, "--") if commit else git("ls-files")
     paths = {*known, *git("ls-files", "--others", "--exclude-standard")} - exempt()
     return sorted(path for path in paths
-                  if path.endswith((*CPP, ".py")) and (ROOT / path).is_file())
+                  if path.endswith((*CPP, *SCRIPTS, ".py")) and (ROOT / path).is_file())
 
 
 def is_test(path: str) -> bool:
@@ -69,10 +71,12 @@ def main(include: str, commit: str | None = None, *, with_analyzer: bool) -> int
     print(f"lint: new files{which}: {len(paths)}", flush=True)
     headers = [path for path in new_files(None) if path.endswith(".h")]
     cpp = [path for path in paths if path.endswith(CPP)]
+    scripts = [path for path in paths if path.endswith(SCRIPTS)]
     failed = False
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         of_cpp = Linter(os.path.abspath(include), headers).lint(cpp, pool, with_analyzer)
-        for said in itertools.chain(of_cpp, pool.map(findings, python_commands(paths))):
+        of_python = pool.map(findings, python_commands(paths))
+        for said in itertools.chain(of_cpp, of_python, pool.map(eslint, [scripts])):
             print(said, end="", flush=True)
             failed = failed or said != ""
     print("lint: correct the findings above" if failed else "lint: no findings")

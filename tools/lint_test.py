@@ -2,21 +2,26 @@
 
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 import lint
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LINTER = ("tools/lint.py", "tools/lint_cpp.py")
+LINTER = ("tools/lint.py", "tools/lint_cpp.py", "tools/lint_js.py", "tests/page/run.py",
+          *(f"tools/eslint/{name}"
+            for name in (".npmrc", "eslint.config.mjs", "package.json", "package-lock.json")))
 RELEASE = "93ea9d0"
 UNCHECKED_RESULT = '#include <cstdio>\nvoid finish(FILE* file) { fclose(file); }\n'
 # Only the static analyzer finds this, and only if it tries other arguments than a caller's.
 DIVISION = "inline int share(int n) {\n  return n == 0 ? 1 / n : n;\n}\n"
 UNUSED_IMPORT = "import os\n"
 UNTYPED = "def twice(number):\n    return 2 * number\n"
+UNUSED_CONSTANT = "const unused = 1;\n"
 
 
 class Exempt(unittest.TestCase):
@@ -38,12 +43,12 @@ class Findings(unittest.TestCase):
         for name in (*LINTER, ".clang-tidy", ".flake8", ".gitignore"):
             self.write(name, (ROOT / name).read_text("utf-8"))
         self.write("tools/lint_exempt.txt",
-                   "\n".join([*LINTER, "src/old.cpp", "src/old.h", "old.py"]))
+                   "\n".join([*LINTER, "src/old.cpp", "src/old.h", "old.py", "src/old.js"]))
         self.git("init")
         self.commit()
 
     def write(self, name, text):
-        (self.root / name).parent.mkdir(exist_ok=True)
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
     def git(self, *arguments):
@@ -133,6 +138,31 @@ class Findings(unittest.TestCase):
         self.write("old.py", UNUSED_IMPORT)
         self.write("src/new.cpp", '#include "old.h"\n')
         self.expect(0, "new files: 1\nlint: no findings")
+
+    def test_new_scripts_are_linted_with_the_globals_of_their_place(self):
+        # One test, since each small repository installs ESLint anew.
+        for name in ("src/old.js", "tests/released/0.1.0/old.js"):
+            self.write(name, UNUSED_CONSTANT)
+        self.write("src/good.js", "document.title = 'a';\n")
+        self.write("tests/good.mjs", "process.exit(0);\n")
+        self.expect(0, "no findings")
+        for name, text, finding in (("src/new.js", UNUSED_CONSTANT, "no-unused-vars"),
+                                    ("src/new.ts", "export let a: any;\n", "no-explicit-any"),
+                                    ("src/new.js", "process.exit(0);\n", "no-undef"),
+                                    ("tests/new.mjs", "document.title = 'a';\n", "no-undef")):
+            with self.subTest(name, finding=finding):
+                self.write(name, text)
+                self.expect(1, f"{name}\n +1:.*{finding}")
+                (self.root / name).unlink()
+
+    def test_without_node_a_script_fails_and_the_message_says_what_to_install(self):
+        self.write("src/new.js", "")
+        programs = self.root / "build" / "bin"
+        programs.mkdir(parents=True)
+        for name in ("git", "clang-tidy-19"):
+            (programs / name).symlink_to(shutil.which(name))
+        with mock.patch.dict(os.environ, PATH=str(programs)):
+            self.expect(1, "without node and npm.*apt-get install nodejs npm")
 
     def test_with_a_commit_only_what_differs_is_linted(self):
         self.write("new_test.py", UNUSED_IMPORT)

@@ -3,8 +3,9 @@
 root=$PWD
 # shellcheck source=tools/setup.sh
 source tools/setup.sh
-if [[ -n $(missing name lint) ]]; then
-  echo "a linter is not installed; ./dev lint installs them"
+absent=$(missing package lint)
+if [[ -n $absent ]]; then
+  echo "not installed: ${absent//$'\n'/, }; ./dev lint installs what the linters need"
   exit 77
 fi
 exec "$@"

@@ -15,6 +15,7 @@ class MyRaft {
 
   onStart(stored) {
     // After a crash, `stored` has what you gave to this.io.store({ key: value }).
+    void stored; // `void` marks a parameter that is not used yet
     this.role = "follower"; // or "candidate" or "leader"
     this.currentTerm = 0;
     this.votedFor = null;
@@ -26,17 +27,20 @@ class MyRaft {
   }
 
   onTimer(name) {
+    void name;
     // A timer runs out once. Setting it again replaces it.
     // A follower or candidate begins an election: this.io.send(peer, { type: "RequestVote", … }).
     // A leader sends heartbeats, every this.io.heartbeatInterval (§5.2).
   }
 
   onMessage(sender, message) {
+    void [sender, message];
     // `message` is what `sender` gave to send(). Look at its term first (§5.1).
     // Then answer the request, or count the response (Figure 2).
   }
 
   onCommand(command, request) {
+    void [command, request];
     // A leader appends the command to its log and sends it to the others (§5.3).
     // Once a majority has the entry, call this.io.apply(index, command).
     // `request` has an id and a client. Two requests may have the same command.
