@@ -96,7 +96,7 @@ def install_bullmq(packages: pathlib.Path) -> str | None:
     if not (shutil.which("node") and shutil.which("npm")):
         return "Node or npm is missing (Debian: apt-get install npm)"
     install = runpy.run_path(str(ROOT / "tests/page/run.py"))["install"]
-    wrong: str | None = install(packages, ROOT / "tests/clients")
+    wrong: str | None = install(packages, ROOT / "tests/server/clients")
     return wrong
 
 

@@ -57,9 +57,9 @@ if(TEST house/lint)
 endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
-raftlab_script_test(NAME house/notices COMMAND ${RAFTLAB_PYTHON} tests/notices_test.py)
+raftlab_script_test(NAME house/notices COMMAND ${RAFTLAB_PYTHON} tests/house/notices_test.py)
 raftlab_script_test(
-  NAME house/known_failures COMMAND ${RAFTLAB_PYTHON} tests/known_failures_test.py)
+  NAME house/known_failures COMMAND ${RAFTLAB_PYTHON} tests/house/known_failures_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
   NAME house/install SLOW NEEDS ${product}
@@ -112,25 +112,25 @@ if(TARGET raftlab)
   raftlab_script_test(NAME cli/does_what_people_ask_of_it THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/is_one_command_line THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/command_line_test.py $<TARGET_FILE:raftlab>)
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/command_line_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/tells_the_demo
-                      COMMAND ${RAFTLAB_PYTHON} tests/demo_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/challenge_test.py
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/demo_test.py $<TARGET_FILE:raftlab>)
+  raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/cli/challenge_test.py
                       $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/the_small_program_tells_the_same_demo SLOW
-                      COMMAND ${RAFTLAB_PYTHON} tests/demo_program_test.py $<TARGET_FILE:raftlab>
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/demo_program_test.py $<TARGET_FILE:raftlab>
                               $<TARGET_FILE:raftlab-demo>)
   raftlab_script_test(NAME cli/finds_and_reads_files
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_files_and_opens_a_browser
-                      COMMAND ${RAFTLAB_PYTHON} tests/output_test.py $<TARGET_FILE:raftlab>)
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/output_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/explores
-                      COMMAND ${RAFTLAB_PYTHON} tests/explore_test.py $<TARGET_FILE:raftlab>)
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/explore_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME house/explore_finds_mutants SLOW
-                      COMMAND ${RAFTLAB_PYTHON} tests/explore_mutants_test.py $<TARGET_FILE:raftlab>
+                      COMMAND ${RAFTLAB_PYTHON} tests/house/explore_mutants_test.py $<TARGET_FILE:raftlab>
                               ${CMAKE_CXX_COMPILER})
   raftlab_script_test(NAME cli/keeps_its_limits THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/limits_test.py $<TARGET_FILE:raftlab>)
+                      COMMAND ${RAFTLAB_PYTHON} tests/cli/limits_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_pages_and_diagrams
                       COMMAND ${RAFTLAB_PYTHON} tests/pictures_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/checks_histories THREADS
@@ -139,7 +139,7 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/history_kinds_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(
     NAME cli/reads_histories_of_other_recorders
-    COMMAND ${RAFTLAB_PYTHON} tests/history_recorders_test.py $<TARGET_FILE:raftlab>)
+    COMMAND ${RAFTLAB_PYTHON} tests/cli/history_recorders_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/measure_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures_the_curves_of_the_paper THOROUGH
@@ -148,21 +148,21 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/scale_test.py $<TARGET_FILE:raftlab>)
 
   # Programs, command lines and stored data of each release, against this build as installed.
-  set(released ${RAFTLAB_PYTHON} tests/released_test.py "${PROJECT_BINARY_DIR}"
+  set(released ${RAFTLAB_PYTHON} tests/compatibility/installed_test.py "${PROJECT_BINARY_DIR}"
                "${CMAKE_CXX_COMPILER}")
   raftlab_script_test(NAME released/data NEEDS ${product} COMMAND ${released} data)
   raftlab_script_test(NAME released/bytes SLOW NEEDS ${product} COMMAND ${released} bytes)
   raftlab_script_test(NAME released/programs SLOW NEEDS ${product} COMMAND ${released} programs)
   raftlab_script_test(
     NAME released/grading
-    COMMAND ${RAFTLAB_PYTHON} tests/released_grading_test.py $<TARGET_FILE:raftlab>)
+    COMMAND ${RAFTLAB_PYTHON} tests/compatibility/grading_test.py $<TARGET_FILE:raftlab>)
   if(TARGET raftlab_runtime)
     raftlab_script_test(NAME released/runtime SLOW NEEDS ${product} COMMAND ${released} runtime)
   endif()
   if(TARGET raftlab-server)
     raftlab_script_test(
       NAME released/server
-      COMMAND ${RAFTLAB_PYTHON} tests/released_server_test.py $<TARGET_FILE:raftlab-server>)
+      COMMAND ${RAFTLAB_PYTHON} tests/compatibility/server_test.py $<TARGET_FILE:raftlab-server>)
   endif()
 
   # What others install: Debian's package of this build, looked at, and used on a bare Debian.

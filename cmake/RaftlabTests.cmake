@@ -190,6 +190,7 @@ function(raftlab_script_test)
   add_test(NAME ${test_NAME} COMMAND ${test_COMMAND} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
   string(REGEX MATCHALL "\\$<TARGET_FILE:[^>]+>" files "${test_COMMAND}")
   list(APPEND files ${test_NEEDS})
+  set_tests_properties(${test_NAME} PROPERTIES ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
   # COST: they are the longest, so they begin first, and all processors have work to the end.
   set_tests_properties(
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)

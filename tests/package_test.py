@@ -19,7 +19,7 @@ import tempfile
 import types
 import unittest
 
-from process_test_support import PATIENCE, ProcessTest, until
+from support.process import PATIENCE, ProcessTest, until
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SHARE = pathlib.Path("usr", "share")

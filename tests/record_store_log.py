@@ -1,6 +1,6 @@
 """Records how a released server applies commands, for src/redis/recorded_log_test.cpp.
 
-usage: record_store_log.py RAFTLAB-SERVER FOLDER
+usage: record.py RAFTLAB-SERVER FOLDER
 
 It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-3:
 
@@ -23,9 +23,9 @@ import struct
 import subprocess
 import sys
 
-import store_log_test_support as workloads
-from process_test_support import until
-from server_test_support import PATIENT, PROGRAM, ServerTest, encode, main
+from server.store_log import workloads
+from support.process import until
+from server.support.servers import PATIENT, PROGRAM, ServerTest, encode, main
 
 ONE_READ = 16000  # bytes that the server takes at once, and so as one request
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")

@@ -27,8 +27,8 @@ configure_counter() {
 fails_with "apt-get install libssl-dev" configure_counter -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON
 quietly configure_counter -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=OFF
 quietly cmake --build "$place/counter/build"
-quietly python3 tests/runtime_page_test.py "$place/counter/build/counter" Counter
-quietly python3 tests/runtime_test.py "$place/build/bank" Example
+quietly python3 tests/runtime/manual_test.py "$place/counter/build/counter" Counter
+quietly python3 tests/runtime/bank_test.py "$place/build/bank" Example
 
 # Without C++23, the compiler names the cause and stops.
 "$compiler" -std=c++20 -fsyntax-only -I "$place/installed/include" examples/smallest_host.cpp \

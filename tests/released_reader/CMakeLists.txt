@@ -1,5 +1,5 @@
-# Reads the bytes that a release stored. tests/released_test.py builds it for each release, and
-# names that release's folder in RELEASE.
+# Reads the bytes that a release stored. tests/compatibility/installed_test.py builds it for each
+# release, and names that release's folder in RELEASE.
 cmake_minimum_required(VERSION 3.25)
 project(released_reader LANGUAGES CXX)
 enable_testing()

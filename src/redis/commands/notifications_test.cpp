@@ -1,4 +1,4 @@
-// Keyspace notifications. tests/server_agreement_test.py compares those of each command with Redis.
+// Keyspace notifications. tests/server/agreement_test.py compares those of each command with Redis.
 #include <algorithm>
 #include <string>
 #include <utility>

@@ -1,0 +1,116 @@
+"""Holds today's product to what each release promised (tests/released/README.md).
+
+usage: installed_test.py BUILD COMPILER PART
+
+It installs BUILD into a temporary folder, and tests that installation. PART is one of
+
+  programs   compiles and runs the programs that were written against each release
+  runtime    the same for the programs that need raftlab::runtime
+  bytes      compiles a reader of the messages, snapshots and logs that each release wrote
+  data       runs the command lines of each release on its files, and compares the JSON facts
+
+Each part first checks that the releases' folders are unchanged.
+"""
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import sys
+import tempfile
+
+from compatibility.support import (CORRECT, TESTS, check_commands, end_if_any, json_lines,
+                                   missing_lines, releases_with, run, shape_of)
+
+
+def first_failure(*commands):
+    """Runs the commands up to the first that fails, and yields its output."""
+    for command in commands:
+        done = run(command)
+        if done.returncode != 0:
+            yield f"{shlex.join(map(str, command))} failed:\n{done.stdout}{done.stderr}"
+            return
+
+
+def build_and_test(source, prefix, compiler, scratch, *definitions):
+    return first_failure(
+        ["cmake", "-G", "Ninja", "-S", source, "-B", scratch, f"-DCMAKE_PREFIX_PATH={prefix}",
+         f"-DCMAKE_CXX_COMPILER={compiler}",
+         f"-DCMAKE_CXX_FLAGS={os.environ.get('CXXFLAGS', '')}", *definitions],
+        ["cmake", "--build", scratch, "--parallel", "2"],
+        ["ctest", "--test-dir", scratch, "--output-on-failure", "--no-tests=error",
+         "--timeout", "300"])
+
+
+def check_programs(folder, prefix, compiler, scratch):
+    # A copy, so that a compiler cache sees the same paths in each run.
+    programs = shutil.copytree(folder, scratch / "programs")
+    return build_and_test(programs, prefix, compiler, scratch / "build")
+
+
+def check_bytes(stored, prefix, compiler, scratch):
+    return build_and_test(TESTS / "released_reader", prefix, compiler, scratch,
+                          f"-DRELEASE={stored.parent}")
+
+
+def check_fact_shapes(program, file):
+    scenario = file.parent.parent / "scenarios" / f"{file.stem}.yaml"
+    today = run([program, "run", scenario, "--json"], timeout=300).stdout
+    shapes = [shape_of(fact, "kind") for fact in json_lines(file.read_text("utf-8"))]
+    for complaint in missing_lines(today, shapes):
+        yield f"`raftlab run scenarios/{scenario.name} --json` {complaint}"
+
+
+def check_schema(schema, files):
+    try:
+        import jsonschema
+    except ImportError:
+        print("skipped, because python3-jsonschema is missing: the stored facts fit the schema")
+        return
+    validator = jsonschema.Draft202012Validator(json.loads(schema.read_text("utf-8")))
+    for file in files:
+        for number, fact in enumerate(json_lines(file.read_text("utf-8")), 1):
+            if not validator.is_valid(fact):
+                yield f"facts/{file.name}:{number} does not fit {schema.name}"
+
+
+def check_data(commands, prefix, _compiler, scratch):
+    release = commands.parent
+    shutil.copytree(release, scratch)  # because the commands write files
+    program = prefix / "bin" / "raftlab"
+    facts = sorted((release / "facts").iterdir())
+    yield from check_commands(program, scratch)
+    for file in facts:
+        yield from check_fact_shapes(program, file)
+    yield from check_schema(prefix / "share/doc/raftlab/docs/trace.schema.json", facts)
+
+
+# Each part with what it needs in a release's folder, and the function that gets that.
+PARTS = {"programs": ("programs", check_programs), "runtime": ("runtime", check_programs),
+         "bytes": ("stored", check_bytes), "data": ("commands.json", check_data)}
+
+
+def check_releases(releases, part, prefix, compiler):
+    name, check = PARTS[part]
+    for release in releases:
+        for complaint in check(release / name, prefix, compiler, prefix.parent / release.name):
+            yield f"release {release.name}: {complaint}"
+
+
+def main(build, compiler, part):
+    releases = releases_with(PARTS[part][0])
+    os.environ.pop("RAFTLAB_SCENARIOS", None)  # so that names mean the installed scenarios
+    with tempfile.TemporaryDirectory() as place:
+        prefix = pathlib.Path(place, "installed")
+        os.environ.update(CMAKE_CXX_COMPILER_LAUNCHER=shutil.which("ccache") or "",
+                          CCACHE_BASEDIR=place)
+        end_if_any(first_failure(["cmake", "--install", build, "--prefix", prefix]),
+                   "Build everything before this test.")
+        end_if_any(check_releases(releases, part, prefix, compiler), CORRECT)
+    print(f"{part}: as promised by {', '.join(release.name for release in releases)}")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 4 or sys.argv[3] not in PARTS:
+        sys.exit(__doc__)
+    main(*sys.argv[1:])

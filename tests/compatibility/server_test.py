@@ -1,0 +1,107 @@
+"""Holds raftlab-server to the command lines and settings of each release.
+
+usage: server_test.py RAFTLAB_SERVER
+
+It follows the steps in each release's server/*.json (tests/released/README.md).
+"""
+import collections
+import json
+import os
+import shlex
+import shutil
+import ssl
+import string
+import subprocess
+import time
+import unittest.mock
+import urllib.request
+
+from support.process import PATIENCE
+from compatibility.support import CORRECT, broken_promises, releases_with, run
+from server.support.servers import PROGRAM, Server, ServerTest, main, needs
+
+
+class Released(ServerTest):
+    def setUp(self):
+        super().setUp()
+        self.addresses = collections.defaultdict(self.address)
+        self.servers = {}
+
+    def filled(self, text):
+        """The text with a free address in place of each `$name`."""
+        return string.Template(text).substitute(self.addresses)
+
+    def prepare(self, source):
+        shutil.copytree(source, self.folder, dirs_exist_ok=True)
+        for file in self.folder.glob("*.conf"):
+            file.write_text(self.filled(file.read_text("utf-8")), "utf-8")
+        (self.folder / "password").chmod(0o600)
+        subprocess.run([needs("openssl", "openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                        "ec_paramgen_curve:P-256", "-noenc", "-subj", "/CN=member", "-addext",
+                        "subjectAltName=IP:127.0.0.1", "-keyout", "key.pem", "-out", "cert.pem"],
+                       cwd=self.folder, check=True, capture_output=True)
+
+    def start(self, step):
+        port = int(self.addresses[step["start"]].split(":")[1])
+        server = Server(self, port, [PROGRAM, *shlex.split(step["run"])])
+        if step.get("secured"):
+            server.password = (self.folder / "password").read_text("utf-8").strip()
+            server.tls = ssl.create_default_context(cafile=self.folder / "cert.pem")
+            server.tls.load_cert_chain(self.folder / "cert.pem", self.folder / "key.pem")
+        with unittest.mock.patch.dict(os.environ, step.get("variables", {})):
+            self.servers[step["start"]] = server.start()
+
+    def outcome(self, step):
+        """Takes a step that has a result, and returns that like a finished process."""
+        if "run" in step:
+            return run([PROGRAM, *shlex.split(step["run"])], cwd=self.folder, input="",
+                       timeout=3 * PATIENCE)
+        if "call" in step:
+            output = str(self.servers[step["at"]].call(*step["call"]))
+        elif "get" in step:
+            direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with direct.open(f"http://{step['get']}", timeout=PATIENCE) as response:
+                output = response.read().decode()
+        else:
+            log = self.servers[step["log"]].run.log.read_text("utf-8")
+            output = log[:log.rfind("\n") + 1]
+        return subprocess.CompletedProcess([], 0, output, "")
+
+    def check(self, step):
+        end = time.monotonic() + PATIENCE
+        while True:
+            done = self.outcome(step)
+            complaints = list(broken_promises({"exit": 0, **step}, done, self.folder))
+            if not (complaints and step.get("eventually") and time.monotonic() < end):
+                break
+            time.sleep(0.2)
+        self.assertEqual(complaints, [], f"\n{step}\n{done.stdout[:3000]}\n{CORRECT}")
+
+    def take(self, step):
+        if "start" in step:
+            self.start(step)
+        elif "stop" in step:
+            self.servers[step["stop"]].stop()
+        elif "ends" in step:
+            process = self.servers[step["ends"]].run
+            process.asked_to_end = True
+            self.assertEqual(process.child.wait(PATIENCE), step["exit"], step)
+        else:
+            self.check(step)
+
+
+def test_of(file):
+    def test(self):
+        self.prepare(file.parent)
+        for step in json.loads(self.filled(file.read_text("utf-8"))):
+            self.take(step)
+    return test
+
+
+if __name__ == "__main__":
+    for variable in [name for name in os.environ if name.startswith("RAFTLAB_")]:
+        del os.environ[variable]  # each would be a flag
+    for release in releases_with("server"):
+        for steps in sorted((release / "server").glob("*.json")):
+            setattr(Released, f"test {release.name} {steps.stem}", test_of(steps))
+    main()

@@ -1,0 +1,133 @@
+"""What `raftlab grade --new` writes, and the pages of the manual, under the real grader.
+
+usage: kit_test.py RAFTLAB [unittest's arguments]
+"""
+
+import ast
+import os
+import pathlib
+import shutil
+import sys
+import tempfile
+import unittest
+
+from grader.support import GRADING, PROGRAM, ROOT, grade, main, outcomes, run
+
+sys.path.insert(0, str(ROOT / "tools"))
+import readme_test  # noqa: E402
+
+SEEDS = f"1..{max(1, int(os.environ.get('RAFTLAB_EFFORT', 100)) // 100)}"
+STEPS, _ = readme_test.steps((ROOT / "docs" / "grading.md").read_text("utf-8"))
+NODE = shutil.which("node")
+
+
+def with_methods(program, lines):
+    """The program after a reader has put these methods into its class."""
+    tree = ast.parse(program)
+    raft, = (each for each in tree.body if isinstance(each, ast.ClassDef))
+    raft.body += ast.parse("\n".join(["class Pasted:", *lines])).body[0].body
+    return ast.unparse(tree).replace("import raftlab", "import random, raftlab")
+
+
+class InAFolder(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+
+    def new(self, language):
+        done = run("--new", language, folder=self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def assert_passes(self, *command):
+        code, report = grade(command, "--seeds", SEEDS, folder=self.folder)
+        self.assertIsNone(report["failure"])
+        self.assertIn(code, (0, 3))  # with few seeds, a fault may never take effect
+        self.assertLessEqual(set(outcomes(report).values()), {"passed", "inconclusive"})
+        self.assertEqual((report["level"], report["solvesChallenge"], report["notes"]),
+                         (3, True, []))
+
+    def assert_asks_for_a_timer(self, *command):
+        code, report = grade(command, folder=self.folder)
+        self.assertEqual(code, 1)
+        self.assertEqual(report["failure"]["sentence"], "Nobody became a candidate in 9 s.")
+        self.assertIn("Set an election timer", report["failure"]["advice"])
+
+
+class Skeletons(InAFolder):
+    def test_the_python_skeleton_is_told_what_to_write(self):
+        self.new("python")
+        self.assert_asks_for_a_timer(sys.executable, "my_raft.py")
+
+    def test_a_raft_with_asyncio_passes(self):
+        self.assert_passes(sys.executable, ROOT / "tests/grader/programs" / "asyncio_raft.py")
+
+    @unittest.skipUnless(NODE, "node is not installed")
+    def test_the_javascript_skeleton_fails_until_it_is_filled_in(self):
+        self.new("javascript")
+        self.assert_asks_for_a_timer(NODE, "my_raft.js")
+        with open(self.folder / "my_raft.js", "a", encoding="utf-8") as program:
+            program.write((ROOT / "tests/grader/programs" / "filled.js").read_text("utf-8"))
+        self.assert_passes(NODE, "my_raft.js")
+
+
+class Page(InAFolder):
+    def install(self):
+        (self.folder / "bin").mkdir()
+        (self.folder / "bin" / "raftlab").symlink_to(PROGRAM)
+        (self.folder / "bin" / "python3").symlink_to(sys.executable)
+        readme_test.ENVIRONMENT["PATH"] = f"{self.folder / 'bin'}:{os.environ['PATH']}"
+
+    @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
+    def test_a_teacher_grades_a_folder_into_one_table(self):
+        self.install()
+        sources = {"Ada Lovelace": "reference.py", "bob": "my_raft.py", "carol": None}
+        for name, source in sources.items():
+            folder = self.folder / "submissions" / name
+            folder.mkdir(parents=True)
+            if source:
+                shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
+                shutil.copy(GRADING / "python" / "raftlab.py", folder)
+        (script, command), _ = readme_test.steps(
+            (ROOT / "docs" / "grading-teaching.md").read_text("utf-8"))
+        (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
+        self.assertEqual(readme_test.run(command, self.folder), "")
+        self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())
+
+    def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
+        self.install()
+        program = self.folder / "my_raft.py"
+        for step in STEPS:
+            if isinstance(step, readme_test.Command):
+                wrong = readme_test.run(step, self.folder)
+                self.assertFalse(wrong, wrong)
+            elif step.name == program.name:
+                program.write_text(with_methods(program.read_text("utf-8"), step.lines), "utf-8")
+        self.assertTrue((self.folder / "failure.html").is_file())
+
+    def example(self, name, rest):
+        """The report of the first test for a class of the page."""
+        lines, = (step.lines for step in STEPS if getattr(step, "name", "") == name)
+        source = "\n".join(["import asyncio, random, raftlab", *lines, rest])
+        (self.folder / name).write_text(source, "utf-8")
+        return grade([sys.executable, name], "--topic", "election", "--seeds", "1..1",
+                     folder=self.folder, PYTHONPATH=str(GRADING / "python"))[1]
+
+    def test_the_moved_raft_elects_a_leader(self):
+        report = self.example("moved.py", """
+    def request_vote(self, term, candidate):
+        if term == self.term and self.voted_for is None:
+            self.voted_for = candidate
+        return (term, candidate) == (self.term, self.voted_for)
+    def become_leader(self):
+        self.state = "leader"
+raftlab.run(Server)""")
+        self.assertEqual(report["verdict"], "passed")
+
+    def test_the_pings_are_answered(self):
+        report = self.example("pings.py", "raftlab.run(Pings)")
+        self.assertIn("[{'pong': 'n", str(report["failure"]["events"]))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,113 @@
+"""Does what docs/runtime.md tells its reader, on free ports in place of those of the page.
+
+usage: manual_test.py BANK               the commands of both banks, and those of TLS
+       manual_test.py COUNTER Counter    the page's own program (tools/install_test.sh)
+
+A block right below <!-- terminal: N --> happens in that terminal. `$ ` starts a bank, `> ` is typed
+to it, and the next line is its answer, as tools/readme_test.py compares it. `^C` and `^D` are keys.
+A line `bank: ...` after a start is its refusal.
+"""
+
+import pathlib
+import re
+import shlex
+import signal
+import socket
+import ssl
+import sys
+import unittest
+
+from runtime.support import BankTest
+from support.process import PATIENCE, ROOT, until
+
+sys.path.append(str(ROOT / "tools"))
+import readme_test  # noqa: E402
+
+
+class Page(BankTest):
+    def section(self, heading):
+        """Its text, with free addresses."""
+        page = (ROOT / "docs/runtime.md").read_text("utf-8")
+        text = re.search(rf"^## {heading}\n(.*?)^## ", page, re.M | re.S)[1]
+        addresses = {each: self.address() for each in re.findall(r"127\.0\.0\.1:800\d", text)}
+        # Founders are numbered in the order of their addresses.
+        free = dict(zip(sorted(addresses), sorted(addresses.values())))
+        return re.sub(r"127\.0\.0\.1:800\d", lambda match: free[match[0]], text)
+
+    def run_commands(self, heading):
+        commands, _ = readme_test.commands(self.section(heading))
+        self.assertTrue(commands)
+        for command in commands:
+            self.assertEqual(readme_test.run(command, self.folder), "")
+
+
+class Bank(Page):
+    def type(self, bank, line, expected):
+        # A reader is slower than an election, and than the news that a status shows.
+        bank.balances()
+        if line in ("status", "version"):
+            until(lambda: readme_test.fits([expected], [bank.ask(line)]), expected)
+        else:
+            answer = bank.ask(line)
+            self.assertTrue(readme_test.fits([expected], [answer]), f"{line}: {answer}")
+
+    def follow(self, heading, terminals):
+        for name in ("bank", "bank2"):
+            (self.folder / name).symlink_to(PROGRAM.with_name(name))
+        blocks = re.findall(r"^<!-- terminal: (\d) -->\n```console\n(.*?)^```",
+                            self.section(heading), re.M | re.S)
+        banks = {}
+        for terminal, block in blocks:
+            lines = iter(block.splitlines())
+            for line in lines:
+                if line.startswith("$ "):
+                    banks[terminal] = self.launch(*shlex.split(line[2:]))
+                elif line.startswith("bank: "):
+                    self.assertEqual(banks[terminal].end(), 1)
+                    told = banks.pop(terminal).log.read_text("utf-8").splitlines()[-1:]
+                    self.assertTrue(readme_test.fits([line], told), told)
+                elif line.startswith("> "):
+                    self.type(banks[terminal], line[2:], next(lines))
+                elif line == "^C":
+                    banks[terminal].child.send_signal(signal.SIGINT)
+                    self.assertEqual(banks.pop(terminal).end(), -signal.SIGINT)
+                else:
+                    self.assertEqual(line, "^D")
+                    self.assertEqual(banks.pop(terminal).end(), 0)
+        self.assertEqual({terminal for terminal, _ in blocks}, set(terminals))
+        self.assertEqual([bank.end() for bank in banks.values()], [0] * len(banks))
+
+    def test_the_reader_starts_three_kills_one_and_adds_a_fourth(self):
+        self.follow("Run a cluster", "1234")
+
+    def test_the_reader_upgrades_goes_back_and_raises_the_version(self):
+        self.follow("Upgrade your class", "123")
+
+    def test_members_accept_the_certificates_of_the_page(self):
+        self.run_commands("TLS")
+        addresses = [self.address(), self.address()]
+        banks = [self.launch(PROGRAM, place, address, "cluster", *addresses)
+                 for place, address in enumerate(addresses)]
+        self.type(banks[0], "deposit 5 alice", "alice has 5")
+        self.assertEqual(banks[1].balances(), {"alice": 5})
+        context = ssl.create_default_context(cafile=self.folder / "ca.pem")
+        context.load_cert_chain(self.folder / "member.pem", self.folder / "member.key")
+        host, port = addresses[0].split(":")
+        with socket.create_connection((host, int(port)), PATIENCE) as plain:
+            with context.wrap_socket(plain, server_hostname=host) as secure:
+                self.assertEqual(secure.version(), "TLSv1.3")
+        self.assertEqual([bank.end() for bank in banks], [0, 0])
+
+
+class Counter(Page):
+    def test_it_counts_its_starts(self):
+        (self.folder / "build").mkdir()
+        (self.folder / "build" / "counter").symlink_to(PROGRAM)
+        self.run_commands("Replicate your class")
+
+
+if __name__ == "__main__":
+    PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
+    # A shell that starts this in the background has it ignore Ctrl-C, and the banks would, too.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    unittest.main(defaultTest="Bank")

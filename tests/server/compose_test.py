@@ -1,0 +1,53 @@
+"""Runs the members of compose.yaml with its settings, on loopback and without containers.
+
+tools/containers.py runs them in the images.
+"""
+
+import re
+import subprocess
+
+import yaml
+
+from support.process import ROOT, until
+from server.support.servers import PROGRAM, Cluster, Server, ServerTest, main
+
+TEXT = (ROOT / "compose.yaml").read_text("utf-8")
+
+
+class Compose(ServerTest):
+    def services_on_loopback(self):
+        first = self.ports(3)
+        text = re.sub(r"(member-\d|0\.0\.0\.0):(?=\d)", "127.0.0.1:", TEXT)
+        text = re.sub(r"\b[78][01]0\d\b", lambda port: str(first + int(port[0]) - 7001), text)
+        return yaml.safe_load(text.replace("/run/secrets", str(self.folder)))["services"]
+
+    def is_healthy(self, service):
+        kind, program, *words = service["healthcheck"]["test"]
+        self.assertEqual((kind, program), ("CMD", "raftlab-server"))
+        return subprocess.run([PROGRAM, *words], env=service["environment"],
+                              capture_output=True).returncode == 0
+
+    def test_its_settings_make_one_cluster_that_passes_the_health_checks(self):
+        (self.folder / "password").write_text("sesame\n", "utf-8")
+        services, cluster = self.services_on_loopback(), Cluster()
+        for name, service in services.items():
+            self.assertFalse(self.is_healthy(service))
+            settings = {**service["environment"], "RAFTLAB_DATA": name}
+            member = Server(self, int(settings["RAFTLAB_ADVERTISE"].split(":")[1]),
+                            ["env", *map("=".join, settings.items()), PROGRAM, *service["command"]])
+            member.password = "sesame"
+            cluster.append(member.start())
+        self.assertEqual(len(cluster.followers()), 2)
+        for service in services.values():
+            until(lambda: self.is_healthy(service), "a health check")
+
+    def test_each_advertised_address_is_published_on_loopback_alone(self):
+        for service in yaml.safe_load(TEXT)["services"].values():
+            settings = service["environment"]
+            inner = settings["RAFTLAB_LISTEN"].split(":")[1]
+            self.assertIn(f"{settings['RAFTLAB_ADVERTISE']}:{inner}", service["ports"])
+            self.assertTrue(all(each.startswith("127.0.0.1:") for each in service["ports"]))
+
+
+if __name__ == "__main__":
+    main()

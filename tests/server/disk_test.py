@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+"""Alarms, full disks, and starts that may succeed later.
+
+With the privilege, it runs in namespaces of its own: for small disks, and for a network that has
+only loopback, so that no name reaches a resolver. Without it, those tests are skipped.
+
+Usage: disk_test.py <path of raftlab-server> [unittest arguments]
+"""
+import contextlib
+import ctypes
+import errno
+import fcntl
+import json
+import os
+import re
+import socket
+import struct
+import subprocess
+import unittest
+
+from support.process import ROOT, until
+from server.support.http import WatchedTest, get, metrics
+from server.support.rescue import inspected, run
+from server.support.servers import PATIENT, main
+
+TRY_AGAIN = 75
+
+
+def isolate():
+    """Moves this process into new namespaces for mounts and the network, if it may."""
+    new_mounts, new_network, set_flags, up = 0x20000, 0x40000000, 0x8914, 1
+    if ctypes.CDLL(None).unshare(new_mounts | new_network) != 0:
+        return False
+    with socket.socket() as handle:
+        fcntl.ioctl(handle, set_flags, struct.pack("16sH22x", b"lo", up))
+    return subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode == 0
+
+
+IS_ISOLATED = isolate()
+
+
+def fill(disk):
+    """As another program would."""
+    with open(disk / "filler", "ab", buffering=0) as filler:
+        try:
+            while True:
+                filler.write(bytes(1 << 16))
+        except OSError as error:
+            assert error.errno == errno.ENOSPC, error
+
+
+def alarms(member):
+    return {name.split('"')[1] for name, value in metrics(member).items()
+            if name.startswith("raftlab_alarm{") and value}
+
+
+class Names(WatchedTest):
+    def test_the_manual_and_the_metrics_have_exactly_the_alarms_of_the_source(self):
+        source = (ROOT / "src/node/event.cpp").read_text("utf-8")
+        labels = re.findall(r'Code::\w+,\s+"(\w+)"', source.split("auto alarmLabels")[1])
+        manual = (ROOT / "docs/monitoring.md").read_text("utf-8")
+        table = manual.split("## Alarms\n")[1].split("\n#")[0]
+        self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", table, re.M), labels)
+        self.assertCountEqual(re.findall(r'^raftlab_alarm\{name="(\w+)"\}',
+                                         get(self.single(), "/metrics")[1], re.M), labels)
+
+
+@unittest.skipUnless(IS_ISOLATED, "this process may not make namespaces")
+class Isolated(WatchedTest):
+    def disk(self, path):
+        path.mkdir()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", path], check=True)
+        self.mounts.callback(subprocess.run, ["umount", "--lazy", path], check=True)
+        return path
+
+    def setUp(self):
+        super().setUp()
+        self.mounts = contextlib.ExitStack()
+
+    def tearDown(self):
+        self.mounts.close()
+        super().tearDown()
+
+    def member(self, *flags, peer=None):
+        member = super().member(*flags, peer=peer)
+        self.disk(member.data)
+        return member
+
+    def small_cluster(self):
+        cluster = self.cluster("--log-format", "json", *PATIENT)
+        for member in cluster:
+            until((member.data / "reserve").exists, "a reserve")
+        return cluster
+
+    def write_until_refused(self, cluster, size):
+        client = cluster.leader().client()
+        for number in range(2000):
+            if client.call("SET", number, "x" * size) != "OK":
+                break
+        for member in cluster:
+            until(lambda: "noRoom" in alarms(member), "the alarm")
+            self.assertRegex(member.call("SET", "k", 1), "^-OOM .* disks are full")
+
+    def expect_normal_life(self, cluster):
+        for member in cluster:
+            until(lambda: not alarms(member), "the end of all alarms")
+            self.assertEqual(member.call("SET", "k", 1), "OK")
+
+    def test_two_disks_that_another_program_has_filled_allow_all_but_more_data(self):
+        cluster = self.small_cluster()
+        self.assertEqual(cluster[0].call("MSET", "kept", 1, "doomed", 2), "OK")
+        for member in cluster[:2]:
+            fill(member.data)
+        self.write_until_refused(cluster, 2000)
+        full = cluster[0]
+        full.kill()
+        fill(full.data)
+        full.start()
+        until(lambda: alarms(full) >= {"diskFull", "noRoom"}, "the alarms")
+        until(lambda: get(full, "/readyz")[0] == 200, "a ready member")
+        self.assertEqual((full.call("DEL", "doomed"), full.call("GET", "kept")), (1, "1"))
+        admin = ("admin", "--server", f"127.0.0.1:{full.port}")
+        self.assertEqual(run(*admin, "backup", self.folder / "backup").returncode, 0)
+        self.assertEqual(inspected(self.folder / "backup")[0], 0)
+        shown = json.loads(run(*admin, "--json", "status").stdout)["alarms"]
+        self.assertLessEqual({"diskFull", "noRoom"}, {each["name"] for each in shown})
+        status = run(*admin, "status")
+        self.assertEqual(status.returncode, 0)
+        self.assertRegex(status.stdout, "(?s)(?=.*lives on its reserve)(?=.*No majority)")
+        for member in cluster[:2]:
+            os.remove(member.data / "filler")
+        self.expect_normal_life(cluster)
+        log = [json.loads(line) for line in full.run.log.read_text("utf-8").split("\n")[:-1]]
+        self.assertLessEqual({("alarmRaised", "diskFull"), ("alarmCleared", "diskFull")},
+                             {(line["event"], line.get("alarm")) for line in log})
+
+    def test_disks_that_the_data_has_filled_are_freed_by_flushall(self):
+        cluster = self.small_cluster()
+        self.write_until_refused(cluster, 20_000)
+        self.assertEqual(len(cluster[0].call("GET", 0)), 20_000)
+        self.assertEqual(cluster[0].call("FLUSHALL"), "OK")
+        self.expect_normal_life(cluster)
+
+    def test_a_start_whose_trouble_may_pass_has_an_exit_code_that_the_unit_restarts(self):
+        disk = self.disk(self.folder / "full")
+        fill(disk)
+        good = {"--data": self.folder / "data", "--peer": self.address(),
+                "--listen": self.address(), "--http": self.address()}
+        # The C library refuses a name with an empty label by itself, and asks no resolver.
+        cases = [(flag, f"{host}:7001") for flag in ("--peer", "--listen", "--http")
+                 for host in ("not..yet", "192.0.2.1")]
+        for flag, value in (("--data", disk / "data"), *cases):
+            flags = [word for pair in {**good, flag: value}.items() for word in pair]
+            done = run("serve", "--insecure", *flags)
+            self.assertEqual(done.returncode, TRY_AGAIN, done.stderr)
+            self.assertIn("disk is full" if flag == "--data" else flag, done.stderr)
+        unit = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8").splitlines()
+        self.assertLessEqual({"Restart=on-failure", "RestartPreventExitStatus=2",
+                              "StartLimitIntervalSec=0"}, set(unit))
+
+
+if __name__ == "__main__":
+    main()

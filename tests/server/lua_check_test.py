@@ -1,0 +1,43 @@
+"""A server whose Lua differs refuses to start, before it touches its folder.
+
+usage: lua_check_test.py RAFTLAB-SERVER
+"""
+
+import subprocess
+
+from support.process import PATIENCE
+from server.support.servers import PROGRAM, ServerTest, main
+
+
+class AnotherLua(ServerTest):
+    def program_with(self, old, new):
+        """A copy of the program in which a text of Lua's libraries is another."""
+        original = PROGRAM.read_bytes()
+        self.assertTrue(old in original, "the program does not contain Lua")
+        program = self.folder / "raftlab-server"
+        program.write_bytes(original.replace(old, new))
+        program.chmod(0o755)
+        return program
+
+    def expect_refusal(self, program, *words):
+        done = subprocess.run([program, *words], stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, 2, done.stderr)
+        self.assertRegex(done.stderr, r"(?s)Lua differs.*Use a released raftlab-server")
+
+    def test_serve_makes_no_folder_if_lua_formats_numbers_differently(self):
+        member = self.member()
+        self.expect_refusal(self.program_with(b"%.14g\0", b"%.13g\0"), *member.command[1:])
+        self.assertFalse(member.data.exists())
+
+    def test_recover_changes_no_file_if_cjson_has_other_words(self):
+        member = self.single()
+        member.stop()
+        before = {path: path.read_bytes() for path in member.data.iterdir()}
+        program = self.program_with(b"Expected %s but found", b"Expected %s and found")
+        self.expect_refusal(program, "recover", "--data", member.data, "--yes")
+        self.assertTrue(before == {path: path.read_bytes() for path in member.data.iterdir()})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,16 @@
+"""Does what docs/operating.md tells its reader. upgrade_test.py does its upgrade."""
+
+from server.support.operating import HOSTS, Operator, sections
+from server.support.servers import main
+
+
+class Manual(Operator):
+    def test_an_operator_survives_a_damaged_disk_a_wrong_deletion_and_a_lost_majority(self):
+        for heading, text in sections().items():
+            if heading != "Upgrade":
+                self.follow(text)
+        self.assertEqual(set(self.units), set(HOSTS[:3]))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,166 @@
+"""`inspect` and `recover`, on the folders of real members."""
+
+import os
+import shutil
+import subprocess
+
+from support.process import ROOT, terminal, until
+from server.support.rescue import (RescueTest, contents, files_of, fill, flip, inspected,
+                                   logged, run)
+from server.support.servers import PATIENT, encode, main
+
+RECORD = b"RECORD-B"
+HEADER_BYTES = 112
+
+
+class FolderTest(RescueTest):
+    def stopped_member(self):
+        """Its folder has a snapshot, and entries after it."""
+        member = self.single("--snapshot-after", "20KiB", *PATIENT)
+        fill(member, 30, size=1000)
+        until(lambda: inspected(member.data)[1]["snapshot"], "a snapshot in the log")
+        for number in range(3):
+            member.call("SET", "late", f"value-{number}" * 3)
+        until(lambda: len(list(member.data.iterdir())) == 4, "the removal of old files")
+        member.kill()  # a clean stop would save another snapshot
+        (self.segment,) = member.data.glob("log-*")
+        (self.snapshot,) = member.data.glob("snapshot-*")
+        return member
+
+    def record_of(self, value):
+        """The offsets of the record with that value, and of the value."""
+        data = self.segment.read_bytes()
+        place = data.index(value)
+        return data.rindex(RECORD, 0, place) - HEADER_BYTES // 2, place
+
+    def bank(self):
+        shutil.unpack_archive(ROOT / "tests/released/data-folder-1/bank.tar.gz", self.folder / "b")
+        return next((self.folder / "b").rglob("member")).parent
+
+
+class Inspect(FolderTest):
+    def test_it_lists_a_whole_folder_and_changes_nothing(self):
+        member = self.stopped_member()
+        (member.data / "log.tmp").write_text("half", "utf-8")
+        (member.data / "notes\x1b[2J").write_text("", "utf-8")
+        before = files_of(member.data)
+        done = run("inspect", member.data)
+        self.expect(done, 0, f"Member: 1 at {member.peer}", "a checkpoint, entries",
+                    "the state up to entry", "log.tmp 4 B unfinished", "Whole")
+        self.assertNotIn("\x1b", done.stdout)
+        code, found = inspected(member.data)
+        self.assertEqual((code, found["verdict"], found["inUse"], found["damage"]),
+                         (0, "whole", False, []))
+        segment = next(each for each in found["files"] if each["kind"] == "segment")
+        self.assertEqual((segment["firstEntry"], segment["lastEntry"]),
+                         (found["snapshot"] + 1, found["lastEntry"]))
+        self.assertEqual(files_of(member.data), before)
+
+    def test_it_lists_all_damage_and_a_start_and_a_recovery_refuse(self):
+        member = self.stopped_member()
+        expected = [(self.snapshot.name, 56)]
+        flip(self.snapshot, 500)
+        for value in (b"value-0", b"value-2"):
+            record, place = self.record_of(value)
+            flip(self.segment, place)
+            expected.append((self.segment.name, record))
+        before = files_of(member.data)
+        code, found = inspected(member.data)
+        self.assertEqual((code, found["verdict"]), (1, "damaged"))
+        places = [(each["file"], each["offset"]) for each in found["damage"]]
+        self.assertCountEqual(places, expected)
+        self.expect(run("inspect", member.data), 1, "raftlab admin remove",
+                    *(f"{name} is damaged at offset {offset}" for name, offset in expected))
+        self.expect(run(*member.command[1:]), 2, "is damaged at offset")
+        self.expect(run("recover", "--data", member.data, "--yes"), 1, "is damaged at offset")
+        self.assertEqual(files_of(member.data), before)
+
+    def test_a_torn_tail_is_no_damage(self):
+        member = self.stopped_member()
+        record, place = self.record_of(b"value-2")
+        data = self.segment.read_bytes()
+        self.segment.write_bytes(data[:place].ljust(len(data), b"\0"))
+        self.expect(run("inspect", member.data), 0, f"a torn tail at offset {record}", "Whole")
+        self.assertEqual(member.start().call("GET", "late"), "value-1" * 3)
+
+    def test_a_member_that_writes_is_in_use_and_not_damaged(self):
+        member = self.single("--snapshot-after", "1KiB", *PATIENT)
+        client = member.client()
+        for _ in range(10):
+            client.send((encode("SET", "a", "v" * 500) + encode("CLIENT", "ID")) * 50)
+            self.expect(run("inspect", member.data), 0, "is in use")
+            for _ in range(100):
+                client.read()
+
+    def test_it_creates_nothing_where_there_is_no_data_folder(self):
+        self.expect(run("inspect", self.folder / "missing"), 2, "does not exist")
+        self.expect(run("recover", "--yes", "--data", self.folder / "missing"), 2, "No such file")
+        self.expect(run("inspect", self.folder), 2, "is no data folder")
+        self.expect(run("recover", "--yes", "--data", self.folder), 2, "is no data folder")
+        self.expect(run("inspect", __file__), 2, "neither a backup nor a data folder")
+        self.expect(run("inspect"), 2, "takes one data folder")
+        self.assertEqual(inspected(self.folder)[1]["verdict"], "none")
+        self.assertEqual(list(self.folder.iterdir()), [])
+
+    def test_the_folder_of_another_program_is_verified_and_never_recovered(self):
+        bank = self.bank()
+        if os.geteuid() == 0:
+            os.chown(bank / "member", 0, 0)
+        before = files_of(bank)
+        self.expect(run("inspect", bank), 0, "another program")
+        self.expect(run("recover", "--data", bank, "--yes"), 2, "another program")
+        self.assertEqual(files_of(bank), before)
+
+
+class Recover(FolderTest):
+    def test_it_changes_nothing_without_a_yes(self):
+        member = self.stopped_member()
+        before = files_of(member.data)
+        words = ("recover", "--data", member.data)
+        self.expect(run(*words, stdin=subprocess.PIPE), 2, "Keys: 32", "Last entry:", "are lost",
+                    "never acknowledged", "highest term", "Give --yes")
+        self.assertEqual(files_of(member.data), before)
+        with terminal() as (user, program):
+            for answer in (b"no\n", b"\n", b"\x04"):
+                os.write(user, answer)
+                self.expect(run(*words, stdin=program), 1, "Type yes", "Nothing was changed")
+            self.assertEqual(files_of(member.data), before)
+            os.write(user, b"yes\n")
+            self.expect(run(*words, stdin=program), 0, "Recovered")
+        self.assertEqual(member.start().call("GET", "late"), "value-2" * 3)
+        self.expect(run(*words, "--yes"), 2, "is in use")
+
+    def test_a_survivor_keeps_all_and_only_empty_folders_join_it(self):
+        cluster = self.cluster("--snapshot-after", "20KiB", *PATIENT)
+        old, survivor, lost = cluster
+        script = fill(survivor, 30, size=1000)
+        until(lambda: inspected(survivor.data)[1]["snapshot"], "a snapshot in the log")
+        survivor.call("INCR", "after the snapshot")
+        expected = contents(survivor)
+        for member in cluster:
+            member.kill()
+        before = inspected(survivor.data)[1]["cluster"]
+        self.expect(run("recover", "--data", survivor.data, "--yes"), 0, f"1 at {old.peer}",
+                    "member 2 is the only member")
+        self.assertNotEqual(inspected(survivor.data)[1]["cluster"], before)
+        self.assertEqual(contents(survivor.start()), expected)
+
+        shutil.rmtree(lost.data)  # it founds the old cluster again
+        for member in (lost, old):
+            logged(member.start(), f"not talk to {survivor.peer}: it belongs to another cluster, "
+                                   "which comes from a recovery")
+            logged(survivor, f"not talk to {member.peer}: it belongs to another cluster. This one")
+            member.kill()
+
+        old.start()
+        new = self.joined(survivor, peer=lost.peer)  # the old member keeps dialling there
+        self.assertEqual(contents(new), expected)
+        self.assertEqual(new.call("EVALSHA", script, 1, "lease"), "held")
+        self.assertEqual(new.call("INCR", "after the snapshot"), 2)
+        survivor.stop()
+        self.assertEqual(survivor.start().call("INCR", "after the snapshot"), 3)
+        self.assertEqual({each["id"] for each in inspected(new.data)[1]["members"]}, {2, 4})
+
+
+if __name__ == "__main__":
+    main()

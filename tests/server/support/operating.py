@@ -1,0 +1,179 @@
+"""An operator who follows docs/operating.md, with each machine as a folder and two free ports.
+
+`systemctl` is played here: it runs the unit's command, with the unit's credentials. `scp` is `cp`.
+`apt-get install` chooses the program that the machine's unit runs from its next start on.
+What a command prints must be as on the page, but for sizes, terms, roles and the cluster's id.
+"""
+
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+
+from support.process import PATIENCE, ROOT, until
+from server.support.servers import PROGRAM, Run, ServerTest
+
+sys.path.append(str(ROOT / "tools"))
+import readme_test  # noqa: E402
+
+PAGE = (ROOT / "docs/operating.md").read_text("utf-8")
+UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
+HOSTS = ("db1", "db2", "db3", "db4")
+CREDENTIALS = "/run/credentials/raftlab.service"
+
+
+def sections():
+    """The text of each, by its heading."""
+    parts = re.split(r"^## (.*)\n", PAGE, flags=re.M)
+    return dict(zip(parts[1::2], parts[2::2]))
+
+
+def in_unit(key):
+    return re.search(rf"^{key}=(.*)", UNIT, re.M)[1]
+
+
+def without_chance(line):
+    line = re.sub(r"\b[0-9a-f]{16}\b", "ID", " ".join(line.split()))
+    line = re.sub(r"[\d.]+ (B|[KMGT]iB)\b", "SIZE", line)
+    line = re.sub(r"\b(leader|follower|candidate) \d+", "ROLE TERM", line)
+    return re.sub(r"Member \d+ leads term \d+|log-\d+", "...", line)
+
+
+class Operator(ServerTest):
+    def setUp(self):
+        super().setUp()
+        self.first_port = self.ports(len(HOSTS))
+        self.units = {}
+        self.packages = {}  # the program in each folder of packages
+        self.installed = dict.fromkeys(HOSTS, PROGRAM)
+        self.definitions = ""  # of the operator's shell
+        self.machines = self.folder / "machines"
+        for host in HOSTS:
+            for folder in ("etc/raftlab/secrets", "var/lib", "var/backups"):
+                (self.machines / host / folder).mkdir(parents=True)
+        (self.folder / "bin").mkdir()
+        for name in ("raftlab", "raftlab-server"):
+            (self.folder / "bin" / name).symlink_to(PROGRAM)
+        self.environment = {
+            **readme_test.ENVIRONMENT, "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}",
+            "RAFTLAB_TIMEOUT": f"{PATIENCE}s", "RAFTLAB_ELECTION_TIMEOUT": "500ms"}
+
+    def addresses(self):
+        """Each address of the page, and the one in its place."""
+        return {f"{host}:{port + 7001}": f"127.0.0.1:{self.first_port + place + port}"
+                for place, host in enumerate(HOSTS) for port in (0, 1000)}
+
+    def on_loopback(self, text, host=None):
+        """A command or a file, as it works here. Without a host, it is the operator's."""
+        text = re.sub(r"-h (db\d) -p 7001", lambda found: "--no-raw -h 127.0.0.1 -p " +
+                      self.addresses()[f"{found[1]}:7001"].split(":")[1], text)
+        text = re.sub(r"root@(db\d|\$1):", rf"{self.machines}/\1", text.replace("scp ", "cp "))
+        text = text.replace("DNS:$1", "IP:127.0.0.1").replace("root:", f"{os.getuid()}")
+        if host:
+            text = text.replace("0.0.0.0", host)
+            text = re.sub(r" (/etc|/var|/run)/", rf" {self.machines / host}\1/", text)
+        for shown, real in self.addresses().items():
+            text = text.replace(shown, real)
+        self.assertNotRegex(text, r"db\d:|-h db|0\.0\.0\.0|\bssh\b| /(etc|var)/")
+        return text
+
+    def as_shown(self, text, host=None):
+        for shown, real in self.addresses().items():
+            text = text.replace(real, shown)
+        return text.replace(f"{self.machines}/{host}", "")
+
+    def serve(self, command, host, **variables):
+        log = self.next_log()
+        with log.open("w") as output:
+            child = subprocess.Popen(shlex.split(self.on_loopback(command, host)), cwd=self.folder,
+                                     stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                     env={**self.environment, **variables},
+                                     executable=self.installed[host])
+        self.processes.append(Run(child, log, asked_to_end=True))  # a removed member ends itself
+        until(lambda: child.poll() is not None or "Listening for clients" in log.read_text("utf-8"),
+              f"a member on {host}")
+        self.assertIsNone(child.poll())
+        return self.processes[-1]
+
+    def end(self, run, how):
+        run.child.send_signal(how)
+        self.assertEqual(run.child.wait(PATIENCE), 0)
+
+    def systemctl(self, verb, host):
+        if verb in ("stop", "disable", "restart"):
+            self.end(self.units.pop(host), signal.SIGTERM)
+        if verb in ("stop", "disable"):
+            return
+        self.assertIn(verb, ("start", "enable", "restart"))
+        root = self.machines / host
+        credentials = root / CREDENTIALS[1:]
+        credentials.mkdir(parents=True, exist_ok=True)
+        name, folder = in_unit("LoadCredential").split(":/")
+        for secret in (root / folder).iterdir():
+            shutil.copy(secret, credentials / f"{name}_{secret.name}")
+        settings = root / "etc/raftlab/raftlab.conf"
+        settings.write_text(self.on_loopback(settings.read_text("utf-8"), host), "utf-8")
+        self.units[host] = self.serve(in_unit("ExecStart"), host)
+
+    def serve_until_interrupted(self, step, host):
+        *lines, key = step.printed
+        self.assertEqual(key, "^C")
+        run = self.serve(step.text.replace("\\\n", ""), host,
+                         RAFTLAB_LISTEN=self.address(), RAFTLAB_PEER=self.address())
+        self.end(run, signal.SIGINT)
+        step.printed = ["...", *(each for line in lines for each in (line, "..."))]
+        self.assertEqual(self.judge(step, 0, run.log.read_text("utf-8"), ""), "")
+
+    def judge(self, step, code, output, errors):
+        step.printed = [without_chance(line) for line in step.printed]
+        output = "\n".join(map(without_chance, output.split("\n")))
+        return readme_test.judge(step, subprocess.CompletedProcess([], code, output, errors))
+
+    def shell(self, step, host):
+        """What is wrong with the command, or nothing."""
+        text = self.on_loopback(step.text, host)
+        if text.startswith("raftlab recover"):
+            text += " --yes"
+        done = subprocess.run(["bash", "-ec", self.definitions + text], cwd=self.folder, text=True,
+                              env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
+                              timeout=2 * PATIENCE, check=False)
+        return self.judge(step, done.returncode, self.as_shown(done.stdout, host), done.stderr)
+
+    def damage(self, host):
+        segment = max((self.machines / host / "var/lib/raftlab").glob("log-*"))
+        contents = bytearray(segment.read_bytes())
+        contents[200] ^= 1
+        segment.write_bytes(contents)
+
+    def perform(self, step, host):
+        if step.text.startswith(("export ", "admin() ")):
+            self.definitions += self.on_loopback(step.text) + "\n"
+        elif step.text.startswith("systemctl "):
+            self.systemctl(step.text.split()[1], host)
+        elif step.text.startswith("apt-get install "):
+            self.installed[host] = self.packages[step.text.split("/")[-2]]
+        elif step.text.startswith("raftlab serve "):
+            self.serve_until_interrupted(step, host)
+        elif step.text == "admin status":
+            try:
+                until(lambda: not self.shell(step, host), "the status that the page shows")
+            except AssertionError as error:
+                self.fail(f"{error}. {self.shell(step, host)}")
+        else:
+            if step.text.startswith("raftlab inspect ") and step.exits:
+                self.damage(host)
+            self.assertEqual(self.shell(step, host), "")
+
+    def follow(self, section):
+        for step in readme_test.steps(re.sub(r"^(?=db[\w,]+# )", "$ ", section, flags=re.M))[0]:
+            if isinstance(step, readme_test.File):
+                text = "\n".join(step.lines) + "\n"
+                is_script = step.name.endswith(".sh")  # settings are translated at each start
+                (self.folder / step.name).write_text(self.on_loopback(text) if is_script else text)
+                continue
+            hosts, step.text = re.fullmatch(r"(?:(db[\w,]+)# )?(.*)", step.text, re.S).groups()
+            for host in hosts.split(",") if hosts else [None]:
+                self.perform(step, host)

@@ -1,0 +1,80 @@
+"""What the tests share that start processes on loopback."""
+
+import contextlib
+import os
+import pathlib
+import pty
+import socket
+import tempfile
+import time
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PATIENCE = 90  # seconds; only a test that fails waits so long
+
+
+def until(condition, what):
+    """The first result of `condition` that is true."""
+    end = time.monotonic() + PATIENCE
+    while not (result := condition()):
+        if time.monotonic() > end:
+            raise AssertionError(f"waited in vain for {what}")
+        time.sleep(0.02)
+    return result
+
+
+@contextlib.contextmanager
+def terminal():
+    """The descriptors of a terminal: the user's side, and the program's. Or it skips the test."""
+    try:
+        user, program = pty.openpty()
+    except OSError as none:  # as in a chroot without /dev/pts
+        raise unittest.SkipTest(f"no terminal to be had: {none}") from none
+    try:
+        yield user, program
+    finally:
+        os.close(user)
+        os.close(program)
+
+
+class ProcessTest(unittest.TestCase):
+    """Gives each test a folder. Ends its processes afterwards, and shows their logs if it fails.
+
+    Each of `processes` has a `child`, which is a Popen, and a `log`, which is a path.
+    """
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.processes = []
+        self.logs = ""
+
+    def tearDown(self):
+        for each in self.processes:
+            each.child.kill()
+        for each in self.processes:
+            each.child.wait()
+            if each.child.stdin:
+                each.child.stdin.close()
+            self.logs += f"--- {each.child.args}\n{each.log.read_text('utf-8', 'replace')}"
+        # A process that is killed has no exit code that would show the report of a sanitizer.
+        self.assertNotRegex(self.logs, "Sanitizer|runtime error")
+
+    def run(self, result=None):
+        before = len(result.failures) + len(result.errors)
+        super().run(result)
+        if len(result.failures) + len(result.errors) > before:
+            print(self.logs)
+
+    def address(self):
+        """A free address on loopback. It stays reserved, also while its member is down.
+
+        Linux gives the port of a bound socket to nobody who asks for any port. With SO_REUSEADDR,
+        a server that asks for this port may still listen there.
+        """
+        holder = self.enterContext(socket.socket())
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        return f"127.0.0.1:{holder.getsockname()[1]}"
+
+    def next_log(self):
+        return self.folder / f"log-{len(self.processes)}"
