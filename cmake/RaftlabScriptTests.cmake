@@ -1,6 +1,7 @@
-# The tests of the house itself, which are scripts. Another one is a line (RaftlabTests.cmake):
+# The tests that are scripts. Those in the folders of tests/run.py are found, at the end of this
+# file. Any other is a line (RaftlabTests.cmake):
 #
-#   raftlab_script_test(NAME <name> [SLOW] [THREADS] COMMAND <command> [<argument>...])
+#   raftlab_script_test(NAME <name> [SLOW] [THREADS] [WAITS] COMMAND <command> [<argument>...])
 #
 # Exit code 0: passed, 77: skipped (the last line it prints says why), all else: failed.
 
@@ -57,9 +58,6 @@ if(TEST house/lint)
 endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
-raftlab_script_test(NAME house/notices COMMAND ${RAFTLAB_PYTHON} tests/house/notices_test.py)
-raftlab_script_test(
-  NAME house/known_failures COMMAND ${RAFTLAB_PYTHON} tests/house/known_failures_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
   NAME house/install SLOW NEEDS ${product}
@@ -111,59 +109,20 @@ if(TARGET raftlab)
                       COMMAND ${RAFTLAB_PYTHON} tests/facts_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/does_what_people_ask_of_it THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/is_one_command_line THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/command_line_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/tells_the_demo
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/demo_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/ticks_the_challenge COMMAND ${RAFTLAB_PYTHON} tests/cli/challenge_test.py
-                      $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/the_small_program_tells_the_same_demo SLOW
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/demo_program_test.py $<TARGET_FILE:raftlab>
-                              $<TARGET_FILE:raftlab-demo>)
   raftlab_script_test(NAME cli/finds_and_reads_files
                       COMMAND ${RAFTLAB_PYTHON} tests/cli_files_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/writes_files_and_opens_a_browser
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/output_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME cli/explores
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/explore_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(NAME house/explore_finds_mutants SLOW
-                      COMMAND ${RAFTLAB_PYTHON} tests/house/explore_mutants_test.py $<TARGET_FILE:raftlab>
-                              ${CMAKE_CXX_COMPILER})
-  raftlab_script_test(NAME cli/keeps_its_limits THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/cli/limits_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/writes_pages_and_diagrams
                       COMMAND ${RAFTLAB_PYTHON} tests/pictures_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/checks_histories THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/check_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/reads_histories_of_all_kinds
                       COMMAND ${RAFTLAB_PYTHON} tests/history_kinds_test.py $<TARGET_FILE:raftlab>)
-  raftlab_script_test(
-    NAME cli/reads_histories_of_other_recorders
-    COMMAND ${RAFTLAB_PYTHON} tests/cli/history_recorders_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures THREADS
                       COMMAND ${RAFTLAB_PYTHON} tests/measure_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/measures_the_curves_of_the_paper THOROUGH
                       COMMAND ${RAFTLAB_PYTHON} tests/curves_test.py $<TARGET_FILE:raftlab>)
   raftlab_script_test(NAME cli/hunts_at_scale SLOW
                       COMMAND ${RAFTLAB_PYTHON} tests/scale_test.py $<TARGET_FILE:raftlab>)
-
-  # Programs, command lines and stored data of each release, against this build as installed.
-  set(released ${RAFTLAB_PYTHON} tests/compatibility/installed_test.py "${PROJECT_BINARY_DIR}"
-               "${CMAKE_CXX_COMPILER}")
-  raftlab_script_test(NAME released/data NEEDS ${product} COMMAND ${released} data)
-  raftlab_script_test(NAME released/bytes SLOW NEEDS ${product} COMMAND ${released} bytes)
-  raftlab_script_test(NAME released/programs SLOW NEEDS ${product} COMMAND ${released} programs)
-  raftlab_script_test(
-    NAME released/grading
-    COMMAND ${RAFTLAB_PYTHON} tests/compatibility/grading_test.py $<TARGET_FILE:raftlab>)
-  if(TARGET raftlab_runtime)
-    raftlab_script_test(NAME released/runtime SLOW NEEDS ${product} COMMAND ${released} runtime)
-  endif()
-  if(TARGET raftlab-server)
-    raftlab_script_test(
-      NAME released/server
-      COMMAND ${RAFTLAB_PYTHON} tests/compatibility/server_test.py $<TARGET_FILE:raftlab-server>)
-  endif()
 
   # What others install: Debian's package of this build, looked at, and used on a bare Debian.
   raftlab_script_test(
@@ -204,3 +163,44 @@ if(TARGET raftlab_page AND TARGET raftlab)
                                 $<TARGET_FILE:raftlab> $<TARGET_FILE:page_states> ${subject})
   endforeach()
 endif()
+
+# Takes the words of a line of `tests/run.py --list` (tests/support/marks.py).
+function(raftlab_found_test name)
+  cmake_parse_arguments(PARSE_ARGV 1 found NO_SANITIZERS TIMEOUT "PROGRAMS;RUN")
+  if(found_NO_SANITIZERS AND CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+    return()
+  endif()
+  set(needs "")
+  set(places "")
+  foreach(program IN LISTS found_PROGRAMS)
+    if(program STREQUAL installation)
+      set(needs ${product})
+    elseif(TARGET ${program})
+      list(APPEND places --program "${program}=$<TARGET_FILE:${program}>")
+    else()
+      return()
+    endif()
+  endforeach()
+  raftlab_script_test(
+    NAME ${name} ${found_UNPARSED_ARGUMENTS} NEEDS ${needs}
+    COMMAND ${RAFTLAB_PYTHON} tests/run.py --build "${PROJECT_BINARY_DIR}" ${places} ${found_RUN})
+  if(found_TIMEOUT AND TEST ${name})
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${found_TIMEOUT})
+  endif()
+endfunction()
+
+function(raftlab_find_tests)
+  # A file that is new or changed may have other tests, so the next build asks again.
+  file(GLOB_RECURSE scripts CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/*.py")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${scripts})
+  execute_process(COMMAND ${RAFTLAB_PYTHON} -B tests/run.py --list
+                  WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE listed
+                  COMMAND_ERROR_IS_FATAL ANY)
+  string(REGEX MATCHALL "[^\n]+" lines "${listed}")
+  foreach(line IN LISTS lines)
+    string(REPLACE " " ";" words "${line}")
+    raftlab_found_test(${words})
+  endforeach()
+endfunction()
+# Last, when the programs of examples/ are known, too.
+cmake_language(DEFER CALL raftlab_find_tests)

@@ -169,7 +169,7 @@ function(raftlab_floor_tests name)
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [NEEDS <file>...]
+# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [NEEDS <file>...]
 #                     COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
@@ -177,8 +177,9 @@ endfunction()
 # names, and the files of NEEDS.
 # SLOW: it opens a browser, compiles or takes long. THOROUGH: it takes too long for what it adds
 # to CI. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
+# WAITS: it mostly waits, so it takes one of ctest's slots and not two.
 function(raftlab_script_test)
-  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS" "NAME" "NEEDS;COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS;WAITS" "NAME" "NEEDS;COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
@@ -187,10 +188,18 @@ function(raftlab_script_test)
      (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${once}"))
     return()
   endif()
+  # Each script of Python runs in the entry point, which reports the cases that it skips.
+  list(FIND test_COMMAND "${RAFTLAB_PYTHON}" python)
+  if(python GREATER -1 AND NOT "tests/run.py" IN_LIST test_COMMAND)
+    math(EXPR script "${python} + 1")
+    list(INSERT test_COMMAND ${script} tests/run.py --script)
+  endif()
   add_test(NAME ${test_NAME} COMMAND ${test_COMMAND} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
   string(REGEX MATCHALL "\\$<TARGET_FILE:[^>]+>" files "${test_COMMAND}")
   list(APPEND files ${test_NEEDS})
-  set_tests_properties(${test_NAME} PROPERTIES ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
+  if(NOT test_WAITS)
+    set_tests_properties(${test_NAME} PROPERTIES PROCESSORS 2)
+  endif()
   # COST: they are the longest, so they begin first, and all processors have work to the end.
   set_tests_properties(
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)

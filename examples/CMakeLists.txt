@@ -10,10 +10,6 @@ if(TARGET raftlab_runtime)
     raftlab_cold(${program} -O1 -O0)
   endforeach()
   add_dependencies(bank bank2)  # whoever follows the page needs both versions
-  raftlab_script_test(NAME examples/bank_processes THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/runtime/bank_test.py $<TARGET_FILE:bank>)
-  raftlab_script_test(NAME examples/bank_document THREADS
-                      COMMAND ${RAFTLAB_PYTHON} tests/runtime/manual_test.py $<TARGET_FILE:bank>)
 endif()
 if(NOT RAFTLAB_BUILD_TESTS)
   return()

@@ -238,8 +238,7 @@ class Mistakes(Cli):
         self.refused(check(""), "'': there is no such file")
         secret = self.file("secret.edn", CALL)
         secret.chmod(0)
-        if os.geteuid() != 0:
-            self.refused(check(secret), "cannot be read: Permission denied")
+        self.refused(self.run_without_rights("check", secret), "cannot be read: Permission denied")
 
     def test_mistakes_are_told_with_their_place_and_their_line(self):
         path = self.file("a.edn", CALL + CALL + "{:process 1, :type :ok, :f :wirte}\n")

@@ -1,6 +1,6 @@
 """Records how a released server applies commands, for src/redis/recorded_log_test.cpp.
 
-usage: record.py RAFTLAB-SERVER FOLDER
+usage: record_store_log.py RAFTLAB-SERVER FOLDER
 
 It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-3:
 
@@ -22,10 +22,14 @@ import signal
 import struct
 import subprocess
 import sys
+import unittest
 
-from server.store_log import workloads
+from support import programs
 from support.process import until
-from server.support.servers import PATIENT, PROGRAM, ServerTest, encode, main
+
+programs.give("raftlab-server", sys.argv.pop(1) if sys.argv[1:] else sys.exit(__doc__))
+from server.store_log import workloads  # noqa: E402
+from server.support.servers import PATIENT, PROGRAM, ServerTest, encode  # noqa: E402
 
 ONE_READ = 16000  # bytes that the server takes at once, and so as one request
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
@@ -241,4 +245,4 @@ if __name__ == "__main__":
         sys.exit("libfaketime is missing (Debian: apt-get install libfaketime)")
     FOLDER = pathlib.Path(sys.argv.pop())
     sys.setrecursionlimit(5000)  # for a reply that is nested as deeply as a script may
-    main()
+    unittest.main()

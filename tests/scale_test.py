@@ -2,7 +2,6 @@
 """Takes the blocks from docs/hunting.md and runs them, as far as one host can.
 
 Usage: scale_test.py <path of raftlab>
-Exit code 77: a tool is not there, the last line says which.
 
 The hosts of the first recipe are folders. One enters them over ssh if there is a sshd: ssh starts
 one for each connection, with keys and settings of the test's own, so that no port is opened.
@@ -23,7 +22,6 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/hunting.md"
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 SSHD = shutil.which("sshd", path="/usr/sbin:/usr/local/sbin:" + os.environ["PATH"])
-SKIPPED = 77
 PARTS = 5
 SIZE = 4
 
@@ -145,7 +143,7 @@ class Parallel(Scale):
     def hosts(self):
         """The lines of `hosts`."""
         if not (SSHD and shutil.which("ssh")):
-            print("there is no ssh or no sshd: parallel goes without")
+            print("\nSKIPPED: parallel over ssh: there is no ssh or no sshd")
             return [":"]
         if os.geteuid() == 0:  # sshd wants it then; as a service it has it made at each start
             pathlib.Path("/run/sshd").mkdir(mode=0o755, exist_ok=True)
@@ -209,7 +207,4 @@ class Schedulers(Scale):
 
 
 if __name__ == "__main__":
-    run = unittest.main(exit=False).result
-    for _, reason in run.skipped:
-        print(reason)
-    sys.exit(1 if not run.wasSuccessful() else SKIPPED if run.skipped else 0)
+    unittest.main()

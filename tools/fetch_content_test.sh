@@ -29,4 +29,5 @@ fi
 fails_with "apt-get install libssl-dev" cmake --build "$place/sources" --target bank
 quietly cmake "$place/sources" -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=OFF
 quietly cmake --build "$place/sources" --target bank
-quietly python3 tests/runtime/bank_test.py "$place/sources/bank" Example
+quietly python3 tests/run.py --program bank="$place/sources/bank" \
+  tests/runtime/bank_test.py Example

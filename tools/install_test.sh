@@ -27,8 +27,9 @@ configure_counter() {
 fails_with "apt-get install libssl-dev" configure_counter -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON
 quietly configure_counter -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=OFF
 quietly cmake --build "$place/counter/build"
-quietly python3 tests/runtime/manual_test.py "$place/counter/build/counter" Counter
-quietly python3 tests/runtime/bank_test.py "$place/build/bank" Example
+quietly python3 tests/run.py --program counter="$place/counter/build/counter" \
+  tests/runtime/manual_test.py Counter
+quietly python3 tests/run.py --program bank="$place/build/bank" tests/runtime/bank_test.py Example
 
 # Without C++23, the compiler names the cause and stops.
 "$compiler" -std=c++20 -fsyntax-only -I "$place/installed/include" examples/smallest_host.cpp \
@@ -60,4 +61,6 @@ if command -v pkg-config >/dev/null; then
   # shellcheck disable=SC2046
   quietly "$compiler" "$place"/counter/build/CMakeFiles/counter.dir/counter.cpp.o \
     $(pkg-config --libs raftlab-runtime) -o "$place/by_pkg_config"
+else
+  echo "SKIPPED: the files for pkg-config: pkg-config is not installed"
 fi

@@ -77,14 +77,16 @@ dev   shellcheck          shellcheck               ShellCheck
 dev   parallel            parallel                 GNU parallel
 dev   dpkg-dev            dpkg-shlibdeps           dpkg-dev
 dev   file                file                     file
+dev   lintian             lintian                  Lintian
+dev   man-db              man                      man
 dev   mandoc              mandoc                   mandoc
 dev   zsh                 zsh                      zsh
 dev   fish                fish                     fish
 dev   rsync               rsync                    rsync
 dev   openssh-client      ssh                      OpenSSH's client
 dev   chromium-headless-shell chromium-headless-shell Chromium
-dev,peers nodejs          node                     Node 18 or later
-dev,peers npm             npm                      npm
+dev,lint,peers nodejs     node                     Node 18 or later
+dev,lint,peers npm        npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
 dev   ruby-sidekiq        sidekiq                  Sidekiq 6.4

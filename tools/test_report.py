@@ -1,6 +1,8 @@
 """Tells a run of ctest: first what goes on (--progress), then how it ended (--summary)."""
 
 import argparse
+import fnmatch
+import os
 import pathlib
 import re
 import signal
@@ -11,6 +13,14 @@ DONE = re.compile(r"^\s*(\d+/\d+) Test +#\d+: (\S+) \.*(?: +Passed|\*\*\*Skipped
 NOISE = re.compile(r"^(\s*Start +\d+: |Internal ctest changing into|Test project )")
 # From here on ctest repeats itself; the summary says it better.
 END = re.compile(r"^\d+% tests passed")
+# A case that is skipped within a test, as tests/run.py and the two reporters of Node tell it.
+SKIPPED_CASE = [re.compile(each, re.M) for each in (
+    r"^SKIPPED: (.+?): (.*)$", r"^ *ok \d+ - (.+?) # (?:SKIP|TODO) ?(.*)$",
+    r"^ *\ufe63 (.+?) \([\d.]+ms\) # (.*)$")]
+NODE_PASSED_NONE = re.compile(r"^[#\u2139] pass 0$", re.M)
+# CMake's gtest_add_tests() takes a skip for a pass, since the program exits with 0.
+GTEST_PASSED_NONE = re.compile(r"^\[  PASSED  \] 0 tests", re.M)
+ALLOWED_SKIPS = pathlib.Path(__file__).resolve().with_name("allowed_skips.txt")
 
 
 def progress(lines, out, terminal):
@@ -47,33 +57,70 @@ def skip_reason(output):
     return lines[-1] if lines else "no reason given"
 
 
+def skipped_cases(name, output):
+    """The name and the reason of each case that a test has skipped."""
+    return [(f"{name} {case}", reason or "no reason given")
+            for pattern in SKIPPED_CASE for case, reason in pattern.findall(output)]
+
+
+def outcome(case):
+    """Whether a test has passed, its skips, and why it has failed (None if it has not)."""
+    name, output, note = case.get("name"), case.findtext("system-out") or "", case.find("skipped")
+    message = "" if note is None else note.get("message", "")
+    skips = skipped_cases(name, output)
+    if case.get("status") == "run" and GTEST_PASSED_NONE.search(output):
+        reason = skip_reason(output) if "[  SKIPPED ]" in output else "its program has no such test"
+        return False, [(name, reason)], None
+    if case.get("status") == "run":
+        return not (skips and NODE_PASSED_NONE.search(output)), skips, None
+    if case.get("status") == "disabled":
+        return False, [(name, "disabled")], None
+    if message.startswith("SKIP_"):
+        return False, skips or [(name, skip_reason(output))], None
+    # It failed, timed out, crashed, or has no program to run.
+    return False, skips, f"{name}{': ' if message else ''}{message}"
+
+
+def allowed_skips(text):
+    """The rows of allowed_skips.txt: where, name and why."""
+    rows = [line.split("|") for line in text.splitlines() if line.strip() and line[0] != "#"]
+    return [(where.strip(), name.strip(), why.strip()) for where, name, why in rows]
+
+
+def may_skip(name, build, has_systemd):
+    """Whether CI may skip this in the build of that name."""
+    holds = {"anywhere": True, "sanitizers": build in ("sanitizers", "threads"),
+             "systemd": has_systemd}
+    return any(holds[where] and fnmatch.fnmatchcase(name, pattern)
+               for where, pattern, _ in allowed_skips(ALLOWED_SKIPS.read_text("utf-8")))
+
+
 def cases_of(path, out):
-    """The test cases of a report, each with its name; one that failed if there is no report."""
+    """The test cases of a report; one that failed if there is no report."""
     try:
-        cases = list(ElementTree.parse(path).getroot().iter("testcase"))
+        return list(ElementTree.parse(path).getroot().iter("testcase"))
     except (OSError, ElementTree.ParseError) as error:
         out.write(f"ctest left no report ({error}), see above\n")
-        return [("ctest", ElementTree.fromstring('<testcase status="fail"/>'))]
-    return [(case.get("name"), case) for case in cases]
+        return [ElementTree.fromstring('<testcase name="ctest" status="fail"/>')]
 
 
-def summary(ctest_code, paths, out, left_out=None):
+def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=False):
     """Prints what did not pass or was left out, and last the counts. Returns the exit code."""
-    cases = cases_of(paths[0], out)
-    for path in paths[1:]:  # the same tests in another build
-        cases += [(f"{path.parent.name}: {name}", case) for name, case in cases_of(path, out)]
+    cases = [(path, case) for path in paths for case in cases_of(path, out)]
     failed, skipped, passed = [], [], 0
-    for name, case in cases:
-        note = case.find("skipped")
-        message = "" if note is None else note.get("message", "")
-        if case.get("status") == "run":
-            passed += 1
-        elif case.get("status") == "disabled":
-            skipped.append((name, "disabled"))
-        elif message.startswith("SKIP_"):
-            skipped.append((name, skip_reason(case.findtext("system-out") or "")))
-        else:  # failed, timed out, crashed, or has no program to run
-            failed.append(f"{name}{': ' if message else ''}{message}")
+    for path, case in cases:
+        build = path.parent.name
+        prefix = "" if path == paths[0] else f"{build}: "  # the same tests in another build
+        has_passed, skips, failure = outcome(case)
+        passed += has_passed
+        if failure:
+            failed.append(prefix + failure)
+        for name, reason in skips:
+            if in_ci and not may_skip(name, build, has_systemd):
+                failed.append(f"{prefix}{name}: skipped, and not in tools/{ALLOWED_SKIPS.name}: "
+                              f"{reason}")
+            else:
+                skipped.append((prefix + name, reason))
     for name, reason in skipped:
         out.write(f"skipped: {name}: {reason}\n")
     for name in failed:
@@ -102,7 +149,8 @@ def main():
         return 0
     code, *reports = arguments.summary
     return summary(int(code), [pathlib.Path(report) for report in reports], sys.stdout,
-                   arguments.left_out)
+                   arguments.left_out, in_ci=os.environ.get("CI") == "true",
+                   has_systemd=os.path.isdir("/run/systemd/system"))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,10 @@
 """Shows how runs of ctest are counted: what passed, failed, was skipped, could not even begin."""
 
 import io
+import os
 import pathlib
+import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -19,14 +22,22 @@ SKIPPED_SCRIPT = ('<testcase name="house/x" status="notrun">'
 DISABLED = '<testcase name="raft/A.E" status="disabled"><system-out/></testcase>'
 
 
-def summary(*cases, code=0):
+def ended(name, output, status="run"):
+    """A test with this output. `notrun`: it has exited with 77."""
+    note = '<skipped message="SKIP_RETURN_CODE=77"/>' if status == "notrun" else ""
+    return (f'<testcase name="{name}" status="{status}">{note}'
+            f"<system-out>{output}</system-out></testcase>")
+
+
+def summary(*cases, code=0, build="release", **options):
     """The exit code and the lines printed for such test cases."""
     with tempfile.TemporaryDirectory() as folder:
-        path = pathlib.Path(folder) / "tests.xml"
+        path = pathlib.Path(folder) / build / "tests.xml"
+        path.parent.mkdir()
         if cases:
             path.write_text(f"<testsuite>{''.join(cases)}</testsuite>")
         out = io.StringIO()
-        result = test_report.summary(code, [path], out)
+        result = test_report.summary(code, [path], out, **options)
         return result, out.getvalue().splitlines()
 
 
@@ -60,7 +71,6 @@ class Summary(unittest.TestCase):
             summary("", code=8),
             (1, ["no test has a name that fits the filter", "0 passed, 1 failed"]))
 
-
     def test_two_builds_count_together(self):
         with tempfile.TemporaryDirectory() as folder:
             paths = [pathlib.Path(folder) / name / "tests.xml" for name in ("release", "other")]
@@ -71,6 +81,74 @@ class Summary(unittest.TestCase):
             self.assertEqual(test_report.summary(8, paths, out), 1)
         self.assertEqual(out.getvalue().splitlines(),
                          ["FAILED: raft/A.C", "FAILED: other: raft/A.C", "2 passed, 2 failed"])
+
+
+class Skips(unittest.TestCase):
+    TWO = "..s\nOK (skipped=2)\nSKIPPED: A.test_b: no jq\nSKIPPED: C: not installed: Go\n"
+    TOLD = ["skipped: server/x A.test_b: no jq", "skipped: server/x C: not installed: Go"]
+
+    def test_each_skipped_case_of_a_script_that_passes_is_counted(self):
+        self.assertEqual(summary(ended("server/x", self.TWO)),
+                         (0, [*self.TOLD, "1 passed, 0 failed, 2 skipped"]))
+
+    def test_a_script_whose_cases_are_all_skipped_has_not_passed(self):
+        self.assertEqual(summary(ended("server/x", self.TWO, "notrun")),
+                         (0, [*self.TOLD, "0 passed, 0 failed, 2 skipped"]))
+
+    def test_a_script_that_fails_tells_its_skips_too(self):
+        self.assertEqual(summary(ended("server/x", self.TWO, "fail"), code=8),
+                         (1, [*self.TOLD, "FAILED: server/x", "0 passed, 1 failed, 2 skipped"]))
+
+    def test_a_googletest_that_ctest_takes_for_a_pass_is_skipped(self):
+        none = "[==========] 1 test ran.\n[  PASSED  ] 0 tests.\n"
+        for output, reason in [(f"a.cpp:4: Skipped\nno ::1\n{none}[  SKIPPED ] 1 test.", "no ::1"),
+                               (none, "its program has no such test")]:
+            self.assertEqual(summary(ended("wal/A.B", output)),
+                             (0, [f"skipped: wal/A.B: {reason}", "0 passed, 0 failed, 1 skipped"]))
+        self.assertEqual(summary(ended("wal/A.B", "[  PASSED  ] 1 test.")),
+                         (0, ["1 passed, 0 failed"]))
+
+    def test_both_reporters_of_node_are_understood(self):
+        for output, passed in [("ok 1 - a b # SKIP no x\nok 2 - c\n# pass 1\n", 1),
+                               ("ok 1 - a b # SKIP no x\n# pass 0\n", 0),
+                               ("&#xfe63; a b (2.6ms) # no x\n&#x2139; pass 0\n", 0)]:
+            self.assertEqual(
+                summary(ended("page/x", output)),
+                (0, ["skipped: page/x a b: no x", f"{passed} passed, 0 failed, 1 skipped"]))
+
+
+class InCi(unittest.TestCase):
+    def test_a_skip_that_is_not_on_the_list_fails(self):
+        self.assertEqual(
+            summary(PASSED, SKIPPED_SCRIPT, ended("server/x", "SKIPPED: A.b: no jq"), in_ci=True),
+            (1, ["FAILED: house/x: skipped, and not in tools/allowed_skips.txt: no shellcheck",
+                 "FAILED: server/x A.b: skipped, and not in tools/allowed_skips.txt: no jq",
+                 "2 passed, 2 failed"]))
+
+    def test_a_row_holds_only_where_it_says(self):
+        memory = ended("server/loading", "SKIPPED: Memory.test_a: why", "notrun")
+        proxy = ended("server/sharding", "SKIPPED: Sharding.test_a: why", "notrun")
+        for case, place in [(memory, {"build": "sanitizers"}), (proxy, {"has_systemd": True})]:
+            code, lines = summary(PASSED, case, in_ci=True, **place)
+            self.assertEqual((code, lines[-1]), (0, "1 passed, 0 failed, 1 skipped"))
+            self.assertEqual(summary(PASSED, case, in_ci=True)[0], 1)
+
+    def test_the_list_is_short_and_each_row_says_why(self):
+        rows = test_report.allowed_skips(test_report.ALLOWED_SKIPS.read_text("utf-8"))
+        self.assertLessEqual(len(rows), 20)
+        for where, name, why in rows:
+            self.assertIn(where, ("anywhere", "sanitizers", "systemd"))
+            self.assertRegex(name, r"^\w+/")
+            self.assertRegex(why, r"\w \w.*\.$")
+
+    def test_the_variable_ci_turns_it_on(self):
+        with tempfile.TemporaryDirectory() as folder:
+            path = pathlib.Path(folder) / "tests.xml"
+            path.write_text(f"<testsuite>{PASSED}{SKIPPED_SCRIPT}</testsuite>")
+            codes = [subprocess.run([sys.executable, test_report.__file__, "--summary", "0", path],
+                                    env={**os.environ, "CI": ci}, capture_output=True,
+                                    check=False).returncode for ci in ("", "true")]
+        self.assertEqual(codes, [0, 1])
 
 
 class Progress(unittest.TestCase):

@@ -331,7 +331,7 @@ def main(arguments):
         print(f"{place}: not formatted; expected: what `./dev format` makes of it")
         count += 1
     if places is None:
-        print("tidy: clang-format-14 is not installed: formatting was not looked at")
+        print("SKIPPED: formatting: clang-format-14 is not installed")
     print(f"tidy: {len(paths)} files, {count} complaints")
     return 1 if count else 0
 

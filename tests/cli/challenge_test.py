@@ -1,14 +1,9 @@
-#!/usr/bin/env python3
-"""The list that ends `raftlab demo`: each tick follows from the marked expectations of the run.
-
-Usage: challenge_test.py <path of raftlab> [unittest arguments]
-"""
+"""The list that ends `raftlab demo`: each tick follows from the marked expectations of the run."""
 import re
 import shutil
 import subprocess
-import unittest
 
-from cli_test_support import ROOT, Cli, run
+from support.cli import ROOT, Cli, run
 
 REQUIREMENTS = 20
 
@@ -90,7 +85,3 @@ class Challenge(Cli):
         self.refused(self.demo_with(4, "random election timeouts", "random election timeout"),
                      "4-crash-and-split-vote.yaml:", "did you mean 'random election timeouts'?")
         self.refused(self.demo_with(4, "crash: A", "crash: A  # shows: terms"), "marks nothing")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,17 +1,13 @@
-#!/usr/bin/env python3
-"""What the subcommands of both programs share: times, sizes, help, names in errors, and --json.
-
-Usage: command_line_test.py <path of raftlab> [unittest arguments]
-"""
+"""What the subcommands of both programs share: times, sizes, help, names in errors, and --json."""
 import json
 import os
-import pathlib
 import re
 import subprocess
-import unittest
 
-from cli_test_support import ELECTION, PROGRAM, ROOT, Cli, run
+from support.cli import ELECTION, PROGRAM, ROOT, Cli, run
+from support.marks import mark
 
+MARK = mark(threads=True)
 OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "import", "export", "torment")
 
 
@@ -111,7 +107,7 @@ class PlainWords(Cli):
         self.assertRegex(verdict, r": ✗ 1 of \d+ expectations failed, and \w+.* violated \(seed")
 
 
-@unittest.skipUnless(pathlib.Path(PROGRAM + "-server").exists(), "the server is not built")
+@mark(needs=("raftlab", "raftlab-server"))
 class Server(Cli):
     def typed(self, name, *words, **variables):
         return subprocess.run([name, *words], executable=PROGRAM, cwd=self.folder, text=True,
@@ -149,7 +145,3 @@ class Server(Cli):
                 self.refused(done, f"'{text}' {words}")
         self.refused(self.typed(*serve, "--max-memory", "4G", "--max-request", "1Ki"),
                      "needs both --tls-certificate and --tls-key")
-
-
-if __name__ == "__main__":
-    unittest.main()

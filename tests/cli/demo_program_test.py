@@ -1,18 +1,19 @@
-#!/usr/bin/env python3
-"""The small program that the first `./raftlab demo` builds prints what the whole program does.
-
-Usage: demo_program_test.py <path of raftlab> <path of raftlab-demo>
-"""
+"""The small program that the first `./raftlab demo` builds prints what the whole program does."""
 import subprocess
-import sys
+import unittest
+
+from support.marks import SLOW, mark
+from support.programs import program
+
+MARK = mark(tier=SLOW, needs=("raftlab", "raftlab-demo"))
 
 
-def output(program: str, *words: str) -> bytes:
+def output(name, *words):
     """Both run under one name, as ./raftlab runs them."""
-    return subprocess.run(["./raftlab", *words], executable=program, check=True, timeout=300,
+    return subprocess.run(["./raftlab", *words], executable=program(name), check=True, timeout=300,
                           stdout=subprocess.PIPE).stdout
 
 
-if __name__ == "__main__":
-    if output(sys.argv[1], "demo") != output(sys.argv[2]):
-        sys.exit("raftlab-demo does not print what `raftlab demo` prints")
+class SmallProgram(unittest.TestCase):
+    def test_it_tells_the_same_demo(self):
+        self.assertEqual(output("raftlab-demo"), output("raftlab", "demo"))

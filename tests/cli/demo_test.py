@@ -1,16 +1,11 @@
-#!/usr/bin/env python3
-"""What a learner reads first: `raftlab demo`, and the words for an expectation that fails.
-
-Usage: demo_test.py <path of raftlab> [unittest arguments]
-"""
+"""What a learner reads first: `raftlab demo`, and the words for an expectation that fails."""
 import base64
 import gzip
 import json
 import re
 import shlex
-import unittest
 
-from cli_test_support import FAILS, PROGRAM, ROOT, Cli, run
+from support.cli import FAILS, PROGRAM, ROOT, Cli, run
 
 CHECKS = r"As expected|The scenario calls|'old'|'new'|expectations hold"
 CLUSTER = "servers: [A, B, C]\nfirst election timeout: {A: 10 ms}\nno-op: off\n"
@@ -133,7 +128,3 @@ class StateInWords(Cli):
     def test_it_is_about_a_server_that_decides(self) -> None:
         self.assertRegex(self.reason("{at: 5 ms, crash: C, expect: all are up}"), "^C, which is")
         self.assertRegex(self.reason("{at: 5 ms, crash: C, never: B or C is down}"), "^C, which is")
-
-
-if __name__ == "__main__":
-    unittest.main()

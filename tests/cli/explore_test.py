@@ -1,12 +1,7 @@
-#!/usr/bin/env python3
-"""Runs `raftlab explore` as people do, wrongly too.
-
-Usage: explore_test.py <path of raftlab> [unittest arguments]
-"""
+"""Runs `raftlab explore` as people do, wrongly too."""
 import subprocess
-import unittest
 
-from cli_test_support import PROGRAM, Cli, run
+from support.cli import PROGRAM, Cli, run
 
 
 class Explore(Cli):
@@ -85,7 +80,3 @@ class Explore(Cli):
                 ("--duplicates", "--in-flight=1", "at least 2"),
                 ("--out", self.folder / "no" / "x.yaml", "--out: ")):
             self.refused(run("explore", flag, value), flag, words)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,16 @@
-#!/usr/bin/env python3
 """Histories as test harnesses and Jepsen record them, and as editors save them: `raftlab check`
 gives the right verdict, or says what it does not understand.
-
-Usage: history_recorders_test.py <path of raftlab> [unittest arguments]
 """
 import gzip
 import json
 import pathlib
 import subprocess
-import sys
 import unittest
 from typing import Any
 
-PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
+from support.programs import program
+
+PROGRAM = str(program("raftlab"))
 OK, NOT, BAD, UNKNOWN = 0, 1, 2, 3
 Record = dict[str, Any]
 
@@ -264,7 +262,3 @@ class Limits(Case):
         adds = [whole(1, "add", key=key, value=2**i) for key in "ab" for i in range(1, 50)]
         reads = [whole(1, "read", key=key, output=7) for key in "ab"]
         self.gives(UNKNOWN, lines(*adds, *reads), "--model", "counter", before=limited, says=says)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""Gives the program too large a run, too little memory, SIGTERM, and hunts that lack parts.
-
-Usage: limits_test.py <path of raftlab> [unittest arguments]
-"""
+"""Gives the program too large a run, too little memory, SIGTERM, and hunts that lack parts."""
 import json
 import pathlib
 import resource
 import signal
 import subprocess
 import time
-import unittest
 
-from cli_test_support import PROGRAM, Cli, run
+from support.cli import PROGRAM, Cli, run
+from support.marks import mark
 
+MARK = mark(threads=True)
 MEASURE = "measure: {all: {count: messages}}\n"
 # 100 MB of commands in a second, for an hour.
 FLOOD = f"""\
@@ -125,7 +122,3 @@ class Reports(Cli):
         self.assertEqual(done.returncode, 1)
         self.assertIn("Durability in 1 run, first with seed 33", done.stdout)
         self.assertNotIn("\x1b", done.stdout)
-
-
-if __name__ == "__main__":
-    unittest.main()

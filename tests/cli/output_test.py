@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""How the program writes files, and how it passes a page to a browser.
-
-Usage: output_test.py <path of raftlab> [unittest arguments]
-"""
+"""How the program writes files, and how it passes a page to a browser."""
 import os
 import pathlib
 import resource
@@ -10,9 +6,8 @@ import shutil
 import signal
 import stat
 import subprocess
-import unittest
 
-from cli_test_support import ELECTION, PROGRAM, Cli, run
+from support.cli import ELECTION, PROGRAM, Cli, run
 
 SWEEP = ("run", ELECTION, "--seeds", "1..2", "--csv")
 
@@ -140,7 +135,3 @@ class Browser(Cli):
         done = self.lab()
         (self.folder / "closed").write_text("\n", "utf-8")
         self.assertIn("a browser opens it", done.stdout)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,14 @@
-"""Holds the grader and raftlab.py to what each release promised (tests/released/README.md).
-
-usage: grading_test.py RAFTLAB
-"""
+"""Holds the grader and raftlab.py to what each release promised (tests/released/README.md)."""
 import json
 import pathlib
 import shutil
 import sys
 import tempfile
+import unittest
 
 from compatibility.support import (CORRECT, check_commands, end_if_any, fits, json_lines,
                                    missing_lines, releases_with, run, shape_of)
+from support import programs
 
 
 def transcript_in(folder):
@@ -58,15 +57,10 @@ def check_release(program, release, scratch):
         yield f"with today's raftlab.py: {complaint}"
 
 
-def main(program):
-    for release in releases_with("grading"):
-        with tempfile.TemporaryDirectory() as scratch:
-            complaints = check_release(program, release, pathlib.Path(scratch))
-            end_if_any((f"release {release.name}, {each}" for each in complaints), CORRECT)
-        print(f"grading: as promised by {release.name}")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    main(pathlib.Path(sys.argv[1]).resolve())
+class Grading(unittest.TestCase):
+    def test_it_is_as_each_release_promised(self):
+        for release in releases_with("grading"):
+            with tempfile.TemporaryDirectory() as scratch:
+                complaints = check_release(programs.program("raftlab"), release,
+                                           pathlib.Path(scratch))
+                end_if_any((f"release {release.name}, {each}" for each in complaints), CORRECT)

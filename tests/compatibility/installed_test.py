@@ -1,26 +1,22 @@
 """Holds today's product to what each release promised (tests/released/README.md).
 
-usage: installed_test.py BUILD COMPILER PART
-
-It installs BUILD into a temporary folder, and tests that installation. PART is one of
-
-  programs   compiles and runs the programs that were written against each release
-  runtime    the same for the programs that need raftlab::runtime
-  bytes      compiles a reader of the messages, snapshots and logs that each release wrote
-  data       runs the command lines of each release on its files, and compares the JSON facts
-
-Each part first checks that the releases' folders are unchanged.
+Each case checks that the releases' folders are unchanged. Then it installs the build into a
+temporary folder, and tests that installation.
 """
 import json
 import os
 import pathlib
 import shlex
 import shutil
-import sys
 import tempfile
+import unittest
 
 from compatibility.support import (CORRECT, TESTS, check_commands, end_if_any, json_lines,
                                    missing_lines, releases_with, run, shape_of)
+from support import programs, skips
+from support.marks import SLOW, mark
+
+MARK = mark(needs=("raftlab", "installation"))
 
 
 def first_failure(*commands):
@@ -44,8 +40,8 @@ def build_and_test(source, prefix, compiler, scratch, *definitions):
 
 def check_programs(folder, prefix, compiler, scratch):
     # A copy, so that a compiler cache sees the same paths in each run.
-    programs = shutil.copytree(folder, scratch / "programs")
-    return build_and_test(programs, prefix, compiler, scratch / "build")
+    copy = shutil.copytree(folder, scratch / "programs")
+    return build_and_test(copy, prefix, compiler, scratch / "build")
 
 
 def check_bytes(stored, prefix, compiler, scratch):
@@ -65,7 +61,7 @@ def check_schema(schema, files):
     try:
         import jsonschema
     except ImportError:
-        print("skipped, because python3-jsonschema is missing: the stored facts fit the schema")
+        skips.report("the stored facts fit the schema", "python3-jsonschema is missing")
         return
     validator = jsonschema.Draft202012Validator(json.loads(schema.read_text("utf-8")))
     for file in files:
@@ -85,32 +81,36 @@ def check_data(commands, prefix, _compiler, scratch):
     yield from check_schema(prefix / "share/doc/raftlab/docs/trace.schema.json", facts)
 
 
-# Each part with what it needs in a release's folder, and the function that gets that.
-PARTS = {"programs": ("programs", check_programs), "runtime": ("runtime", check_programs),
-         "bytes": ("stored", check_bytes), "data": ("commands.json", check_data)}
-
-
-def check_releases(releases, part, prefix, compiler):
-    name, check = PARTS[part]
-    for release in releases:
-        for complaint in check(release / name, prefix, compiler, prefix.parent / release.name):
-            yield f"release {release.name}: {complaint}"
-
-
-def main(build, compiler, part):
-    releases = releases_with(PARTS[part][0])
-    os.environ.pop("RAFTLAB_SCENARIOS", None)  # so that names mean the installed scenarios
-    with tempfile.TemporaryDirectory() as place:
+class Installed(unittest.TestCase):
+    def check_releases(self, name, check):
+        """`check` gets the file or folder with this name, of each release that has one."""
+        releases = releases_with(name)
+        place = self.enterContext(tempfile.TemporaryDirectory())
         prefix = pathlib.Path(place, "installed")
+        os.environ.pop("RAFTLAB_SCENARIOS", None)  # so that names mean the installed scenarios
         os.environ.update(CMAKE_CXX_COMPILER_LAUNCHER=shutil.which("ccache") or "",
                           CCACHE_BASEDIR=place)
-        end_if_any(first_failure(["cmake", "--install", build, "--prefix", prefix]),
+        end_if_any(first_failure(["cmake", "--install", programs.build, "--prefix", prefix]),
                    "Build everything before this test.")
-        end_if_any(check_releases(releases, part, prefix, compiler), CORRECT)
-    print(f"{part}: as promised by {', '.join(release.name for release in releases)}")
+        end_if_any((f"release {release.name}: {complaint}" for release in releases
+                    for complaint in check(release / name, prefix, programs.compiler(),
+                                           prefix.parent / release.name)), CORRECT)
 
+    def test_data(self):
+        """Runs the command lines of each release on its files, and compares the JSON facts."""
+        self.check_releases("commands.json", check_data)
 
-if __name__ == "__main__":
-    if len(sys.argv) != 4 or sys.argv[3] not in PARTS:
-        sys.exit(__doc__)
-    main(*sys.argv[1:])
+    @mark(tier=SLOW)
+    def test_bytes(self):
+        """Compiles a reader of the messages, snapshots and logs that each release wrote."""
+        self.check_releases("stored", check_bytes)
+
+    @mark(tier=SLOW)
+    def test_programs(self):
+        """Compiles and runs the programs that were written against each release."""
+        self.check_releases("programs", check_programs)
+
+    @mark(tier=SLOW, needs=("raftlab", "raftlab_runtime", "installation"))
+    def test_runtime(self):
+        """The same for the programs that need raftlab::runtime."""
+        self.check_releases("runtime", check_programs)

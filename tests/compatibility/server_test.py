@@ -1,7 +1,5 @@
 """Holds raftlab-server to the command lines and settings of each release.
 
-usage: server_test.py RAFTLAB_SERVER
-
 It follows the steps in each release's server/*.json (tests/released/README.md).
 """
 import collections
@@ -16,12 +14,21 @@ import time
 import unittest.mock
 import urllib.request
 
+from compatibility.support import CORRECT, RELEASES, broken_promises, releases_with, run
+from server.support.servers import PROGRAM, Server, ServerTest, needs
+from support.marks import mark
 from support.process import PATIENCE
-from compatibility.support import CORRECT, broken_promises, releases_with, run
-from server.support.servers import PROGRAM, Server, ServerTest, main, needs
+
+MARK = mark(needs=("raftlab-server",), computes=False)
 
 
 class Released(ServerTest):
+    @classmethod
+    def setUpClass(cls):
+        releases_with("server")  # fails if one has changed
+        for variable in [name for name in os.environ if name.startswith("RAFTLAB_")]:
+            del os.environ[variable]  # each would be a flag
+
     def setUp(self):
         super().setUp()
         self.addresses = collections.defaultdict(self.address)
@@ -98,10 +105,6 @@ def test_of(file):
     return test
 
 
-if __name__ == "__main__":
-    for variable in [name for name in os.environ if name.startswith("RAFTLAB_")]:
-        del os.environ[variable]  # each would be a flag
-    for release in releases_with("server"):
-        for steps in sorted((release / "server").glob("*.json")):
-            setattr(Released, f"test {release.name} {steps.stem}", test_of(steps))
-    main()
+for release in RELEASES:
+    for steps in sorted((release / "server").glob("*.json")):
+        setattr(Released, f"test {release.name} {steps.stem}", test_of(steps))

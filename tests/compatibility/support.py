@@ -5,7 +5,8 @@ import pathlib
 import re
 import shlex
 import subprocess
-import sys
+
+from support import skips
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 FOLDERS = sorted(path for path in (TESTS / "released").iterdir() if path.is_dir())
@@ -94,7 +95,7 @@ def check_commands(program, folder):
         done = run([program, *shlex.split(case["run"])], cwd=folder, input=case.get("input", ""),
                    timeout=300)
         if WITHOUT_LAB in done.stderr:
-            print(f"skipped, because the program was {WITHOUT_LAB}: raftlab {case['run']}")
+            skips.report(f"raftlab {case['run']}", f"the program was {WITHOUT_LAB}")
             continue
         for complaint in broken_promises(case, done, folder):
             yield f"`raftlab {case['run']}` {complaint}"
@@ -107,13 +108,13 @@ def shape_of(line, tag):
 
 def end_if_any(complaints, advice):
     if complaints := list(complaints):
-        sys.exit("\n".join([*complaints, advice]))
+        raise AssertionError("\n".join([*complaints, advice]))
 
 
 def releases_with(name):
-    """The releases that have a file or folder of this name. Ends if any release has changed."""
+    """The releases that have a file or folder of this name. Fails if any release has changed."""
     end_if_any((each for folder in FOLDERS for each in changed_files(folder)), RESTORE)
     found = [release for release in RELEASES if (release / name).exists()]
     if not found:
-        sys.exit(f"tests/released/ has no release with {name}. {RESTORE}")
+        raise AssertionError(f"tests/released/ has no release with {name}. {RESTORE}")
     return found

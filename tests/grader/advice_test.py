@@ -1,19 +1,19 @@
 """What the grader says about a failure is true of the run, and its story has the cause.
 
-usage: advice_test.py RAFTLAB [--list | TEST...]
-
-With RAFTLAB_EFFORT above 100, it tries each mistake of tests/grader/programs/first_hour.py at two levels.
+With RAFTLAB_EFFORT above 100, it tries each mistake of programs/first_hour.py at two levels.
 """
 import os
 import sys
 import unittest
 
-from grader.support import ROOT, add_case, grade, main
+from grader.support import ROOT, add_case, grade
+from support.marks import SLOW, mark
 
 PROGRAMS = ROOT / "tests/grader/programs"
 sys.path.insert(0, str(PROGRAMS))
 import first_hour  # noqa: E402
 
+MARK = mark(tier=SLOW, sanitizers=False)
 EFFORT = int(os.environ.get("RAFTLAB_EFFORT", "100"))
 # Each with the test that finds it, and the seeds.
 USUAL = {
@@ -99,6 +99,4 @@ def add_a_test_for_each_mistake():
             add_case(Advice, f"{name} at level {level}", Advice.check, name, level)
 
 
-if __name__ == "__main__":
-    add_a_test_for_each_mistake()
-    main()
+add_a_test_for_each_mistake()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""`raftlab grade` as a command: its flags, its reports and its files.
-
-Usage: command_test.py <path of raftlab> [unittest arguments]
-"""
+"""`raftlab grade` as a command: its flags, its reports and its files."""
 import json
 import os
 import pathlib
@@ -15,9 +11,11 @@ import unittest
 from xml.etree import ElementTree
 
 from grader.support import GRADING, PATIENCE, PROGRAM, ROOT, grade, outcomes, run
+from support.marks import mark
 from support.process import until
 
-MARK = "# Written by raftlab grade.\n"
+MARK = mark(threads=True)
+FIRST_LINE = "# Written by raftlab grade.\n"
 REFERENCE = (sys.executable, GRADING / "python" / "reference.py")
 CHALLENGE = (sys.executable, ROOT / "tests/grader/programs" / "challenge.py", "literal")
 NASTY = b"\x1b[2J \xc2\x9b \xff ]]> <a&b> \" \x00 \xef\xbf\xbe \r end"
@@ -338,7 +336,7 @@ class Reports(Grading):
 class FailureFiles(Grading):
     def test_the_command_repeats_the_failure_and_leaves_its_file_alone(self):
         failure = self.grade(self.idle())[1]["failure"]
-        self.assertTrue(self.text("failure.yaml").startswith(MARK))
+        self.assertTrue(self.text("failure.yaml").startswith(FIRST_LINE))
         edited = self.text("failure.yaml") + "# mine\n"
         (self.folder / "failure.yaml").write_text(edited, "utf-8")
         done = self.paste(failure["repeat"])
@@ -364,7 +362,7 @@ class FailureFiles(Grading):
     def test_only_the_graders_own_file_is_replaced(self):
         (self.folder / "failure.yaml").write_text("mine")
         (self.folder / "failure-2.yaml").symlink_to("elsewhere")
-        (self.folder / "failure-3.yaml").write_text(MARK + "stale")
+        (self.folder / "failure-3.yaml").write_text(FIRST_LINE + "stale")
         failure = self.grade(self.idle())[1]["failure"]
         self.assertIn("--replay failure-3.yaml --html failure-3.html", failure["repeat"])
         self.assertEqual(self.text("failure.yaml"), "mine")
@@ -378,7 +376,7 @@ class FailureFiles(Grading):
         failure = report["failure"]
         self.assertEqual((code, self.files(), failure["file"]), (1, ["failure.txt"], "failure.txt"))
         self.assertIn(f" --topic {failure['test']} --seeds 4 -- ", failure["repeat"])
-        self.assertTrue(self.text("failure.txt").startswith(MARK))
+        self.assertTrue(self.text("failure.txt").startswith(FIRST_LINE))
         self.assertIn("chance", self.text("failure.txt"))
 
     def test_a_folder_that_takes_no_file_changes_no_verdict(self):
@@ -387,7 +385,3 @@ class FailureFiles(Grading):
         self.assertEqual((code, failure["file"]), (1, None))
         self.assertIn("The failure cannot be written into the current folder.", report["notes"])
         self.assertIn(f" --topic {failure['test']} --seeds 4 -- ", failure["repeat"])
-
-
-if __name__ == "__main__":
-    unittest.main()

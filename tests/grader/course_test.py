@@ -1,7 +1,5 @@
 """The grader's notes, its optional parts, and the mistakes that only one of its tests finds.
 
-usage: course_test.py RAFTLAB [--list | TEST...]
-
 Each program runs only the test that aims at it. RAFTLAB_EFFORT=10000 runs the reference with both
 parts on 100 seeds.
 """
@@ -11,7 +9,8 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, ROOT, grade, main, outcomes
+from grader.support import GRADING, ROOT, grade, outcomes
+from support.marks import SLOW, mark
 
 PROGRAMS = ROOT / "tests/grader/programs"
 sys.path.insert(0, str(PROGRAMS))
@@ -19,6 +18,7 @@ import departures  # noqa: E402
 import gaps  # noqa: E402
 import parts  # noqa: E402
 
+MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
 SEEDS = f"1..{max(3, int(os.environ.get('RAFTLAB_EFFORT', '100')) // 100)}"
 REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
 
@@ -121,7 +121,3 @@ grader: {{rules: strict}}
 
     def test_each_mistake_with_clients_fails_by_its_rule(self):
         self.check_mistakes(("fresh read", "once", "answers", "reply"))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,7 +1,4 @@
-"""What `raftlab grade --new` writes, and the pages of the manual, under the real grader.
-
-usage: kit_test.py RAFTLAB [unittest's arguments]
-"""
+"""What `raftlab grade --new` writes, and the pages of the manual, under the real grader."""
 
 import ast
 import os
@@ -11,13 +8,13 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, PROGRAM, ROOT, grade, main, outcomes, run
+from grader.support import GRADING, PROGRAM, ROOT, grade, outcomes, run
+from support import manual
+from support.marks import SLOW, mark
 
-sys.path.insert(0, str(ROOT / "tools"))
-import readme_test  # noqa: E402
-
+MARK = mark(tier=SLOW, threads=True, each_alone=True)
 SEEDS = f"1..{max(1, int(os.environ.get('RAFTLAB_EFFORT', 100)) // 100)}"
-STEPS, _ = readme_test.steps((ROOT / "docs" / "grading.md").read_text("utf-8"))
+STEPS, _ = manual.steps(manual.page("grading"))
 NODE = shutil.which("node")
 
 
@@ -76,7 +73,7 @@ class Page(InAFolder):
         (self.folder / "bin").mkdir()
         (self.folder / "bin" / "raftlab").symlink_to(PROGRAM)
         (self.folder / "bin" / "python3").symlink_to(sys.executable)
-        readme_test.ENVIRONMENT["PATH"] = f"{self.folder / 'bin'}:{os.environ['PATH']}"
+        manual.ENVIRONMENT["PATH"] = f"{self.folder / 'bin'}:{os.environ['PATH']}"
 
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
     def test_a_teacher_grades_a_folder_into_one_table(self):
@@ -88,18 +85,17 @@ class Page(InAFolder):
             if source:
                 shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
                 shutil.copy(GRADING / "python" / "raftlab.py", folder)
-        (script, command), _ = readme_test.steps(
-            (ROOT / "docs" / "grading-teaching.md").read_text("utf-8"))
+        (script, command), _ = manual.steps(manual.page("grading-teaching"))
         (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
-        self.assertEqual(readme_test.run(command, self.folder), "")
+        self.assertEqual(manual.run(command, self.folder), "")
         self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())
 
     def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
         self.install()
         program = self.folder / "my_raft.py"
         for step in STEPS:
-            if isinstance(step, readme_test.Command):
-                wrong = readme_test.run(step, self.folder)
+            if isinstance(step, manual.Command):
+                wrong = manual.run(step, self.folder)
                 self.assertFalse(wrong, wrong)
             elif step.name == program.name:
                 program.write_text(with_methods(program.read_text("utf-8"), step.lines), "utf-8")
@@ -127,7 +123,3 @@ raftlab.run(Server)""")
     def test_the_pings_are_answered(self):
         report = self.example("pings.py", "raftlab.run(Pings)")
         self.assertIn("[{'pong': 'n", str(report["failure"]["events"]))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,4 @@
-"""The skeletons that need a compiler, built with the command that `raftlab grade --new` prints.
-
-usage: languages_test.py RAFTLAB [--list | TEST...]
-Exit code 77: a package is missing, the last line says which.
-"""
+"""The skeletons that need a compiler, built with the command that `raftlab grade --new` prints."""
 
 import json
 import os
@@ -13,8 +9,10 @@ import subprocess
 import tempfile
 import unittest
 
-from grader.support import PATIENCE, ROOT, grade, main, outcomes, run
+from grader.support import PATIENCE, ROOT, grade, outcomes, run
+from support.marks import SLOW, THOROUGH, mark
 
+MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
 SEEDS = f"1..{max(1, int(os.environ.get('RAFTLAB_EFFORT', 100)) // 100)}"
 INIT = {"type": "init", "now": 0, "node": "n1", "nodes": ["n1", "n2", "n3"], "seed": 7,
         "election": [150, 300], "heartbeat": 50, "stored": {}, "directory": ""}
@@ -108,6 +106,10 @@ class Cpp(Language, unittest.TestCase):
     def checked_build(self):
         return [[*self.build, "-Wextra", "-Wpedantic"]]
 
+    @mark(tier=THOROUGH)  # a third build of the module
+    def test_prints_optional_parts_and_an_exception(self):
+        super().test_prints_optional_parts_and_an_exception()
+
 
 @unittest.skipUnless(shutil.which("go") and shutil.which("gofmt"), "Go is missing (golang-go)")
 class Go(Language, unittest.TestCase):
@@ -146,7 +148,3 @@ class Java(Language, unittest.TestCase):
     def checked_build(self):
         # In the locale C, javac reads its sources as ASCII.
         return [[*self.build, "-Xlint:all", "-encoding", "ASCII"]]
-
-
-if __name__ == "__main__":
-    main()

@@ -1,6 +1,4 @@
 """The Python module and the JavaScript skeleton of `raftlab grade`, over pipes, without a grader.
-
-usage: module_test.py [unittest's arguments]
 """
 
 import json
@@ -13,8 +11,10 @@ import tempfile
 import textwrap
 import unittest
 
+from support.marks import mark
 from support.process import terminal
 
+MARK = mark(needs=())
 GRADING = pathlib.Path(__file__).resolve().parents[2] / "grading"
 ENVIRONMENT = {**os.environ, "PYTHONPATH": str(GRADING / "python"), "PYTHONUNBUFFERED": "1",
                "PYTHONDONTWRITEBYTECODE": "1"}
@@ -318,7 +318,3 @@ class JavaScript(Both, unittest.TestCase):
 
     def test_it_runs_as_a_module_too(self):
         self.assertEqual(len(self.talk("reuse", init(), kind="module").all("send", "body")), 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,4 @@
-"""The grader passes etcd's raft, and tells PySyncObj the fault that its source shows.
-
-usage: peers_test.py <path of raftlab> [--list | TEST...]
-Exit code 77: a package is missing, the last line says which.
-"""
+"""The grader passes etcd's raft, and tells PySyncObj the fault that its source shows."""
 import importlib.metadata
 import os
 import pathlib
@@ -12,8 +8,10 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import ROOT, grade, main, outcomes
+from grader.support import ROOT, grade, outcomes
+from support.marks import SLOW, mark
 
+MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
 ADAPTERS = ROOT / "tests/grader/programs"
 GOPATH = pathlib.Path("/usr/share/gocode")
 SEEDS = f"1..{max(3, 3 * int(os.environ.get('RAFTLAB_EFFORT', '100')) // 100)}"
@@ -77,7 +75,3 @@ class PySyncObj(unittest.TestCase):
         self.assertEqual(report["failure"]["rule"], "stored")
         self.assertEqual(outcomes(report)["restart"], "failed")
         self.assertEqual(outcomes(report)["disorder"], "skipped")
-
-
-if __name__ == "__main__":
-    main()

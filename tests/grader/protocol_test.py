@@ -1,7 +1,5 @@
 """The grader writes the lines that docs/grading-protocol.md promises.
 
-usage: protocol_test.py RAFTLAB
-
 A spy notes each line that it gets, in runs that a file describes.
 """
 import json
@@ -12,6 +10,7 @@ import tempfile
 import unittest
 
 from grader.support import GRADING, ROOT, grade
+from support import manual
 
 SPY = """
 import json, os, sys
@@ -28,7 +27,7 @@ for text in sys.stdin:
     exec(sys.argv[2])
     say(type="done", **done)
 """
-PAGE = ROOT / "docs" / "grading-protocol.md"
+PAGE = manual.page("grading-protocol")
 
 
 def spied(behaviour, steps="[{at: 0 ms, heal: all}]", until="100 ms", flags=()):
@@ -108,7 +107,7 @@ class Faults(unittest.TestCase):
 
 class Page(unittest.TestCase):
     def test_its_file_replays_and_a_demand_needs_a_majority(self):
-        text = re.search(r"<!-- replay -->\n```text\n(.*?)```", PAGE.read_text(), re.S)[1]
+        text, = (each.code for each in manual.blocks(PAGE) if each.note == "replay")
         without_majority = text.replace("restart: n3", "crash: n1")
         with tempfile.TemporaryDirectory() as folder:
             for file, expected in [(text, 0), (without_majority, 3)]:
@@ -118,12 +117,12 @@ class Page(unittest.TestCase):
                 self.assertEqual(code, expected, report)
 
     def test_it_has_each_test_and_each_rule(self):
-        page = PAGE.read_text()
+        page = PAGE
         _, report = grade([sys.executable, GRADING / "python" / "my_raft.py"])
         self.assertEqual(re.findall(r"^\| `([a-z0-9-]+)` \| [A-Z]", page.split("## Tests")[1]
                                     .split("## The file")[0], re.M),
                          [test["name"] for test in report["tests"]])
-        parts = (ROOT / "docs" / "grading-parts.md").read_text()
+        parts = manual.page("grading-parts")
         optional = [test["name"] for topic in ("snapshots", "clients")
                     for test in grade([sys.executable, GRADING / "python" / "my_raft.py"],
                                       "--topic", topic)[1]["tests"]]
@@ -133,7 +132,3 @@ class Page(unittest.TestCase):
                            (ROOT / "src" / "grade" / "judge" / "rules.h").read_text())
         self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", page, re.M)),
                          set(rules))
-
-
-if __name__ == "__main__":
-    unittest.main()

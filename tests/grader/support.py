@@ -1,17 +1,14 @@
-"""What the tests of `raftlab grade` share. Each is called with the path of raftlab first."""
+"""What the tests of `raftlab grade` share."""
 import json
 import os
-import pathlib
 import re
 import subprocess
-import sys
 import tempfile
-import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
+from support.programs import ROOT, program
+
+PROGRAM = str(program("raftlab"))
 GRADING = ROOT / "grading"
-SKIPPED = 77  # the exit code; the last line says why
 PATIENCE = 1200  # seconds; only a grader that hangs needs them
 
 
@@ -41,20 +38,8 @@ def outcomes(report):
 
 
 def add_case(tests, name, check, *arguments):
-    """Gives the class `tests` a test of its own that calls its method `check`."""
+    """Gives the class `tests` a test of its own that calls its method `check`. Returns it."""
     method = "test_" + re.sub(r"\W", "_", name)
     assert not hasattr(tests, method), method
     setattr(tests, method, lambda self: check(self, *arguments))
-
-
-def main():
-    """Runs the tests, or with --list names them: CMake makes each a test of ctest."""
-    if sys.argv[1:] == ["--list"]:
-        for suite in unittest.defaultTestLoader.loadTestsFromModule(sys.modules["__main__"]):
-            for test in suite:
-                print(test.id().removeprefix("__main__."))
-        return
-    result = unittest.main(exit=False).result
-    for _, reason in result.skipped:
-        print(reason)
-    sys.exit(1 if not result.wasSuccessful() else SKIPPED if result.skipped else 0)
+    return getattr(tests, method)

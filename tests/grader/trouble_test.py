@@ -12,7 +12,9 @@ import unittest
 import xml.etree.ElementTree
 
 from grader.support import PATIENCE, PROGRAM, grade, run
+from support.marks import SLOW, mark
 
+MARK = mark(tier=SLOW)
 # It answers `init`. The text of a test is its second step.
 FIRST_STEP = """
 import os, signal, subprocess, sys
@@ -153,7 +155,3 @@ input()
         code, _ = self.signalled(signal.SIGKILL)
         self.assertEqual(code, -signal.SIGKILL)
         self.assertTrue(wait_until(lambda: not self.processes()))
-
-
-if __name__ == "__main__":
-    unittest.main()

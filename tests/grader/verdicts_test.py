@@ -1,8 +1,6 @@
 """The grader passes correct programs, and names the rule that a wrong one breaks.
 
-usage: verdicts_test.py RAFTLAB [--list | TEST...]
-
-The programs are grading/python/reference.py and those in tests/grader/programs/. With RAFTLAB_EFFORT=10000
+The programs are grading/python/reference.py and those in programs/. With RAFTLAB_EFFORT=10000
 the reference runs on 200 seeds, and each variation on 50. Each program has a test of its own,
 so that no test takes long.
 """
@@ -11,7 +9,8 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, ROOT, add_case, grade, main, outcomes
+from grader.support import GRADING, ROOT, add_case, grade, outcomes
+from support.marks import QUICK, SLOW, THOROUGH, mark
 
 PROGRAMS = ROOT / "tests/grader/programs"
 sys.path.insert(0, str(PROGRAMS))
@@ -19,10 +18,13 @@ import challenge  # noqa: E402
 import mistakes  # noqa: E402
 import variations  # noqa: E402
 
+MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
 EFFORT = int(os.environ.get("RAFTLAB_EFFORT", "100"))
 REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
 FEW_SEEDS = ("--seeds", "1..2") if EFFORT <= 100 else ()
 SEEDS_AT_ONCE = 25  # so that no call comes near the patience of grade()
+# These take long, and CI keeps another mistake for each of their rules.
+SLOW_MISTAKES = ("7", "10", "15", "16", "23", "25", "26", "31", "32b", "34b")
 
 
 def program(script, *arguments):
@@ -115,7 +117,9 @@ def add_a_test_for_each_program():
             add_case(Variations, f"{name} passes the {topic}", Variations.check, name,
                      "--topic", topic)
     for number in mistakes.MISTAKES:
-        add_case(Mistakes, f"{number} fails by its rule and replays", Mistakes.check, number)
+        case = add_case(Mistakes, f"{number} fails by its rule and replays", Mistakes.check, number)
+        if number in SLOW_MISTAKES:
+            mark(tier=THOROUGH)(case)
     for name in challenge.FLAVOURS:
         add_case(Challenge, f"{name} is told the log check in votes", Challenge.check, name,
                  ["up to date"])
@@ -123,6 +127,7 @@ def add_a_test_for_each_program():
         add_case(Challenge, f"{name} is told its next rule", Challenge.check, name, rules)
 
 
+@mark(tier=QUICK, sanitizers=True, each_alone=False)
 class Quick(Verdicts):
     """One pass and one failure, few enough steps for a build with sanitizers."""
 
@@ -132,6 +137,4 @@ class Quick(Verdicts):
         self.fails(["up to date"], command, "--seeds", "1..1")
 
 
-if __name__ == "__main__":
-    add_a_test_for_each_program()
-    main()
+add_a_test_for_each_program()

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
 """`raftlab explore` finds planted mistakes, and each finding replays.
 
 Each mutant is the built program with another core, which takes seconds to compile.
-
-Usage: explore_mutants_test.py <path of raftlab> <C++ compiler> [unittest arguments]
 """
 import pathlib
 import re
 import shutil
 import subprocess
-import sys
-import unittest
 
-from cli_test_support import PROGRAM, ROOT, Cli
+from support.cli import PROGRAM, ROOT, Cli
+from support.marks import SLOW, mark
+from support.programs import compiler
 
-COMPILER = sys.argv.pop(1)
+MARK = mark(tier=SLOW, needs=("raftlab",))
 
 
 class Mutants(Cli):
@@ -30,12 +27,12 @@ class Mutants(Cli):
         sources = sorted(each.name for each in core.glob("*.cpp") if "_test" not in each.name)
         self.file("core.cpp", "".join(f'#include "raft/{each}"\n' for each in sources))
         cache = ["ccache"] if shutil.which("ccache") else []
-        self.call(0, *cache, COMPILER, "-std=c++2b", "-w", "-Isrc", "-c", "core.cpp")
+        self.call(0, *cache, compiler(), "-std=c++2b", "-w", "-Isrc", "-c", "core.cpp")
         build = pathlib.Path(PROGRAM).parent
         libraries = [each for each in sorted(build.glob("libraftlab_*.a"))
                      if not re.search("_raft|_test", each.name)]
         # The core comes last, so that the linker keeps the optimised copy of an inline function.
-        self.call(0, COMPILER, "-o", "mutant", *build.glob("CMakeFiles/raftlab.dir/**/*.o"),
+        self.call(0, compiler(), "-o", "mutant", *build.glob("CMakeFiles/raftlab.dir/**/*.o"),
                   "-Wl,--start-group", *libraries, "-Wl,--end-group", "core.o", "-lyaml-cpp",
                   "-lfmt", "-lz")
 
@@ -83,7 +80,3 @@ class Mutants(Cli):
 
     def test_a_failed_assertion_is_a_finding(self):
         self.finds("gap-accepted", "", "reaches a failed assertion")
-
-
-if __name__ == "__main__":
-    unittest.main()

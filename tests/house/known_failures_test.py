@@ -1,16 +1,15 @@
 """Each known failure in docs/testing.md names a test, and each test that it names exists."""
 
-import pathlib
 import re
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from support import manual
+from support.programs import ROOT
 
 
 def rows():
     """The names of the tests in each row of the table."""
-    page = (ROOT / "docs/testing.md").read_text("utf-8")
-    section = re.search(r"^## Known failures\n(.*?)^## ", page, re.M | re.S)[1]
+    section = manual.section(manual.page("testing"), "Known failures")
     cells = re.findall(r"^\|.*\|(.*)\|$", section, re.M)[2:]
     return [re.findall(r"`([^`]+)`", cell) for cell in cells]
 
@@ -23,7 +22,7 @@ def found_in(files, pattern):
 class KnownFailures(unittest.TestCase):
     def test_each_row_names_tests_that_exist(self):
         there = found_in("src/**/*_test.cpp", r"^TEST(?:_F)?\(\w+,\s+(\w+)\)")
-        there |= found_in("tests/*_test.py", r"^ +def (test_\w+)")
+        there |= found_in("tests/**/*_test.py", r"^ +def (test_\w+)")
         self.assertGreaterEqual(len(rows()), 19)
         for names in rows():
             self.assertTrue(names)
@@ -33,7 +32,3 @@ class KnownFailures(unittest.TestCase):
         there = found_in("src/node/**/*_test.cpp", r"^TEST_F\(KnownFailure\w*,\s+(\w+)\)")
         self.assertTrue(there)
         self.assertEqual(there - {name for names in rows() for name in names}, set())
-
-
-if __name__ == "__main__":
-    unittest.main()

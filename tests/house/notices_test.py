@@ -1,11 +1,10 @@
 """NOTICE names each package that the build compiles or bundles in, and fits into the lab."""
 
 import json
-import pathlib
 import re
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from support.programs import ROOT
 
 
 def read(path):
@@ -34,7 +33,3 @@ class Notice(unittest.TestCase):
 
     def test_it_ends_neither_a_comment_nor_a_script(self):
         self.assertNotRegex(read("LICENSE") + read("NOTICE"), r"\*/|<|\r")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,20 +1,18 @@
-"""The runtime on real processes, sockets and files, as examples/bank.cpp uses it.
-
-usage: bank_test.py BANK [unittest arguments]
-"""
+"""The runtime on real processes, sockets and files, as examples/bank.cpp uses it."""
 
 import concurrent.futures
 import json
-import pathlib
 import re
 import shutil
-import sys
 import threading
-import unittest
 
 from runtime.support import ERRORS, BankTest
+from support.marks import mark
 from support.process import ROOT, until
+from support.programs import program
 
+MARK = mark(threads=True)
+BANK = program("bank")
 # Long names, so that a few hundred commands lead to a snapshot.
 PADDING = "x" * 400
 
@@ -248,8 +246,3 @@ class Example(Runtime):
         self.assertEqual(member.balances(), {"alice": 5})
         self.end([member])
         self.assertEqual(self.launch(BANK, "folder").end(), 2)
-
-
-if __name__ == "__main__":
-    BANK = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

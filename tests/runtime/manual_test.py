@@ -1,44 +1,40 @@
 """Does what docs/runtime.md tells its reader, on free ports in place of those of the page.
 
-usage: manual_test.py BANK               the commands of both banks, and those of TLS
-       manual_test.py COUNTER Counter    the page's own program (tools/install_test.sh)
-
 A block right below <!-- terminal: N --> happens in that terminal. `$ ` starts a bank, `> ` is typed
 to it, and the next line is its answer, as tools/readme_test.py compares it. `^C` and `^D` are keys.
 A line `bank: ...` after a start is its refusal.
 """
 
-import pathlib
 import re
 import shlex
 import signal
 import socket
 import ssl
-import sys
-import unittest
 
 from runtime.support import BankTest
-from support.process import PATIENCE, ROOT, until
+from support import manual
+from support.marks import mark
+from support.process import PATIENCE, until
+from support.programs import program
 
-sys.path.append(str(ROOT / "tools"))
-import readme_test  # noqa: E402
+MARK = mark(threads=True)
+BANK = program("bank")
 
 
 class Page(BankTest):
     def section(self, heading):
         """Its text, with free addresses."""
-        page = (ROOT / "docs/runtime.md").read_text("utf-8")
-        text = re.search(rf"^## {heading}\n(.*?)^## ", page, re.M | re.S)[1]
+        text = manual.section(manual.page("runtime"), heading)
         addresses = {each: self.address() for each in re.findall(r"127\.0\.0\.1:800\d", text)}
         # Founders are numbered in the order of their addresses.
         free = dict(zip(sorted(addresses), sorted(addresses.values())))
         return re.sub(r"127\.0\.0\.1:800\d", lambda match: free[match[0]], text)
 
     def run_commands(self, heading):
-        commands, _ = readme_test.commands(self.section(heading))
+        commands, _ = manual.commands(self.section(heading))
         self.assertTrue(commands)
         for command in commands:
-            self.assertEqual(readme_test.run(command, self.folder), "")
+            self.assertEqual(manual.run(command, self.folder), "")
 
 
 class Bank(Page):
@@ -46,16 +42,16 @@ class Bank(Page):
         # A reader is slower than an election, and than the news that a status shows.
         bank.balances()
         if line in ("status", "version"):
-            until(lambda: readme_test.fits([expected], [bank.ask(line)]), expected)
+            until(lambda: manual.fits([expected], [bank.ask(line)]), expected)
         else:
             answer = bank.ask(line)
-            self.assertTrue(readme_test.fits([expected], [answer]), f"{line}: {answer}")
+            self.assertTrue(manual.fits([expected], [answer]), f"{line}: {answer}")
 
     def follow(self, heading, terminals):
         for name in ("bank", "bank2"):
-            (self.folder / name).symlink_to(PROGRAM.with_name(name))
-        blocks = re.findall(r"^<!-- terminal: (\d) -->\n```console\n(.*?)^```",
-                            self.section(heading), re.M | re.S)
+            (self.folder / name).symlink_to(BANK.with_name(name))
+        blocks = [(each.terminal, each.code) for each in manual.blocks(self.section(heading))
+                  if each.terminal]
         banks = {}
         for terminal, block in blocks:
             lines = iter(block.splitlines())
@@ -65,7 +61,7 @@ class Bank(Page):
                 elif line.startswith("bank: "):
                     self.assertEqual(banks[terminal].end(), 1)
                     told = banks.pop(terminal).log.read_text("utf-8").splitlines()[-1:]
-                    self.assertTrue(readme_test.fits([line], told), told)
+                    self.assertTrue(manual.fits([line], told), told)
                 elif line.startswith("> "):
                     self.type(banks[terminal], line[2:], next(lines))
                 elif line == "^C":
@@ -86,7 +82,7 @@ class Bank(Page):
     def test_members_accept_the_certificates_of_the_page(self):
         self.run_commands("TLS")
         addresses = [self.address(), self.address()]
-        banks = [self.launch(PROGRAM, place, address, "cluster", *addresses)
+        banks = [self.launch(BANK, place, address, "cluster", *addresses)
                  for place, address in enumerate(addresses)]
         self.type(banks[0], "deposit 5 alice", "alice has 5")
         self.assertEqual(banks[1].balances(), {"alice": 5})
@@ -99,15 +95,11 @@ class Bank(Page):
         self.assertEqual([bank.end() for bank in banks], [0, 0])
 
 
+@mark(needs=("counter",))
 class Counter(Page):
+    """The page's own program, which tools/install_test.sh builds."""
+
     def test_it_counts_its_starts(self):
         (self.folder / "build").mkdir()
-        (self.folder / "build" / "counter").symlink_to(PROGRAM)
+        (self.folder / "build" / "counter").symlink_to(program("counter"))
         self.run_commands("Replicate your class")
-
-
-if __name__ == "__main__":
-    PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
-    # A shell that starts this in the background has it ignore Ctrl-C, and the banks would, too.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
-    unittest.main(defaultTest="Bank")

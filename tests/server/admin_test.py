@@ -4,8 +4,11 @@ import json
 import signal
 import subprocess
 
+from server.support.servers import PROGRAM, ServerTest
+from support.marks import mark
 from support.process import PATIENCE, until
-from server.support.servers import PROGRAM, ServerTest, main
+
+MARK = mark(threads=True)
 
 
 def admin(server, *words):
@@ -118,7 +121,3 @@ class Admin(ServerTest):
         self.assertIn("not allowed", client.call("EVAL", "return redis.call('raft','status')", 0))
         server.stop()
         self.expect(admin(server, "status"), 2, "Connection refused")
-
-
-if __name__ == "__main__":
-    main()

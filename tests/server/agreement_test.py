@@ -1,8 +1,6 @@
 """Sends the same random commands to a real Redis and to raftlab-server, and compares the replies
 and the keyspace notifications.
 
-usage: agreement_test.py RAFTLAB-SERVER
-
 RAFTLAB_SEEDS=1..500 chooses other seeds. The real one is the first redis-server in PATH, from
 version 7.0 on. The folder agreement/ has the tables of commands, and the allowed differences.
 """
@@ -12,15 +10,17 @@ import os
 import random
 import types
 
-from server.agreement.differences import is_comparable
 from server.agreement.dialogues import subscribe
+from server.agreement.differences import is_comparable
 from server.agreement.events import Listener
 from server.agreement.families import FAMILIES, KEYS, SUBJECTS
 from server.agreement.generator import WRAPPERS, Generator, split
 from server.agreement.mirrors import mirror_maker, text
 from server.agreement.pair import Pair, Record
-from server.support.servers import ServerTest, main
+from server.support.servers import ServerTest
+from support.marks import mark
 
+MARK = mark(computes=True)
 STEPS = 150
 # Each subject has a seed whose values grow to each of these sizes.
 SIZES = [140, 2100]
@@ -191,7 +191,3 @@ class Agreement(ServerTest):
                    if name.split("|")[0] not in excused}
         self.assertEqual(missing, set(), "each command must succeed once, or be in NOT_COMPARED")
         self.assertLessEqual(excused, listed)
-
-
-if __name__ == "__main__":
-    main()

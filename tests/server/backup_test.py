@@ -10,11 +10,13 @@ import signal
 import socket
 import subprocess
 
-from support.process import PATIENCE, ROOT, terminal, until
 from server.support.rescue import (RescueTest, contents, files_of, fill, flip, inspected,
                                    logged, run)
-from server.support.servers import PATIENT, PROGRAM, encode, main
+from server.support.servers import PATIENT, PROGRAM, encode
+from support.marks import mark
+from support.process import PATIENCE, ROOT, terminal, until
 
+MARK = mark(threads=True)
 RELEASE = ROOT / "tests" / "released" / "backup-1"
 BLOCK_BYTES = 1 << 20
 
@@ -272,7 +274,3 @@ class OldData(RescueTest):
             self.assertEqual([[key, client.call("GET", key), client.call("PEXPIRETIME", key)]
                               for key, *_ in old], old)
             self.assertEqual([(each, client.call(*each.split())) for each, _ in READS], READS)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
 """Commands that take long: they hold up no other client if they read, and depose no leader.
-
-Usage: busy_test.py <path of raftlab-server> [unittest arguments]
 
 The class Elections judges real time, so it needs a machine that is otherwise idle.
 """
 import select
 import signal
 
+from server.support.servers import PATIENT, ServerTest, encode
+from support.marks import THOROUGH, mark
 from support.process import until
-from server.support.servers import PATIENT, ServerTest, encode, main
 
+MARK = mark(computes=True)
 # Matching this against a key of 64 KiB takes all the steps that one pattern may take.
 SLOW_SEARCH = ("KEYS", "*" + "a" * 2000 + "b")
 
@@ -30,6 +29,7 @@ def transaction(*commands):
     return b"".join(encode(*each) for each in (("MULTI",), *commands, ("EXEC",)))
 
 
+@mark(threads=True)
 class LongReads(ServerTest):
     def setUp(self):
         super().setUp()
@@ -85,6 +85,7 @@ class LongReads(ServerTest):
         self.server.stop()
 
 
+@mark(tier=THOROUGH, sanitizers=False)
 class Elections(ServerTest):
     KEYS = 300000
 
@@ -110,7 +111,3 @@ class Elections(ServerTest):
             self.assertEqual(other.call("INCR", "n"), 4)
         finally:
             leader.run.child.send_signal(signal.SIGCONT)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,18 +1,17 @@
-"""Stock clients at the leader, at a follower, and across the leader's death.
-
-usage: clients_test.py SERVER Tools     redis-cli and redis-benchmark
-       clients_test.py SERVER Python    python3-redis
-"""
+"""Stock clients at the leader, at a follower, and across the leader's death."""
 
 import concurrent.futures
 import csv
 import subprocess
 import threading
 
-import redis
-
+from server.support.servers import PATIENT, Run, ServerTest, encode, needs
+from support.marks import mark
 from support.process import PATIENCE, until
-from server.support.servers import PATIENT, Run, ServerTest, encode, main, needs
+from support.programs import module
+
+MARK = mark(computes=True)
+redis = module("redis")
 
 
 class Clients(ServerTest):
@@ -36,6 +35,7 @@ class Clients(ServerTest):
         self.assertIn(self.count(key) - len(replies), range(unanswered + 1))
 
 
+@mark(sanitizers=False)
 class Tools(Clients):
     def command(self, program, member, *words):
         return [needs(program, "redis-tools"), "-p", str(member.port), *map(str, words)]
@@ -108,6 +108,7 @@ class Tools(Clients):
         self.assertEqual(self.tool("redis-cli", self.follower, "set", "lock", "b", "nx"), "\n")
 
 
+@mark(threads=True)
 class Python(Clients):
     def client(self, member):
         return self.enterContext(redis.Redis("127.0.0.1", member.port, decode_responses=True,
@@ -207,7 +208,3 @@ class Python(Clients):
                 is_over.set()
         for key, result in results.items():
             self.assert_counted(key, result.result(), unanswered=1 if key == "leader" else 0)
-
-
-if __name__ == "__main__":
-    main()

@@ -5,9 +5,11 @@ import subprocess
 import time
 import unittest
 
+from server.support.servers import PATIENT, PROGRAM, Server, ServerTest
+from support.marks import mark
 from support.process import until
-from server.support.servers import PATIENT, PROGRAM, Server, ServerTest, main
 
+MARK = mark(sanitizers=False)
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 HOUR = 3600
 
@@ -80,7 +82,3 @@ class Clocks(ServerTest):
         restored = Server(self, port, [PROGRAM, "serve", "--data", self.folder / "restored",
                                        "--peer", self.address(), "--listen", f"127.0.0.1:{port}"])
         self.assert_that_the_time_is_right(restored.start("--restore", backup, *PATIENT))
-
-
-if __name__ == "__main__":
-    main()

@@ -12,10 +12,10 @@ import termios
 import time
 import types
 
-from support.process import terminal, until
 from server.support.http import get
 from server.support.program import ClusterProgram, call
-from server.support.servers import PROGRAM, Client, Run, listens, main
+from server.support.servers import PROGRAM, Client, Run, listens
+from support.process import terminal, until
 
 # On a busy machine, too, the leader stays until it is killed.
 STEADY = ("--election-timeout", "1s")
@@ -154,7 +154,3 @@ class Flags(ClusterProgram):
             lines = map(json.loads, member.run.log.read_text("utf-8").splitlines())
             self.assertEqual([each["event"] for each in lines if each["kind"] == "replication"],
                              events)
-
-
-if __name__ == "__main__":
-    main()

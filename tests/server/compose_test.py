@@ -6,10 +6,13 @@ tools/containers.py runs them in the images.
 import re
 import subprocess
 
-import yaml
-
+from server.support.servers import PROGRAM, Cluster, Server, ServerTest
+from support.marks import SLOW, mark
 from support.process import ROOT, until
-from server.support.servers import PROGRAM, Cluster, Server, ServerTest, main
+from support.programs import module
+
+MARK = mark(tier=SLOW, sanitizers=False)
+yaml = module("yaml")
 
 TEXT = (ROOT / "compose.yaml").read_text("utf-8")
 
@@ -47,7 +50,3 @@ class Compose(ServerTest):
             inner = settings["RAFTLAB_LISTEN"].split(":")[1]
             self.assertIn(f"{settings['RAFTLAB_ADVERTISE']}:{inner}", service["ports"])
             self.assertTrue(all(each.startswith("127.0.0.1:") for each in service["ports"]))
-
-
-if __name__ == "__main__":
-    main()

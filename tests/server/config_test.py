@@ -1,10 +1,6 @@
-#!/usr/bin/env python3
-"""The settings of the cluster, and keyspace notifications across a failover.
-
-Usage: config_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""The settings of the cluster, and keyspace notifications across a failover."""
+from server.support.servers import PATIENT, ServerTest, encode
 from support.process import until
-from server.support.servers import PATIENT, ServerTest, encode, main
 
 EVENTS = "notify-keyspace-events"
 
@@ -87,7 +83,3 @@ class Notifications(ServerTest):
         listener.call("SUBSCRIBE", "__keyevent@0__:expire")
         self.assertEqual(member.call("SET", "lock", 1, "EX", 100), "OK")
         self.assertEqual(listener.read().plain(), ["message", "__keyevent@0__:expire", "lock"])
-
-
-if __name__ == "__main__":
-    main()

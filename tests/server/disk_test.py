@@ -1,10 +1,7 @@
-#!/usr/bin/env python3
 """Alarms, full disks, and starts that may succeed later.
 
 With the privilege, it runs in namespaces of its own: for small disks, and for a network that has
 only loopback, so that no name reaches a resolver. Without it, those tests are skipped.
-
-Usage: disk_test.py <path of raftlab-server> [unittest arguments]
 """
 import contextlib
 import ctypes
@@ -18,10 +15,11 @@ import struct
 import subprocess
 import unittest
 
-from support.process import ROOT, until
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import inspected, run
-from server.support.servers import PATIENT, main
+from server.support.servers import PATIENT
+from support import manual
+from support.process import ROOT, until
 
 TRY_AGAIN = 75
 
@@ -34,9 +32,6 @@ def isolate():
     with socket.socket() as handle:
         fcntl.ioctl(handle, set_flags, struct.pack("16sH22x", b"lo", up))
     return subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode == 0
-
-
-IS_ISOLATED = isolate()
 
 
 def fill(disk):
@@ -58,15 +53,18 @@ class Names(WatchedTest):
     def test_the_manual_and_the_metrics_have_exactly_the_alarms_of_the_source(self):
         source = (ROOT / "src/node/event.cpp").read_text("utf-8")
         labels = re.findall(r'Code::\w+,\s+"(\w+)"', source.split("auto alarmLabels")[1])
-        manual = (ROOT / "docs/monitoring.md").read_text("utf-8")
-        table = manual.split("## Alarms\n")[1].split("\n#")[0]
+        table = manual.section(manual.page("monitoring"), "Alarms", subsections=False)
         self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", table, re.M), labels)
         self.assertCountEqual(re.findall(r'^raftlab_alarm\{name="(\w+)"\}',
                                          get(self.single(), "/metrics")[1], re.M), labels)
 
 
-@unittest.skipUnless(IS_ISOLATED, "this process may not make namespaces")
 class Isolated(WatchedTest):
+    @classmethod
+    def setUpClass(cls):
+        if not isolate():
+            raise unittest.SkipTest("this process may not make namespaces")
+
     def disk(self, path):
         path.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", path], check=True)
@@ -157,7 +155,3 @@ class Isolated(WatchedTest):
         unit = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8").splitlines()
         self.assertLessEqual({"Restart=on-failure", "RestartPreventExitStatus=2",
                               "StartLimitIntervalSec=0"}, set(unit))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,6 @@
 """Stock clients and job queues go on without their member, with the lines of docs/clients.md.
 
-usage: failover_test.py SERVER PACKAGES [CLASS...]
-
-PACKAGES is as in npm_test.py. The members have the default --timeout.
+The members have the default --timeout.
 """
 
 import contextlib
@@ -11,33 +9,24 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 
-from page.run import exit_code_after, install
-from support.process import ROOT, until
+from server.queues_test import QueueTest
 from server.support.network import Network
-from server.queues_test import QueueTest, skip
-from server.support.servers import listens, main, paused
+from server.support.npm import PACKAGES, need_npm_packages
+from server.support.servers import listens, paused
+from support import manual
+from support.marks import SLOW, THOROUGH, mark
+from support.process import ROOT, until
+from support.skips import need
 
-PAGE = (ROOT / "docs/clients.md").read_text("utf-8")
+MARK = mark(sanitizers=False)
+PAGE = manual.page("clients")
 HAPROXY = shutil.which("haproxy") or shutil.which("/usr/sbin/haproxy")
 
 
 def lines_of(heading):
     """The first block of code in that section."""
-    return re.search(rf"^#+ {heading}\n.*?^```\w*\n(.*?)^```", PAGE, re.M | re.S)[1]
-
-
-def need(is_there, what):
-    if not is_there:
-        skip(f"not installed: {what}")
-
-
-def need_npm_packages():
-    need(shutil.which("node") and shutil.which("npm"), "Node and npm")
-    if (wrong := install(PACKAGES, ROOT / "tests/server/clients")) is not None:
-        print(f"{wrong}\nnpm could not install the clients, see above")
-        sys.exit(exit_code_after(wrong))
+    return manual.blocks(manual.section(PAGE, heading))[0].code
 
 
 class FailoverTest(QueueTest):
@@ -132,6 +121,7 @@ class ClientsTest(FailoverTest):
                     self.assertNotIn(victim, places.values())
 
 
+@mark(tier=SLOW)
 class Sentinel(ClientsTest):
     def lines(self, client):
         return self.with_ports(lines_of(client))
@@ -140,6 +130,7 @@ class Sentinel(ClientsTest):
         self.survive(self.killed, self.cut_off)
 
 
+@mark(tier=THOROUGH)
 class SentinelWithoutPassword(ClientsTest):
     password = None
     lines = Sentinel.lines
@@ -165,6 +156,7 @@ class OneAddressTest(ClientsTest):
         }[client].replace("URL", self.url)
 
 
+@mark(tier=THOROUGH)
 class HAProxy(OneAddressTest):
     @classmethod
     def setUpClass(cls):
@@ -183,6 +175,7 @@ class HAProxy(OneAddressTest):
         self.survive(self.killed, self.cut_off, paused)
 
 
+@mark(tier=THOROUGH)
 class OneName(OneAddressTest):
     """The members listen at one port of three addresses. The test reaches them by relays."""
 
@@ -251,6 +244,7 @@ class Library:
         self.survive(self.cut_off, self.killed)
 
 
+@mark(tier=THOROUGH)
 class Celery(Library, FailoverTest):
     files, line, producer = ["tasks.py"], "app = ", "python3 repeat.py"
 
@@ -259,6 +253,7 @@ class Celery(Library, FailoverTest):
         need(importlib.util.find_spec("celery"), "Celery (Debian: python3-celery)")
 
 
+@mark(tier=THOROUGH)
 class Sidekiq(Library, FailoverTest):
     files, line, producer = ["tasks.rb"], "STORE = ", "ruby repeat.rb"
 
@@ -267,14 +262,10 @@ class Sidekiq(Library, FailoverTest):
         need(shutil.which("sidekiq"), "Sidekiq (Debian: ruby-sidekiq)")
 
 
+@mark(tier=THOROUGH)
 class BullMQ(Library, FailoverTest):
     files, line, producer = ["tasks.mjs", "worker.mjs"], "const connection = ", "node repeat.mjs"
 
     @classmethod
     def setUpClass(cls):
         need_npm_packages()
-
-
-if __name__ == "__main__":
-    PACKAGES = pathlib.Path(sys.argv.pop(1)).resolve()
-    main()

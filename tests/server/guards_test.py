@@ -1,8 +1,5 @@
-#!/usr/bin/env python3
 """What guards a member: against connections that never log in, slow clients, foreign names for its
 page, and certificates that end.
-
-Usage: guards_test.py <path of raftlab-server> [unittest arguments]
 """
 import concurrent.futures
 import contextlib
@@ -16,10 +13,12 @@ import ssl
 import subprocess
 import threading
 
-from support.process import PATIENCE, until
 from server.support.http import WatchedTest, metrics
-from server.support.servers import PATIENT, PROGRAM, Client, encode, listens, main
+from server.support.servers import PATIENT, PROGRAM, Client, encode, listens
+from support.marks import THOROUGH, mark
+from support.process import PATIENCE, until
 
+MARK = mark(threads=True)
 MIB = 1 << 20
 STRANGERS = 'raftlab_dropped_clients_total{reason="login"}'
 SLOW = 'raftlab_dropped_clients_total{reason="slow"}'
@@ -70,6 +69,7 @@ class Strangers(Guards):
         self.assertEqual(late.read().plain(), "-ERR max number of clients reached")
 
 
+@mark(tier=THOROUGH, threads=False)
 class Deadline(Guards):
     def test_the_handshake_and_the_password_have_one(self):
         (self.folder / "password").write_text("secret\n", "utf-8")
@@ -136,6 +136,7 @@ class Buffers(SmallBuffers):
         self.assertEqual(self.server.call("EXISTS", "a"), 0)
 
 
+@mark(tier=THOROUGH, threads=False, computes=True)
 class Crowd(SmallBuffers):
     """It needs a machine on which a client reads 7 MiB within 2 s."""
 
@@ -237,7 +238,3 @@ class Hangup(Guards):
         until(lambda: listens(port), "the member")
         cluster.send_signal(signal.SIGHUP)
         until(lambda: not listens(port), "the member's end")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""The port of --http: its limits, the probes and the metrics, against docs/monitoring.md.
-
-Usage: http_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""The port of --http: its limits, the probes and the metrics, against docs/monitoring.md."""
 import json
 import re
 import resource
@@ -12,11 +8,14 @@ import socket
 import subprocess
 import unittest
 
-from support.process import PATIENCE, ROOT, until
 from server.support.http import WatchedTest, get, metrics
-from server.support.servers import PATIENT, encode, main
+from server.support.servers import PATIENT, encode
+from support import manual
+from support.marks import mark
+from support.process import PATIENCE, until
 
-MANUAL = (ROOT / "docs/monitoring.md").read_text("utf-8")
+MARK = mark(threads=True)
+MANUAL = manual.page("monitoring")
 
 
 class Requests(WatchedTest):
@@ -185,13 +184,9 @@ class Metrics(WatchedTest):
         self.shows(leader, {"raftlab_keys": 1})
         for member in (leader, waiting):
             accepts("metrics", text=get(member, "/metrics")[1])
-        table = MANUAL.split("## Alerts")[1].split("\n## ")[0]
+        table = manual.section(MANUAL, "Alerts")
         rules = [{"alert": f"A{i}", "expr": condition}
                  for i, condition in enumerate(re.findall(r"^\| `(.+?)` \|", table, re.M))]
         self.assertGreater(len(rules), 5)
         (self.folder / "rules").write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
         accepts("rules", self.folder / "rules", text="")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,21 +1,20 @@
-#!/usr/bin/env python3
-"""A member that loads its data: what it answers meanwhile, and the memory that it keeps.
-
-Usage: loading_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""A member that loads its data: what it answers meanwhile, and the memory that it keeps."""
 import contextlib
 import fcntl
 import pathlib
 import re
 import signal
 
-from support.process import until
 from server.support.http import WatchedTest, get
-from server.support.servers import PATIENT, PROGRAM, ServerTest, encode, main
+from server.support.servers import PATIENT, PROGRAM, ServerTest, encode
+from support.marks import mark
+from support.process import until
 
+MARK = mark(computes=True)
 MIB = 1 << 20
 
 
+@mark(threads=True)
 class LongStart(WatchedTest):
     @contextlib.contextmanager
     def held_up(self, path):
@@ -101,7 +100,3 @@ class Memory(ServerTest):
         until(lambda: late.call("GET", "x") == "1", "the follower")
         self.assertRegex(late.run.log.read_text("utf-8"), "Loaded the leader")
         until(lambda: self.resident(late) < before + self.DATA // 2, "the old state's memory")
-
-
-if __name__ == "__main__":
-    main()

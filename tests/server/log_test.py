@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""A member's log: one line for each change and none for a command, whatever its reader does.
-
-Usage: log_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""A member's log: one line for each change and none for a command, whatever its reader does."""
 import contextlib
 import datetime
 import json
@@ -13,12 +9,13 @@ import signal
 import subprocess
 import time
 
-from support.process import PATIENCE, ROOT, until
 from server.support.http import WatchedTest, get, metrics
-from server.support.servers import PATIENT, Run, encode, main
+from server.support.servers import PATIENT, Run, encode
+from support import manual
+from support.process import PATIENCE, until
 
 JSON = ("--log-format", "json", *PATIENT)
-MANUAL = (ROOT / "docs/monitoring.md").read_text("utf-8")
+MANUAL = manual.page("monitoring")
 KINDS = re.findall(r"^\| `(\w+)` \|", MANUAL.split("## The log")[1], re.M)
 
 
@@ -171,7 +168,3 @@ class Log(WatchedTest):
         os.read(output, 1 << 20)
         member.stop()
         self.assertRegex(os.read(output, 1 << 20), rb"The log lacks \d+ lines here")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,12 +1,9 @@
-"""A server whose Lua differs refuses to start, before it touches its folder.
-
-usage: lua_check_test.py RAFTLAB-SERVER
-"""
+"""A server whose Lua differs refuses to start, before it touches its folder."""
 
 import subprocess
 
+from server.support.servers import PROGRAM, ServerTest
 from support.process import PATIENCE
-from server.support.servers import PROGRAM, ServerTest, main
 
 
 class AnotherLua(ServerTest):
@@ -37,7 +34,3 @@ class AnotherLua(ServerTest):
         program = self.program_with(b"Expected %s but found", b"Expected %s and found")
         self.expect_refusal(program, "recover", "--data", member.data, "--yes")
         self.assertTrue(before == {path: path.read_bytes() for path in member.data.iterdir()})
-
-
-if __name__ == "__main__":
-    main()

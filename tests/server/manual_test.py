@@ -3,15 +3,18 @@
 import re
 import subprocess
 
-from support.process import ROOT, until
 from server.support.reader import Reader
-from server.support.servers import PROGRAM, ServerTest, main
+from server.support.servers import PROGRAM, ServerTest
+from support import manual
+from support.marks import mark
+from support.process import until
 
-PAGE = (ROOT / "docs/server.md").read_text("utf-8")
+MARK = mark(sanitizers=False)
+PAGE = manual.page("server")
 
 
 def section(heading):
-    return re.search(rf"^## {heading}\n(.*?)(?=^##|\Z)", PAGE, re.M | re.S)[1]
+    return manual.section(PAGE, heading, subsections=False)
 
 
 class Manual(Reader):
@@ -24,7 +27,7 @@ class Manual(Reader):
 
 class Tables(ServerTest):
     def test_the_manual_lists_the_commands_that_are_there(self):
-        commands = (ROOT / "docs/commands.md").read_text("utf-8").split("\n## ")[1]
+        commands = manual.page("commands").split("\n## ")[1]
         rows = "".join(re.findall(r"^\|.*", commands, re.M))
         member = self.single()
         until(lambda: (info := member.info())["raft_version"] == info["raft_known_version"],
@@ -42,7 +45,3 @@ class Tables(ServerTest):
         self.assertGreater(len(defaults), 10)
         for flag, default in defaults:
             self.assertIn(f"(default: {default})", flags[flag])
-
-
-if __name__ == "__main__":
-    main()

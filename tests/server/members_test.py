@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""Second clusters, wiped folders, spares that vanish, and joiners without the password.
-
-Usage: members_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""Second clusters, wiped folders, spares that vanish, and joiners without the password."""
 import json
 import shutil
 import subprocess
 
-from support.process import PATIENCE, until
 from server.support.http import WatchedTest, get
 from server.support.rescue import RescueTest, logged
-from server.support.servers import PATIENT, main
+from server.support.servers import PATIENT
+from support.process import PATIENCE, until
 
 
 def members_at(member):
@@ -76,7 +72,3 @@ class Members(WatchedTest, RescueTest):
         self.assertEqual(len(members_at(member)), 1)
         new = self.member("--join", member.peer, "--password-file", self.folder / "password")
         self.assertEqual(member.call("RAFT", "ADD", new.start().peer), 2)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,23 +1,19 @@
-"""npm's redis, ioredis and redlock at the leader, at a follower, and across the leader's death.
-
-usage: npm_test.py SERVER PACKAGES
-
-PACKAGES is a folder of the build, into which npm puts what clients/package-lock.json names.
-"""
-
-import pathlib
-import shutil
-import sys
+"""npm's redis, ioredis and redlock at the leader, at a follower, and across the leader's death."""
 
 from runtime.support import Process
-from page.run import SKIPPED, exit_code_after, install
-from support.process import PATIENCE, ROOT
-from server.support.servers import PATIENT, ServerTest, main
+from server.support.npm import CLIENTS, PACKAGES, need_npm_packages
+from server.support.servers import PATIENT, ServerTest
+from support.marks import SLOW, mark
+from support.process import PATIENCE
 
-CLIENTS = ROOT / "tests/server/clients"
+MARK = mark(tier=SLOW, sanitizers=False)
 
 
 class Npm(ServerTest):
+    @classmethod
+    def setUpClass(cls):
+        need_npm_packages()
+
     def test_the_clients_work_and_lose_nothing_with_the_leader(self):
         members = self.cluster(*PATIENT)
         leader = members.leader()
@@ -31,14 +27,3 @@ class Npm(ServerTest):
         leader.start()
         self.assertEqual(node.end(), 0)
         self.assertEqual(node.lines.get(timeout=PATIENCE), "done")
-
-
-if __name__ == "__main__":
-    PACKAGES = pathlib.Path(sys.argv.pop(1)).resolve()
-    if not (shutil.which("node") and shutil.which("npm")):
-        print("not installed: Node and npm")
-        sys.exit(SKIPPED)
-    if (wrong := install(PACKAGES, CLIENTS)) is not None:
-        print(f"{wrong}\nnpm could not install the clients, see above")
-        sys.exit(exit_code_after(wrong))
-    main()

@@ -1,7 +1,12 @@
-"""Does what docs/operating.md tells its reader. upgrade_test.py does its upgrade."""
+"""Does what docs/operating.md tells its reader.
+
+upgrade_from_version_1_test.py does its upgrade.
+"""
 
 from server.support.operating import HOSTS, Operator, sections
-from server.support.servers import main
+from support.marks import mark
+
+MARK = mark(sanitizers=False)
 
 
 class Manual(Operator):
@@ -10,7 +15,3 @@ class Manual(Operator):
             if heading != "Upgrade":
                 self.follow(text)
         self.assertEqual(set(self.units), set(HOSTS[:3]))
-
-
-if __name__ == "__main__":
-    main()

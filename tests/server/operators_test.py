@@ -5,8 +5,8 @@ import signal
 import ssl
 import subprocess
 
+from server.support.servers import PATIENT, PROGRAM, Client, ServerTest, encode, paused
 from support.process import PATIENCE, until
-from server.support.servers import PATIENT, PROGRAM, Client, ServerTest, encode, main, paused
 
 LOGS_ALL = ("--slowlog-log-slower-than", "0s", *PATIENT)
 
@@ -291,7 +291,3 @@ class Settings(Operators):
         self.write("conf", "lisen = 127.0.0.1:1")
         self.expect([*admin, "status"], 2, "conf:1: unknown key 'lisen'")
         self.expect([*admin[:2], "none", *admin[3:], "status"], 2, "--settings: cannot read 'none'")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Runs `serve` and `cluster` as people do, wrongly too: what they say, and their exit codes.
-
-Usage: program_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""Runs `serve` and `cluster` as people do, wrongly too: what they say, and their exit codes."""
 import contextlib
 import os
 import pathlib
@@ -12,10 +8,10 @@ import signal
 import subprocess
 import types
 
-from support.process import terminal, until
 from server.support.http import get, metrics
 from server.support.program import ClusterProgram, Program, call, write_soon
-from server.support.servers import PROGRAM, Client, Run, listens, main
+from server.support.servers import PROGRAM, Client, Run, listens
+from support.process import terminal, until
 
 LOG_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z "
 
@@ -259,7 +255,3 @@ class LocalCluster(ClusterProgram):
         run, members = self.start("--servers", 1, "--port", self.ports(1))
         os.kill(members[1][1], signal.SIGKILL)
         self.assertIn("no member runs any more", self.ends(run, 1))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""Publish/subscribe on real clusters, and beside a real Redis.
-
-Usage: pubsub_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""Publish/subscribe on real clusters, and beside a real Redis."""
 import contextlib
 
-import redis
-
-from support.process import PATIENCE, until
 from server.support.http import WatchedTest, metrics
-from server.support.servers import PATIENT, encode, main, paused
+from server.support.servers import PATIENT, encode, paused
+from support.process import PATIENCE, until
+from support.programs import module
+
+redis = module("redis")
 
 DROPPED = 'raftlab_dropped_clients_total{reason="%s"}'
 # Talks in which a client gets its own messages, and Redis 7.2's bytes in RESP3. A bar ends a line.
@@ -168,7 +165,3 @@ class Clients(WatchedTest):
                         if is_old:
                             continue
                     self.assertEqual(got, answer(theirs, protocol, talk))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,6 @@
 """The workers of docs/queues.md, with the files and commands of that page, across failovers.
 
-usage: queues_test.py SERVER PACKAGES [CLASS...]
-
-PACKAGES is as in npm_test.py. Each run of a job is recorded in a file, outside the store.
+Each run of a job is recorded in a file, outside the store.
 """
 
 import atexit
@@ -11,7 +9,6 @@ import contextlib
 import functools
 import importlib.util
 import os
-import pathlib
 import re
 import shlex
 import shutil
@@ -19,17 +16,21 @@ import signal
 import subprocess
 import sys
 
-from page.run import SKIPPED, exit_code_after, install
+from server.support.npm import PACKAGES, need_npm_packages
+from server.support.reader import Reader
+from server.support.servers import PATIENT, Run, ServerTest
+from support import manual
+from support.marks import SLOW, mark
 from support.process import PATIENCE, ROOT, until
-from server.support.reader import Reader, readme_test
-from server.support.servers import PATIENT, Run, ServerTest, main
+from support.skips import need
 
-PAGE = (ROOT / "docs/queues.md").read_text("utf-8")
+MARK = mark(sanitizers=False)
+PAGE = manual.page("queues")
 FIRST_SECTION = "A worker that survives a failover"
 
 
 def section(heading):
-    return re.search(rf"^#+ {heading}\n(.*?)(?=^##|\Z)", PAGE, re.M | re.S)[1]
+    return manual.section(PAGE, heading, subsections=False)
 
 
 class QueueTest(ServerTest):
@@ -49,8 +50,8 @@ class QueueTest(ServerTest):
 
     def copy_section(self, heading):
         """Writes its files, with the job that records its runs. Returns its last command."""
-        for step in readme_test.steps(section(heading))[0]:
-            if isinstance(step, readme_test.File):
+        for step in manual.steps(section(heading))[0]:
+            if isinstance(step, manual.File):
                 (self.folder / step.name).write_text(self.with_ports("\n".join(step.lines)))
             else:
                 command = self.with_ports(step.text)
@@ -144,11 +145,6 @@ class Manual(Reader):
         self.interrupt(self.terminals["1"])
 
 
-def skip(reason):
-    print(reason)
-    sys.exit(SKIPPED)
-
-
 class Library:
     """For a QueueTest with the name of a section. `keys` hold the jobs that are not done."""
 
@@ -200,16 +196,17 @@ class Library:
             self.assertNotRegex(each.log.read_text(), r"\bERR\b|ResponseError|ConnectionError")
 
 
+@mark(tier=SLOW, computes=True)
 class Celery(Library, QueueTest):
     producer = "python3 produce.py"
     keys = ["celery", "unacked"]
 
     @classmethod
     def setUpClass(cls):
-        if not importlib.util.find_spec("celery"):
-            skip("not installed: Celery (Debian: python3-celery)")
+        need(importlib.util.find_spec("celery"), "Celery (Debian: python3-celery)")
 
 
+@mark(tier=SLOW, computes=True)
 class RQ(Library, QueueTest):
     producer = "python3 produce.py"
     keys = [f"rq:{kind}:default" for kind in ("queue", "scheduled", "wip", "failed")]
@@ -217,37 +214,28 @@ class RQ(Library, QueueTest):
 
     @classmethod
     def setUpClass(cls):
-        if not (importlib.util.find_spec("rq") and shutil.which("rq")):
-            skip("not installed: RQ (Debian: python3-rq)")
+        need(importlib.util.find_spec("rq") and shutil.which("rq"), "RQ (Debian: python3-rq)")
 
 
+@mark(tier=SLOW, computes=True)
 class Sidekiq(Library, QueueTest):
     producer = "ruby produce.rb"
     keys = ["queue:default", "schedule", "retry", "dead"]
 
     @classmethod
     def setUpClass(cls):
-        if not shutil.which("sidekiq"):
-            skip("not installed: Sidekiq (Debian: ruby-sidekiq)")
+        need(shutil.which("sidekiq"), "Sidekiq (Debian: ruby-sidekiq)")
 
 
+@mark(tier=SLOW, computes=True)
 class BullMQ(Library, QueueTest):
     producer = "node produce.mjs"
     keys = [f"bull:jobs:{kind}" for kind in ("wait", "active", "delayed", "failed")]
 
     @classmethod
     def setUpClass(cls):
-        if not (shutil.which("node") and shutil.which("npm")):
-            skip("not installed: Node and npm")
-        if (wrong := install(PACKAGES, ROOT / "tests/server/clients")) is not None:
-            print(f"{wrong}\nnpm could not install BullMQ, see above")
-            sys.exit(exit_code_after(wrong))
+        need_npm_packages()
 
     def setUp(self):
         super().setUp()
         (self.folder / "node_modules").symlink_to(PACKAGES / "node_modules")
-
-
-if __name__ == "__main__":
-    PACKAGES = pathlib.Path(sys.argv.pop(1)).resolve()
-    main()

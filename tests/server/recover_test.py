@@ -4,10 +4,10 @@ import os
 import shutil
 import subprocess
 
-from support.process import ROOT, terminal, until
 from server.support.rescue import (RescueTest, contents, files_of, fill, flip, inspected,
                                    logged, run)
-from server.support.servers import PATIENT, encode, main
+from server.support.servers import PATIENT, encode
+from support.process import ROOT, terminal, until
 
 RECORD = b"RECORD-B"
 HEADER_BYTES = 112
@@ -160,7 +160,3 @@ class Recover(FolderTest):
         survivor.stop()
         self.assertEqual(survivor.start().call("INCR", "after the snapshot"), 3)
         self.assertEqual({each["id"] for each in inspected(new.data)[1]["members"]}, {2, 4})
-
-
-if __name__ == "__main__":
-    main()

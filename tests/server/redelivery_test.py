@@ -1,7 +1,5 @@
 """With the setting `redelivery`, no element of a blocking pop dies with a member or a connection.
 
-usage: redelivery_test.py SERVER [CLASS...]
-
 The classes with twenty kills print how many jobs were lost, and how many ran twice.
 """
 
@@ -13,10 +11,11 @@ import ssl
 import subprocess
 
 from server import queues_test
-from support.process import PATIENCE, ROOT, until
 from server.queues_test import QueueTest
 from server.support.rescue import RescueTest, logged, run
-from server.support.servers import PATIENT, encode, main, paused
+from server.support.servers import PATIENT, encode, paused
+from support.marks import SLOW, THOROUGH, mark
+from support.process import PATIENCE, ROOT, until
 
 # More than the receiver's window holds, so its TCP acknowledges all only when it reads.
 LARGE = "x" * (1 << 20)
@@ -165,6 +164,7 @@ class LosesNone(TwentyKills):
         self.assertNotEqual(self.lost_jobs(redelivery=False), set())
 
 
+@mark(tier=SLOW, sanitizers=False, computes=True)
 class Plain(LosesNone, QueueTest):
     queue = "jobs"
 
@@ -175,12 +175,14 @@ class Plain(LosesNone, QueueTest):
         return self.start(f"python3 {ROOT}/tests/server/queues/pop.py {self.home.port}")
 
 
+@mark(tier=THOROUGH, sanitizers=False, computes=True)
 class Sidekiq(LosesNone, QueueTest):
     producer = "ruby produce.rb"
     queue = "queue:default"
     setUpClass = queues_test.Sidekiq.setUpClass
 
 
+@mark(tier=THOROUGH, sanitizers=False, computes=True)
 class Celery(TwentyKills, QueueTest):
     """It records a job in a second command, so a kill between the two still loses the job."""
 
@@ -198,7 +200,3 @@ class Celery(TwentyKills, QueueTest):
 
     def test_a_kill_loses_at_most_one_job_without(self):
         self.assertLessEqual(len(self.lost_jobs(redelivery=False)), 20)
-
-
-if __name__ == "__main__":
-    main()

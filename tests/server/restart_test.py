@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""When a member saves a snapshot, its lag at a restart, and the versions of one release.
-
-Usage: restart_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""When a member saves a snapshot, its lag at a restart, and the versions of one release."""
 import json
 
-from support.process import PATIENCE, until
 from server.support.files import (backup_with_version, change_snapshot, with_format,
                                   with_version_3)
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import RescueTest, inspected, logged, run
-from server.support.servers import PATIENT, encode, main
+from server.support.servers import PATIENT, encode
+from support.marks import mark
+from support.process import PATIENCE, until
 
 # Its entry is small, and takes long to apply.
 SCRIPT = "for i = 1, 1500000 do end return redis.call('INCR', 'count')"
@@ -68,6 +65,7 @@ class Snapshots(RescueTest):
         self.assertEqual(member.start().call("GET", "x"), "1")
 
 
+@mark(sanitizers=False)
 class Lag(WatchedTest):
     def test_it_is_not_0_before_a_restarted_member_has_applied_its_log(self):
         cluster = self.cluster(*PATIENT)
@@ -190,7 +188,3 @@ class Versions(WatchedTest, RescueTest):
         file = first.data / "member"
         file.write_bytes(with_format(file.read_bytes(), 3))
         self.check_newer(first.data, *refusals)
-
-
-if __name__ == "__main__":
-    main()

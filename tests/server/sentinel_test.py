@@ -2,8 +2,8 @@
 
 import subprocess
 
+from server.support.servers import PATIENT, ServerTest, encode, paused
 from support.process import PATIENCE, until
-from server.support.servers import PATIENT, ServerTest, encode, main, paused
 
 DISMISSAL = "closes its clients' connections"
 
@@ -183,7 +183,3 @@ class WithoutALeader(ServerTest):
             self.assertEqual(member.run.log.read_text().count(DISMISSAL), earlier + 1)
         until(lambda: master_at(member), "a master")
         self.assertEqual(operator.call("SET", "x", 2), "OK")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,16 +1,21 @@
 """Does what docs/sharding.md tells its reader, and checks what it says of the result."""
 
 import contextlib
+import os
 import re
 import shlex
 import subprocess
+import unittest
 
-from support.process import ROOT, until
-from server.support.reader import ENVIRONMENT, Reader, Terminal
 from server.support.program import call
-from server.support.servers import PROGRAM, Client, listens, main, needs
+from server.support.reader import ENVIRONMENT, Reader, Terminal
+from server.support.servers import PROGRAM, Client, listens, needs
+from support import manual
+from support.marks import SLOW, mark
+from support.process import until
 
-PAGE = (ROOT / "docs/sharding.md").read_text("utf-8")
+MARK = mark(tier=SLOW, sanitizers=False)
+PAGE = manual.page("sharding")
 KEYS = [f"user:{number}" for number in range(200)]
 # With arguments that a member takes, so that the proxy has no other reason to refuse.
 REFUSED = ("MULTI", "WATCH x", "BRPOP x 1", "BLMOVE x x LEFT LEFT 1", "XADD x * a 1", "PUBLISH x 1",
@@ -24,6 +29,7 @@ def serves(port, key):
     return False
 
 
+@unittest.skipUnless(os.path.exists("/usr/sbin/nutcracker"), "twemproxy is missing (nutcracker)")
 class Sharding(Reader):
     def setUp(self):
         super().setUp()
@@ -100,7 +106,3 @@ class Sharding(Reader):
         self.check_a_third_cluster_hides_keys()
         self.check_any_member_may_die()
         self.check_a_lost_majority_takes_only_its_keys()
-
-
-if __name__ == "__main__":
-    main()

@@ -7,8 +7,11 @@ import ssl
 import subprocess
 import threading
 
+from server.support.servers import PROGRAM, Client, ServerTest, encode
+from support.marks import mark
 from support.process import PATIENCE, ROOT, until
-from server.support.servers import PROGRAM, Client, ServerTest, encode, main
+
+MARK = mark(threads=True)
 
 
 def read_to_the_end(client):
@@ -149,7 +152,3 @@ class Safety(ServerTest):
         server.start("--tls-ca", certificate)
         self.assertEqual(echo(server, known), "v" * 300_000)
         self.assertRaises(OSError, echo, server, anonymous)
-
-
-if __name__ == "__main__":
-    main()

@@ -3,8 +3,8 @@
 import resource
 import subprocess
 
+from server.support.servers import PATIENT, PROGRAM, ServerTest
 from support.process import PATIENCE
-from server.support.servers import PATIENT, PROGRAM, ServerTest, main
 
 # gsub() has the largest frame of all that call back, and Lua allows 200 nested calls. Near the
 # last, the script adds the recursions that Lua does not count. Only Lua's own stack ends that of
@@ -50,7 +50,3 @@ class Stack(ServerTest):
 
     def test_with_a_small_limit(self):
         self.expect_the_script_to_run(256)
-
-
-if __name__ == "__main__":
-    main()

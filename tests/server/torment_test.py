@@ -8,9 +8,12 @@ import re
 import signal
 import subprocess
 
+from server.support.servers import PROGRAM, Client, Run
+from support import skips
+from support.marks import SLOW, mark
 from support.process import PATIENCE, ProcessTest, until
-from server.support.servers import PROGRAM, Client, Run, main
 
+MARK = mark(tier=SLOW, computes=True)
 KINDS = {"kill", "pause", "partition", "one-way", "delay", "reset", "members", "transfer",
          "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe", "spare"}
 
@@ -51,6 +54,7 @@ class TormentTest(ProcessTest):
         until(lambda: text in self.output(), repr(text))
 
 
+@mark(sanitizers=False)
 class HalfAMinute(TormentTest):
     def passes(self, *flags):
         """Returns the kinds of faults that it could draw and that had no effect."""
@@ -78,6 +82,8 @@ class HalfAMinute(TormentTest):
         drawn = set(re.findall(r"^  ([a-z-]+) +\d+ +\d+$", self.output(), re.M))
         left_out = " ".join(re.findall(r"^Left out: (.*?)\.", self.output(), re.M))
         self.assertEqual(drawn | set(left_out.split()) - {"and"}, KINDS)
+        for kinds, reason in re.findall(r"^Left out: (.*?)\.(.*)", self.output(), re.M):
+            skips.report(f"the faults {kinds}", reason)
         # One fault may spoil another, and a busy machine gets through fewer of them.
         if len(missed) > 1:
             missed = self.passes("--faults", ",".join(sorted(missed)), "--time", "8s")
@@ -85,6 +91,7 @@ class HalfAMinute(TormentTest):
             until(lambda: not self.passes("--faults", kind, "--time", "8s"), f"a {kind}")
 
 
+@mark(threads=True)
 class Ends(TormentTest):
     def test_ctrl_c_leaves_nothing(self):
         child = self.start("--time", "1h")
@@ -189,7 +196,3 @@ class Ends(TormentTest):
                 self.assertEqual(self.end(self.start(*flags)), 2)
                 self.assertIn(complaint, self.output())
                 self.assertEqual(list(self.out.glob("*")), [])
-
-
-if __name__ == "__main__":
-    main()

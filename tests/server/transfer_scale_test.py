@@ -1,7 +1,5 @@
 """Many keys go from a Redis into a member, and from its backup into another Redis.
 
-usage: transfer_scale_test.py SERVER KEYS
-
 It prints the time and the peak memory of `import` and `export`.
 """
 
@@ -9,14 +7,15 @@ import contextlib
 import pathlib
 import re
 import subprocess
-import sys
 import time
 
 from server.support.rescue import run
-from server.support.servers import PROGRAM, main
+from server.support.servers import PROGRAM
 from server.support.transfer import TransferTest, fill, url
+from support.marks import THOROUGH, mark
 
-KEYS = int(sys.argv.pop(1))
+MARK = mark(tier=THOROUGH, sanitizers=False, computes=True)
+KEYS = 1_000_000
 MIB = 1 << 20
 MOST_MEMORY = 64 * MIB
 
@@ -52,7 +51,3 @@ class Scale(TransferTest):
         self.measure("export", self.file, url(new))
         self.assertEqual(new.call("DEBUG", "DIGEST"), old.call("DEBUG", "DIGEST"))
         self.assertGreaterEqual(self.expect_equal(old, member, new), KEYS)
-
-
-if __name__ == "__main__":
-    main()

@@ -9,10 +9,10 @@ import socket
 import subprocess
 import threading
 
-from support.process import PATIENCE, terminal, until
 from server.support.rescue import flip, run
-from server.support.servers import PATIENT, PROGRAM, encode, main
+from server.support.servers import PATIENT, PROGRAM, encode
 from server.support.transfer import TransferTest, fill, pipeline, url
+from support.process import PATIENCE, terminal, until
 
 BINARY = bytes(range(256))
 LAST_ID = f"{2**64 - 1}-{2**64 - 1}"
@@ -293,7 +293,3 @@ class Export(TransferTest):
         self.assertTrue(pipeline(new.client(), [
             ("SELECT", 2), ("LRANGE", "jobs", 0, -1), ("ZRANGE", "ranks", 0, -1, "WITHSCORES"),
             ("GET", "reused")]) == ["OK", [first, second, "3"], [first, "1.5"], "text"])
-
-
-if __name__ == "__main__":
-    main()

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """The unit for systemd and its settings file. systemd's tools read them, and systemd need not run.
-
-Usage: unit_test.py <path of raftlab-server> [unittest arguments]
 """
 import os
 import re
@@ -9,10 +6,12 @@ import shutil
 import subprocess
 import unittest
 
-from support.process import ROOT, until
 from server.support.http import WatchedTest, get, metrics
-from server.support.servers import PATIENT, PROGRAM, main
+from server.support.servers import PATIENT, PROGRAM
+from support.marks import mark
+from support.process import ROOT, until
 
+MARK = mark(sanitizers=False)
 UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 SETTINGS = ROOT / "cmake/systemd/raftlab.conf"
 
@@ -91,7 +90,3 @@ class Unit(WatchedTest):
         path = self.folder / "trace"
         until(lambda: "exit_group" in path.read_text("utf-8"), "the end of the trace")
         return path.read_text("utf-8")
-
-
-if __name__ == "__main__":
-    main()

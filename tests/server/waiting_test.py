@@ -1,13 +1,12 @@
-#!/usr/bin/env python3
-"""Clients in blocking commands, on real clusters.
-
-Usage: waiting_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""Clients in blocking commands, on real clusters."""
 import re
 import socket
 
+from server.support.servers import PATIENT, ServerTest, encode, paused
+from support.marks import mark
 from support.process import until
-from server.support.servers import PATIENT, ServerTest, encode, main, paused
+
+MARK = mark(threads=True)
 
 
 def blocked(member):
@@ -163,7 +162,3 @@ class ThreeMembers(ServerTest):
             each.start()
         self.assertEqual(client.read().plain(), ["q", "a"])
         self.assertIn("Loaded the leader's snapshot", member.run.log.read_text())
-
-
-if __name__ == "__main__":
-    main()

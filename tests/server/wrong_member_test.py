@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""A member whose state is wrong, since a value has changed in its snapshot.
-
-Usage: wrong_member_test.py <path of raftlab-server> [unittest arguments]
-"""
+"""A member whose state is wrong, since a value has changed in its snapshot."""
 import json
 import shutil
 
-from support.process import until
 from server.support.files import change_snapshot
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import RescueTest, inspected, run
-from server.support.servers import PATIENT, main
+from server.support.servers import PATIENT
+from support.process import until
 
 QUICK = ("--election-timeout", "150ms")  # members compare their digests after ten of these
 
@@ -87,7 +83,3 @@ class WrongMember(WatchedTest, RescueTest):
             self.check_serves(member)
             self.shows(member, {"raftlab_problem": 0})
             self.assertEqual(marked_at(member), [])
-
-
-if __name__ == "__main__":
-    main()

@@ -9,7 +9,10 @@ import tempfile
 import time
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from support.programs import ROOT
+
+__all__ = ["PATIENCE", "ROOT", "ProcessTest", "terminal", "until"]
+
 PATIENCE = 90  # seconds; only a test that fails waits so long
 
 

@@ -9,9 +9,9 @@ import time
 from server.agreement.families import FAMILIES, PUBSUB, STRINGS
 from server.agreement.generator import FUTURE, Generator, split
 from server.agreement.keys import KEYS
-from support.process import until
 from server.store_log.tables import (ON_SAMPLES, PRICED, RARE_COMMANDS, SAMPLE_KEYS, SAMPLES,
                                      SCRIPTS, SHEBANGS, WAKINGS)
+from support.process import until
 
 # Those that the recorded server does not know are dropped. A member answers PUBSUB itself.
 DRAWN = [family for family in FAMILIES if family is not PUBSUB]

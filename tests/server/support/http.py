@@ -3,8 +3,8 @@
 import contextlib
 import http.client
 
-from support.process import PATIENCE, until
 from server.support.servers import ServerTest
+from support.process import PATIENCE, until
 
 
 def get(member, path):

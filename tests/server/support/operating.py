@@ -11,15 +11,12 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 
-from support.process import PATIENCE, ROOT, until
 from server.support.servers import PROGRAM, Run, ServerTest
+from support import manual
+from support.process import PATIENCE, ROOT, until
 
-sys.path.append(str(ROOT / "tools"))
-import readme_test  # noqa: E402
-
-PAGE = (ROOT / "docs/operating.md").read_text("utf-8")
+PAGE = manual.page("operating")
 UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 HOSTS = ("db1", "db2", "db3", "db4")
 CREDENTIALS = "/run/credentials/raftlab.service"
@@ -27,8 +24,7 @@ CREDENTIALS = "/run/credentials/raftlab.service"
 
 def sections():
     """The text of each, by its heading."""
-    parts = re.split(r"^## (.*)\n", PAGE, flags=re.M)
-    return dict(zip(parts[1::2], parts[2::2]))
+    return manual.sections(PAGE)
 
 
 def in_unit(key):
@@ -58,7 +54,7 @@ class Operator(ServerTest):
         for name in ("raftlab", "raftlab-server"):
             (self.folder / "bin" / name).symlink_to(PROGRAM)
         self.environment = {
-            **readme_test.ENVIRONMENT, "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}",
+            **manual.ENVIRONMENT, "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}",
             "RAFTLAB_TIMEOUT": f"{PATIENCE}s", "RAFTLAB_ELECTION_TIMEOUT": "500ms"}
 
     def addresses(self):
@@ -130,7 +126,7 @@ class Operator(ServerTest):
     def judge(self, step, code, output, errors):
         step.printed = [without_chance(line) for line in step.printed]
         output = "\n".join(map(without_chance, output.split("\n")))
-        return readme_test.judge(step, subprocess.CompletedProcess([], code, output, errors))
+        return manual.judge(step, subprocess.CompletedProcess([], code, output, errors))
 
     def shell(self, step, host):
         """What is wrong with the command, or nothing."""
@@ -168,8 +164,8 @@ class Operator(ServerTest):
             self.assertEqual(self.shell(step, host), "")
 
     def follow(self, section):
-        for step in readme_test.steps(re.sub(r"^(?=db[\w,]+# )", "$ ", section, flags=re.M))[0]:
-            if isinstance(step, readme_test.File):
+        for step in manual.steps(re.sub(r"^(?=db[\w,]+# )", "$ ", section, flags=re.M))[0]:
+            if isinstance(step, manual.File):
                 text = "\n".join(step.lines) + "\n"
                 is_script = step.name.endswith(".sh")  # settings are translated at each start
                 (self.folder / step.name).write_text(self.on_loopback(text) if is_script else text)

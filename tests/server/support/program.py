@@ -5,8 +5,8 @@ import re
 import socket
 import subprocess
 
-from support.process import PATIENCE, until
 from server.support.servers import PROGRAM, Client, Run, ServerTest
+from support.process import PATIENCE, until
 
 
 def call(port, *words):

@@ -11,11 +11,9 @@ import signal
 import subprocess
 import sys
 
-from support.process import PATIENCE, ROOT, until
 from server.support.servers import PROGRAM, Client, Run, ServerTest, listens
-
-sys.path.append(str(ROOT / "tools"))
-import readme_test  # noqa: E402
+from support import manual
+from support.process import PATIENCE, until
 
 LEADER = 2  # on the page
 # On a busy machine, too, no command runs out of time, and the leader stays until it is killed.
@@ -92,19 +90,18 @@ class Reader(ServerTest):
                 self.terminals[name].expect(line)
 
     def use_shell(self, text):
-        for step in readme_test.steps(text)[0]:
-            if isinstance(step, readme_test.File):
+        for step in manual.steps(text)[0]:
+            if isinstance(step, manual.File):
                 content = "".join(line + "\n" for line in step.lines)
                 (self.folder / step.name).write_text(self.with_ports(content))
             else:
                 # With this flag, it prints as it does in a terminal.
                 step.text = self.with_ports(step.text).replace("redis-cli", "redis-cli --no-raw")
-                self.assertEqual(readme_test.run(step, self.folder), "")
+                self.assertEqual(manual.run(step, self.folder), "")
 
     def follow(self, page):
-        parts = re.split(r"^<!-- terminal: (\d) -->\n```console\n(.*?)^```\n", page,
-                         flags=re.M | re.S)
-        for before, name, block in zip(parts[::3], parts[1::3], parts[2::3]):
-            self.use_shell(before)
-            self.use_terminal(name, block)
-        self.use_shell(parts[-1])
+        for part in manual.parts(page):
+            if isinstance(part, manual.Block):
+                self.use_terminal(part.terminal, part.code)
+            else:
+                self.use_shell(part)

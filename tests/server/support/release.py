@@ -9,12 +9,11 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
+import unittest
 
 from support.process import ROOT
 
-COMMITS = {"0.5.0": "cc0c4748"}
-SKIPPED = 77  # the exit code
+COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928"}
 # No optimisation and no symbols, since the build takes far longer than the test.
 OPTIONS = ("-GNinja", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-w",
            "-DCMAKE_EXE_LINKER_FLAGS=-s", "-DRAFTLAB_BUILD_PROGRAM=OFF",
@@ -33,6 +32,12 @@ def is_release(program, release):
     return output_of(program, "--version") == f"raftlab-server {release}\n"
 
 
+def is_debian_12():
+    """The system for which these releases were made."""
+    version = pathlib.Path("/etc/debian_version")
+    return version.exists() and version.read_text("utf-8").startswith("12.")
+
+
 def build(commit, program, lock):
     """The program appears whole or not at all. The children hold the lock, too."""
     work = program.with_name(f"{program.name}.unfinished")
@@ -47,17 +52,20 @@ def build(commit, program, lock):
                               stderr=subprocess.STDOUT, text=True, errors="replace", check=False,
                               pass_fds=[lock.fileno()])
         if done.returncode != 0:
-            sys.exit(f"{done.stdout}\nCommit {commit} does not build in {work}.")
+            print(done.stdout)
+            if is_debian_12():
+                raise AssertionError(f"commit {commit} does not build in {work}")
+            raise unittest.SkipTest(f"commit {commit} was made for Debian 12, and does not build "
+                                    "with this system's compiler and libraries")
     (work / "build" / "raftlab-server").replace(program)
     shutil.rmtree(work)
 
 
 def server_of(release):
-    """Its path. Without the release's commit, this process ends as a skipped test."""
+    """Its path. Without the release's commit, the test is skipped."""
     commit = COMMITS[release]
     if output_of("git", "-C", ROOT, "cat-file", "-e", f"{commit}^{{commit}}") is None:
-        print(f"git's history with release {release} (commit {commit}) is not here")
-        sys.exit(SKIPPED)
+        raise unittest.SkipTest(f"git's history lacks release {release} (commit {commit})")
     cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
     folder = pathlib.Path(cache, "raftlab", "releases").resolve()
     folder.mkdir(parents=True, exist_ok=True)
@@ -67,5 +75,5 @@ def server_of(release):
         if not is_release(program, release):
             build(commit, program, lock)
     if not is_release(program, release):
-        sys.exit(f"{program} is not release {release}.")
+        raise AssertionError(f"{program} is not release {release}")
     return program

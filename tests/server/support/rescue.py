@@ -3,8 +3,8 @@
 import json
 import subprocess
 
-from support.process import PATIENCE, until
 from server.support.servers import PATIENT, PROGRAM, Server, ServerTest, encode
+from support.process import PATIENCE, until
 
 SCRIPT = "return redis.call('GET', KEYS[1])"
 

@@ -1,7 +1,4 @@
-"""Processes of raftlab-server and of a real Redis, and a client that keeps the replies' types.
-
-A test is called with the path of raftlab-server first, and ends with `main()`.
-"""
+"""Processes of raftlab-server and of a real Redis, and a client that keeps the replies' types."""
 
 import contextlib
 import dataclasses
@@ -10,12 +7,11 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
-import unittest
 
 from support.process import PATIENCE, ProcessTest, until
+from support.programs import program
 
-PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
+PROGRAM = program("raftlab-server")
 # With these flags, no request runs out of time on a busy machine.
 PATIENT = ("--timeout", f"{PATIENCE}s")
 
@@ -275,14 +271,14 @@ class ServerTest(ProcessTest):
 
     def redis(self, *flags):
         """A real Redis that keeps nothing on disk."""
-        program = shutil.which("redis-server")
-        if not program:
+        path = shutil.which("redis-server")
+        if not path:
             # Debian's redis-tools has the server's program. It goes by the name that it is given.
-            program = self.folder / "redis-server"
-            if not program.exists():
-                program.symlink_to(needs("redis-check-rdb", "redis-tools"))
+            path = self.folder / "redis-server"
+            if not path.exists():
+                path.symlink_to(needs("redis-check-rdb", "redis-tools"))
         port = self.port()
-        return Server(self, port, [program, "--bind", "127.0.0.1", "--port", port, "--save", "",
+        return Server(self, port, [path, "--bind", "127.0.0.1", "--port", port, "--save", "",
                                    *flags]).start()
 
 
@@ -303,14 +299,8 @@ def listens(port):
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def needs(program, package):
+def needs(name, package):
     """The path of a program without which the test fails."""
-    path = shutil.which(program)
-    assert path, f"{program} is missing (Debian: apt-get install {package})"
+    path = shutil.which(name)
+    assert path, f"{name} is missing (Debian: apt-get install {package})"
     return path
-
-
-def main():
-    # A shell that starts this in the background has it ignore Ctrl-C, and the servers would, too.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
-    unittest.main()
