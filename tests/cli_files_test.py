@@ -81,8 +81,9 @@ class Files(Cli):
 
     def test_a_file_without_end_is_too_long(self):
         for device in ("/dev/zero", "/dev/full"):
-            if os.path.exists(device):
-                self.refused(run("run", device), f"{device}: is too long: expected at most 10 MB")
+            if not os.path.exists(device):
+                self.skipTest(f"there is no {device}")
+            self.refused(run("run", device), f"{device}: is too long: expected at most 10 MB")
 
     def test_a_file_with_a_mistake_does_not_keep_the_others_from_running(self):
         good = self.file("a.yaml", "title: good\n")

@@ -1,6 +1,8 @@
 """What the tests of the command line share. Each is called with the path of raftlab first."""
+import functools
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -37,11 +39,18 @@ class Cli(unittest.TestCase):
         if os.geteuid() != 0:
             return run(*arguments)
         try:
-            return subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True,
-                                  user=65534, group=65534, extra_groups=[], timeout=120,
+            return subprocess.run([self.program_for_all, *map(str, arguments)], capture_output=True,
+                                  text=True, user=65534, group=65534, extra_groups=[], timeout=120,
                                   check=False)
         except PermissionError:
-            self.skipTest("nobody else may run the program from where it stands")
+            self.skipTest("nobody else may run a program from the temporary folder")
+
+    @functools.cached_property
+    def program_for_all(self):
+        """A copy, since the checkout may be in a folder that only root enters, such as its home."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        folder.chmod(0o755)
+        return shutil.copy(PROGRAM, folder)
 
     def file(self, name, text):
         path = self.folder / name
