@@ -14,6 +14,8 @@ import subprocess
 import sys
 import tempfile
 
+from support import manual
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 HOST_LINES = 150
 
@@ -28,7 +30,7 @@ def lines(text):
 
 
 def complaints_about(page):
-    blocks = re.findall(r"^```cpp\n(.*?)^```", page, re.M | re.S)
+    blocks = manual.code_in("cpp", page)
     if not blocks or blocks[0] != read("examples/smallest_host.cpp"):
         yield "it does not begin with examples/smallest_host.cpp, as it stands"
     code = [lines(path.read_text("utf-8")) for path in sorted((ROOT / "examples").glob("*.[hc]*"))]

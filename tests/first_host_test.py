@@ -9,12 +9,11 @@ first one, the compiler searches PREFIX as it does /usr/local.
 
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+from support import manual
 
 
 def run(*command, **options):
@@ -25,9 +24,8 @@ def run(*command, **options):
 
 
 def main(prefix, compiler):
-    page = (ROOT / "docs/embedding.md").read_text("utf-8")
-    block = {language: re.search(rf"^```{language}\n(.*?)^```", page, re.M | re.S)[1]
-             for language in ("cpp", "sh", "cmake")}
+    page = manual.page("embedding")
+    block = {language: manual.code_in(language, page)[0] for language in ("cpp", "sh", "cmake")}
     flags = os.environ.get("CXXFLAGS", "")
     by_hand = block["sh"].replace("g++", f"{compiler} {flags}", 1)
     searched = {"CPATH": f"{prefix}/include", "LIBRARY_PATH": f"{prefix}/lib"}

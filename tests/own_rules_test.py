@@ -7,11 +7,12 @@ usage: own_rules_test.py PROGRAM
 
 import json
 import pathlib
-import re
 import subprocess
 import sys
 import tempfile
 import unittest
+
+from support import manual
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
@@ -58,13 +59,13 @@ class OwnRules(unittest.TestCase):
         self.assertEqual(again, {**finding, "file": None, "runs": again["runs"]})
 
     def test_the_page_shows_the_example(self):
-        page = (ROOT / "docs/hunting.md").read_text("utf-8")
+        page = manual.page("hunting")
         example = (ROOT / "examples/own_rules.cpp").read_text("utf-8")
-        [code] = re.findall(r"^```cpp\n(.*?)^```", page, re.M | re.S)
+        [code] = manual.code_in("cpp", page)
         for line in code.splitlines():
             self.assertIn(line, example)
         self.assertLess(len(example.splitlines()), 100)
-        [commands] = re.findall(r"^```\n(own_rules .*?)^```", page, re.M | re.S)
+        [commands] = [each for each in manual.code_in("", page) if each.startswith("own_rules ")]
         for command in commands.splitlines():
             done = subprocess.run([PROGRAM, *command.split()[1:]], cwd=self.folder,
                                   capture_output=True, text=True, timeout=240, check=False)

@@ -11,12 +11,13 @@ Otherwise the only host is `:`, where parallel does without ssh.
 import os
 import pathlib
 import pwd
-import re
 import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
+
+from support import manual
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/hunting.md"
@@ -63,8 +64,7 @@ SSH_CONFIG = """Host one two
 
 def block(note):
     """The block of the page below <!-- note -->."""
-    found = re.findall(rf"<!-- {re.escape(note)} -->\n```\w+\n(.*?)^```", PAGE.read_text("utf-8"),
-                       re.M | re.S)
+    found = [each.code for each in manual.blocks(PAGE.read_text("utf-8")) if each.note == note]
     assert len(found) == 1, f"{PAGE.name}: {len(found)} blocks below <!-- {note} -->, expected one"
     return found[0]
 

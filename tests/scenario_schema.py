@@ -5,8 +5,9 @@ Exit codes: 0 all fit, 1 something does not, 77 the modules that it needs are no
 """
 import json
 import pathlib
-import re
 import sys
+
+from support import manual
 
 try:
     import jsonschema
@@ -35,10 +36,9 @@ def documents():
     for path in sorted((ROOT / "scenarios").rglob("*.yaml")):
         yield path.relative_to(ROOT), path.read_text(encoding="utf-8")
     for page in ("docs/scenarios.md", "docs/conditions.md"):
-        fences = re.finditer(r"^```yaml.*\n((?:.*\n)*?)```$", (ROOT / page).read_text("utf-8"),
-                             re.MULTILINE)
-        for number, fence in enumerate(fences, 1):
-            yield f"{page}, example {number}", fence.group(1)
+        examples = manual.code_in("yaml", (ROOT / page).read_text("utf-8"))
+        for number, example in enumerate(examples, 1):
+            yield f"{page}, example {number}", example
 
 
 def main():

@@ -3,7 +3,7 @@
 upgrade_from_version_1_test.py does its upgrade.
 """
 
-from server.support.operating import HOSTS, Operator, sections
+from server.support.operating import HOSTS, SECTIONS, Operator
 from support.marks import mark
 
 MARK = mark(sanitizers=False)
@@ -11,7 +11,7 @@ MARK = mark(sanitizers=False)
 
 class Manual(Operator):
     def test_an_operator_survives_a_damaged_disk_a_wrong_deletion_and_a_lost_majority(self):
-        for heading, text in sections().items():
+        for heading, text in SECTIONS.items():
             if heading != "Upgrade":
                 self.follow(text)
         self.assertEqual(set(self.units), set(HOSTS[:3]))

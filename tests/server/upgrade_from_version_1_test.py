@@ -4,7 +4,7 @@ It builds that release from git's history.
 """
 import shutil
 
-from server.support.operating import HOSTS, Operator, sections
+from server.support.operating import HOSTS, SECTIONS, Operator
 from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, logged, run
 from server.support.servers import PROGRAM
@@ -88,8 +88,7 @@ class Manual(Operator):
         old = server_of(FromVersion1.RELEASE)
         self.packages = {"old": old, "new": PROGRAM}
         self.installed = dict.fromkeys(HOSTS, old)
-        page = sections()
-        self.follow(page["Three machines with TLS"])
-        self.follow(page["Status"].split("$ admin status")[0])  # it defines `admin`
-        self.follow(page["Upgrade"])
+        self.follow(SECTIONS["Three machines with TLS"])
+        self.follow(SECTIONS["Status"].split("$ admin status")[0])  # it defines `admin`
+        self.follow(SECTIONS["Upgrade"])
         self.assertEqual([self.installed[host] for host in self.units], [PROGRAM] * 3)

@@ -13,15 +13,17 @@ sys.path.append(str(ROOT / "tools"))
 from readme_test import (ENVIRONMENT, Command, File, commands, fits, judge, run,  # noqa: E402
                          steps)
 
-__all__ = ["ENVIRONMENT", "Block", "Command", "File", "blocks", "commands", "fits", "judge", "page",
-           "parts", "run", "section", "sections", "steps"]
+__all__ = ["ENVIRONMENT", "Block", "Command", "File", "blocks", "code_in", "commands", "fits",
+           "judge", "page", "parts", "run", "section", "sections", "steps"]
 
-BLOCK = re.compile(r"^(?:<!-- (?P<note>[^\n]*) -->\n)?```\w*\n(?P<code>.*?)^```$\n?", re.M | re.S)
+BLOCK = re.compile(r"^(?:<!-- (?P<note>[^\n]*) -->\n)?```(?P<language>\w*)[^\n]*\n"
+                   r"(?P<code>.*?)^```$\n?", re.M | re.S)
 
 
 @dataclasses.dataclass
 class Block:
     note: str  # the comment right above it, such as `terminal: 1`
+    language: str  # the first word after the fence, if there is one
     code: str
     source: str  # as on the page, with the comment and the fences
 
@@ -60,7 +62,13 @@ def sections(text):
 
 
 def blocks(text):
-    return [Block(each["note"] or "", each["code"], each[0]) for each in BLOCK.finditer(text)]
+    return [Block(each["note"] or "", each["language"], each["code"], each[0])
+            for each in BLOCK.finditer(text)]
+
+
+def code_in(language, text):
+    """The code of each block in this language."""
+    return [each.code for each in blocks(text) if each.language == language]
 
 
 def parts(text):

@@ -16,15 +16,10 @@ from server.support.servers import PROGRAM, Run, ServerTest
 from support import manual
 from support.process import PATIENCE, ROOT, until
 
-PAGE = manual.page("operating")
+SECTIONS = manual.sections(manual.page("operating"))
 UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 HOSTS = ("db1", "db2", "db3", "db4")
 CREDENTIALS = "/run/credentials/raftlab.service"
-
-
-def sections():
-    """The text of each, by its heading."""
-    return manual.sections(PAGE)
 
 
 def in_unit(key):
