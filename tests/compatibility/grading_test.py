@@ -6,7 +6,7 @@ import sys
 import tempfile
 import unittest
 
-from compatibility.support import (CORRECT, check_commands, end_if_any, fits, json_lines,
+from compatibility.support import (CORRECT, TESTS, check_commands, end_if_any, fits, json_lines,
                                    missing_lines, releases_with, run, shape_of)
 from support import programs
 
@@ -46,13 +46,14 @@ def check_lines_of_the_grader(program, folder):
 def check_release(program, release, scratch):
     # Users who have upgraded only the grader still have the release's module.
     old = shutil.copytree(release / "grading", scratch / "old")
-    shutil.copy(old / "module" / "raftlab.py", old)
+    shutil.copytree(old / "module", old, dirs_exist_ok=True)
     for complaint in (*check_commands(program, old), *check_lines_of_the_grader(program, old)):
         yield f"with its own raftlab.py: {complaint}"
 
     new = shutil.copytree(release / "grading", scratch / "new")
     run([program, "grade", "--new", "python"], cwd=scratch, timeout=300).check_returncode()
     shutil.copy(scratch / "raftlab.py", new)
+    shutil.copy(TESTS.parent / "grading" / "python" / "raftlab_parts.py", new)
     for complaint in (*check_commands(program, new), *check_answers(new)):
         yield f"with today's raftlab.py: {complaint}"
 

@@ -74,7 +74,7 @@ def check_data(commands, prefix, _compiler, scratch):
     release = commands.parent
     shutil.copytree(release, scratch)  # because the commands write files
     program = prefix / "bin" / "raftlab"
-    facts = sorted((release / "facts").iterdir())
+    facts = sorted(release.glob("facts/*"))
     yield from check_commands(program, scratch)
     for file in facts:
         yield from check_fact_shapes(program, file)

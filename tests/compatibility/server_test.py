@@ -14,12 +14,23 @@ import time
 import unittest.mock
 import urllib.request
 
-from compatibility.support import CORRECT, RELEASES, broken_promises, releases_with, run
+from compatibility.support import (CORRECT, RELEASES, broken_promises, fits, json_lines,
+                                   releases_with, run)
 from server.support.servers import PROGRAM, Server, ServerTest, needs
 from support.marks import mark
 from support.process import PATIENCE
 
 MARK = mark(needs=("raftlab-server",), computes=False)
+
+
+def wrong_replies(server, file):
+    with server.connect() as client:
+        client.call("HELLO", 3)  # so that the order of a hash's fields does not count
+        for line in json_lines(file.read_text("utf-8")):
+            reply = client.call(*line["call"])
+            may_grow = line["call"][0] == "XINFO"
+            if not (fits(reply, line["reply"]) if may_grow else reply == line["reply"]):
+                yield f"{line['call']} gives {reply}, not {line['reply']}\n"
 
 
 class Released(ServerTest):
@@ -42,7 +53,10 @@ class Released(ServerTest):
         shutil.copytree(source, self.folder, dirs_exist_ok=True)
         for file in self.folder.glob("*.conf"):
             file.write_text(self.filled(file.read_text("utf-8")), "utf-8")
-        (self.folder / "password").chmod(0o600)
+        for file in self.folder.glob("*password*"):
+            file.chmod(0o600)
+        for file in self.folder.glob("*.tar.gz"):
+            shutil.unpack_archive(file, self.folder)
         subprocess.run([needs("openssl", "openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt",
                         "ec_paramgen_curve:P-256", "-noenc", "-subj", "/CN=member", "-addext",
                         "subjectAltName=IP:127.0.0.1", "-keyout", "key.pem", "-out", "cert.pem"],
@@ -63,6 +77,9 @@ class Released(ServerTest):
         if "run" in step:
             return run([PROGRAM, *shlex.split(step["run"])], cwd=self.folder, input="",
                        timeout=3 * PATIENCE)
+        if "holds" in step:
+            wrong = "".join(wrong_replies(self.servers[step["at"]], self.folder / step["holds"]))
+            return subprocess.CompletedProcess([], 1 if wrong else 0, wrong, "")
         if "call" in step:
             output = str(self.servers[step["at"]].call(*step["call"]))
         elif "get" in step:

@@ -73,7 +73,7 @@ def missing_lines(text, patterns):
 
 def broken_promises(case, done, folder):
     """Compares a finished command with its case in commands.json."""
-    if done.returncode != case["exit"]:
+    if done.returncode not in (case["exit"] if isinstance(case["exit"], list) else [case["exit"]]):
         yield f"exits with {done.returncode}, not {case['exit']}:\n{done.stdout}{done.stderr}"
         return
     for pattern in case.get("prints", []):
