@@ -42,18 +42,18 @@ class Layers(unittest.TestCase):
 
     def test_a_room_uses_those_below_it_and_no_library(self):
         text = ('#include "scenario/language/words.h"\n#include "scenario/run/run.h"\n'
-                '#include "scenario/yaml.h"\n#include <fmt/core.h>\n')
+                '#include "scenario/yaml.h"\n#include <fmt/format.h>\n')
         self.assertEqual(
             found("src/scenario/answers/explain.cpp", text),
             ['2: "scenario/run/run.h" in scenario/answers/',
-             '3: "scenario/yaml.h" in scenario/answers/', "4: <fmt/core.h>"])
+             '3: "scenario/yaml.h" in scenario/answers/', "4: <fmt/format.h>"])
         self.assertEqual(found("src/scenario/answers/explain_test.cpp", text), [])
 
     def test_our_includes_are_paths_from_src(self):
         self.assertEqual(found("src/raft/log.cpp", '#include "log.h"\n'), ['1: "log.h"'])
 
     def test_lower_floors_include_no_library(self):
-        for name in ("fmt/core.h", "unistd.h", "gtest/gtest.h"):
+        for name in ("fmt/format.h", "unistd.h", "gtest/gtest.h"):
             with self.subTest(name):
                 text = f"#include <{name}>\n"
                 self.assertEqual(found("src/trace/story.cpp", text), [f"1: <{name}>"])
@@ -306,8 +306,8 @@ class Prose(unittest.TestCase):
 
 class Formatting(unittest.TestCase):
     def test_clang_format_is_asked(self):
-        if tidy.shutil.which("clang-format-14") is None:
-            self.skipTest("clang-format-14 is not installed")
+        if tidy.shutil.which("clang-format-19") is None:
+            self.skipTest("clang-format-19 is not installed")
         bad = tidy.ROOT / "build" / "tidy_test.cpp"
         bad.parent.mkdir(exist_ok=True)
         bad.write_text("int   f( ) ;\n")

@@ -31,7 +31,7 @@ std::optional<std::filesystem::path> cacheFolder() {
   std::filesystem::path folder = cache / "raftlab";
   mkdir(cache.c_str(), S_IRWXU);  // both may exist
   mkdir(folder.c_str(), S_IRWXU);
-  struct stat status {};
+  struct stat status{};
   const bool isOurs =
       lstat(folder.c_str(), &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == geteuid();
   if (!isOurs || chmod(folder.c_str(), S_IRWXU) != 0) return std::nullopt;

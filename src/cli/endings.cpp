@@ -66,7 +66,7 @@ bool lacksMemory() {
 }  // namespace
 
 void catchSignals() {
-  struct sigaction action {};  // without SA_RESTART, a signal also interrupts waiting for input
+  struct sigaction action{};  // without SA_RESTART, a signal also interrupts waiting for input
   action.sa_handler = askToTerminate;
   sigaction(SIGTERM, &action, nullptr);
   action.sa_handler = askToStop;

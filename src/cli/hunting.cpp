@@ -109,8 +109,7 @@ int exitCodeOf(const hunt::Tally& tally) {
 // "ElectionSafety-17.yaml", without characters that file names should not have.
 std::string fileNameOf(const hunt::FindingClass& kind) {
   std::string name = kind.finding.kind;
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return !std::isalnum(c); }, '-');
+  std::ranges::replace_if(name, [](unsigned char c) { return !std::isalnum(c); }, '-');
   return fmt::format("{}-{}.yaml", name, kind.seed);
 }
 

@@ -63,13 +63,13 @@ int replaceFile(const std::filesystem::path& target, std::string_view text,
 
 int writeTo(const std::string& path, std::string_view text) {
   // stat() fails on a circle of links, and on a link that the system forbids us to follow.
-  struct stat old {};
+  struct stat old{};
   if (stat(path.c_str(), &old) != 0) {
     return errno == ENOENT ? replaceFile(targetOf(path), text, nullptr) : errno;
   }
   // With `--csv /dev/stdout >> log`, the text follows what the log has.
   for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
-    struct stat its {};
+    struct stat its{};
     const bool isSame = fstat(stream, &its) == 0 && its.st_dev == old.st_dev;
     if (isSame && its.st_ino == old.st_ino) return writeAndClose(dup(stream), text);
   }
@@ -84,7 +84,7 @@ int writeTo(const std::string& path, std::string_view text) {
 }
 
 int tryWriting(const std::string& path) {
-  struct stat old {};
+  struct stat old{};
   if (stat(path.c_str(), &old) == 0) {
     if (S_ISDIR(old.st_mode)) return EISDIR;
     return access(path.c_str(), W_OK) == 0 ? 0 : errno;

@@ -228,9 +228,8 @@ Answer whyNotCommitted(const View& view, Index index, Term term) {
   if (!isReplaced && (isCommitted(view, index) || source.log.matches(index, term))) {
     return whyNotCommitted(view, index);
   }
-  const ServerSet have = those(view.all(), [&](ServerId id) {
-    return holds(view, id, {index, term});
-  });
+  const ServerSet have =
+      those(view.all(), [&](ServerId id) { return holds(view, id, {index, term}); });
   std::string what = entryText(index, term);
   const Log& log = view[have.empty() ? source.id : *have.begin()].log;
   if (index > log.baseIndex() && log.matches(index, term)) {

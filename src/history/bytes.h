@@ -13,8 +13,7 @@ class Bytes {
  public:
   // `path`: "-" is standard input. Reading ends when a signal interrupts it or before, once
   // `interrupted` returns true.
-  explicit Bytes(
-      const std::string& path, bool (*interrupted)() = [] { return false; });
+  explicit Bytes(const std::string& path, bool (*interrupted)() = [] { return false; });
   // For tests: a text in memory.
   static Bytes of(std::string_view text);
   ~Bytes();

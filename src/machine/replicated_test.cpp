@@ -136,9 +136,7 @@ struct Throwing {
 TEST(ReplicatedState, AnExceptionNamesItsFunctionEntryAndCommand) {
   Cluster<Throwing> cluster;
   EXPECT_THAT(
-      [&] {
-        cluster.apply(CommandBatch{1, 1, 1, 0, {"1", "x\n"}});
-      },
+      [&] { cluster.apply(CommandBatch{1, 1, 1, 0, {"1", "x\n"}}); },
       testing::ThrowsMessage<std::runtime_error>(testing::StrEq(
           R"(The state machine's apply() has thrown at entry 1, for the command "x\x0a": stol)")));
   Stream stream;

@@ -49,9 +49,9 @@ class SnapshotSource {
 template <class T>
 concept Saves = requires(const T& state) {
   { state.save() } -> std::convertible_to<std::string>;
-}
-|| requires(const T& state, SnapshotSink& sink) { state.save(sink); }
-|| requires(const T& state, MachineVersion version) {
+} || requires(const T& state, SnapshotSink& sink) {
+  state.save(sink);
+} || requires(const T& state, MachineVersion version) {
   { state.save(version) } -> std::convertible_to<std::string>;
 };
 
@@ -59,21 +59,18 @@ concept Saves = requires(const T& state) {
 // It is called on a new object. It refuses bytes that it does not know by an exception, or by its
 // result: false, a negative integer, a std::error_code or std::errc, or a failed expected<void>.
 template <class T>
-concept Loads = requires(T& state, std::string_view bytes) {
-  state.load(bytes);
-}
-|| requires(T& state, SnapshotSource& source) { state.load(source); }
-|| requires(T& state, std::string_view bytes, MachineVersion version) {
-  state.load(bytes, version);
-};
+concept Loads = requires(T& state, std::string_view bytes) { state.load(bytes); } ||
+                requires(T& state, SnapshotSource& source) { state.load(source); } ||
+                requires(T& state, std::string_view bytes, MachineVersion version) {
+                  state.load(bytes, version);
+                };
 
 // `apply(command)` or `apply(context, command)`, which returns the reply. A command can be any
 // bytes.
 template <class T>
 concept Replies = requires(T& state, std::string_view command) {
   { state.apply(command) } -> std::convertible_to<std::string>;
-}
-|| requires(T& state, const Context& context, std::string_view command) {
+} || requires(T& state, const Context& context, std::string_view command) {
   { state.apply(context, command) } -> std::convertible_to<std::string>;
 };
 

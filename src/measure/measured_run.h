@@ -17,8 +17,7 @@ struct MeasuredRun {
 
 // Continues the run until all its measurements are complete. Returns whether it passed so far.
 // Stops early if `interrupted` returns true.
-bool finishMeasuring(
-    scenario::Run& run, bool (*interrupted)() = [] { return false; });
+bool finishMeasuring(scenario::Run& run, bool (*interrupted)() = [] { return false; });
 MeasuredRun resultOf(const scenario::Run& run, std::uint64_t seed, bool passed);
 
 // The curves of the scenario's measures, still without a run.

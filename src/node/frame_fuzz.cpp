@@ -72,11 +72,15 @@ struct Drawer {
   }
 
   template <class T>
-  requires std::is_integral_v<T>
-  void fill(T& value) { value = static_cast<T>(number()); }
+    requires std::is_integral_v<T>
+  void fill(T& value) {
+    value = static_cast<T>(number());
+  }
   template <class T>
-  requires std::is_enum_v<T>
-  void fill(T& value) { value = static_cast<T>(number() % enumeratorCount<T>); }
+    requires std::is_enum_v<T>
+  void fill(T& value) {
+    value = static_cast<T>(number() % enumeratorCount<T>);
+  }
   template <class Tag, class Rep>
   void fill(Number<Tag, Rep>& value) {
     fill(value.value);

@@ -48,8 +48,7 @@ void LogQueue::turn(bool closing) {
     lastJobEndedAt_ = host_.now();
     job->result ? onSuccess(*job) : onFailure(*job);
   };
-  host_.run(
-      Worker::Log, [this, job] { perform(*job); }, then);
+  host_.run(Worker::Log, [this, job] { perform(*job); }, then);
 }
 
 // Runs on the worker.

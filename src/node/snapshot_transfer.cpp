@@ -97,8 +97,7 @@ void SnapshotTransfers::onBlockWritten(const wal::Result<>& result, std::uint64_
 // The worker closes the file, and removes it unless it is finished.
 void SnapshotTransfers::endFetch() {
   if (!fetch_) return;
-  host_.run(
-      Worker::Transfer, [file = fetch_->file] { file->writer.reset(); }, [] {});
+  host_.run(Worker::Transfer, [file = fetch_->file] { file->writer.reset(); }, [] {});
   fetch_.reset();
 }
 

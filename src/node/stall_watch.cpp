@@ -38,8 +38,7 @@ Duration StallWatch::advance(Probe& probe, Duration passed) {
   if (probe.isQueued) return probe.waited;
   if (probe.waited < workerProbeInterval) return {};
   probe = {probe.worker, true};
-  host_.run(
-      probe.worker, [] {}, [&probe] { probe = {probe.worker}; });
+  host_.run(probe.worker, [] {}, [&probe] { probe = {probe.worker}; });
   return {};
 }
 

@@ -53,7 +53,7 @@ struct Chance {
   Random random;
 
   template <class T>
-  requires std::is_integral_v<T>
+    requires std::is_integral_v<T>
   void fill(T& value) {
     const std::uint64_t bits = random.below(4) == 0 ? random.below(65) : random.below(9);
     value = static_cast<T>(bits == 0 ? 0 : random.next() >> (64 - bits));
@@ -63,8 +63,10 @@ struct Chance {
     fill(value.value);
   }
   template <class T>
-  requires std::is_enum_v<T>
-  void fill(T& value) { value = static_cast<T>(random.below(enumeratorCount<T>)); }
+    requires std::is_enum_v<T>
+  void fill(T& value) {
+    value = static_cast<T>(random.below(enumeratorCount<T>));
+  }
   void fill(Command& command) {
     std::string bytes(random.below(40), '\0');
     for (char& byte : bytes) byte = static_cast<char>(random.next());

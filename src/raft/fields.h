@@ -46,11 +46,11 @@ inline constexpr std::uint32_t fieldCount = fields_detail::count<T>();
 
 // Returns visit(field, field …), with all fields of `value` in the order of their declaration.
 template <class T, class Visit>
-requires PlainStruct<std::remove_const_t<T>>
+  requires PlainStruct<std::remove_const_t<T>>
 constexpr decltype(auto) withFields(T& value, Visit&& visit) {
   constexpr std::uint32_t count = fieldCount<std::remove_const_t<T>>;
   static_assert(count <= 24, "for structs of more fields, add lines below");
-// clang-format off
+  // clang-format off
 #define RAFT_FIELDS(number, ...) \
   else if constexpr (count == number) { auto& [__VA_ARGS__] = value; return visit(__VA_ARGS__); }
   if constexpr (count == 0) { return visit(); }
@@ -137,9 +137,8 @@ template <class T>
 extern const T nowhere;
 
 template <class T>
-inline constexpr auto addresses = withFields(nowhere<T>, [](const auto&... fields) {
-  return std::tuple<decltype(&fields)...>(&fields...);
-});
+inline constexpr auto addresses = withFields(
+    nowhere<T>, [](const auto&... fields) { return std::tuple<decltype(&fields)...>(&fields...); });
 #ifdef __clang__
 #pragma clang diagnostic pop
 #endif
@@ -149,8 +148,7 @@ consteval auto names() {
   return []<std::uint64_t... place>(std::integer_sequence<std::uint64_t, place...>) {
     return std::array<std::string_view, sizeof...(place)>{
         wordFor<std::get<place>(addresses<T>)>()...};
-  }
-  (std::make_integer_sequence<std::uint64_t, fieldCount<T>>());
+  }(std::make_integer_sequence<std::uint64_t, fieldCount<T>>());
 }
 
 }  // namespace fields_detail
@@ -161,7 +159,7 @@ inline constexpr auto fieldNames = fields_detail::names<T>();
 
 // Calls visit(name, field) for each field of `value`, in the order of their declaration.
 template <class T, class Visit>
-requires PlainStruct<std::remove_const_t<T>>
+  requires PlainStruct<std::remove_const_t<T>>
 constexpr void eachField(T& value, Visit&& visit) {
   withFields(value, [&](auto&... fields) {
     const std::string_view* name = fieldNames<std::remove_const_t<T>>.data();
@@ -171,19 +169,18 @@ constexpr void eachField(T& value, Visit&& visit) {
 
 // For enumerations whose values are 0, 1, 2 … without gaps.
 template <class Enum>
-requires std::is_enum_v<Enum>
+  requires std::is_enum_v<Enum>
 inline constexpr std::uint32_t enumeratorCount = fields_detail::countEnumerators<Enum>();
 
 // The name of an enumerator, with a small first letter. Requires that there is one.
 template <class Enum>
-requires std::is_enum_v<Enum>
+  requires std::is_enum_v<Enum>
 constexpr std::string_view nameOf(Enum value) {
   constexpr auto names = []<std::uint64_t... i>(std::integer_sequence<std::uint64_t, i...>) {
     using fields_detail::smallWord;
     return std::array{std::string_view(smallWord<static_cast<Enum>(i)>.data(),
                                        smallWord<static_cast<Enum>(i)>.size())...};
-  }
-  (std::make_integer_sequence<std::uint64_t, enumeratorCount<Enum>>());
+  }(std::make_integer_sequence<std::uint64_t, enumeratorCount<Enum>>());
   return names[static_cast<std::uint64_t>(value)];
 }
 

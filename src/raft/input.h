@@ -67,8 +67,8 @@ class InputRef {
       : kind_(input.index()),
         input_(std::visit([](auto& in) -> const void* { return &in; }, input)) {}
   template <class In>
-  requires(placeOf<In, Input> < std::variant_size_v<Input>) InputRef(const In& input)
-      : kind_(placeOf<In, Input>), input_(&input) {}
+    requires(placeOf<In, Input> < std::variant_size_v<Input>)
+  InputRef(const In& input) : kind_(placeOf<In, Input>), input_(&input) {}
 
   // Calls visit(input) with the alternative in its own type.
   template <class Visit>

@@ -43,16 +43,12 @@ std::vector<Case> states() {
          s.after.configuration = {{1, 3}, {}, {2}};
        }},
       {"a leader that is removed leads until that is committed (thesis §4.2.2)", leads(),
-       [](Step& s) {
-         s.after.configuration = {{1, 3}};
-       }},
+       [](Step& s) { s.after.configuration = {{1, 3}}; }},
       {"a candidate votes for itself", idle(),
        [](Step& s) { s.after.role = Candidate{.votesResponded = {2}, .votesGranted = {2}}; }},
       {"a candidate votes for itself", leads(), [](Step& s) { s.after.role = Candidate{}; }},
       {"the servers that granted a vote have answered", leads(),
-       [](Step& s) {
-         s.after.role = Candidate{.votesResponded = {2}, .votesGranted = {1, 2}};
-       }},
+       [](Step& s) { s.after.role = Candidate{.votesResponded = {2}, .votesGranted = {1, 2}}; }},
       {"a follower does not follow itself", idle(),
        [](Step& s) { s.after.role = Follower{.leaderId = 2}; }},
       {"a server asks for pre-votes without a leader, or for it (thesis §9.6)", canvasses(),
@@ -89,9 +85,7 @@ std::vector<Case> snapshots() {
       {"a snapshot covers just what was applied (§7)", compacts(),
        [](Step& s) { s.after.commitIndex = s.after.lastApplied = 0; }},
       {"chunks of a snapshot come from the leader of the term (§7)", leads(),
-       [](Step& s) {
-         s.after.receiving = PartialSnapshot{5, 4};
-       }},
+       [](Step& s) { s.after.receiving = PartialSnapshot{5, 4}; }},
       {"the backlog ends where the log begins", leads(compacts()),
        [](Step& s) { leaderOf(s).beyond.backlog = Backlog{}; }},
       {"a leader sends snapshots that it took (§7)", leads(compacts()),
@@ -101,9 +95,7 @@ std::vector<Case> snapshots() {
          leaderOf(s).beyond.transfers = {{.to = 3, .snapshot = s.after.snapshot, .offset = 6}};
        }},
       {"a leader sends snapshots that it took (§7)", leads(compacts()),
-       [](Step& s) {
-         leaderOf(s).beyond.transfers = {{.to = 3, .snapshot = {2, 2, three}}};
-       }},
+       [](Step& s) { leaderOf(s).beyond.transfers = {{.to = 3, .snapshot = {2, 2, three}}}; }},
   };
 }
 
@@ -193,9 +185,7 @@ std::vector<Case> effects() {
       {"a new snapshot is written, and none but the newest (§7)", compacts(),
        [](Step& s) { s.effects.write->snapshot->data = "others"; }},
       {"a new snapshot is written, and none but the newest (§7)", appends(),
-       [](Step& s) {
-         s.effects.write->snapshot = Snapshot{1, 1, three};
-       }},
+       [](Step& s) { s.effects.write->snapshot = Snapshot{1, 1, three}; }},
       {"a step writes all that it changed", compacts(), [](Step& s) { s.effects.write.reset(); }},
       {"a restored state machine is where the snapshot ends (§7)", installs(),
        [](Step& s) { s.effects.beyond().restore->lastIncludedIndex = 4; }},
@@ -221,9 +211,7 @@ std::vector<Case> moreEffects() {
       {"a write carries the term and vote that it makes durable", appends(),
        [](Step& s) { s.effects.write->currentTerm = 3; }},
       {"a write brings the disk to the log as it is", appends(),
-       [](Step& s) {
-         s.effects.write->entries = entriesFrom(4, {4, 4});
-       }},
+       [](Step& s) { s.effects.write->entries = entriesFrom(4, {4, 4}); }},
       {"a write brings the disk to the log as it is", appends(),
        [](Step& s) { s.effects.write->from = 0; }},
       {"nothing committed is truncated (§5.4)", appends(),
@@ -258,9 +246,7 @@ std::vector<Case> moreEffects() {
 std::vector<Case> effectsBeyondFigure2() {
   return {
       {"messages carry currentTerm (§5.1)", canvasses(),
-       [](Step& s) {
-         s.effects.send = {{.envelope = {2, 1, PreVote::Request{4, 2, 3, 2}}}};
-       }},
+       [](Step& s) { s.effects.send = {{.envelope = {2, 1, PreVote::Request{4, 2, 3, 2}}}}; }},
       {"a successor has the leader's whole log (thesis §3.10)", handsOver(),
        [](Step& s) { leaderOf(s).of(3).matchIndex = 2; }},
       {"a successor has the leader's whole log (thesis §3.10)", handsOver(),

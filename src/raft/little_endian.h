@@ -11,7 +11,8 @@ namespace raft {
 
 // Writes the lowest `width` bytes of the number. Requires as many bytes at `place`.
 template <std::size_t width = 8>
-requires(width <= 8) void storeLittleEndian(char* place, std::uint64_t number) {
+  requires(width <= 8)
+void storeLittleEndian(char* place, std::uint64_t number) {
   if constexpr (std::endian::native == std::endian::big) number = std::byteswap(number);
   std::memcpy(place, &number, width);
 }
@@ -26,7 +27,8 @@ void appendLittleEndian(std::string& out, std::uint64_t number) {
 
 // Returns the number in the first `width` bytes. Requires at least as many.
 template <std::size_t width = 8>
-requires(width <= 8) std::uint64_t loadLittleEndian(std::string_view bytes) {
+  requires(width <= 8)
+std::uint64_t loadLittleEndian(std::string_view bytes) {
   std::uint64_t number = 0;
   std::memcpy(&number, bytes.data(), width);
   if constexpr (std::endian::native == std::endian::big) number = std::byteswap(number);

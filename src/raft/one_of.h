@@ -69,8 +69,8 @@ class OneOf {
 
   OneOf();  // of the first kind
   template <class Kind>
-  requires(placeOf<Kind, typename Any::Kinds> < count) OneOf(Kind kind)
-      : place_(placeOf<Kind, Kinds>) {
+    requires(placeOf<Kind, typename Any::Kinds> < count)
+  OneOf(Kind kind) : place_(placeOf<Kind, Kinds>) {
     std::construct_at(reinterpret_cast<Kind*>(room_.bytes), std::move(kind));
   }
   OneOf(const OneOf&);

@@ -44,8 +44,7 @@ TEST(Section53, LogsAreIdenticalUpToWhereIndexAndTermAreTheSame) {
         }
       }
     };
-    runWithFailures(
-        seed, 300, [](TestCluster&) {}, check);
+    runWithFailures(seed, 300, [](TestCluster&) {}, check);
   }
   EXPECT_GT(diverged, scaled(1000));
 }

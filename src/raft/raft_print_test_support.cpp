@@ -40,11 +40,15 @@ struct Printer {
   Index first = 1;  // of the entries that are printed next
 
   template <class T>
-  requires std::is_arithmetic_v<T>
-  void print(T value) { os << std::boolalpha << value; }
+    requires std::is_arithmetic_v<T>
+  void print(T value) {
+    os << std::boolalpha << value;
+  }
   template <class T>
-  requires std::is_enum_v<T>
-  void print(T value) { os << nameOf(value); }
+    requires std::is_enum_v<T>
+  void print(T value) {
+    os << nameOf(value);
+  }
   template <class Tag, class Rep>
   void print(Number<Tag, Rep> number) {
     os << number.value;
@@ -146,8 +150,8 @@ Entry entryAt(Index index, Term term) {
 }
 
 template <class T>
-requires(placeOf<T, Printed> < std::variant_size_v<Printed>) void PrintTo(const T& value,
-                                                                          std::ostream* os) {
+  requires(placeOf<T, Printed> < std::variant_size_v<Printed>)
+void PrintTo(const T& value, std::ostream* os) {
   Printer{*os}.print(value);
 }
 

@@ -141,6 +141,7 @@ using Printed =
                  Accepted, NotLeader, ReadAccepted, Transferring, Transferred, TooMuchUncommitted,
                  Fate, Change, Change::Outcome, Compaction, Effects, Random>;
 template <class T>
-requires(placeOf<T, Printed> < std::variant_size_v<Printed>) void PrintTo(const T&, std::ostream*);
+  requires(placeOf<T, Printed> < std::variant_size_v<Printed>)
+void PrintTo(const T&, std::ostream*);
 
 }  // namespace raft

@@ -11,9 +11,7 @@ namespace {
 using std::chrono::milliseconds;
 
 template <class A, class B>
-concept HaveASum = requires(A a, B b) {
-  a + b;
-};
+concept HaveASum = requires(A a, B b) { a + b; };
 
 TEST(Time, AMomentIsNoDuration) {
   static_assert(!std::is_constructible_v<Duration, Time>);

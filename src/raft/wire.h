@@ -41,8 +41,10 @@ struct Writer {
     put(std::uint64_t{number.value});
   }
   template <class T>
-  requires std::is_enum_v<T>
-  void put(T value) { put(static_cast<std::uint64_t>(value)); }
+    requires std::is_enum_v<T>
+  void put(T value) {
+    put(static_cast<std::uint64_t>(value));
+  }
   void put(std::string_view bytes) {
     put(bytes.size());
     out += bytes;
@@ -59,7 +61,7 @@ struct Writer {
   }
   void put(const ServerSet& servers) { encode(servers, out); }
   template <class T, template <class> class Optional>
-  requires std::same_as<Optional<T>, std::optional<T>> || std::same_as<Optional<T>, Rare<T>>
+    requires std::same_as<Optional<T>, std::optional<T>> || std::same_as<Optional<T>, Rare<T>>
   void put(const Optional<T>& value) {
     put(value.has_value());
     if (value) put(*value);
@@ -118,8 +120,10 @@ struct Reader {
     take(value.value);
   }
   template <class T>
-  requires std::is_enum_v<T>
-  void take(T& value) { value = static_cast<T>(number(enumeratorCount<T> - 1)); }
+    requires std::is_enum_v<T>
+  void take(T& value) {
+    value = static_cast<T>(number(enumeratorCount<T> - 1));
+  }
   void take(std::string_view& bytes) {  // a part of the input, not a copy
     const std::uint64_t size = number(UINT32_MAX);
     if (size > rest.size()) refuse("The bytes end early.");
@@ -128,7 +132,7 @@ struct Reader {
     rest.remove_prefix(size);
   }
   template <class Bytes>
-  requires std::same_as<Bytes, Command> || std::same_as<Bytes, std::string>
+    requires std::same_as<Bytes, Command> || std::same_as<Bytes, std::string>
   void take(Bytes& copy) {
     std::string_view bytes;
     take(bytes);
@@ -153,7 +157,7 @@ struct Reader {
     if (!problem && !decode(rest, servers)) refuse("A set of servers is damaged.");
   }
   template <class T, template <class> class Optional>
-  requires std::same_as<Optional<T>, std::optional<T>> || std::same_as<Optional<T>, Rare<T>>
+    requires std::same_as<Optional<T>, std::optional<T>> || std::same_as<Optional<T>, Rare<T>>
   void take(Optional<T>& optional) {
     if (number(1) == 0) return;
     T value;
@@ -165,8 +169,7 @@ struct Reader {
     const std::uint64_t place = number(sizeof...(Kinds) - 1);
     [&]<std::uint64_t... i>(std::integer_sequence<std::uint64_t, i...>) {
       ((i == place ? take(one.template emplace<i>()) : void()), ...);
-    }
-    (std::make_integer_sequence<std::uint64_t, sizeof...(Kinds)>());
+    }(std::make_integer_sequence<std::uint64_t, sizeof...(Kinds)>());
   }
   template <PlainStruct T>
   void take(T& value) {

@@ -21,10 +21,7 @@ inline std::string inResp(std::initializer_list<std::string_view> words) {
 struct InProcessServer {
   ServerContext service = {
       .configuration = {{"save", ""}, {"appendonly", "yes"}},
-      .info =
-          [] {
-            return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}};
-          },
+      .info = [] { return std::vector<InfoSection>{{"Raft", {{"a", "b\r\nc"}}}}; },
       .majority = [] { return 2; },
       .closed = [](std::uint64_t) {},
       .whyNotInForce =

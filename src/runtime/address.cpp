@@ -37,8 +37,7 @@ std::optional<Address> parseHost(const std::string& host) {
 }
 
 std::unexpected<Error> badAddress(std::string text, const std::string& why) {
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+  std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   return notDone(
       Error::Code::BadAddress,
       "'" + text + "' " + why + ". Write an address as db1:8001, 127.0.0.1:8001 or [::1]:8001.");

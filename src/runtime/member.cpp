@@ -309,8 +309,7 @@ class EventLoop final : public Member,
       diskUsage_ = *usage;
       measureAt_ = now() + diskUsageInterval;
     };
-    run(
-        node::Worker::Transfer, [this, usage] { *usage = folder_->usage(); }, then);
+    run(node::Worker::Transfer, [this, usage] { *usage = folder_->usage(); }, then);
   }
 
   void shutDown() {

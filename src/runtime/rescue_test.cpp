@@ -93,8 +93,7 @@ TEST_F(FailedBackup, LeavesTheOldFileIfTheFrozenStateChanges) {
 TEST_F(FailedBackup, EndsByItsTimeoutWhileCommandsContinue) {
   Hooked::beforeSave = [this] { return released.wait(), ""; };
   std::promise<Result<>> late;
-  cluster[0].backup(
-      path, [&](const Result<>& result) { late.set_value(result); }, 50ms);
+  cluster[0].backup(path, [&](const Result<>& result) { late.set_value(result); }, 50ms);
   const Result<> result = late.get_future().get();
   EXPECT_EQ(shown(cluster[0].propose("!")), "12");
   released.count_down();

@@ -23,20 +23,22 @@ struct Request {
 };
 
 template <class T>
-concept Workload = std::copyable<T> && std::equality_comparable<T> &&
+concept Workload =
+    std::copyable<T> && std::equality_comparable<T> &&
     requires(T workload, std::string_view name, Random& chance, const Command& reply) {
-  // `name` differs for each request of each client. Take all random numbers from `chance`.
-  { workload.next(name, chance) } -> std::same_as<Request>;
-  // Called with the reply to the last result of next().
-  workload.answered(reply);
-};
+      // `name` differs for each request of each client. Take all random numbers from `chance`.
+      { workload.next(name, chance) } -> std::same_as<Request>;
+      // Called with the reply to the last result of next().
+      workload.answered(reply);
+    };
 
 // The workload of a client, of any type.
 class AnyWorkload {
  public:
   AnyWorkload() = default;  // the commands are the requests' names
   template <class T>
-  requires(!std::same_as<T, AnyWorkload> && Workload<T>) AnyWorkload(T workload)
+    requires(!std::same_as<T, AnyWorkload> && Workload<T>)
+  AnyWorkload(T workload)
       : held_(std::move(workload)),
         next_([](std::any& held, std::string_view name, Random& chance) {
           return std::any_cast<T>(&held)->next(name, chance);

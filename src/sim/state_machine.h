@@ -73,8 +73,8 @@ class AnyStateMachine {
 
   AnyStateMachine() = default;  // ignores all entries
   template <class T>
-  requires(!std::same_as<T, AnyStateMachine> && StateMachine<T>) AnyStateMachine(T state)
-      : own_(objectOf(std::move(state))), contexts_(0, own_.known) {}
+    requires(!std::same_as<T, AnyStateMachine> && StateMachine<T>)
+  AnyStateMachine(T state) : own_(objectOf(std::move(state))), contexts_(0, own_.known) {}
   // `earlier` is the class of an earlier release. Under each version that it knows, it applies the
   // entries, too. Another reply or state, or a snapshot that only one of them loads, is a mistake.
   template <StateMachine T, StateMachine Earlier>
@@ -173,8 +173,7 @@ const AnyStateMachine::Type AnyStateMachine::typeOf = {
         },
     .digest = [](const std::any& state) -> std::optional<std::uint64_t> {
       const T& its = *std::any_cast<T>(&state);
-      if constexpr (
-          requires { its.digest(); } || !requires(T & other) { other.digest(); }) {
+      if constexpr (requires { its.digest(); } || !requires(T& other) { other.digest(); }) {
         return machine::digestOf(its);
       } else {
         T copy = its;  // its digest() is not const

@@ -120,9 +120,7 @@ TEST(TormentVerdict, OnlyAWholeRunWithFaultsAndOperationsPasses) {
   EXPECT_EQ(exitCodeIf([](Summary& own) { own.isInterrupted = true; }), serve::exitInterrupted);
   EXPECT_EQ(exitCodeIf([](Summary& own) { own.inconclusiveReason = own.failure = "Both."; }),
             serve::exitFailure);
-  EXPECT_EQ(exitCodeIf([](Summary& own) {
-              own.elections.withoutCause = {{5s, 0}};
-            }),
+  EXPECT_EQ(exitCodeIf([](Summary& own) { own.elections.withoutCause = {{5s, 0}}; }),
             serve::exitFailure);
 }
 

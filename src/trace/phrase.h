@@ -34,7 +34,7 @@ void aPatternNeedsAGapForEachArgument();  // not constexpr: the compiler stops h
 template <class... Args>
 struct Pattern {
   template <class Text>
-  requires std::convertible_to<const Text&, std::string_view>
+    requires std::convertible_to<const Text&, std::string_view>
   consteval Pattern(const Text& literal) : text(literal) {
     if (std::ranges::count(text, '%') != sizeof...(Args)) aPatternNeedsAGapForEachArgument();
   }

@@ -186,7 +186,7 @@ int killCommandAndOrphans(pid_t command) {
   prctl(PR_SET_NAME, "grade-keeper");  // and a SIGKILL sent by the grader's name
 #endif
   keepOnlyTheseFiles(files);
-  struct sigaction wake {};
+  struct sigaction wake{};
   wake.sa_handler = [](int) {};
   sigaction(SIGCHLD, &wake, nullptr);
 

@@ -26,8 +26,7 @@ class CatchUp : public KnownFailure {
   }
 
   // Writes 200 KB in each second, and calls `check` in between.
-  void writeFor(
-      Duration duration, const std::function<void()>& check = [] {}) {
+  void writeFor(Duration duration, const std::function<void()>& check = [] {}) {
     for (const Time end = timeline.now() + duration; timeline.now() < end; check()) {
       const auto written = leader().call({.value = std::string(2000, 'y')}, 5s);
       timeline.run(10ms);

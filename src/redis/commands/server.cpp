@@ -36,8 +36,7 @@ void info(RespSession& session, Args args, Reply& reply) {
     if (args.size() > 1 && !std::ranges::any_of(args.subspan(1), selectsSection)) continue;
     text += (text.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
     for (auto [field, value] : section.fields) {
-      std::ranges::replace_if(
-          value, [](char c) { return c == '\r' || c == '\n'; }, ' ');
+      std::ranges::replace_if(value, [](char c) { return c == '\r' || c == '\n'; }, ' ');
       text.append(field).append(":").append(value).append("\r\n");
     }
   }

@@ -23,7 +23,7 @@ ActionField action(std::string_view key, const Form<A>& form) {
 
 // An action with one part, and perhaps a kind that depends on its key.
 template <class A, class T, class Kind = bool>
-ActionField action(std::string_view key, T A::*part, const Form<T>& form, Kind A::*kind = nullptr,
+ActionField action(std::string_view key, T A::* part, const Form<T>& form, Kind A::* kind = nullptr,
                    std::type_identity_t<Kind> is = Kind()) {
   return action<A>(key, {form.expected,
                          [=](Reading& in, const Value& value) {

@@ -199,7 +199,7 @@ Form<check::Property> property() {
 // Conditions that must hold at all times, or at the end. `kind` is Expect or Watch.
 template <class Kind>
 Field<Scenario> expectation(std::string_view key, const Form<std::vector<Condition>>& form,
-                            std::vector<Action> Scenario::*place, Kind kind) {
+                            std::vector<Action> Scenario::* place, Kind kind) {
   return {key,
           [=](Reading& in, const Value& value, Scenario& out) {
             Kind is = kind;

@@ -150,8 +150,8 @@ Form<std::vector<T>> oneOrMore(const Form<T>& form) {
 
 // A mapping from keys to values of these forms: {A -> B: is lost}. `expected` ends with an example.
 template <class Row, class Key, class T>
-Form<std::vector<Row>> tableOf(std::string_view expected, Key Row::*key, const Form<Key>& keys,
-                               T Row::*behind, const Form<T>& values) {
+Form<std::vector<Row>> tableOf(std::string_view expected, Key Row::* key, const Form<Key>& keys,
+                               T Row::* behind, const Form<T>& values) {
   return {std::string(expected),
           [=](Reading& in, const Value& value) {
             std::vector<Row> out(in.isTable(value, expected) ? value.keys.size() : 0);
@@ -239,11 +239,11 @@ inline void setServers(sim::WorldSettings& world, std::uint32_t servers) {
 }
 // The place of a setting in a sim::HostSettings, such as ofRaft(&Settings::heartbeatInterval).
 template <class T>
-auto ofRaft(T Settings::*setting) {
+auto ofRaft(T Settings::* setting) {
   return [=](auto& host) -> auto& { return host.raft.*setting; };
 }
 template <class T>
-auto ofRaft(T SettingsExtensions::*setting) {
+auto ofRaft(T SettingsExtensions::* setting) {
   return [=](auto& host) -> auto& { return host.raft.beyond.*setting; };
 }
 

@@ -134,8 +134,7 @@ std::string denial(Condition::What what, const ServerNames& names) {
     what = HasThing{isAll(c->who) ? Who{.each = Each::Any} : c->who, c->stage, {.index = c->index}};
   }
   what.visit([&](auto& c) {
-    if constexpr (
-        requires { c.who.each; } && !requires { c.thing; } && !requires { c.key; }) {
+    if constexpr (requires { c.who.each; } && !requires { c.thing; } && !requires { c.key; }) {
       if (!isAll(c.who)) return;
       const bool notAll = isState && c.who.each == Each::All;
       c.who.each = notAll || c.who.each == Each::None ? Each::Any : Each::None;

@@ -10,11 +10,11 @@ namespace {
 using Host = sim::HostSettings;
 
 // The place of a setting in a part of a host.
-auto in(auto Host::*part, auto member) {
+auto in(auto Host::* part, auto member) {
   return [=](auto& host) -> auto& { return host.*part.*member; };
 }
 // The same for the two ends of a range.
-auto in(auto Host::*part, auto least, auto most) {
+auto in(auto Host::* part, auto least, auto most) {
   return [=](auto& host) { return std::tie(host.*part.*least, host.*part.*most); };
 }
 

@@ -22,7 +22,7 @@ Form<DurationRange> timeOrRange(std::string_view ofConditions) {
 
 // A time, or a range from which the seed draws one.
 template <class T>
-Field<Step> drawn(std::string_view key, std::optional<T> Step::*least) {
+Field<Step> drawn(std::string_view key, std::optional<T> Step::* least) {
   return {key,
           [=](Reading& in, const Value& value, Step& out) {
             const std::optional<DurationRange> is = timeOrRange("when").readIfRight(in, value);

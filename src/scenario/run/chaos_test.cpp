@@ -76,7 +76,7 @@ TEST(Chaos, NoSeedBreaksAnyProperty) {
 // Without any one of them, a step of the core is refused soon.
 TEST(Chaos, NeedsEachGeneralisationOfTheSpecification) {
   using Allowed = spec::Generalisations;
-  for (bool Allowed::*each :
+  for (bool Allowed::* each :
        {&Allowed::anyEntries, &Allowed::risingIndexes, &Allowed::lateCommits, &Allowed::lateWrites,
         &Allowed::snapshots, &Allowed::refusedVotes, &Allowed::stepDown, &Allowed::newVoters}) {
     Allowed allowed = check::everyGeneralisation;

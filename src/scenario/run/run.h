@@ -91,8 +91,7 @@ class Run : private trace::Observers<Run> {
   bool done() const { return done_; }
   // Continues to the end, or until `stop` returns true. Calls it regularly.
   template <class Stop = bool (*)()>
-  void finish(
-      trace::Narrator* narrator = nullptr, Stop stop = [] { return false; }) {
+  void finish(trace::Narrator* narrator = nullptr, Stop stop = [] { return false; }) {
     for (std::uint64_t i = 0; !done_; ++i) {
       if (i % 256 == 0 && stop()) return;
       advance(narrator);
