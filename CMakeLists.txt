@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.13.0 LANGUAGES CXX
+project(raftlab VERSION 0.14.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM
@@ -29,8 +29,11 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYP
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
 endif()
 set(CMAKE_CXX_EXTENSIONS OFF)
-# Warnings are errors under the compilers that we test with; another one may warn of more.
+# Warnings are errors with the system and the compilers of CI. Others may warn of more, which must
+# not stop a user.
+cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_COMPILE_WARNING_AS_ERROR AND
+   system STREQUAL "debian;12" AND
    "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
   set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
 endif()
@@ -71,7 +74,7 @@ raftlab_floor(trace INSTALL LINKS text raft
 # It takes long to compile, and runs as fast so. Under sanitizers, tests spend much of their time
 # here and in history/, so both stay optimised.
 raftlab_cold(raftlab_trace -O2 -O1)
-raftlab_floor(explain INSTALL COLD AS_ONE 8 HEADERS journal.h why.h LINKS trace raft)
+raftlab_floor(explain INSTALL COLD HEADERS journal.h why.h LINKS trace raft)
 raftlab_floor(spec INSTALL HEADERS raft.h)
 raftlab_floor(sim INSTALL HEADERS world.h LINKS trace raft)
 raftlab_floor(check INSTALL HEADERS checkers.h LINKS trace spec raft)
@@ -90,7 +93,7 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES fmt nlohmann_json)
   raftlab_floor(page INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES nlohmann_json ZLIB)
-  raftlab_floor(grade INSTALL COLD AS_ONE 6
+  raftlab_floor(grade INSTALL COLD UNITS 2
                 LINKS page hunt scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
   include(RaftlabPage)
@@ -98,12 +101,12 @@ if(RAFTLAB_BUILD_PROGRAM)
   if(RAFTLAB_BUILD_LAB)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
-  raftlab_floor(cli PROGRAM raftlab INSTALL COLD AS_ONE 8 HEADERS app.h
+  raftlab_floor(cli PROGRAM raftlab INSTALL COLD UNITS 2 HEADERS app.h
                 LINKS grade page hunt explore measure scenario sim check history linear explain
                       trace kv raft
                 PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
-  include(RaftlabDemo)
+  include(RaftlabSmall)
 endif()
 include(RaftlabServer)
 if(RAFTLAB_FUZZERS)

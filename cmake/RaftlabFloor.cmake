@@ -19,11 +19,22 @@
 # source is then built quickly, and runs more slowly (tools/mutants.py).
 
 # The CMake target of each package that a floor may ask for, and what Debian calls it.
-set(RAFTLAB_PACKAGE_yaml-cpp yaml-cpp libyaml-cpp-dev)
-set(RAFTLAB_PACKAGE_fmt fmt::fmt libfmt-dev)
+# Each release of Debian has other shared libraries of yaml-cpp and fmt. Our programs contain both,
+# so that a package which was made on one release installs on the next.
+set(RAFTLAB_PACKAGE_yaml-cpp yaml-cpp::yaml-cpp libyaml-cpp-dev)
+set(RAFTLAB_PACKAGE_fmt fmt::fmt-header-only libfmt-dev)
 set(RAFTLAB_PACKAGE_nlohmann_json nlohmann_json::nlohmann_json nlohmann-json3-dev)
 set(RAFTLAB_PACKAGE_CLI11 CLI11::CLI11 libcli11-dev)
 set(RAFTLAB_PACKAGE_ZLIB ZLIB::ZLIB zlib1g-dev)
+
+# raftlab_archive_beside(<variable> <library>): the static library beside it, if there is one.
+function(raftlab_archive_beside variable library)
+  string(REGEX REPLACE "\\.so[.0-9]*$" ".a" archive "${library}")
+  if(NOT EXISTS "${archive}")
+    set(archive "")
+  endif()
+  set(${variable} "${archive}" PARENT_SCOPE)
+endfunction()
 
 # raftlab_link_package(<target> <package>): find the package or say what to install, and link it.
 function(raftlab_link_package target package)
@@ -34,10 +45,21 @@ function(raftlab_link_package target package)
     message(FATAL_ERROR "${target} needs ${package}, which was not found. Install it (Debian: "
                         "apt-get install ${debian_name}) or turn RAFTLAB_BUILD_PROGRAM off.")
   endif()
+  if(NOT TARGET ${package_target})
+    set(package_target ${package})  # as yaml-cpp 0.7 names it
+  endif()
   # SYSTEM, so that our warnings are not asked of headers that are not ours.
   get_target_property(directories ${package_target} INTERFACE_INCLUDE_DIRECTORIES)
   if(directories)
     target_include_directories(${target} SYSTEM PUBLIC "$<BUILD_INTERFACE:${directories}>")
+  endif()
+  # Another project may link our libraries into a shared one, for which the archive is not made.
+  if(package STREQUAL yaml-cpp AND PROJECT_IS_TOP_LEVEL)
+    get_target_property(library ${package_target} LOCATION)
+    raftlab_archive_beside(archive "${library}")
+    if(archive)
+      set(package_target "$<BUILD_INTERFACE:${archive}>" "$<INSTALL_INTERFACE:${package_target}>")
+    endif()
   endif()
   target_link_libraries(${target} PUBLIC ${package_target})
 endfunction()
@@ -62,7 +84,7 @@ function(raftlab_cold target release sanitizers)
 endfunction()
 
 # raftlab_floor(<name> [INSTALL] [COMPONENT <component>] [EXPORT <set>] [PROGRAM <name>]
-#               [COLD] [AS_ONE <sources> | UNITS <count>]
+#               [COLD] [UNITS <count>]
 #               [HOT <source>...] [HEADERS <header>...] [LINKS <floor below>...]
 #               [TEST_LINKS <floor>...] [PACKAGES <package>...] [REQUIRES <module>...])
 #
@@ -71,12 +93,12 @@ endfunction()
 # EXPORT: find_package(raftlab) loads this set of floors only if it is asked for one of them, and an
 # installation leaves them out if they are not built.
 # TEST_LINKS: only its tests link these. REQUIRES: more modules for its file of pkg-config.
-# COLD: no benchmark depends on its speed. AS_ONE: how many sources are compiled as one, so that all
-# processors have work; all of them if it is not given. UNITS: AS_ONE is chosen to give this many
-# units. HOT: these are compiled as one and the rest as another, so that what is called rarely is
-# not inlined into what is called always. A floor below that has no source yet is not linked.
+# COLD: no benchmark depends on its speed. UNITS: into how many the sources are divided, so that all
+# processors have work; 1 if it is not given. HOT: these are compiled as one and the rest as
+# another, so that what is called rarely is not inlined into what is called always; COLD then holds
+# for the rest alone. A floor below that has no source yet is not linked.
 function(raftlab_floor name)
-  cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "AS_ONE;UNITS;COMPONENT;EXPORT;PROGRAM"
+  cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "UNITS;COMPONENT;EXPORT;PROGRAM"
                         "HOT;HEADERS;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
   set(folder "${PROJECT_SOURCE_DIR}/src/${name}")
   file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.cpp" "${folder}/*/*.cpp")
@@ -106,25 +128,28 @@ function(raftlab_floor name)
   raftlab_warnings(${library})
   # Assertions name their source as src/raft/log.cpp, wherever the sources stand.
   target_compile_options(${library} PRIVATE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
+  set(batch 0)
   if(floor_UNITS)
     list(LENGTH sources count)
-    math(EXPR floor_AS_ONE "(${count} + ${floor_UNITS} - 1) / ${floor_UNITS}")
-  elseif(NOT floor_AS_ONE)
-    set(floor_AS_ONE 0)
+    math(EXPR batch "(${count} + ${floor_UNITS} - 1) / ${floor_UNITS}")
   endif()
   set(as_one ON)
   if(name IN_LIST RAFTLAB_APART)
     set(as_one OFF)
   endif()
-  set_target_properties(
-    ${library} PROPERTIES UNITY_BUILD ${as_one} UNITY_BUILD_BATCH_SIZE ${floor_AS_ONE})
+  set_target_properties(${library} PROPERTIES UNITY_BUILD ${as_one} UNITY_BUILD_BATCH_SIZE ${batch})
   if(floor_HOT)
     set_target_properties(${library} PROPERTIES UNITY_BUILD_MODE GROUP)
     set_source_files_properties(${sources} PROPERTIES UNITY_GROUP rest)
     list(TRANSFORM floor_HOT PREPEND "${folder}/")
     set_source_files_properties(${floor_HOT} PROPERTIES UNITY_GROUP hot)
   endif()
-  if(floor_COLD)
+  if(floor_COLD AND floor_HOT)
+    # On the unit: a source with options of its own would be compiled alone.
+    set_source_files_properties(
+      "${PROJECT_BINARY_DIR}/CMakeFiles/${library}.dir/Unity/unity_rest_cxx.cxx"
+      PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  elseif(floor_COLD)
     raftlab_cold(${library} -O1 -O0)
   endif()
   foreach(below IN LISTS floor_LINKS)

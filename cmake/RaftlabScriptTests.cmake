@@ -42,7 +42,7 @@ raftlab_script_test(NAME house/readme SLOW NEEDS ${product} ${bank}
 raftlab_script_test(
   NAME house/pages SLOW NEEDS ${product}
   COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md docs/questions.md
-          docs/measure.md CONTRIBUTING.md)
+          docs/measure.md docs/demo.md CONTRIBUTING.md)
 raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
                     COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
 raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
@@ -130,6 +130,8 @@ if(TARGET raftlab)
     COMMAND ${RAFTLAB_PYTHON} tests/package_test.py "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
   raftlab_script_test(NAME house/package_on_a_bare_debian THOROUGH NEEDS ${product}
                       COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
+  raftlab_script_test(NAME house/package_on_a_bare_debian_13 THOROUGH NEEDS ${product}
+                      COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}" trixie)
 endif()
 
 # The lab: the core as WebAssembly, and its page in a browser.

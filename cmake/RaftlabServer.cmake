@@ -47,18 +47,20 @@ if(lacks OR NOT RAFTLAB_BUILD_RUNTIME)
 endif()
 
 raftlab_floor(redis UNITS 3 LINKS machine raft TEST_LINKS text)
-raftlab_floor(serve UNITS 2 LINKS redis runtime node wal machine trace text raft posix
+file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/serve"
+     "${PROJECT_SOURCE_DIR}/src/serve/member/*.cpp")
+raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
-raftlab_floor(torment LINKS serve runtime node linear text raft posix PACKAGES fmt nlohmann_json)
+raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
+              PACKAGES fmt nlohmann_json)
 
 add_executable(raftlab-server src/server_cli/main.cpp)
 target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
 raftlab_link_package(raftlab-server CLI11)
 raftlab_warnings(raftlab-server)
 # These take long to compile, and their tests mostly wait.
-foreach(target IN ITEMS raftlab_serve raftlab_torment raftlab-server)
-  raftlab_cold(${target} "" -O0)
-endforeach()
+raftlab_cold(raftlab_serve "" -O0)
+raftlab_cold(raftlab-server -O1 -O0)
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(
@@ -73,12 +75,13 @@ endforeach()
 # The variables may name the shared libraries, beside which the archives stand.
 foreach(part IN ITEMS CJSON BITOP C)
   set(library "${RAFTLAB_LUA_${part}_LIBRARY}")
-  string(REGEX REPLACE "\\.so[.0-9]*$" ".a" archive "${library}")
-  if(EXISTS "${archive}")
+  raftlab_archive_beside(archive "${library}")
+  if(archive)
     set(library "${archive}")
   else()
-    message(WARNING "${archive} is missing, so raftlab-server loads ${library}, and may refuse to "
-                    "start after an update of it. Set RAFTLAB_LUA_${part}_LIBRARY to an archive.")
+    message(WARNING "${library} has no archive beside it, so raftlab-server loads it, and may "
+                    "refuse to start after an update of it. Set RAFTLAB_LUA_${part}_LIBRARY to an "
+                    "archive.")
   endif()
   target_link_libraries(raftlab_redis PUBLIC "${library}")
 endforeach()

@@ -1,5 +1,5 @@
-# How tests are registered. `./dev test` runs those without a label, `./dev test --all` also those
-# with the label `slow`, and `./dev test --thorough` also those with the label `thorough`.
+# How tests are registered. `./dev test --standard` runs those without a label, `--all` also those
+# with the label `slow`, and `--thorough` also those with the label `thorough`.
 #
 # With RAFTLAB_THREADED_TESTS, as in the preset `threads`, only tests that start threads exist: the
 # GoogleTests of each source that has the word "thread", and the script tests marked THREADS.
@@ -93,9 +93,9 @@ function(raftlab_test_program program floor)
       target_link_libraries(${program} PRIVATE raftlab_hunt_test_support)
     endif()
   endforeach()
-  # Most of a test's compile time goes into headers, so eight are compiled as one. That is why
+  # Most of a test's compile time goes into headers, so all are compiled as one. That is why
   # each has a namespace of its own name.
-  set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
+  set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   if(floor MATCHES "^(linear|spec)$")
     # These tests search in their own code. The precompiled headers fit -O0 alone.
     raftlab_test_code(${program} -Og)
@@ -111,7 +111,7 @@ function(raftlab_test_program program floor)
     EXTRA_ARGS --gtest_brief=1
     WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
     TEST_LIST found)
-  set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}>)
+  set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}> PROCESSORS 2)
   if(test_THOROUGH)
     set_tests_properties(${found} PROPERTIES LABELS thorough)
   endif()
@@ -137,7 +137,7 @@ function(raftlab_floor_tests name)
     target_link_libraries(${support}_code PRIVATE ${support})
     # Seeded tests spend their time in these few sources.
     raftlab_test_code(${support}_code -Og)
-    set_target_properties(${support}_code PROPERTIES UNITY_BUILD ON)
+    set_target_properties(${support}_code PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
     # Last, since what it links must not contain itself.
     target_link_libraries(${support} INTERFACE ${support}_code)
   endif()
@@ -205,7 +205,7 @@ function(raftlab_script_test)
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
 
   # See RAFTLAB_SANITIZED_IN_CI.
-  set(laboratory "^grade/|<TARGET_FILE:(raftlab|raftlab-demo|own_rules|bank_hunt)>")
+  set(laboratory "^grade/|<TARGET_FILE:(raftlab|raftlab-small|own_rules|bank_hunt)>")
   if(test_THOROUGH OR
      (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${laboratory}"))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)

@@ -101,9 +101,9 @@ class Contents(Package):
             self.assertRegex(line, r"^(d|-)rw[x-]r-[x-]r-[x-] root/root ")
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
-        for library in ("libc6 (>=", "libstdc++6 (>=", "libyaml-cpp", "libfmt", "zlib1g",
-                        "libssl3", "libhttp-parser"):
+        for library in ("libc6 (>=", "libstdc++6 (>=", "zlib1g", "libssl3", "libhttp-parser"):
             self.assertIn(library, self.field("Depends"))
+        self.assertNotRegex(self.field("Depends"), "fmt|yaml", "the next Debian has other ones")
         self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")
         self.assertRegex(self.field("Version"), r"^\d+\.\d+\.\d+-\d+$")
 

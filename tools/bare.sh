@@ -2,6 +2,7 @@
 # Runs each command of the README on a bare Debian that has git alone: a package that our scripts
 # forget to install cannot hide there. The checkout goes there as it is, uncommitted changes too.
 # `./raftlab cluster` and its clients come last, and get a bare system of their own.
+# usage: bare.sh [RELEASE [COMMAND...]]   The commands take the place of the README's.
 set -euo pipefail
 # shellcheck source=tools/bootstrap.sh
 source tools/bootstrap.sh
@@ -9,14 +10,15 @@ source tools/bootstrap.sh
 say() { echo "dev bare: $*" >&2; }
 refuse() { say "$1" && exit "$2"; }
 
-[[ $# == 0 ]] || refuse "it takes no arguments, not '$*'" 2
+release=${1:-$release}
 why=$(why_no_bootstrap)
 [[ -z $why ]] || refuse "$why" 3
 # Mounts in a namespace of our own end with us, however we end.
-if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0"; fi
+if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0" "$@"; fi
 
 listed=$(python3 tools/readme_test.py --list) || refuse "it needs python3 to read the README" 3
 mapfile -t commands <<<"$listed"
+if [[ $# -gt 1 ]]; then commands=("${@:2}"); fi
 
 place=$(mktemp -d)
 bare=$place/root
@@ -52,6 +54,7 @@ run() {
 # The other system gets the objects that the first has compiled. It still configures and links for
 # itself, and Ninja compiles an object again if one of its headers is missing there.
 share_objects() {
+  [[ -d $bare$checkout/build/release ]] || return 0
   (cd "$bare$checkout" && cp -a --parents -t "$other$checkout" \
     build/release/.ninja_{log,deps} build/release/CMakeFiles/raftlab*.dir)
 }
@@ -120,4 +123,4 @@ done
 if [[ -n $cluster ]]; then stop_cluster; fi
 say "the times, in which each command reuses what those above it have built:"
 printf '%s\n' "${times[@]}" >&2
-say "all ${#commands[@]} commands of the README succeeded, in $SECONDS s"
+say "all ${#commands[@]} commands succeeded, in $SECONDS s"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs Debian's package of a build on a bare Debian, and uses it there as a plain user.
-# usage: bare_debian_test.sh BUILD
+# usage: bare_debian_test.sh BUILD [RELEASE]
 set -eu
 build=$1
 
@@ -13,6 +13,7 @@ for tool in cpack dpkg-shlibdeps apt-get; do
 done
 # shellcheck source=tools/bootstrap.sh
 . tools/bootstrap.sh
+release=${2:-$release}
 why=$(why_no_bootstrap)
 [ -z "$why" ] || skip "$why"
 

@@ -1,12 +1,13 @@
 # shellcheck shell=sh
-# A bare Debian in a folder; to be sourced. It comes from the mirror that apt uses here, and is of
-# the release that runs here, so that programs which were built here run there.
+# A bare Debian in a folder; to be sourced. It comes from the mirror that apt uses here. It is of
+# the release that runs here, unless the caller then sets `release` to another code name.
 
 PATH=$PATH:/usr/sbin:/sbin
 # shellcheck source=/dev/null
-release=$(. /etc/os-release && [ "$ID" = debian ] && echo "${VERSION_CODENAME:-}") || release=
+own=$(. /etc/os-release && [ "$ID" = debian ] && echo "${VERSION_CODENAME:-}") || own=
+release=$own
 
-mirror() { apt-get indextargets --format "\$(REPO_URI)" "Codename: $release" | head -n 1; }
+mirror() { apt-get indextargets --format "\$(REPO_URI)" "Codename: $own" | head -n 1; }
 
 # Prints what keeps bootstrap from working here, or nothing.
 why_no_bootstrap() {
@@ -14,8 +15,10 @@ why_no_bootstrap() {
     echo "debootstrap is not installed"
   elif [ "$(id -u)" != 0 ]; then
     echo "debootstrap needs root"
-  elif [ -z "$release" ] || [ -z "$(mirror)" ]; then
+  elif [ -z "$own" ] || [ -z "$(mirror)" ]; then
     echo "apt knows no mirror of this system's release"
+  elif [ ! -e "/usr/share/debootstrap/scripts/$release" ]; then
+    echo "debootstrap knows no release '$release'; expected a code name, such as trixie"
   fi
 }
 

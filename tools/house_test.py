@@ -113,17 +113,21 @@ class Raftlab(Checkout):
             done = run(self.raftlab, command, "--mutant", "slip", "a.yaml")
             self.assertEqual((done.returncode, done.stdout), (0, f"{command} a.yaml\n"))
 
-    def test_a_small_program_plays_the_demo_until_the_whole_one_is_built(self):
-        self.write("src/demo.cpp", MAIN.replace("<< WORD", '<< "small " WORD'))
-        self.write("CMakeLists.txt", CMAKE + "add_executable(raftlab-demo src/demo.cpp)\n")
-        self.assertEqual(run(self.raftlab, "demo").stdout, "small one\n")
-        self.assertFalse((self.root / "build/release/raftlab").exists())
-        later = run(self.raftlab, "demo")
-        self.assertEqual((later.stdout, later.stderr), ("small one\n", ""))
+    def test_a_small_program_serves_a_learner_until_the_whole_one_is_built(self):
+        self.write("src/small.cpp", MAIN.replace("<< WORD", '<< "small " WORD'))
+        self.write("CMakeLists.txt", CMAKE + "add_executable(raftlab-small src/small.cpp)\n")
+        first = run(self.raftlab, "demo")
+        self.assertEqual(first.stdout, "small one <demo>\n", first.stderr)
+        self.assertIn("Meanwhile, read what the demo prints: docs/demo.md\n", first.stderr)
+        for command in ("demo", "run", "list", "show", "why"):
+            later = run(self.raftlab, command, "--json")
+            self.assertEqual((later.stdout, later.stderr),
+                             (f"small one <{command}> <--json>\n", ""))
+        self.assertFalse((self.root / "build/release").exists())
 
         self.write("src/word.h", '#define WORD "two"\n')
-        self.assertEqual(run(self.raftlab, "demo").stdout, "small two\n")
-        self.assertEqual(run(self.raftlab, "demo", "--ascii").stdout, "two <demo> <--ascii>\n")
+        self.assertEqual(run(self.raftlab, "demo").stdout, "small two <demo>\n")
+        self.assertEqual(run(self.raftlab, "run", "--seeds=1").stdout, "two <run> <--seeds=1>\n")
         self.assertEqual(run(self.raftlab, "demo").stdout, "two <demo>\n")
 
     def with_a_server(self):
@@ -134,15 +138,15 @@ class Raftlab(Checkout):
 
     def test_the_server_and_the_program_are_built_apart(self):
         self.with_a_server()
-        self.assertEqual(run(self.raftlab, "list").stdout, "one <list>\n")
+        self.assertEqual(run(self.raftlab, "hunt").stdout, "one <hunt>\n")
         self.assertFalse((self.root / "build/release/raftlab-server").exists())
         self.assertEqual(run(self.raftlab, "cluster", "a b").stdout, "server one <cluster> <a b>\n")
-        for words, out in (("list", "one <list>"), ("help serve", "server one <serve> <--help>")):
+        for words, out in (("hunt", "one <hunt>"), ("help serve", "server one <serve> <--help>")):
             later = run(self.raftlab, *words.split())
             self.assertEqual((later.stdout, later.stderr), (f"{out}\n", ""))
 
         self.write("src/word.h", '#define WORD "two"\n')
-        self.assertEqual(run(self.raftlab, "list").stdout, "two <list>\n")
+        self.assertEqual(run(self.raftlab, "hunt").stdout, "two <hunt>\n")
         self.assertEqual(run(self.raftlab, "serve").stdout, "server two <serve>\n")
 
     def test_the_server_needs_none_of_the_packages_of_the_program(self):
@@ -153,7 +157,7 @@ class Raftlab(Checkout):
         self.assertEqual(first.stdout, "server one <cluster>\n", first.stderr)
         self.assertIn("RAFTLAB_BUILD_PROGRAM:UNINITIALIZED=OFF",
                       (self.root / "build/release/CMakeCache.txt").read_text())
-        self.assertEqual(run(self.raftlab, "list").stdout, "one <list>\n")
+        self.assertEqual(run(self.raftlab, "hunt").stdout, "one <hunt>\n")
 
     def test_each_installs_its_own_packages(self):
         tools = self.commands(*TOOLS, "id=echo 1000", "apt-get=exit 1")
@@ -202,6 +206,39 @@ class Raftlab(Checkout):
     def test_without_apt_it_goes_on_if_all_is_there(self):
         tools = self.commands(*TOOLS, "cmake", "ninja", "g++", "as", "ld")
         self.assertEqual(run(self.raftlab, path=tools).stdout, "one\n")
+
+    def test_without_root_it_takes_libraries_from_where_cmake_finds_them(self):
+        (self.place / "prefix/include/CLI").mkdir(parents=True)
+        (self.place / "prefix/include/CLI/CLI.hpp").touch()
+        # This compiler sees no library of the system.
+        tools = self.commands(
+            *TOOLS, "cmake", "ninja", "as", "ld", "id=echo 1000", "apt-get=exit 1",
+            f'g++=case "$*" in -E*) set -- "$@" -nostdinc -I{self.place};; esac; '
+            f'exec {shutil.which("g++")} "$@"')
+        (self.place / "version").touch()
+        told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, path=tools)
+        self.assertEqual(told.stdout, "one\n", told.stderr)
+        self.assertIn("apt-get install libfmt-dev libyaml-cpp-dev", told.stderr)
+
+    def test_an_old_cmake_is_named_before_the_build(self):
+        tools = self.commands(*TOOLS, "cmake=echo cmake version 3.22.1", "ninja", "g++")
+        told = run(self.raftlab, path=tools)
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertIn("needs CMake 3.25 or later, and this is 3.22.1. Please install", told.stderr)
+
+    def test_an_old_compiler_is_named_before_the_build(self):
+        tools = self.commands(*TOOLS, "cmake", "ninja",
+                              f'g++=exec {shutil.which("g++")} "$@" -std=c++20')
+        told = run(self.raftlab, path=tools)
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertIn("needs C++23, as in GCC 12 or clang 19 and later, and g++ is: ", told.stderr)
+
+    def test_another_mistake_is_not_blamed_on_the_version_of_cmake(self):
+        self.write("CMakeLists.txt", CMAKE + "message(FATAL_ERROR nonsense)\n")
+        told = run(self.raftlab)
+        self.assertEqual(told.returncode, 3)
+        self.assertIn("nonsense", told.stderr)
+        self.assertNotIn("3.25", told.stderr)
 
     def test_a_failing_apt_says_what_to_do(self):
         tools = self.commands(*TOOLS, "id=echo 0", "apt-get=echo no network; exit 100")
@@ -264,13 +301,13 @@ class Dev(Checkout):
     def test_a_build_that_fails_is_one_failure(self):
         self.with_tests(good="")
         self.write("src/word.h", "#define WORD nonsense\n")
-        told = run(self.root / "dev", "test")
+        told = run(self.root / "dev", "test", "--standard")
         self.assertEqual((told.returncode, told.stdout), (1, "0 passed, 1 failed\n"))
         self.assertIn("'nonsense' was not declared", told.stderr)
 
     def test_counts_what_ctest_runs(self):
         self.with_tests(good="", bad="five")
-        told = run(self.root / "dev", "test")
+        told = run(self.root / "dev", "test", "--standard")
         self.assertEqual(told.returncode, 1, told.stderr)
         self.assertRegex(told.stdout, r"\nFAILED: bad\nleft out: .*\n1 passed, 1 failed\n$")
         self.assertIn("one <five>", told.stdout)
@@ -280,9 +317,18 @@ class Dev(Checkout):
         told = run(self.root / "dev", "test", "none")
         self.assertEqual((told.returncode, told.stdout.splitlines()[-1]), (1, "0 passed, 1 failed"))
 
+    def test_by_default_it_tests_the_challenge_and_names_the_other_commands(self):
+        self.with_tests(core="", other="")
+        text = (self.root / "CMakeLists.txt").read_text()
+        self.write("CMakeLists.txt", text.replace("NAME core", "NAME raft/Log.Grows").replace(
+            "properties(core", "properties(raft/Log.Grows"))
+        told = run(self.root / "dev", "test")
+        self.assertRegex(told.stdout, r"(?s)runtime: .*server: .*grader: .*--all\n1 passed, 0 f")
+        self.assertFalse((self.root / "build/release/other").exists())
+
     def test_slow_tests_are_neither_built_nor_run_unless_a_filter_names_them(self):
         self.with_tests(good="", slow="", thorough="")
-        for words in ((), ("--quick",), ("--quick", "o")):
+        for words in (("--standard",), ("--quick",), ("--standard", "o")):
             self.assertRegex(run(self.root / "dev", "test", *words).stdout,
                              r"^left out: .*; \./dev test --all runs .*\n1 passed, 0 failed\n$")
         for name in ("slow", "thorough", "raftlab"):

@@ -1,12 +1,14 @@
 # shellcheck shell=bash
 # What ./raftlab and ./dev share: installing what is missing, and building. To be sourced by bash;
-# the caller has set `root`, the folder of the checkout. All talk goes to stderr.
+# the caller has set `root`, the folder of the checkout. All talk goes to stderr. What ./raftlab
+# calls also works with bash 3.2 and without GNU's tools, as on macOS.
 
 : "${root:?is set by the caller}"
 
 # The exit code when nothing can be run at all: the program itself has 0, 1 and 2.
 # shellcheck disable=SC2034
 readonly CANNOT_SET_UP=3
+readonly OTHER_WAYS="docs/installing.md has other ways: conda, which needs no root, or a container"
 
 # Debian's own Python, where there is Debian: its modules come as packages.
 PYTHON=python3
@@ -24,7 +26,7 @@ base,server cmake         cmake                    CMake 3.25 or later
 base,server ninja-build   ninja                    Ninja
 base,server g++           g++                      GCC 12 or later
 base,server libcli11-dev  <CLI/CLI.hpp>            CLI11 2
-base,server libfmt-dev    <fmt/core.h>             {fmt} 9
+base,server libfmt-dev    <fmt/format.h>           {fmt} 9
 base  libyaml-cpp-dev     <yaml-cpp/yaml.h>        yaml-cpp 0.7
 base,server nlohmann-json3-dev <nlohmann/json.hpp>      nlohmann-json 3
 base  zlib1g-dev          <zlib.h>                 zlib 1.2
@@ -36,12 +38,12 @@ server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1, compiled as C
 server lua-cjson-dev      <lua5.1/lua-cjson.h>     Lua CJSON 2.1
 server lua-bitop-dev      <lua5.1/lua-bitop.h>     Lua BitOp 1.0
 server libhttp-parser-dev <http_parser.h>          http-parser 2.9
-test  libgtest-dev        <gtest/gtest.h>          GoogleTest
-test  libgmock-dev        <gmock/gmock.h>          GoogleMock
+test,challenge libgtest-dev <gtest/gtest.h>          GoogleTest
+test,challenge libgmock-dev <gmock/gmock.h>          GoogleMock
 test  git                 git                      git
 test  openssl             openssl                  the program openssl
 test  make                make                     make, which CMake uses by default
-test,python python3       $PYTHON                  Python 3.9 or later
+test,challenge,python python3 $PYTHON                  Python 3.9 or later
 test,peers redis-tools    redis-cli                Redis 7, with redis-cli and redis-benchmark
 test  python3-redis       module:redis             the Python module redis
 bench libbenchmark-dev    <benchmark/benchmark.h>  Google Benchmark
@@ -57,7 +59,7 @@ clang clang-19             clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19
 clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
 clang llvm-19              llvm-symbolizer-19       the symbolizer of LLVM 19
-format clang-format-14    clang-format-14          clang-format 14
+format clang-format-19    clang-format-19          clang-format 19
 lint  clang-tidy-19       clang-tidy-19            clang-tidy 19
 lint  python3-flake8      module:flake8            flake8
 lint  python3-mypy        module:mypy              mypy
@@ -120,10 +122,19 @@ export CCACHE_PCH_EXTSUM=1
 
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 
+cores() { nproc 2>/dev/null || getconf _NPROCESSORS_ONLN; }
+
+# holds <condition>: whether it does for the preprocessor, which looks where CMake would.
+holds() {
+  local prefixes=${CMAKE_PREFIX_PATH:+$CMAKE_PREFIX_PATH:}${CONDA_PREFIX:+$CONDA_PREFIX:}
+  printf '#include <version>\n#if !(%s)\n#error\n#endif\n' "$1" |
+    CPATH=${prefixes//://include:}${CPATH:-} "${CXX:-g++}" "${@:2}" -E -x c++ -o /dev/null - \
+      2>/dev/null
+}
+
 is_there() {
   case $1 in
-    '<'*) printf '#if !__has_include(%s)\n#error\n#endif\n' "$1" |
-      "${CXX:-g++}" -E -x c++ -o /dev/null - 2>/dev/null ;;
+    '<'*) holds "__has_include($1)" ;;
     /*) [[ -e $1 ]] ;;
     module:*) "$PYTHON" -c "import ${1#*:}" 2>/dev/null ;;
     *) command -v "$1" >/dev/null ;;
@@ -132,10 +143,11 @@ is_there() {
 
 # missing package|name <group>...: what of these groups is not there, a line each.
 missing() {
-  local column=$1 its package sign name
+  local column=$1 its package sign name wanted
   shift
   while read -r its package sign name; do
-    if [[ -z $its || ! " $* " =~ " "(${its//,/|})" " ]] || is_there "$sign"; then continue; fi
+    wanted=" (${its//,/|}) "
+    if [[ -z $its || ! " $* " =~ $wanted ]] || is_there "$sign"; then continue; fi
     if [[ $column == package ]]; then echo "$package"; else echo "  $name"; fi
   done <<<"$NEEDS"
 }
@@ -171,17 +183,16 @@ apt_install() {
   apt update && apt install --no-install-recommends "$@"
 }
 
-# need <group>...: installs what is missing. Fails if that cannot be done, having said why.
-need() {
+# install_missing <group>...: fails if that cannot be done, having said why.
+install_missing() {
   local packages log code=0
-  mapfile -t packages < <(missing package "$@")
+  # shellcheck disable=SC2207  # no name of a package has a blank
+  packages=($(missing package "$@"))
   if [[ ${#packages[@]} == 0 ]]; then return; fi
   if ! command -v apt-get >/dev/null; then
     say "this system has no apt-get. Please install, by the names that your system has for them:"
     missing name "$@" >&2
-    # A library may be where only CMake finds it: with the tools there, CMake has the last word.
-    is_there cmake && is_there ninja && is_there "${CXX:-g++}"
-    return
+    return 1
   fi
   if [[ $(id -u) != 0 ]] && ! command -v sudo >/dev/null; then
     say "packages are missing, you are not root, and there is no sudo. Please run as root:"
@@ -197,6 +208,36 @@ need() {
     say "these packages by other means, then run this again: ${packages[*]}"
     return 1
   fi
+}
+
+# need <group>...: installs what is missing. Fails if a build cannot begin, having said why.
+need() {
+  install_missing "$@" && return
+  if [[ $1 != base && $1 != server ]]; then return 1; fi
+  # A library may be where only CMake finds it: with the tools there, CMake has the last word.
+  if is_there cmake && is_there ninja && is_there "${CXX:-g++}"; then
+    say "going on, in case that CMake finds them elsewhere"
+    return
+  fi
+  say "$OTHER_WAYS"
+  return 1
+}
+
+# Fails if CMake or the compiler is too old, having said what to install.
+check_versions() {
+  local version old='^([0-2]\.|3\.([0-9]|1[0-9]|2[0-4])\.)'
+  version=$(cmake --version | sed -n 's/^cmake.* version //p')
+  if [[ $version =~ $old ]]; then
+    say "Raftlab needs CMake 3.25 or later, and this is $version. Please install a newer one."
+  elif ! holds __cpp_lib_expected -std=c++2b; then
+    version=$("${CXX:-g++}" --version 2>&1 | sed -n 1p)
+    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is: $version"
+    say "Please install a newer compiler, and name it, such as: CXX=g++-12 $0 ..."
+  else
+    return 0
+  fi
+  say "$OTHER_WAYS"
+  return 1
 }
 
 # lock <preset>: until unlock, no other call builds in build/<preset>.
@@ -217,17 +258,31 @@ lock() {
 
 unlock() { exec 9>&-; }
 
+# seconds_for <folder> <target>...: a guess of how long it takes to compile the objects that these
+# lack. Most are units of many sources: one takes 22 s on average, and the longest a minute.
+seconds_for() {
+  local folder=$1 object work=0 seconds
+  shift
+  for object in $(ninja -C "$folder" -t commands "$@" | sed -n 's/.* -o \([^ ]*\.o\) .*/\1/p'); do
+    if [[ ! -e $folder/$object ]]; then work=$((work + 22)); fi
+  done
+  seconds=$((work / ${CMAKE_BUILD_PARALLEL_LEVEL:-$(cores)}))
+  if [[ $seconds -lt 60 ]]; then seconds=$((work / 2 < 60 ? work / 2 : 60)); fi
+  echo "$seconds"
+}
+
 # progress <log> <seconds>: tells how far Ninja is, which writes <log>, and how long it will take:
-# on a terminal each second, else a line every tenth. <seconds>: a guess that holds until some steps
-# are done; 0: none. Runs beside the build, and no longer than this shell.
+# on a terminal each second, else a line every tenth. <seconds> is a guess, which holds unless the
+# steps take longer. Runs beside the build, and no longer than this shell.
 progress() {
-  local log=$1 total=$2 began=$SECONDS percent=0 told=0 now text
+  local log=$1 guess=$2 began=$SECONDS percent=0 told=0 now total text
+  local steps='^\[([0-9]+)/([0-9]+)\]'
   while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
-    if [[ $(tail -n 1 "$log") =~ ^\[([0-9]+)/([0-9]+)\] ]]; then
+    if [[ $(tail -n 1 "$log") =~ $steps ]]; then
       percent=$((100 * BASH_REMATCH[1] / BASH_REMATCH[2]))
     fi
     now=$((SECONDS - began))
-    if [[ $percent -ge 20 ]]; then total=$((100 * now / percent)); fi
+    total=$((percent >= 20 && 100 * now / percent > guess ? 100 * now / percent : guess))
     text="building: $percent %"
     if [[ $total -gt $now ]]; then text+=", about $((total - now)) s left"; fi
     if [[ -t 2 ]]; then
@@ -249,7 +304,7 @@ tell_failure() {
     cat "$log" >&2
   fi
   # On a full disk the log may be cut short, too.
-  free=$(df --output=avail -BM "$root/build" 2>/dev/null | tail -n 1 | tr -dc '0-9')
+  free=$(df -Pm "$root/build" 2>/dev/null | sed -n '2s/.* \([0-9][0-9]*\)  *[0-9]*%.*/\1/p')
   if [[ ${free:-1000} -lt 10 ]] || grep -qE 'No space left|quota exceeded' "$log"; then
     say "a disk is full. The program needs 300 MB in $root/build, all tests need 2 GB,"
     say "and the compiler needs room in ${TMPDIR:-/tmp}. Make room and run this again:"
@@ -266,6 +321,7 @@ configure() {
   local folder=$root/build/$1 log=$root/build/$1/configure.log
   # g++, which is what was looked for, even where c++ is something else.
   if [[ -z ${CXX:-} ]]; then export CXX=g++; fi
+  check_versions || return
   set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)"
   # A checkout that was moved or copied: CMake would refuse to go on where it was not begun.
   if grep -qsxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$folder/CMakeCache.txt" &&
@@ -276,24 +332,23 @@ configure() {
   rm -rf "$folder/CMakeCache.txt" "$folder"/CMakeFiles/[0-9]*/
   if ! cmake -S "$root" --preset "$@" </dev/null >"$log" 2>&1; then
     tell_failure "$log"
-    say "(Raftlab needs CMake 3.25 or later; this is $(cmake --version | head -n 1).)"
     return 1
   fi
 }
 
-# build <preset> <seconds> [<target>...]: builds these targets, or all, in build/<preset>, which is
-# configured. <seconds> is for progress(). If the program is among them, the file `built` is newer
-# than all that it was built of, and names this checkout: by that ./raftlab knows. The same holds
-# for the server and `built.server`, and for the demo and `built.demo`.
+# build <preset> <target>...: builds these in build/<preset>, which is configured. If the program is
+# among them, the file `built` is newer than all that it was built of, and names this checkout: by
+# that ./raftlab knows. The same holds for `built.server` and `built.small`.
 build() {
-  local folder=$root/build/$1 log=$root/build/$1/build.log seconds=$2 targets=() code=0 watcher
-  shift 2
-  if [[ $# != 0 ]]; then targets=(--target "$@"); fi
+  local folder=$root/build/$1 log=$root/build/$1/build.log seconds code=0 watcher target
+  shift
+  seconds=$(seconds_for "$folder" "$@")
+  if [[ $seconds != 0 ]]; then say "building, once; this takes about $seconds s${MEANWHILE:-}"; fi
   : >"$log"
   echo "$root" >"$folder/built.new"
   progress "$log" "$seconds" 9>&- &
   watcher=$!
-  cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" "${targets[@]}" \
+  cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(cores)}" --target "$@" \
     </dev/null >"$log" 2>&1 || code=$?
   kill "$watcher"
   wait "$watcher" 2>/dev/null || true
@@ -302,9 +357,10 @@ build() {
     tell_failure "$log"
     return "$code"
   fi
-  if [[ " ${*:-all} " =~ " "(all|raftlab-server)" " ]]; then
-    cp -p "$folder/built.new" "$folder/built.server"
-  fi
-  if [[ " $* " == *" raftlab-demo "* ]]; then cp -p "$folder/built.new" "$folder/built.demo"; fi
-  if [[ " ${*:-all} " =~ " "(all|raftlab)" " ]]; then mv "$folder/built.new" "$folder/built"; fi
+  for target in "$@"; do
+    case $target in
+      raftlab) cp -p "$folder/built.new" "$folder/built" ;;
+      raftlab-server | raftlab-small) cp -p "$folder/built.new" "$folder/built.${target#*-}" ;;
+    esac
+  done
 }

@@ -7,6 +7,8 @@
 #include <sstream>
 #include <string_view>
 
+#include <fmt/ranges.h>
+
 #include "scenario/language/words.h"
 #include "trace/notation.h"
 

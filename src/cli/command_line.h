@@ -1,6 +1,7 @@
 // The subcommands and flags, their man page and completions for shells. All of them use the
 // CLI::App that also parses the command line.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,18 @@ namespace raft::cli {
 
 // Adds all subcommands to `app`. Parsing then fills `options`, which must outlive it.
 void addSubcommands(CLI::App& app, Options& options);
+// The same for those from `demo` to `why` alone.
+void addLearningSubcommands(CLI::App& app, Options& options);
+
+// Catches signals, and returns the options that the terminal implies.
+Options startProgram(const std::string& invoked);
+// The function of each subcommand, by its name.
+using Commands = std::map<std::string, int (*)(const Options&)>;
+// Parses the command line, which fills `options`, and carries out its subcommand or reports its
+// first mistake. Returns the exit code.
+int parseAndRun(CLI::App& app, int argc, char** argv, const Options& options,
+                const Commands& commands);
+
 // "-q" and "--quiet". Empty for an argument without a flag.
 std::vector<std::string> namesOf(const CLI::Option& option);
 // The words that an option accepts. Empty: any.

@@ -4,6 +4,8 @@
 #include <set>
 #include <sstream>
 
+#include <fmt/ranges.h>
+
 #include "cli/command_line.h"
 #include "cli/load.h"
 

@@ -1,5 +1,5 @@
-#include "cli/demo.h"
-
+// `raftlab demo`: short stories for somebody who is new to Raft, the challenge's requirements that
+// they have shown, and what to try next.
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
@@ -63,14 +63,14 @@ std::string asProse(std::string_view text, const Options& options) {
   return wrapped(options.shown(text), std::min(options.width, 100U));
 }
 
-}  // namespace
-
+// The options with which `raftlab run` plays the demo's stories.
 Options withDemoStories(Options options) {
   options.files = {(shippedScenarios() / "challenge").string()};
   options.abridged = true;
   return options;
 }
 
+// Returns the exit code, which is exitFails if a requirement is not shown.
 int tellDemo(const Options& options) {
   const Options all = withDemoStories(options);
   const std::vector<Loaded> stories = loadStories(all);
@@ -89,6 +89,12 @@ int tellDemo(const Options& options) {
   }
   if (code == exitHolds) print("\n" + nextSteps(options));
   return code;
+}
+
+}  // namespace
+
+int demo(const Options& options) {
+  return options.html.empty() ? tellDemo(options) : run(withDemoStories(options));
 }
 
 }  // namespace raft::cli

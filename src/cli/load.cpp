@@ -4,11 +4,15 @@
 #include <cstdlib>
 
 #include <fmt/format.h>
-#include <sys/auxv.h>
+#include <fmt/ranges.h>
 
 #include "scenario/language/words.h"
 #include "scenario/yaml.h"
 #include "trace/notation.h"
+
+#ifdef __linux__
+#include <sys/auxv.h>
+#endif
 
 namespace raft::cli {
 namespace {
@@ -133,9 +137,13 @@ bool find(const std::string& argument, std::vector<std::string>& out) {
 
 }  // namespace
 
-// Unlike /proc/self/exe, the auxiliary vector is there in a chroot, too.
 fs::path programFolder() {
+#ifdef __linux__
+  // Unlike /proc/self/exe, the auxiliary vector is there in a chroot, too.
   const auto* name = reinterpret_cast<const char*>(getauxval(AT_EXECFN));
+#else
+  const char* name = nullptr;  // POSIX has no way to ask, so ./raftlab sets RAFTLAB_SCENARIOS
+#endif
   std::error_code error;
   const fs::path program = fs::canonical(name ? name : "", error);
   return error ? "/" : program.parent_path();

@@ -1,4 +1,4 @@
-// The options of all subcommands, and the functions that carry these out. See flags.cpp.
+// The options of all subcommands, and the functions that carry these out. See flags.h.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -84,6 +84,10 @@ struct Options {
 int run(const Options& options);
 // Plays the scenarios of challenge/ for a learner.
 int demo(const Options& options);
+// Prints the names and titles of the scenarios that ship.
+int list(const Options& options);
+// Prints a scenario's file, to read it or to begin a new one.
+int show(const Options& options);
 // Writes a page that runs these scenarios, and all that ship, in a browser.
 int lab(const Options& options);
 // Explains why a condition holds at a moment of a run, or why it does not. The files are a

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include <fmt/ranges.h>
+
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
 #include "text/text.h"

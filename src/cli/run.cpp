@@ -1,5 +1,4 @@
 // `raftlab run`: one scenario after another, as stories, JSON lines, diagrams or a page.
-#include "cli/demo.h"
 #include "cli/play.h"
 #include "cli/quantities.h"
 #include "cli/tell.h"
@@ -113,10 +112,6 @@ int run(const Options& options) {
   if (all == scenarios.size() || code == exitInterrupted) return code;
   return refuse("{} of {} files could not be run; the messages at the top say why",
                 all - scenarios.size(), all);
-}
-
-int demo(const Options& options) {
-  return options.html.empty() ? tellDemo(options) : run(withDemoStories(options));
 }
 
 }  // namespace raft::cli

@@ -1,3 +1,5 @@
+#include <fmt/ranges.h>
+
 #include "cli/json_line.h"
 #include "cli/load.h"
 #include "cli/options.h"

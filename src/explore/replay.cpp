@@ -4,6 +4,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "scenario/language/parse.h"
 #include "scenario/run/assertions.h"

@@ -21,10 +21,12 @@ std::filesystem::path ownGroup(const std::filesystem::path& root) {
 
 // taskset and Slurm set this mask, and hardware_concurrency() ignores it.
 std::uint32_t allowedCores() {
+#ifdef __linux__
   cpu_set_t allowed;
   if (sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
     return static_cast<std::uint32_t>(CPU_COUNT(&allowed));
   }
+#endif
   return std::thread::hardware_concurrency();
 }
 

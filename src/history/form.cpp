@@ -6,6 +6,8 @@
 #include <map>
 #include <ranges>
 
+#include <fmt/ranges.h>
+
 #include "history/text.h"
 
 namespace raft::history {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "raft/random.h"
 #include "serve/admin/resp_client.h"

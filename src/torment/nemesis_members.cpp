@@ -5,7 +5,7 @@
 #include <iterator>
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include "posix/descriptor.h"

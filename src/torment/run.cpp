@@ -4,7 +4,7 @@
 #include <future>
 #include <thread>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "serve/flags/subcommand.h"
 #include "text/text.h"

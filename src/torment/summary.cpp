@@ -1,6 +1,6 @@
 #include "torment/summary.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"

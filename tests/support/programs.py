@@ -8,7 +8,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What a test may need: targets of CMake, each with its place in the folder of a build.
 PLACES = {
     "raftlab": "raftlab",
-    "raftlab-demo": "raftlab-demo",
+    "raftlab-small": "raftlab-small",
     "raftlab-server": "raftlab-server",
     "raftlab_runtime": "libraftlab_runtime.a",
     "bank": "examples/bank",

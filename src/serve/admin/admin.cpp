@@ -5,7 +5,7 @@
 #include <array>
 #include <cstdio>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "serve/admin/target.h"
 #include "serve/flags/subcommand.h"

@@ -1,7 +1,7 @@
 // `admin backup FILE`: downloads into a temporary file, verifies it, and renames it.
 #include <algorithm>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include "runtime/backup_path.h"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "serve/transfer/failure.h"
 #include "serve/transfer/limits.h"

@@ -2,7 +2,7 @@
 #include <memory>
 #include <optional>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "node/snapshot_stream.h"
 #include "redis/keyspace/snapshot.h"

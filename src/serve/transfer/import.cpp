@@ -5,7 +5,7 @@
 #include <memory>
 #include <tuple>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "redis/keyspace/snapshot.h"
 #include "runtime/backup_path.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "redis/commands/doubles.h"
 #include "redis/keyspace/hashed.h"

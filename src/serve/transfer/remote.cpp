@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/x509.h>
 
 #include "redis/protocol/words.h"

@@ -1,6 +1,6 @@
 #include "torment/messaging/call.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "torment/history.h"
 #include "torment/testbed.h"

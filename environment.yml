@@ -1,0 +1,19 @@
+# What ./raftlab and ./dev test need, for a user without root (docs/installing.md).
+name: raftlab
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - gxx >=12
+  - cmake >=3.25
+  - ninja
+  - cli11
+  - fmt
+  - yaml-cpp
+  - nlohmann_json
+  - zlib
+  - esbuild
+  # For ./dev test.
+  - gtest
+  - gmock
+  - python >=3.9
