@@ -19,10 +19,8 @@
 # source is then built quickly, and runs more slowly (tools/mutants.py).
 
 # The CMake target of each package that a floor may ask for, and what Debian calls it.
-# Each release of Debian has other shared libraries of yaml-cpp and fmt. Our programs contain both,
-# so that a package which was made on one release installs on the next.
 set(RAFTLAB_PACKAGE_yaml-cpp yaml-cpp::yaml-cpp libyaml-cpp-dev)
-set(RAFTLAB_PACKAGE_fmt fmt::fmt-header-only libfmt-dev)
+set(RAFTLAB_PACKAGE_fmt fmt::fmt libfmt-dev)
 set(RAFTLAB_PACKAGE_nlohmann_json nlohmann_json::nlohmann_json nlohmann-json3-dev)
 set(RAFTLAB_PACKAGE_CLI11 CLI11::CLI11 libcli11-dev)
 set(RAFTLAB_PACKAGE_ZLIB ZLIB::ZLIB zlib1g-dev)
@@ -53,13 +51,17 @@ function(raftlab_link_package target package)
   if(directories)
     target_include_directories(${target} SYSTEM PUBLIC "$<BUILD_INTERFACE:${directories}>")
   endif()
-  # Another project may link our libraries into a shared one, for which the archive is not made.
-  if(package STREQUAL yaml-cpp AND PROJECT_IS_TOP_LEVEL)
+  # Each release of Debian has other shared libraries of yaml-cpp and fmt. Our programs contain
+  # both, so that a package which was made on one release installs on the next.
+  set(contained "")
+  if(package STREQUAL yaml-cpp)
     get_target_property(library ${package_target} LOCATION)
-    raftlab_archive_beside(archive "${library}")
-    if(archive)
-      set(package_target "$<BUILD_INTERFACE:${archive}>" "$<INSTALL_INTERFACE:${package_target}>")
-    endif()
+    raftlab_archive_beside(contained "${library}")
+  elseif(TARGET ${package_target}-header-only)
+    set(contained ${package_target}-header-only)
+  endif()
+  if(contained AND PROJECT_IS_TOP_LEVEL)
+    set(package_target "$<BUILD_INTERFACE:${contained}>" "$<INSTALL_INTERFACE:${package_target}>")
   endif()
   target_link_libraries(${target} PUBLIC ${package_target})
 endfunction()

@@ -17,7 +17,7 @@ why_no_bootstrap() {
     echo "debootstrap needs root"
   elif [ -z "$own" ] || [ -z "$(mirror)" ]; then
     echo "apt knows no mirror of this system's release"
-  elif [ ! -e "/usr/share/debootstrap/scripts/$release" ]; then
+  elif [ ! -f "/usr/share/debootstrap/scripts/$release" ]; then
     echo "debootstrap knows no release '$release'; expected a code name, such as trixie"
   fi
 }

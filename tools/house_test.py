@@ -215,7 +215,7 @@ class Raftlab(Checkout):
             *TOOLS, "cmake", "ninja", "as", "ld", "id=echo 1000", "apt-get=exit 1",
             f'g++=case "$*" in -E*) set -- "$@" -nostdinc -I{self.place};; esac; '
             f'exec {shutil.which("g++")} "$@"')
-        (self.place / "version").touch()
+        (self.place / "utility").touch()
         told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, path=tools)
         self.assertEqual(told.stdout, "one\n", told.stderr)
         self.assertIn("apt-get install libfmt-dev libyaml-cpp-dev", told.stderr)
@@ -232,6 +232,20 @@ class Raftlab(Checkout):
         told = run(self.raftlab, path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("needs C++23, as in GCC 12 or clang 19 and later, and g++ is: ", told.stderr)
+
+    def test_another_compiler_counts_after_a_build_and_may_have_several_words(self):
+        self.write("src/word.h", '#ifndef WORD\n#define WORD "one"\n#endif\n')
+        self.assertEqual(run(self.raftlab).stdout, "one\n")
+        (self.root / "src/main.cpp").touch()
+        told = run("env", "CXX=g++ -DWORD=2", self.raftlab)
+        self.assertEqual(told.stdout, "2\n", told.stderr)
+
+    def test_a_missing_compiler_is_named_before_anything_is_installed(self):
+        tools = self.commands(*TOOLS, "id=echo 0", "apt-get=exit 0")
+        told = run("env", "CXX=g++-99", self.raftlab, path=tools)
+        self.assertEqual(told.returncode, 3)
+        self.assertIn("g++-99 is: missing\n", told.stderr)
+        self.assertNotIn("installing from", told.stderr)
 
     def test_another_mistake_is_not_blamed_on_the_version_of_cmake(self):
         self.write("CMakeLists.txt", CMAKE + "message(FATAL_ERROR nonsense)\n")

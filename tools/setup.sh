@@ -10,9 +10,10 @@
 readonly CANNOT_SET_UP=3
 readonly OTHER_WAYS="docs/installing.md has other ways: conda, which needs no root, or a container"
 
-# Debian's own Python, where there is Debian: its modules come as packages.
+# Debian's own Python, where there is Debian: its modules come as packages. Without that, conda's.
 PYTHON=python3
 if command -v apt-get >/dev/null; then PYTHON=/usr/bin/python3; fi
+if [[ ! -x $PYTHON && -x ${CONDA_PREFIX:-/none}/bin/python3 ]]; then PYTHON=python3; fi
 
 SANITIZERS=/usr/lib/llvm-19/lib/clang/19/include/sanitizer/asan_interface.h
 WASM=/usr/lib/wasm32-wasi
@@ -124,13 +125,26 @@ say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 
 cores() { nproc 2>/dev/null || getconf _NPROCESSORS_ONLN; }
 
-# holds <condition>: whether it does for the preprocessor, which looks where CMake would.
+# How many compilers run at once: each needs a core, and about 1.5 GB.
+compilers() {
+  local kb most
+  kb=$(sed -n 's/^MemAvailable: *\([0-9]*\) kB/\1/p' /proc/meminfo 2>/dev/null || true)
+  most=$((${kb:-1000000000} / 1500000))
+  if [[ $most -gt $(cores) ]]; then most=$(cores); fi
+  echo "${CMAKE_BUILD_PARALLEL_LEVEL:-$((most > 1 ? most : 1))}"
+}
+
+# CXX may have several words, such as `ccache g++`.
+compiler() { ${CXX:-g++} "$@"; }
+
+# holds <condition> [<flag>...]: whether it does for the preprocessor, which looks where CMake would.
 holds() {
   local prefixes=${CMAKE_PREFIX_PATH:+$CMAKE_PREFIX_PATH:}${CONDA_PREFIX:+$CONDA_PREFIX:}
-  printf '#include <version>\n#if !(%s)\n#error\n#endif\n' "$1" |
-    CPATH=${prefixes//://include:}${CPATH:-} "${CXX:-g++}" "${@:2}" -E -x c++ -o /dev/null - \
-      2>/dev/null
+  printf '#include <utility>\n#if !(%s)\n#error\n#endif\n' "$1" |
+    CPATH=${prefixes//://include:}${CPATH:-} compiler "${@:2}" -E -x c++ -o /dev/null - 2>/dev/null
 }
+
+has_cxx23() { holds __cpp_lib_expected -std=c++2b -include version; }
 
 is_there() {
   case $1 in
@@ -212,26 +226,25 @@ install_missing() {
 
 # need <group>...: installs what is missing. Fails if a build cannot begin, having said why.
 need() {
+  if has_tools || [[ -n ${CXX:-} ]]; then check_versions || return; fi
   install_missing "$@" && return
   if [[ $1 != base && $1 != server ]]; then return 1; fi
   # A library may be where only CMake finds it: with the tools there, CMake has the last word.
-  if is_there cmake && is_there ninja && is_there "${CXX:-g++}"; then
-    say "going on, in case that CMake finds them elsewhere"
-    return
-  fi
   say "$OTHER_WAYS"
-  return 1
+  has_tools && say "going on, in case that CMake finds the libraries elsewhere"
 }
+
+has_tools() { is_there cmake && is_there ninja && compiler --version >/dev/null 2>&1; }
 
 # Fails if CMake or the compiler is too old, having said what to install.
 check_versions() {
   local version old='^([0-2]\.|3\.([0-9]|1[0-9]|2[0-4])\.)'
-  version=$(cmake --version | sed -n 's/^cmake.* version //p')
+  version=$(cmake --version 2>/dev/null | sed -n 's/^cmake.* version //p' || true)
   if [[ $version =~ $old ]]; then
     say "Raftlab needs CMake 3.25 or later, and this is $version. Please install a newer one."
-  elif ! holds __cpp_lib_expected -std=c++2b; then
-    version=$("${CXX:-g++}" --version 2>&1 | sed -n 1p)
-    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is: $version"
+  elif ! has_cxx23; then
+    version=$(compiler --version 2>/dev/null | sed -n 1p || true)
+    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is: ${version:-missing}"
     say "Please install a newer compiler, and name it, such as: CXX=g++-12 $0 ..."
   else
     return 0
@@ -266,7 +279,7 @@ seconds_for() {
   for object in $(ninja -C "$folder" -t commands "$@" | sed -n 's/.* -o \([^ ]*\.o\) .*/\1/p'); do
     if [[ ! -e $folder/$object ]]; then work=$((work + 22)); fi
   done
-  seconds=$((work / ${CMAKE_BUILD_PARALLEL_LEVEL:-$(cores)}))
+  seconds=$((work / $(compilers)))
   if [[ $seconds -lt 60 ]]; then seconds=$((work / 2 < 60 ? work / 2 : 60)); fi
   echo "$seconds"
 }
@@ -282,7 +295,9 @@ progress() {
       percent=$((100 * BASH_REMATCH[1] / BASH_REMATCH[2]))
     fi
     now=$((SECONDS - began))
-    total=$((percent >= 20 && 100 * now / percent > guess ? 100 * now / percent : guess))
+    total=0
+    if [[ $percent -ge 20 ]]; then total=$((100 * now / percent)); fi
+    if [[ $total -lt $guess ]]; then total=$guess; fi
     text="building: $percent %"
     if [[ $total -gt $now ]]; then text+=", about $((total - now)) s left"; fi
     if [[ -t 2 ]]; then
@@ -318,13 +333,16 @@ tell_failure() {
 # configure <preset> [<cmake argument>...]: prepares build/<preset>. What is left there of another
 # commit, another place or a run that was broken off does not matter.
 configure() {
-  local folder=$root/build/$1 log=$root/build/$1/configure.log
+  local folder=$root/build/$1 log=$root/build/$1/configure.log tools
   # g++, which is what was looked for, even where c++ is something else.
   if [[ -z ${CXX:-} ]]; then export CXX=g++; fi
   check_versions || return
   set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)"
-  # A checkout that was moved or copied: CMake would refuse to go on where it was not begun.
+  # CMake would refuse a checkout that was moved, and keep to the compiler and libraries it knows.
+  tools="RAFTLAB_TOOLS:INTERNAL=$CXX,$(command -v g++ || true),${CMAKE_PREFIX_PATH:-}"
+  set -- "$@" "-D$tools"
   if grep -qsxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$folder/CMakeCache.txt" &&
+    ! grep ^RAFTLAB_TOOLS: "$folder/CMakeCache.txt" | grep -qvxF "$tools" &&
     cmake -S "$root" --preset "$@" </dev/null >"$log" 2>&1; then
     return
   fi
@@ -348,8 +366,7 @@ build() {
   echo "$root" >"$folder/built.new"
   progress "$log" "$seconds" 9>&- &
   watcher=$!
-  cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(cores)}" --target "$@" \
-    </dev/null >"$log" 2>&1 || code=$?
+  cmake --build "$folder" --parallel "$(compilers)" --target "$@" </dev/null >"$log" 2>&1 || code=$?
   kill "$watcher"
   wait "$watcher" 2>/dev/null || true
   if [[ -t 2 ]]; then printf '\r\033[K' >&2; fi
