@@ -141,7 +141,7 @@ compiler() { ${CXX:-g++} "$@"; }
 holds() {
   local prefixes=${CMAKE_PREFIX_PATH:+$CMAKE_PREFIX_PATH:}${CONDA_PREFIX:+$CONDA_PREFIX:}
   printf '#include <utility>\n#if !(%s)\n#error\n#endif\n' "$1" |
-    CPATH=${prefixes//://include:}${CPATH:-} compiler "${@:2}" -E -x c++ -o /dev/null - 2>/dev/null
+    CPATH=${prefixes//://include:}${CPATH:-} compiler "${@:2}" -E -x c++ - >/dev/null 2>&1
 }
 
 has_cxx23() { holds __cpp_lib_expected -std=c++2b -include version; }
@@ -244,7 +244,8 @@ check_versions() {
     say "Raftlab needs CMake 3.25 or later, and this is $version. Please install a newer one."
   elif ! has_cxx23; then
     version=$(compiler --version 2>/dev/null | sed -n 1p || true)
-    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is: ${version:-missing}"
+    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is:" \
+      "${version:-missing}"
     say "Please install a newer compiler, and name it, such as: CXX=g++-12 $0 ..."
   else
     return 0

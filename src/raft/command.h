@@ -61,7 +61,7 @@ class Command {
   }
   static void destroy(Block* block);
 
-  alignas(Block*) std::array<char, maxInPlace> place_ = {};  // the bytes, or where their block is
+  std::array<char, maxInPlace> place_ = {};  // the bytes, or where their block is
   std::uint32_t size_ = 0;
 };
 

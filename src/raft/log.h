@@ -27,7 +27,7 @@ enum class EntryType : std::uint8_t {
 // Each entry holds a command for the state machine, and the term when it was received by leader.
 struct Entry {
   Term term;
-  [[no_unique_address]] Command command = {};  // `type` uses its padding: 32 bytes in all
+  Command command = {};  // with [[no_unique_address]], GCC 14 would clear `type` along with it
   EntryType type = EntryType::Command;
 
   static Entry noop(Term term) { return {.term = term, .type = EntryType::Noop}; }
