@@ -137,7 +137,7 @@ compilers() {
 # CXX may have several words, such as `ccache g++`.
 compiler() { ${CXX:-g++} "$@"; }
 
-# holds <condition> [<flag>...]: whether it does for the preprocessor, which looks where CMake would.
+# holds <condition> [<flag>...]: asks the preprocessor, which looks where CMake would.
 holds() {
   local prefixes=${CMAKE_PREFIX_PATH:+$CMAKE_PREFIX_PATH:}${CONDA_PREFIX:+$CONDA_PREFIX:}
   printf '#include <utility>\n#if !(%s)\n#error\n#endif\n' "$1" |

@@ -5,6 +5,7 @@ keys may abort a transaction that watches a missing key.
 """
 
 import contextlib
+import itertools
 
 from server.support.servers import Reply
 
@@ -38,10 +39,14 @@ def unwrapped(words):
 
 
 def is_comparable(words, version):
-    """False for a command to which Redis 7.0 reacts otherwise than 7.2."""
+    """False for a command to which this Redis reacts otherwise than 7.2."""
+    inner = unwrapped(words)
+    if version >= (7, 4):  # a negative offset selects nothing in 7.2, and some members here
+        return not (inner[0].startswith("Z") and any(
+            word.upper() == "LIMIT" and offset.startswith("-")
+            for word, offset in itertools.pairwise(map(str, inner))))
     if version >= (7, 2):
         return True
-    inner = unwrapped(words)
     if inner != words and inner[0].startswith(("BL", "BR", "BZ")):
         return False  # it refuses to run most of those that block in a script
     return not (inner[0] in ("ZRANK", "ZREVRANK") and len(inner) > 3)  # it has no WITHSCORE
@@ -164,8 +169,11 @@ def errors_agree(words, ours, theirs, version):
     if b"with BLOCK option" in ours:
         # Redis spells the command as the script does, and first checks the options before BLOCK.
         return ours.lower() == theirs.lower() or b"with BLOCK option" not in theirs
-    if version < (7, 2) and theirs.startswith(b"ERR Unbalanced"):  # it goes on in other words
+    if version[:2] != (7, 2) and theirs.startswith(b"ERR Unbalanced"):  # it goes on in other words
         return ours.startswith(b"ERR Unbalanced")
+    if version >= (7, 4) and unwrapped(words)[0] in ("BITCOUNT", "BITPOS"):
+        # A newer Redis checks the range before the type.
+        return ours == theirs or (ours.startswith(b"WRONGTYPE") and theirs.startswith(b"ERR "))
     return ours == theirs
 
 
