@@ -15,8 +15,6 @@ const ofTheTestedPage = Object.fromEntries([
 
 export default [
   { ignores: ["tests/released/"] },
-  // Files of release 0.1.0 get no change for a linter's sake. Only these two would need one.
-  { ignores: ["tests/page/replay.test.mjs", "tests/page/way.test.mjs"] },
 
   load("@eslint/js").configs.recommended,
   ...load("typescript-eslint").configs.recommended.map((each) => ({ ...each, files: ["**/*.ts"] })),
