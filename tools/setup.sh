@@ -226,7 +226,7 @@ install_missing() {
 
 # need <group>...: installs what is missing. Fails if a build cannot begin, having said why.
 need() {
-  if has_tools || [[ -n ${CXX:-} ]]; then check_versions || return; fi
+  if has_tools || [[ ${CXX:-g++} != g++ ]]; then check_versions || return; fi
   install_missing "$@" && return
   if [[ $1 != base && $1 != server ]]; then return 1; fi
   # A library may be where only CMake finds it: with the tools there, CMake has the last word.
@@ -273,12 +273,18 @@ lock() {
 unlock() { exec 9>&-; }
 
 # seconds_for <folder> <target>...: a guess of how long it takes to compile the objects that these
-# lack. Most are units of many sources: one takes 22 s on average, and the longest a minute.
+# lack, by the average seconds for each kind. The longest takes a minute.
 seconds_for() {
   local folder=$1 object work=0 seconds
   shift
   for object in $(ninja -C "$folder" -t commands "$@" | sed -n 's/.* -o \([^ ]*\.o\) .*/\1/p'); do
-    if [[ ! -e $folder/$object ]]; then work=$((work + 22)); fi
+    if [[ -e $folder/$object ]]; then continue; fi
+    case $object in
+      */small_*) work=$((work + 32)) ;;
+      *_test*) work=$((work + 10)) ;;
+      */Unity/*) work=$((work + 18)) ;;
+      *) work=$((work + 5)) ;;
+    esac
   done
   seconds=$((work / $(compilers)))
   if [[ $seconds -lt 60 ]]; then seconds=$((work / 2 < 60 ? work / 2 : 60)); fi
