@@ -75,7 +75,7 @@ std::string whatIsWrong(const CLI::App& app) {
 
 // For an exception of the library.
 std::string whatIsWrong(const CLI::ParseError& e) {
-  const std::string text = e.what();
+  std::string text = e.what();
   if (e.get_name() == "ValidationError") return text;  // ours
   const std::string flag = text.substr(0, text.find(':'));
   if (e.get_name() == "ArgumentMismatch" && text.ends_with("missing")) {

@@ -41,7 +41,8 @@ CLI::Option* addOption(CLI::App& app, const std::string& flag, const char* type,
     if (text.empty()) return;
     const scenario::Parsed<T> parsed = parse(text);
     if (!parsed.value) throw CLI::ValidationError(flag, parsed.wrong);
-    out = *parsed.value;
+    const T& value = *parsed.value;
+    out = value;
   };
   return app.add_option_function<std::string>(flag, read, help)->type_name(type);
 }

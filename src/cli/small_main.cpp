@@ -12,6 +12,7 @@ int sweep(const std::vector<Loaded>&, const Options&) {
 
 }  // namespace raft::cli
 
+// NOLINTNEXTLINE(bugprone-exception-escape): CLI11 throws only for a flag that is defined wrongly
 int main(int argc, char** argv) {
   namespace cli = raft::cli;
   cli::Options options = cli::startProgram(argc > 0 ? argv[0] : "raftlab");
