@@ -15,7 +15,8 @@ find_library(RAFTLAB_HTTP_PARSER_LIBRARY http_parser DOC "http-parser 2.9")
 find_package(CLI11 QUIET)
 find_package(fmt QUIET)
 find_package(nlohmann_json QUIET)
-set(found RAFTLAB_LUA_C_LIBRARY RAFTLAB_LUA_INCLUDE_DIR RAFTLAB_LUA_CJSON_LIBRARY
+raftlab_archive_beside(lua_archive "${RAFTLAB_LUA_C_LIBRARY}")
+set(found lua_archive RAFTLAB_LUA_INCLUDE_DIR RAFTLAB_LUA_CJSON_LIBRARY
           RAFTLAB_LUA_BITOP_LIBRARY CLI11_FOUND fmt_FOUND RAFTLAB_ASIO_INCLUDE_DIR
           RAFTLAB_XXHASH_INCLUDE_DIR OpenSSL_FOUND nlohmann_json_FOUND
           RAFTLAB_HTTP_PARSER_INCLUDE_DIR RAFTLAB_HTTP_PARSER_LIBRARY)
@@ -85,6 +86,8 @@ foreach(part IN ITEMS CJSON BITOP C)
   endif()
   target_link_libraries(raftlab_redis PUBLIC "${library}")
 endforeach()
+# See src/redis/lua/string_hash.h. This is why Lua itself must be an archive.
+target_link_options(raftlab_redis PUBLIC LINKER:--wrap=luaS_newlstr)
 target_link_libraries(raftlab_redis PUBLIC m OpenSSL::Crypto)
 if(TARGET redis_test)
   find_package(ZLIB REQUIRED) # for the recorded logs

@@ -92,6 +92,11 @@ dev,lint,peers nodejs     node                     Node 18 or later
 dev,lint,peers npm        npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
+dev   php-cli             php                      PHP 8
+dev   php-redis           /usr/share/doc/php-redis PHP's client for Redis
+dev   php-illuminate-queue /usr/share/php/Illuminate/Queue Laravel's queue
+dev   php-illuminate-redis /usr/share/php/Illuminate/Redis Laravel's connection to Redis
+dev   php-illuminate-events /usr/share/php/Illuminate/Events Laravel's events
 dev   ruby-sidekiq        sidekiq                  Sidekiq 6.4
 dev   ruby-redis          /usr/share/doc/ruby-redis Ruby's client for Redis
 dev   libnss-wrapper      /usr/share/doc/libnss-wrapper nss_wrapper

@@ -113,6 +113,7 @@ ALLOWED = {
     ("src/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and keeps nothing that a script can see.
     ("src/redis/lua/lua.cpp", "thread_local"),
+    ("src/redis/lua/string_hash.cpp", "thread_local"),
 }
 
 

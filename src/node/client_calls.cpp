@@ -80,7 +80,7 @@ void RunningNode::snapshot(Time deadline, Callback<Index> done) {
 void RunningNode::setTime(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (timeRequests_.size() >= maxTimeRequests) return done(overloaded());
-  if (std::string why = whyTimeStays(links_, server_.id, settings_.names); !why.empty()) {
+  if (std::string why = whyTimeStays(links_, server_.id, settings_); !why.empty()) {
     return done(notDone(Error::Code::ChangeRefused, std::move(why)));
   }
   timeRequests_.add(deadline, std::move(done));

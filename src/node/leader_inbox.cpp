@@ -55,7 +55,8 @@ void LeaderInbox::dropQueued() {
 // It must not wait in the queue, because the clock learns of it from the log.
 void LeaderInbox::setTime(std::uint64_t requestId) {
   proposeQueued();
-  if (!queued_.empty() || clock_.isBeingSet() || !whyTimeStays(links_, server_.id, {}).empty())
+  if (!queued_.empty() || clock_.isBeingSet() ||
+      !whyTimeStays(links_, server_.id, settings_).empty())
     return;
   const auto time = static_cast<std::uint64_t>(clock_.corrected().count());
   enqueueOwn(machine::SetTime{requestId, time});

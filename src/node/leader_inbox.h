@@ -22,9 +22,10 @@ class LeaderInbox {
     std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
   };
 
-  LeaderInbox(const ClusterClock& clock, const Server& server, Links& links,
-              const ServerSet& diverged, Random& random, Callbacks callbacks)
-      : clock_(clock),
+  LeaderInbox(const Settings& settings, const ClusterClock& clock, const Server& server,
+              Links& links, const ServerSet& diverged, Random& random, Callbacks callbacks)
+      : settings_(settings),
+        clock_(clock),
         server_(server),
         links_(links),
         diverged_(diverged),
@@ -65,6 +66,7 @@ class LeaderInbox {
     std::uint64_t requestId;
   };
 
+  const Settings& settings_;
   const ClusterClock& clock_;
   const Server& server_;
   Links& links_;

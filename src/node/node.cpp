@@ -68,7 +68,7 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       transfers_(host, snapshotFolder_, settings_, links_, transferCallbacks()),
       compactor_(host, folder, settings_, server_),
       detector_(host, settings_, roster_, server_, links_, applier_),
-      inbox_(clock_, server_, links_, detector_.diverged(), random_,
+      inbox_(settings_, clock_, server_, links_, detector_.diverged(), random_,
              {.step = std::bind_front(&RunningNode::step, this),
               .ownReadConfirmed = [this](std::uint64_t requestId,
                                          Index index) { reads_.onResponse(requestId, index); }}),

@@ -71,7 +71,8 @@ struct Settings {
   // The reserve on the disk has at least this, unless the disk is tiny. With 0, the member keeps no
   // reserve, and watches neither the room on its disk nor its workers.
   std::uint64_t reserveBytes = std::uint64_t{4} << 20;
-  std::string metadata = {};  // for MemberDetails
+  std::string metadata = {};                               // for MemberDetails
+  std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
 };
 
 }  // namespace raft::node

@@ -7,7 +7,7 @@
 
 namespace raft::node {
 
-std::string whyTimeStays(const Links& links, ServerId self, const OptionNames& names) {
+std::string whyTimeStays(const Links& links, ServerId self, const Settings& settings) {
   const ServerSet older = links.connected() - links.speaking(clockProtocol);
   if (!older.empty()) {
     return words("Member ", *older.begin(),
@@ -16,8 +16,11 @@ std::string whyTimeStays(const Links& links, ServerId self, const OptionNames& n
   const ServerSet own = self == ServerId{0} ? ServerSet() : ServerSet{self};
   for (const ServerId member : links.connected() | own) {
     const VersionReport versions = links.versionsOf(member).value_or(VersionReport());
-    if (std::max(versions.allowed, versions.inForce) >= versions.known) continue;
-    return words("Member ", member, " has ", names.maxVersion, ", but no earlier release could ",
+    const MachineVersion heldAt = std::max(versions.allowed, versions.inForce);
+    if (heldAt >= std::min(versions.known, settings.setsTimeFromVersion.value_or(versions.known)))
+      continue;
+    return words("Member ", member, " has ", settings.names.maxVersion,
+                 ", but no earlier release could ",
                  "apply this change. Start it without that option.");
   }
   return {};

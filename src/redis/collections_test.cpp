@@ -152,9 +152,9 @@ TEST_F(Collections, APopWhoseReplyIsTooLongTakesNothing) {
   member.service.limits.replyBytes = 1024;
   for (const char* pop :
        {"LPOP l 1000", "LMPOP 1 l RIGHT COUNT 1000", "SPOP s 1000", "RPOPLPUSH big l"}) {
-    EXPECT_THAT(say(pop), HasSubstr("has taken nothing")) << pop;
+    EXPECT_THAT(say(pop), HasSubstr("Nothing has changed")) << pop;
   }
-  EXPECT_THAT(say("LRANGE l 0 -1"), HasSubstr("has run"));
+  EXPECT_THAT(say("LRANGE l 0 -1"), HasSubstr("--max-reply"));
   EXPECT_EQ(say("LLEN l;SCARD s;LLEN big"), ":1000 :1000 :1");
 }
 

@@ -19,8 +19,8 @@ struct Limits {
   std::uint64_t requestBytes = std::uint64_t{8} << 20;  // of a command, a transaction, a value
   std::uint64_t replyBytes = std::uint64_t{64} << 20;   // of a reply, and of a client's unread ones
   std::uint64_t memoryBytes = std::uint64_t{1} << 30;   // of keys, values and scripts; 0: no limit
-  std::uint64_t scriptInstructions = 10'000'000;        // of one script or transaction
-  std::uint64_t scriptBytes = std::uint64_t{32} << 20;  // that one script may allocate
+  std::uint64_t scriptInstructions = 50'000'000;        // of one script or transaction
+  std::uint64_t scriptBytes = std::uint64_t{256} << 20;  // that one script may allocate
 };
 
 // 2. Limits of the store. All of these are stored data, and must never change.
@@ -69,12 +69,16 @@ constexpr std::uint64_t memoryOverdraftFactor = 4;
 // and the overdraft.
 constexpr std::uint64_t workerMemoryFactor = 2;
 
+// The largest string of Redis by default. Beyond it, an error is one that Redis has, too.
+constexpr std::uint64_t maxRedisStringBytes = std::uint64_t{512} << 20;
 // The size of a key, and of a value.
 constexpr std::uint64_t maxItemBytes = std::numeric_limits<std::uint32_t>::max();
 // The size of an element's two parts.
 constexpr std::uint64_t maxElementBytes = maxItemBytes - 16;
 // As in Redis by default.
 constexpr std::size_t databaseCount = 16;
+// A set of up to so many integers comes back sorted, as in Redis by default.
+constexpr std::uint64_t maxSortedIntegers = 512;
 // The size of a number for INCRBYFLOAT, as in Redis.
 constexpr std::size_t maxFloatBytes = 5119;
 // How much of a client's words an error quotes.
@@ -208,6 +212,9 @@ constexpr std::size_t maxPatternPrefixBytes = 128;
 constexpr std::uint64_t stepsPerPattern = 8;
 constexpr std::uint64_t maxStepsPerMatch = 1'000'000;
 constexpr std::uint64_t maxPatternStepsPerTurn = 50'000'000;
+
+// The removed keys that a member may have yet to report to the others (pubsub/census.h).
+constexpr std::size_t maxCensusBacklog = 1024;
 
 // 4. Their relations.
 

@@ -1,9 +1,18 @@
 // What a member learns from its store, for its own clients. It changes no state and no reply.
 #pragma once
+#include <cstdint>
 #include <functional>
 #include <string_view>
 
+#include "redis/protocol/words.h"
+
 namespace raft::redis {
+
+// How often reads have found their key.
+struct Lookups {
+  std::uint64_t hits = 0;
+  std::uint64_t misses = 0;
+};
 
 // Store::apply() calls these in the middle of a command, so they must not use the store.
 struct Observer {
@@ -16,6 +25,13 @@ struct Observer {
   // the log.
   std::function<void(std::string_view channel, std::string_view message)> onPublish =
       [](std::string_view, std::string_view) {};
+  // The same for SPUBLISH.
+  std::function<void(std::string_view channel, std::string_view message)> onShardPublish =
+      [](std::string_view, std::string_view) {};
+  // A member's report (pubsub/census.h).
+  std::function<void(Args words)> onCensus = [](Args) {};
+  // After each request that has read keys. Store::read() calls it too, on any thread.
+  std::function<void(Lookups)> onLookups = [](Lookups) {};
 };
 
 }  // namespace raft::redis

@@ -62,8 +62,14 @@ RespSession::RespSession(ServerContext& server, std::uint64_t id, std::string ad
   server_.sessions[id] = this;
 }
 
+RespSession::~RespSession() {
+  if (!client.name.empty()) server_.census.setClient(client.id, {});
+  server_.sessions.erase(client.id);
+}
+
 void RespSession::receive(std::string_view bytes) {
   if (isClosed_) return;
+  server_.statistics.receivedBytes += bytes.size();
   input_ += bytes;
   needsInput_ = false;
 }
@@ -171,6 +177,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   } else {
     std::get<CommandSpec::StatelessHandler>((*command)->handler)(
         {args, reply, latestVersion, client.database});
+    if ((*command)->name == "select") setClientName(*this, std::string(client.name));
   }
   countLocally(command, rejection.has_value(), std::string_view(out).substr(start));
 }
@@ -316,7 +323,7 @@ void RespSession::completeExec(std::string_view answer, std::string& out) {
     if (args.empty()) {
       reply.raw(takeReply(answer));
     } else if (const CommandSpec& command = *findCommand(args[0], latestVersion);
-               command.name == "publish" || command.name == "ping") {
+               pubsub::publishes(command) || command.name == "ping") {
       pubsub::completeCommand(*this, command, words, takeReply(answer), reply);
     } else if (out.size() > outputEnd) {
       reply.error("ERR the replies of this transaction are too long (--max-reply)");

@@ -14,6 +14,7 @@
 #include "redis/protocol/parser.h"
 #include "redis/protocol/version.h"
 #include "redis/pubsub/broker.h"
+#include "redis/pubsub/census.h"
 #include "redis/request.h"
 #include "redis/sentinel_view.h"
 #include "redis/statistics.h"
@@ -64,7 +65,8 @@ struct ServerContext {
   // Unless this sentence is empty, the commands that may add data are refused.
   std::string whyNoRoom = {};
   Waiters* waiters = nullptr;  // null: no command blocks
-  pubsub::Broker broker = {};
+  pubsub::Census census = {};
+  pubsub::Broker broker = pubsub::Broker(census);
   Statistics statistics = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
@@ -125,7 +127,7 @@ class RespSession {
   // `server` must outlive the session.
   RespSession(ServerContext& server, std::uint64_t id, std::string address);
   RespSession(const RespSession&) = delete;
-  ~RespSession() { server_.sessions.erase(client.id); }
+  ~RespSession();
 
   void receive(std::string_view bytes);
   // Answers commands until it reaches some that need the store or the server, and returns those as
@@ -198,6 +200,8 @@ class RespSession {
 
 // Adds the watches from the store's reply to WATCH, and writes the reply for the client.
 void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
+// Gives the connection this name, which may be empty, and tells the other members.
+void setClientName(RespSession& session, std::string_view name);
 // Whether the command needs the admin's password at a member that has one.
 bool isOnlyForAdmin(const CommandSpec& command);
 // Discards the transaction and the watches.

@@ -17,9 +17,14 @@ void countStoreReply(Statistics& statistics, const CommandSpec& command, std::st
                      std::chrono::nanoseconds time) {
   const bool hasFailed = isErrorReply(reply);
   statistics.commands.addCall(command, hasFailed, time);
-  // The store aborts a transaction for no other reason.
-  if (hasFailed && (reply.starts_with("-OOM ") || reply.starts_with("-EXECABORT "))) {
+  if (!hasFailed) return;
+  const std::string_view text = reply.substr(1, std::min(reply.size() - 3, fixedErrorBytes));
+  if (text.starts_with("OOM ") || (text.starts_with("EXECABORT ") && text.contains(" OOM "))) {
     statistics.hasRefusedForMemory = true;
+  }
+  if (text.ends_with(nothingHasChanged)) {
+    ++statistics.limitErrors;
+    statistics.lastLimitError = text;
   }
 }
 

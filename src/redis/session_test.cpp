@@ -143,7 +143,8 @@ TEST_F(Sessions, SendARequestAgainThatAnotherHasCrowdedOutOfItsEntry) {
 TEST_F(Sessions, ReplaceAReplyBeyondTheLimitWithAnError) {
   member.service.limits.replyBytes = 1000;
   talk(inResp({"set", "a", std::string(600, 'v')}));
-  EXPECT_THAT(talk("mget a a\r\nping\r\n"), EndsWith("1000 bytes (--max-reply)\r\n+PONG\r\n"));
+  EXPECT_THAT(talk("mget a a\r\nping\r\n"),
+              EndsWith("--max-reply. Nothing has changed.\r\n+PONG\r\n"));
 }
 
 TEST_F(Sessions, LetOnlyAnEntryExpireAKey) {

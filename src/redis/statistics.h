@@ -86,7 +86,11 @@ class SlowLog {
 struct Statistics {
   CommandStats commands = {};
   SlowLog slowLog = {};
-  bool hasRefusedForMemory = false;       // the store has answered a client with OOM
+  bool hasRefusedForMemory = false;  // the store has answered a client with OOM
+  std::uint64_t receivedBytes = 0;
+  std::uint64_t sentBytes = 0;
+  std::uint64_t limitErrors = 0;  // the replies of limitErrorText()
+  std::string lastLimitError = {};
   std::function<void()> onReset = [] {};  // for the server's own counters, at CONFIG RESETSTAT
 };
 

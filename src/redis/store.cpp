@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "redis/keyspace/snapshot.h"
+#include "redis/pubsub/census.h"
 #include "redis/request.h"
+#include "redis/savepoint.h"
 #include "redis/waiting/parking.h"
 
 namespace raft::redis {
@@ -25,10 +27,10 @@ class AnswerBuilder {
 
   // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
   void add(const auto& write) {
-    const std::size_t before = bytes_.size();
+    lastBegin_ = bytes_.size();
     const std::size_t offset = beginReply(bytes_);
-    written_ += offset - before;
-    Reply reply(bytes_, protocol_, limit_ - std::min(limit_, written_), errorSizeIn(version_));
+    written_ += offset - lastBegin_;
+    Reply reply(bytes_, protocol_, room(), errorSizeIn(version_));
     write(reply);
     written_ += reply.countedBytes();
     if (reply.isTruncated()) {
@@ -46,6 +48,7 @@ class AnswerBuilder {
   void add(RequestState& request, const auto& write) {
     add([&](Reply& reply) {
       write(reply);
+      if (reply.isTruncated()) request.notePassed(PassedLimit::Reply);
       wasUnchanged_ = std::exchange(request.wasUnchanged, false);
     });
   }
@@ -58,12 +61,22 @@ class AnswerBuilder {
     });
   }
 
+  // Puts the error for the limit in the place of the last reply, or of all of a transaction.
+  void failAtLimit(const RequestState& request, bool isTransaction) {
+    bytes_.resize(isTransaction ? 0 : lastBegin_);
+    const std::size_t offset = beginReply(bytes_);
+    Reply(bytes_, protocol_)
+        .error(limitErrorText(request.passedLimit, request.limits, isTransaction));
+    endReply(bytes_, offset);
+  }
+
   // Makes room for so many replies like those that it has, up to the budget of an answer.
   void reserveTimes(std::size_t count) {
     bytes_.reserve(std::min(count * bytes_.size(), answerBudgetBytes));
   }
 
   std::uint64_t written() const { return written_; }
+  std::uint64_t room() const { return limit_ - std::min(limit_, written_); }
   bool isOverBudget() const {
     return written() >= std::min(answerBudgetBytes, limit_ / answerBudgetDivisor);
   }
@@ -74,8 +87,9 @@ class AnswerBuilder {
   std::uint64_t limit_;
   MachineVersion version_;
   std::string bytes_ = {};
-  std::uint64_t written_ = 0;  // counted bytes, with those of truncated replies: they were work
-  bool wasUnchanged_ = false;  // by the last command
+  std::uint64_t lastBegin_ = 0;  // of the last reply, in `bytes_`
+  std::uint64_t written_ = 0;    // counted bytes, with those of truncated replies: they were work
+  bool wasUnchanged_ = false;    // by the last command
 };
 
 std::string answerToInvalidRequest(MachineVersion version) {
@@ -128,6 +142,69 @@ bool beginTransaction(const RequestReader& reader, const Dataset& data, MachineV
   return !isOutOfMemory && !hasChanged;
 }
 
+// Whether a command outside a transaction may change something, and then pass a limit. Pops and
+// claims write their reply first. The replies of other writes are short beside their request.
+bool needsSavepoint(const CommandSpec& command, Args args, std::uint64_t requestBytes,
+                    std::uint64_t roomForReply) {
+  if (!std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) return false;
+  const auto isGet = [](std::string_view word) { return equalsIgnoreCase(word, "get"); };
+  return command.name.starts_with("eval") || command.name.starts_with("get") ||
+         (command.name == "set" && std::ranges::any_of(args.subspan(3), isGet)) ||
+         roomForReply < (3 * requestBytes) + maxFloatBytes + fixedErrorBytes;
+}
+
+// Call it after each command. Returns whether that has passed a limit. One that runs alone and has
+// no savepoint has refused by itself, in the words of Redis.
+bool settleLimit(RequestState& request, std::optional<Savepoint>& savepoint, bool isTransaction,
+                 AnswerBuilder& answer) {
+  if (request.passedLimit == PassedLimit::None) return false;
+  if (savepoint || isTransaction || request.passedLimit == PassedLimit::Reply) {
+    answer.failAtLimit(request, isTransaction);
+  }
+  if (savepoint) savepoint->rollBack();
+  savepoint.reset();
+  request.passedLimit = PassedLimit::None;
+  return true;
+}
+
+void tellLookups(const Observer* observer, Lookups lookups) {
+  if (observer != nullptr && lookups.hits + lookups.misses != 0) observer->onLookups(lookups);
+}
+
+// Runs the commands of a request, as far as its budgets allow.
+void applyCommands(const RequestReader& reader, std::uint64_t requestBytes, Dataset& data,
+                   RequestState& request, AnswerBuilder& answer) {
+  const bool isTransaction = reader.header().isTransaction;
+  std::optional<Savepoint> savepoint;
+  if (isTransaction && undoesAtLimits(request.version)) savepoint.emplace(data, request);
+  for (std::size_t i = 0; i < reader.size(); ++i) {
+    prefetchKeys(reader, i, std::as_const(data).database(request.database));
+    const Args args = reader.command(i);
+    if (pubsub::isCensusCommand(args, request.version)) {
+      if (request.observer != nullptr) request.observer->onCensus(args);
+      answer.add([](Reply& reply) { reply.ok(); });
+    } else if (parking::isOwnCommand(args, request.version)) {
+      answer.add(request, [&](Reply& reply) { parking::execute({args, reply, data, request}); });
+    } else {
+      answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
+        if (!savepoint && undoesAtLimits(request.version) &&
+            needsSavepoint(command, args, requestBytes, answer.room())) {
+          savepoint.emplace(data, request);
+        }
+        execute(command, WriteCall{args, reply, data, request}, isTransaction);
+      });
+    }
+    if (settleLimit(request, savepoint, isTransaction, answer) && isTransaction) return;
+    if (i == 0) answer.reserveTimes(reader.size());
+    if (isTransaction) continue;
+    if (savepoint) savepoint->keep();
+    savepoint.reset();
+    request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
+    if (answer.isOverBudget() || request.work >= workBudget) return;
+  }
+  if (savepoint) savepoint->keep();
+}
+
 }  // namespace
 
 std::string Store::apply(const Context& context, std::string_view bytes) {
@@ -150,21 +227,8 @@ std::string Store::apply(const Context& context, std::string_view bytes) {
   if (header.isTransaction && !beginTransaction(*reader, data_, version, answer)) {
     return answer.take();
   }
-  for (std::size_t i = 0; i < reader->size(); ++i) {
-    prefetchKeys(*reader, i, std::as_const(data_).database(request.database));
-    const Args args = reader->command(i);
-    if (parking::isOwnCommand(args, version)) {
-      answer.add(request, [&](Reply& reply) { parking::execute({args, reply, data_, request}); });
-    } else {
-      answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
-        execute(command, WriteCall{args, reply, data_, request}, header.isTransaction);
-      });
-    }
-    if (i == 0) answer.reserveTimes(reader->size());
-    if (header.isTransaction) continue;
-    request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
-    if (answer.isOverBudget() || request.work >= workBudget) break;
-  }
+  applyCommands(*reader, bytes.size(), data_, request, answer);
+  tellLookups(observer_, request.lookups);
   entryWork_ += request.work + (workPerInstruction * request.scriptInstructions) + answer.written();
   return answer.take();
 }
@@ -181,16 +245,19 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
   const bool isTransaction = reader->header().isTransaction;
   AnswerBuilder answer(reader->header(), version);
   if (isTransaction) answer.add([](Reply& reply) { reply.ok(); });
+  std::optional<Savepoint> noSavepoint;
   for (std::size_t i = 0; i < reader->size(); ++i) {
     prefetchKeys(*reader, i, data_.database(request.database));
     const Args args = reader->command(i);
     answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
       execute(command, ReadCall{args, reply, data_, request});
     });
-    if (i == 0) answer.reserveTimes(reader->size());
     if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
+    if (settleLimit(request, noSavepoint, isTransaction, answer) && isTransaction) break;
+    if (i == 0) answer.reserveTimes(reader->size());
     if (!isTransaction && (answer.isOverBudget() || request.work >= workBudget)) break;
   }
+  tellLookups(observer_, request.lookups);
   return answer.take();
 }
 

@@ -4,9 +4,12 @@
 //   2   adds the rows of the command table that have `.since = 2` and databases 1 to 15, counts all
 //       errors alike, and charges INCRBYFLOAT for numbers of hundreds of digits or places; it has
 //       the members' own commands of waiting/parking.h
+//   3   undoes what reaches a limit of passed_limit.h, hashes whole strings in Lua, and sorts small
+//       sets of integers; it has the rows with `.since = 3` and the reports of pubsub/census.h, and
+//       PUBLISH gives a script 1
 //
-// Neither ever changes: not its commands, options, prices or words. Their recorded logs in
-// tests/released/ guard that. A change needs a new version.
+// Versions 1 and 2 never change: not their commands, options, prices or words. Their recorded logs
+// in tests/released/ guard that. Version 3 is final from release 0.14.0 on.
 #pragma once
 #include "machine/state_machine.h"
 #include "redis/protocol/reply.h"
@@ -14,7 +17,9 @@
 namespace raft::redis {
 
 // The highest version that this program knows.
-constexpr MachineVersion latestVersion = 2;
+constexpr MachineVersion latestVersion = 3;
+
+constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

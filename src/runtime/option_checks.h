@@ -35,7 +35,8 @@ inline node::Settings settingsOf(const Options& options) {
           .snapshotAfterBytes = options.snapshotAfterBytes,
           .names = options.names,
           .maxVersion = options.maxVersion,
-          .metadata = options.metadata};
+          .metadata = options.metadata,
+          .setsTimeFromVersion = options.setsTimeFromVersion};
 }
 
 }  // namespace raft::runtime

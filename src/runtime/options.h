@@ -89,6 +89,9 @@ struct Options {
   std::string password = {};
   // Up to 1,024 bytes that the status of each member shows for this one, such as an address.
   std::string metadata = {};
+  // setTime() is refused while `maxVersion` holds a member for a return to an earlier program,
+  // which might stop at that entry. The programs of this version and later ones are known not to.
+  std::optional<MachineVersion> setsTimeFromVersion = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

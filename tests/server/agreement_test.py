@@ -31,6 +31,7 @@ NOT_COMPARED = {
     "it concerns a connection, and no data": "AUTH CLIENT HELLO QUIT",
     "it describes the server": "COMMAND CONFIG INFO ROLE SENTINEL SLOWLOG WAIT WAITAOF",
     "Redis 7 does not have it": "RAFT DELEX DELIFEQ",
+    "its values differ in their bytes; see hyperloglog_test.py": "PFADD PFCOUNT PFMERGE",
     "no script can be stopped": "SCRIPT|KILL",
 }
 # All but those that agreement/events.py leaves out or renames.

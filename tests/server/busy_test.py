@@ -11,7 +11,7 @@ from support.process import until
 
 MARK = mark(computes=True)
 # Matching this against a key of 64 KiB takes all the steps that one pattern may take.
-SLOW_SEARCH = ("KEYS", "*" + "a" * 2000 + "b")
+SLOW_SEARCH = ("KEYS", "*" + "a" * 400 + "b")  # just within the steps of a pattern
 
 
 def fill(member, keys, step=20000):

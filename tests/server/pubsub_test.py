@@ -47,6 +47,8 @@ class Promises(WatchedTest):
         self.assertEqual(leader.call("PUBLISH", "news", "too early"), 0)
         listeners = [subscriber(each) for each in (*followers, leader)]
         publishers = [each.client() for each in followers]
+        until(lambda: all(each.call("PUBSUB", "NUMSUB", "news")[1] == 3 for each in cluster),
+              "all subscribers at each member")
 
         def publish(numbers):
             for number in numbers:
@@ -59,13 +61,32 @@ class Promises(WatchedTest):
         leader.kill()
         publish(range(400, 600))
         for client in publishers:
-            self.assertEqual([client.read().plain() for _ in range(600)], [1] * 600)
+            counts = [client.read().plain() for _ in range(600)]
+            self.assertEqual(counts[:200], [3] * 200)
+            self.assertLessEqual(set(counts), {2, 3})
+        until(lambda: followers[0].call("PUBSUB", "NUMSUB", "news")[1] == 2, "the loss of one")
         followers[0].call("EVAL", "redis.call('PUBLISH', 'news', 'end')", 0)
         first, second = (texts(each, 1201) for each in listeners)
         self.assertEqual((first, first[:400], first[-1]), (second, at_leader, "end"))
         for name in "ab":
             self.assertEqual([each for each in first if each[0] == name],
                              [f"{name}{number}" for number in range(600)])
+
+    def test_a_restarted_member_learns_the_subscribers_and_the_others_forget_its_own(self):
+        cluster = self.cluster(*PATIENT)
+        restarted, other = cluster.followers()
+        listeners = [subscriber(each) for each in cluster]
+
+        def await_count(count):
+            until(lambda: all(each.call("PUBSUB", "NUMSUB", "news")[1] == count
+                              for each in (restarted, other)), f"{count} subscribers")
+
+        for end in (restarted.kill, restarted.stop):  # without a snapshot, and with one
+            await_count(3)
+            end()
+            restarted.start()
+            await_count(2)
+            listeners.append(subscriber(restarted))
 
     def test_a_member_that_lags_delivers_nothing_from_before_a_subscription(self):
         cluster = self.cluster(*PATIENT)

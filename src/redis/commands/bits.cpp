@@ -125,12 +125,12 @@ constexpr auto rows = std::to_array<CommandSpec>({
 
 }  // namespace
 
-std::optional<std::uint64_t> parseOffset(std::string_view word, const Limits& limits,
+std::optional<std::uint64_t> parseOffset(std::string_view word, RequestState& request,
                                          std::uint64_t unit) {
   const std::int64_t steps = parseInteger(word).value_or(-1);
   std::uint64_t offset = 0;
   if (steps < 0 || __builtin_mul_overflow(steps, unit, &offset)) return std::nullopt;
-  return offset < maxBits(limits) ? std::optional(offset) : std::nullopt;
+  return checkOffset(offset, request) ? std::optional(offset) : std::nullopt;
 }
 
 }  // namespace bits

@@ -11,14 +11,16 @@ namespace raft::redis::bits {
 
 constexpr std::string_view badOffset = "ERR bit offset is not an integer or out of range";
 
-// The number of bits in the largest value.
-inline std::uint64_t maxBits(const Limits& limits) {
-  return 8 * std::min(limits.requestBytes, maxItemBytes);
+// Whether the largest value has this bit. If only that of Redis has, it notes the limit.
+inline bool checkOffset(std::uint64_t offset, RequestState& request) {
+  if (offset / 8 < std::min(request.limits.requestBytes, maxItemBytes)) return true;
+  if (offset / 8 < maxRedisStringBytes) request.notePassed(PassedLimit::Request);
+  return false;
 }
 
 // Reads an offset that counts in steps of `unit` bits, and returns it in bits. Returns nothing
-// unless the largest value has that bit.
-std::optional<std::uint64_t> parseOffset(std::string_view word, const Limits& limits,
+// unless checkOffset() accepts it.
+std::optional<std::uint64_t> parseOffset(std::string_view word, RequestState& request,
                                          std::uint64_t unit = 1);
 
 inline std::string_view valueOrEmpty(const Item* item) {

@@ -105,7 +105,7 @@ void notifyIfChanged(const WriteCall& call, std::uint64_t revision) {
 }
 
 // Reads a type such as i16, and an offset, which counts in fields if it begins with #.
-Parsed<Field> parseField(std::string_view type, std::string_view place, const Limits& limits) {
+Parsed<Field> parseField(std::string_view type, std::string_view place, RequestState& request) {
   const bool isSigned = type.starts_with('i');
   const std::int64_t width =
       isSigned || type.starts_with('u') ? parseInteger(type.substr(1)).value_or(0) : 0;
@@ -116,8 +116,8 @@ Parsed<Field> parseField(std::string_view type, std::string_view place, const Li
   }
   const auto unit = static_cast<std::uint64_t>(width);
   const std::optional<std::uint64_t> offset = place.starts_with('#')
-                                                  ? parseOffset(place.substr(1), limits, unit)
-                                                  : parseOffset(place, limits);
+                                                  ? parseOffset(place.substr(1), request, unit)
+                                                  : parseOffset(place, request);
   if (!offset) return std::unexpected(badOffset);
   return Field{*offset, unit, isSigned};
 }
@@ -130,16 +130,16 @@ std::optional<Overflow> parseOverflow(std::string_view word) {
 }
 
 // Reads the GET, SET or INCRBY with which the words begin.
-Parsed<FieldOperation> parseOperation(Args words, Overflow overflow, const Limits& limits) {
+Parsed<FieldOperation> parseOperation(Args words, Overflow overflow, RequestState& request) {
   const bool isGet = equalsIgnoreCase(words[0], "get");
   const bool isSet = equalsIgnoreCase(words[0], "set");
   if (words.size() < (isGet ? 3 : 4) || !(isGet || isSet || equalsIgnoreCase(words[0], "incrby"))) {
     return std::unexpected(syntaxError);
   }
-  const auto field = parseField(words[1], words[2], limits);
+  const auto field = parseField(words[1], words[2], request);
   if (!field) return std::unexpected(field.error());
   if (isGet) return FieldOperation{Action::Get, *field};
-  if (field->end() > maxBits(limits)) return std::unexpected(badOffset);
+  if (!checkOffset(field->end() - 1, request)) return std::unexpected(badOffset);
   const std::optional<std::int64_t> operand = parseInteger(words[3]);
   if (!operand) return std::unexpected(notAnInteger);
   return FieldOperation{isSet ? Action::Set : Action::Increment, *field, *operand, overflow};
@@ -150,7 +150,7 @@ struct FieldOperations {
   std::uint64_t writtenSize = 0;  // of the shortest value that has each field that is written
 };
 
-Parsed<FieldOperations> parseOperations(Args words, const Limits& limits) {
+Parsed<FieldOperations> parseOperations(Args words, RequestState& request) {
   FieldOperations operations;
   Overflow overflow = Overflow::Wrap;
   while (!words.empty()) {
@@ -161,7 +161,7 @@ Parsed<FieldOperations> parseOperations(Args words, const Limits& limits) {
       words = words.subspan(2);
       continue;
     }
-    const auto operation = parseOperation(words, overflow, limits);
+    const auto operation = parseOperation(words, overflow, request);
     if (!operation) return std::unexpected(operation.error());
     operations.all.push_back(*operation);
     const bool writes = operation->action != Action::Get;
@@ -175,14 +175,14 @@ Parsed<FieldOperations> parseOperations(Args words, const Limits& limits) {
 }  // namespace
 
 void getbit(const ReadCall& call) {
-  const std::optional<std::uint64_t> offset = parseOffset(call.args[2], call.request.limits);
+  const std::optional<std::uint64_t> offset = parseOffset(call.args[2], call.request);
   if (!offset) return call.reply.error(badOffset);
   const auto item = call.findString(call.args[1]);
   if (item) call.reply.integer(bitAt(valueOrEmpty(*item), *offset) ? 1 : 0);
 }
 
 void setbit(const WriteCall& call) {
-  const std::optional<std::uint64_t> offset = parseOffset(call.args[2], call.request.limits);
+  const std::optional<std::uint64_t> offset = parseOffset(call.args[2], call.request);
   if (!offset) return call.reply.error(badOffset);
   const bool isOne = call.args[3] == "1";
   if (!isOne && call.args[3] != "0") {
@@ -196,7 +196,7 @@ void setbit(const WriteCall& call) {
 }
 
 void bitfield(const WriteCall& call) {
-  const auto operations = parseOperations(call.args.subspan(2), call.request.limits);
+  const auto operations = parseOperations(call.args.subspan(2), call.request);
   if (!operations) return call.reply.error(operations.error());
   // Each operation finds the key again, which takes longer if the key is long.
   const std::uint64_t steps = (workPerLookup + call.args[1].size()) * operations->all.size();
@@ -213,7 +213,7 @@ void bitfield(const WriteCall& call) {
 }
 
 void bitfieldRo(const ReadCall& call) {
-  const auto operations = parseOperations(call.args.subspan(2), call.request.limits);
+  const auto operations = parseOperations(call.args.subspan(2), call.request);
   if (!operations) return call.reply.error(operations.error());
   if (operations->writtenSize > 0) {
     return call.reply.error("ERR BITFIELD_RO only supports the GET subcommand");

@@ -20,7 +20,7 @@ void getName(RespSession& session, Args, Reply& reply) {
 
 void setName(RespSession& session, Args args, Reply& reply) {
   if (!isValidClientName(args[2])) return reply.error(badClientName);
-  session.client.name = args[2];
+  setClientName(session, args[2]);
   reply.ok();
 }
 
@@ -60,7 +60,8 @@ std::string clientListLine(RespSession& session) {
          " db=" + to_string(client.database) +
          " sub=" + to_string(session.subscriber.names(pubsub::Kind::Channel).size()) +
          " psub=" + to_string(session.subscriber.names(pubsub::Kind::Pattern).size()) +
-         " ssub=0 multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
+         " ssub=" + to_string(session.subscriber.names(pubsub::Kind::ShardChannel).size()) +
+         " multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
          " qbuf=" + to_string(session.unansweredBytes()) +
          " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
          " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
@@ -126,6 +127,7 @@ void clientList(RespSession& session, Args args, Reply& reply) {
     }
     lines += clientListLine(other);
   }
+  if (filter.empty()) lines += session.server().census.clientLines();
   reply.verbatim("txt", lines);
 }
 
@@ -243,6 +245,11 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
 });
 
 }  // namespace
+
+void setClientName(RespSession& session, std::string_view name) {
+  session.client.name = name;
+  session.server().census.setClient(session.client.id, name.empty() ? "" : clientListLine(session));
+}
 
 std::span<const CommandSpec> clientCommands() { return clientRows; }
 

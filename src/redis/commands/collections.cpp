@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <vector>
 
 #include "redis/commands/extended_float.h"
 #include "redis/keyspace/hashed.h"
@@ -95,6 +96,25 @@ bool checkDestination(const WriteCall& call, ValueType type) {
 
 void replyWithCount(Reply& reply, std::uint64_t count) {
   reply.integer(static_cast<std::int64_t>(count));
+}
+
+void replyWithMembers(const ReadCall& call, const Elements& set) {
+  call.reply.set(set.size());
+  std::vector<std::pair<std::int64_t, std::string_view>> integers;
+  const auto addInteger = [&](Element member) {
+    const std::optional<std::int64_t> number = parseInteger(hashed::nameOf(member));
+    if (number) integers.emplace_back(*number, hashed::nameOf(member));
+    return number.has_value();
+  };
+  if (call.request.version.value >= 3 && set.size() <= maxSortedIntegers && set.visit(addInteger)) {
+    std::ranges::sort(integers);
+    for (const auto& [number, name] : integers) call.reply.bulk(name);
+    return;
+  }
+  set.visit([&](Element member) {
+    call.reply.bulk(hashed::nameOf(member));
+    return !call.reply.isTruncated();
+  });
 }
 
 std::uint64_t workOfVisiting(const Elements& elements) {

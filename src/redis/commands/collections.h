@@ -62,6 +62,9 @@ bool checkDestination(const WriteCall& call, ValueType type);
 
 void replyWithCount(Reply& reply, std::uint64_t count);
 
+// Replies with all members of a set. From version 3 on, a small set of integers is sorted.
+void replyWithMembers(const ReadCall& call, const Elements& set);
+
 // The work of visiting all elements.
 std::uint64_t workOfVisiting(const Elements& elements);
 

@@ -65,6 +65,7 @@ const Elements* ReadCall::findElements(std::string_view key, ValueType type) con
 std::span<const CommandGroup> commandGroups() {
   static const std::array groups = {CommandGroup{"string", stringCommands()},
                                     CommandGroup{"bitmap", bitmapCommands()},
+                                    CommandGroup{"hyperloglog", hyperLogLogCommands()},
                                     CommandGroup{"list", listCommands()},
                                     CommandGroup{"list", listPopCommands()},
                                     CommandGroup{"hash", hashCommands()},
@@ -197,9 +198,14 @@ std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view wo
   return static_cast<DatabaseIndex>(*index);
 }
 
-void replyOutOfMemory(const WriteCall& call) {
+void replyOverMemoryLimit(const WriteCall& call) {
   call.request.wasOutOfMemory = true;
   call.reply.error(errorText({RejectionCode::OutOfMemory}));
+}
+
+void replyOutOfMemory(const WriteCall& call) {
+  replyOverMemoryLimit(call);
+  call.request.notePassed(PassedLimit::Memory);
 }
 
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw) {
@@ -209,9 +215,11 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
   }
   if (command.has(CommandSpec::DenyOom) &&
       isOverMemoryLimit(call.data, call.request.limits, mayOverdraw)) {
-    return replyOutOfMemory(call);
+    return mayOverdraw ? replyOutOfMemory(call) : replyOverMemoryLimit(call);
   }
+  const Lookups before = call.request.lookups;  // as in Redis, only reads count
   (*write)(call);
+  if (command.has(CommandSpec::Write)) call.request.lookups = before;
 }
 
 void execute(const CommandSpec& command, const ReadCall& call) {

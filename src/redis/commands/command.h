@@ -15,6 +15,7 @@
 #include "redis/keyspace/dataset.h"
 #include "redis/limits.h"
 #include "redis/observer.h"
+#include "redis/passed_limit.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
 #include "redis/versions.h"
@@ -42,13 +43,21 @@ struct RequestState {
   bool wasUnchanged = false;
   DatabaseIndex database = 0;          // the selected one
   const Observer* observer = nullptr;  // of Store::apply(), if it has one
+  std::uint64_t heldMessageBytes = 0;  // published since the Savepoint began
+  Lookups lookups = {};
+  PassedLimit passedLimit = PassedLimit::None;  // by this command; the store clears it
 
+  // Call it with the error for a limit. A script or a transaction then ends, and is undone.
+  void notePassed(PassedLimit limit) {
+    if (undoesAtLimits(version) && passedLimit == PassedLimit::None) passedLimit = limit;
+  }
   // Whether a command may take so many steps. If it returns false, it has replied with an error,
   // and the command must do nothing.
-  bool allows(std::uint64_t steps, Reply& reply) const {
-    const bool isAllowed = steps <= (work < maxWork ? maxWorkAtOnce : maxCheapWork);
-    if (!isAllowed) reply.error(tooMuchWorkText(version));
-    return isAllowed;
+  bool allows(std::uint64_t steps, Reply& reply) {
+    if (steps <= (work < maxWork ? maxWorkAtOnce : maxCheapWork)) return true;
+    reply.error(tooMuchWorkText(version));
+    notePassed(PassedLimit::Work);
+    return false;
   }
   // As allows(), and charges the steps.
   bool spend(std::uint64_t steps, Reply& reply) {
@@ -82,6 +91,7 @@ struct ReadCall {
   // Returns the key's item, or null. The reply is valid only until the item expires.
   const Item* find(std::string_view key) const {
     const Item* item = keys().find(key);
+    ++(item != nullptr ? request.lookups.hits : request.lookups.misses);
     if (item != nullptr) request.validUntil = std::min(request.validUntil, item->deadline());
     return item;
   }
@@ -217,7 +227,9 @@ bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes);
 std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view word,
                                                              MachineVersion version);
 
-// Replies with the OOM error, and sets RequestState::wasOutOfMemory.
+// Replies with the OOM error where Redis does, and sets RequestState::wasOutOfMemory.
+void replyOverMemoryLimit(const WriteCall& call);
+// The same for a command that Redis would run, however much memory it takes.
 void replyOutOfMemory(const WriteCall& call);
 
 }  // namespace raft::redis

@@ -38,7 +38,7 @@ void quit(RespSession& session, Args, Reply& reply) {
 void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
   session.subscriber.unsubscribeAll();
-  session.client.name.clear();
+  setClientName(session, {});
   session.client.database = 0;
   session.client.protocol = Protocol::Resp2;
   session.client.isAuthenticated = session.server().password.empty();
@@ -112,7 +112,7 @@ std::string applyHelloOptions(RespSession& session, Args options) {
            "<proto> AUTH <user> <pass> option can be used to authenticate the client and select "
            "the RESP protocol version at the same time";
   }
-  if (name) session.client.name = *name;
+  if (name) setClientName(session, *name);
   return {};
 }
 

@@ -10,6 +10,7 @@ namespace raft::redis {
 
 std::span<const CommandSpec> stringCommands();
 std::span<const CommandSpec> bitmapCommands();
+std::span<const CommandSpec> hyperLogLogCommands();
 std::span<const CommandSpec> listCommands();
 std::span<const CommandSpec> listPopCommands();
 std::span<const CommandSpec> hashCommands();

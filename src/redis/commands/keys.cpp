@@ -74,6 +74,7 @@ std::optional<ScanResult> searchKeys(const ReadCall& call, const ScanOptions& se
                        4 * (globStepBudget - stepBudget);
   if (!isOverBudget) return found;
   call.reply.error(patternTooCostly);
+  call.request.notePassed(PassedLimit::Pattern);
   return std::nullopt;
 }
 

@@ -43,6 +43,7 @@ void replyWithSample(const ReadCall& call, const Elements& elements, const Sampl
   const std::uint64_t count =
       sample.mayRepeat && size > 0 ? sample.count : std::min(sample.count, size);
   if (sample.mayRepeat && count > maxRepeatedMembers) {
+    call.request.notePassed(PassedLimit::Work);
     return call.reply.error("ERR value is out of range: ask for at most " +
                             std::to_string(maxRepeatedMembers) + " members that may repeat");
   }

@@ -61,6 +61,7 @@ std::optional<std::vector<Element>> matchingElements(const ReadCall& call, const
   call.request.work += 4 * (globStepBudget - stepBudget);
   if (isComplete) return found;
   call.reply.error(patternTooCostly);
+  call.request.notePassed(PassedLimit::Pattern);
   return std::nullopt;
 }
 

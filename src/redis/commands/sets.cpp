@@ -71,12 +71,7 @@ void smismember(const ReadCall& call) {
 
 void smembers(const ReadCall& call) {
   const Elements* set = call.findElements(call.args[1], ValueType::Set);
-  if (set == nullptr || !spendOnVisits(call, set->size())) return;
-  call.reply.set(set->size());
-  set->visit([&](Element element) {
-    call.reply.bulk(hashed::nameOf(element));
-    return !call.reply.isTruncated();
-  });
+  if (set != nullptr && spendOnVisits(call, set->size())) replyWithMembers(call, *set);
 }
 
 void spop(const WriteCall& call) {

@@ -96,11 +96,7 @@ void replyWithResult(const ReadCall& call) {
   if (!result) return;
   // A command that has been allowed so much is not refused at its end.
   call.request.work += workPerVisit * result->size();
-  call.reply.set(result->size());
-  result->visit([&](Element member) {
-    call.reply.bulk(hashed::nameOf(member));
-    return !call.reply.isTruncated();
-  });
+  replyWithMembers(call, *result);
 }
 
 template <Operation operation>

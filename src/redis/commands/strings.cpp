@@ -117,6 +117,7 @@ void msetnx(const WriteCall& call) {
 void writeAt(const WriteCall& call, const Item* item, std::int64_t offset, std::string_view bytes) {
   const std::uint64_t end = static_cast<std::uint64_t>(offset) + bytes.size();
   if (end > std::min(call.request.limits.requestBytes, maxItemBytes)) {
+    if (end <= maxRedisStringBytes) call.request.notePassed(PassedLimit::Request);
     return call.reply.error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
   }
   const std::int64_t gap = std::max<std::int64_t>(offset - lengthOf(item), 0);

@@ -7,6 +7,20 @@
 
 namespace raft::redis {
 
+Dataset::Undo Dataset::beginUndo() {
+  for (Keyspace& keys : databasesInUse()) keys.beginUndoLog();
+  return {inUse_, scripts, settings, parked};
+}
+
+void Dataset::undo(const Undo& before) {
+  while (inUse_ > before.inUse) databases_[--inUse_] = {};
+  for (Keyspace& keys : databasesInUse()) keys.undo();
+  scripts = before.scripts;
+  settings = before.settings;
+  parked = before.parked;
+  updateEventSources();
+}
+
 Millis Dataset::nextDeadline() const {
   Millis next = never;
   for (const Keyspace& keys : databasesInUse()) next = std::min(next, keys.nextDeadline());

@@ -39,6 +39,18 @@ class Dataset {
     }
   }
 
+  // What undo() needs besides the logs of the databases.
+  struct Undo {
+    DatabaseIndex inUse = 0;
+    ScriptCache scripts = {};
+    ClusterSettings settings = {};
+    ParkedPops parked = {};
+  };
+  // Begins the undo log of each database in use.
+  Undo beginUndo();
+  // Takes back all changes since then. The caller then ends the logs, and sets the observer again.
+  void undo(const Undo& before);
+
   Millis now() const { return databases_[0].now(); }
   // These three are as those of a Keyspace, over all databases.
   Millis nextDeadline() const;

@@ -53,7 +53,7 @@ void Keyspace::advance(Millis now, std::uint64_t seed) {
   const std::uint64_t maxFreed = now > state_.now ? maxKeysFreedAtNewTime : maxKeysFreedAtSameTime;
   state_.now = std::max(state_.now, now);
   for (std::uint64_t i = 0; i < maxFreed && nextDeadline() < state_.now; ++i) expireFirst();
-  garbage_.freeLeaves(maxFreed / keysPerLeaf);
+  freeGarbage(maxFreed / keysPerLeaf);
 }
 
 void Keyspace::freeExpired() {
@@ -130,12 +130,13 @@ std::uint64_t Keyspace::scan(std::uint64_t cursor, std::uint64_t count,
 // Writes an item that stays in the tree. It leaves byDeadline_ first, so that `change(item)` can
 // work in place unless a copy of the trees holds it.
 void Keyspace::rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change) {
+  if (logOldItem(item->key(), item) && undo_) undo_->copiedBytes += item->value().size();
   removeDerived(rank, *item);
   change(item);
   Item::setMetadata(item, std::max<Millis>(deadline, 0), ++state_.revision);
   noteChange(*item);
   addDerived(rank, item);
-  garbage_.freeLeaves(leavesFreedPerWrite);
+  freeGarbage(leavesFreedPerWrite);
 }
 
 void Keyspace::set(std::string_view key, std::string_view value, Millis deadline) {
@@ -179,7 +180,7 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
   const ItemTree::SortKey sortKey = {edit.rank, edit.item->key()};
   if (edit.item->elements().empty()) {
     if (edit.oldBytes == 0) return;
-    state_.tombstones.add(edit.rank, edit.item->revision());
+    addTombstone(edit.rank, edit.item->revision());
     ++state_.revision;
   } else if (hasChanged || edit.oldBytes == 0) {
     freeGarbageFor(edit.item->bytes() - std::min(edit.item->bytes(), edit.oldBytes));
@@ -194,9 +195,7 @@ void Keyspace::endEdit(Edit& edit, bool hasChanged) {
 
 // So garbage is freed faster than new elements can turn into it. Those of a copy count as new,
 // since a change unshares them.
-void Keyspace::freeGarbageFor(std::uint64_t newBytes) {
-  garbage_.freeLeaves(newBytes / bytesPerLeaf);
-}
+void Keyspace::freeGarbageFor(std::uint64_t newBytes) { freeGarbage(newBytes / bytesPerLeaf); }
 
 void Keyspace::write(std::string_view key, std::uint64_t offset, std::string_view bytes) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
@@ -221,6 +220,7 @@ bool Keyspace::erase(std::string_view key) {
 
 void Keyspace::clear() {
   if (state_.items.size() == 0) return;
+  logContents();
   if (state_.items.size() > maxTombstonesPerClear) {
     state_.tombstones.horizon = revision();
   } else {
@@ -239,7 +239,10 @@ void Keyspace::clear() {
 
 void Keyspace::swap(Keyspace& one, Keyspace& other) {
   if (&one == &other) return;
+  one.logContents();
+  other.logContents();
   std::swap(one, other);
+  std::swap(one.undo_, other.undo_);
   std::swap(one.events_, other.events_);  // each keeps its number
   const std::uint64_t revision = std::max(one.revision(), other.revision()) + 1;
   for (Keyspace* keys : {&one, &other})
@@ -269,6 +272,7 @@ std::uint64_t Keyspace::expiredCount() const { return byDeadline_.countBelow(tim
 // Inserts, replaces or removes an item, and updates all that is derived from the items.
 ItemPointer Keyspace::exchange(ItemTree::SortKey sortKey, const ItemPointer& item) {
   ItemPointer old = state_.items.exchange(sortKey, item);
+  logOldItem(sortKey.key, old);
   if (old) removeDerived(sortKey.rank, *old);
   if (item) addDerived(sortKey.rank, item);
   return old;
@@ -294,14 +298,14 @@ void Keyspace::put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline)
     noteChange(*old);
     garbage_.add(*old);
   }
-  garbage_.freeLeaves(leavesFreedPerWrite);
+  freeGarbage(leavesFreedPerWrite);
 }
 
 // The tombstone has the revision of the key's last write, not of its deletion. So freeing a key
 // that had expired before a WATCH does not abort the transaction.
 void Keyspace::remove(ItemTree::SortKey sortKey) {
   const ItemPointer old = exchange(sortKey, {});
-  state_.tombstones.add(sortKey.rank, old->revision());
+  addTombstone(sortKey.rank, old->revision());
   noteChange(*old);
   garbage_.add(*old);
 }

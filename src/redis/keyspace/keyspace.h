@@ -3,8 +3,12 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "machine/state_machine.h"
@@ -99,6 +103,13 @@ class Keyspace {
   // Exchanges all keys of two databases. For WATCH, each key of both has changed then.
   static void swap(Keyspace& one, Keyspace& other);
 
+  // From now on, it logs what undo() needs. Neither advance() nor setTimeBack() may run meanwhile.
+  void beginUndoLog();
+  // Takes back all changes since then, without events. Only endUndoLog() may follow.
+  void undo();
+  // Returns the bytes of the strings that it has copied for the log.
+  std::uint64_t endUndoLog();
+
   // A counter that grows with each change.
   std::uint64_t revision() const { return state_.revision; }
   // For WATCH: whether the key was written, was deleted or has expired since that revision. If the
@@ -139,6 +150,24 @@ class Keyspace {
   void endEdit(Edit& edit, bool hasChanged);
   void freeGarbageFor(std::uint64_t newBytes);
 
+  // What was there before the first change of each part.
+  struct UndoLog {
+    std::map<std::string, ItemPointer, std::less<>> items = {};   // null: the key was missing
+    std::map<std::uint64_t, Tombstones::Bucket> tombstones = {};  // by their place
+    std::uint64_t revision = 0;
+    std::uint64_t tombstoneDigest = 0;
+    bool hadTombstones = false;
+    // Before clear() or swap(): `state_` and the three members that are derived from it.
+    std::optional<std::tuple<Frozen, ItemTree, std::uint64_t, std::uint64_t>> contents = {};
+
+    std::uint64_t copiedBytes = 0;
+    std::uint64_t leavesToFree = 0;
+  };
+  bool logOldItem(std::string_view key, const ItemPointer& old);
+  void logContents();
+  void addTombstone(std::uint64_t rank, std::uint64_t revision);
+  void freeGarbage(std::uint64_t leaves);
+
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
   bool isLive(const Item& item) const { return item.deadline() >= now(); }
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
@@ -159,6 +188,7 @@ class Keyspace {
   std::uint64_t itemsDigest_ = 0;
 
   Garbage garbage_ = {};
+  std::optional<UndoLog> undo_ = {};
   const Observer* observer_ = nullptr;
   EventSource events_ = {};
 };

@@ -68,7 +68,7 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
       return refuse("ERR Can not execute a script with write flag using *_ro command.");
     }
     if (!parsed->allowsOom && isOverMemoryLimit(call.data, call.request.limits)) {
-      replyOutOfMemory(call);
+      replyOverMemoryLimit(call);
       return false;
     }
   }
@@ -122,7 +122,7 @@ void scriptLoad(const WriteCall& call) {
   const std::string_view text = call.args[2];
   const std::string sha = sha1Hex(text);
   if (call.data.scripts.find(sha) == nullptr) {
-    if (isOverMemoryLimit(call.data, call.request.limits)) return replyOutOfMemory(call);
+    if (isOverMemoryLimit(call.data, call.request.limits)) return replyOverMemoryLimit(call);
     const auto parsed = parseShebang(text);
     if (!parsed) return call.reply.error(parsed.error());
     if (const auto error = lua::checkSyntax(parsed->source, call)) return call.reply.error(*error);

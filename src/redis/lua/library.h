@@ -28,6 +28,15 @@ struct Sandbox : Meter {
 
   static Sandbox& of(lua_State* state) { return static_cast<Sandbox&>(Meter::of(state)); }
 
+  // From version 3 on, these two end the script, so that no pcall hides what was left out.
+  void stopIfLimitIsPassed() {
+    if (call.request.passedLimit != PassedLimit::None) stopForCommand();
+  }
+  void notePassed(PassedLimit limit) {
+    call.request.notePassed(limit);
+    stopIfLimitIsPassed();
+  }
+
   Script script;
   const WriteCall& call;
   ErrorSize errorSize;

@@ -8,6 +8,7 @@
 #include "redis/lua/compiler.h"
 #include "redis/lua/library.h"
 #include "redis/lua/mutable_ranges.h"
+#include "redis/lua/string_hash.h"
 
 namespace raft::redis::lua {
 namespace {
@@ -17,6 +18,7 @@ class Interpreter {
  public:
   explicit Interpreter(MachineVersion version)
       : version_(version), state_(lua_newstate(BlockTracker::allocate, &tracker_)) {
+    hashStringsAs(version);
     lua_gc(state_, LUA_GCSTOP, 0);
     checkLayout(state_);
     openLibraries(state_, version);
@@ -55,6 +57,7 @@ class InterpreterScope {
   explicit InterpreterScope(Interpreter& interpreter) : interpreter_(interpreter) {
     static const locale_t cLocale = newlocale(LC_ALL_MASK, "C", nullptr);
     previousLocale_ = uselocale(cLocale);
+    hashStringsAs(interpreter.version());
   }
   ~InterpreterScope() {
     uselocale(previousLocale_);
@@ -132,13 +135,17 @@ int compileAndRun(lua_State* state) {
   hasFailed ? writeError(state, reply) : popAsReply(state, reply);
   sandbox.countedBytes = reply.countedBytes();
   if (reply.isTruncated()) {
+    sandbox.call.request.notePassed(PassedLimit::Reply);
     sandbox.text = "-ERR the script's reply is larger than --max-reply: return less\r\n";
     sandbox.countedBytes = countedErrorBytes(sandbox.text.size(), sandbox.errorSize);
   }
   return 0;
 }
 
-std::string limitError(Limit exceeded, const RequestState& request) {
+// Notes the limit. From version 3 on, the store replaces this error with one of its own.
+std::string limitError(Limit exceeded, RequestState& request) {
+  request.notePassed(exceeded == Limit::Memory ? PassedLimit::ScriptMemory
+                                               : PassedLimit::Instructions);
   const Limits& limits = request.limits;
   std::string error = "ERR the script ";
   if (exceeded == Limit::Memory) {

@@ -44,7 +44,8 @@ TEST_F(Lua, NothingOutlivesTheLimit) {
   EXPECT_EQ(say({"EXISTS", "late"}), ":0");
 }
 
-TEST_F(Lua, AStoppedScriptKeepsItsWrites) {
+TEST_F(Lua, UnderVersion2AStoppedScriptKeepsItsWrites) {
+  context.version = 2;
   header.limits.scriptInstructions = 10'000;
   EXPECT_EQ(eval("redis.call('set', 'k', 'v') while true do end"),
             "-ERR the script takes more than 10000 instructions: make it shorter, or raise "
@@ -134,9 +135,11 @@ TEST_F(Lua, KeysWithEqualHashesCostMore) {
   };
   EXPECT_EQ(eval(constants(8192)), ":1");
   refuses(constants(4095), tooMuchWork);
-  // Of 305 bytes, Lua hashes the last and each tenth before it.
+  // Of 305 bytes, version 2 hashes the last and each tenth before it.
   const std::string strings = " for i = 1000, 4000 do local x = s .. i .. 'b' end return 1";
   EXPECT_EQ(eval("local s = 'a'" + strings), ":1");
+  EXPECT_EQ(eval("local s = ('a'):rep(300)" + strings), ":1");
+  context.version = 2;
   refuses("local s = ('a'):rep(300)" + strings, tooMuchWork);
 }
 
@@ -186,6 +189,8 @@ TEST_F(Lua, ATransactionSharesTheLimitAndAPipelineIsCutShort) {
   const std::vector<std::string> plain = send(commands);
   EXPECT_EQ(plain, std::vector<std::string>(3, ":1"));
   header.isTransaction = true;
+  EXPECT_TRUE(send(commands).at(0).starts_with("-EXECABORT"));
+  context.version = 2;
   const std::vector<std::string> replies = send(commands);
   ASSERT_EQ(replies.size(), 21U);
   EXPECT_EQ(replies[1], ":1");

@@ -32,7 +32,7 @@ constexpr std::uint64_t libraryCall = 3;
 constexpr std::uint64_t newState = 200;
 }  // namespace price
 
-enum class Limit : std::uint8_t { None, Instructions, Memory };
+enum class Limit : std::uint8_t { None, Instructions, Memory, OfCommand };
 
 class Meter {
  public:
@@ -60,6 +60,11 @@ class Meter {
   // Stops the script unless so many more bytes fit into its memory limit.
   void requireMemory(std::uint64_t bytes) {
     if (bytes > memoryLeft()) stop(Limit::Memory);
+  }
+  // Stops the script, since a command has passed a limit of its own.
+  void stopForCommand() {
+    mayJump_ = true;
+    stop(Limit::OfCommand);
   }
   // For a C function that allocates outside the heap, and would leak on a jump. Until the next
   // charge(), an exceeded limit does not jump. It zeroes `input` instead, which makes a parser

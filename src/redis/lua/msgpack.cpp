@@ -166,6 +166,7 @@ class Unpacker {
   // is that of Redis.
   void pushTable(Tag kind, std::uint64_t size, int depth) {
     if (depth > maxUnpackDepth) {
+      Sandbox::of(state_).notePassed(PassedLimit::Nesting);
       luaL_error(state_, "The input nests more than %d tables: flatten it.", maxUnpackDepth);
     }
     lua_newtable(state_);

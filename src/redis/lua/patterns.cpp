@@ -109,7 +109,10 @@ class Matcher {
 
   // Where the match of `pattern` ends, if it begins at `at`.
   MatchEnd match(Offset at, std::string_view pattern, int depth) {
-    if (depth > maxPatternDepth) fail("pattern too complex");
+    if (depth > maxPatternDepth) {
+      Sandbox::of(state_).notePassed(PassedLimit::Nesting);
+      fail("pattern too complex");
+    }
     for (step(3); !pattern.empty(); step(1)) {
       if (pattern[0] == '(') return openCapture(at, pattern.substr(1), depth + 1);
       if (pattern[0] == ')') return closeCapture(at, pattern.substr(1), depth + 1);

@@ -34,6 +34,7 @@ std::string_view collectArguments(lua_State* state) {
   }
   sandbox.charge(8 + 8 * sandbox.words.size() + 4 * price::copy(bytes));
   if (bytes <= sandbox.call.request.limits.requestBytes) return {};
+  sandbox.notePassed(PassedLimit::Request);
   return "ERR the script's command is larger than --max-request: use smaller values";
 }
 
@@ -69,6 +70,10 @@ void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
+  sandbox.stopIfLimitIsPassed();
+  if (call.request.heldMessageBytes > call.request.limits.scriptBytes) {
+    sandbox.notePassed(PassedLimit::ScriptMemory);
+  }
   if (reply.isTruncated()) sandbox.requireMemory(sandbox.memoryLeft() + 1);
   sandbox.charge(1 + price::copy(call.request.work - workBefore + 2 * reply.countedBytes()));
   // A script that has begun to write must not fail halfway for the memory limit.

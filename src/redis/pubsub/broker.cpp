@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "redis/commands/glob.h"
+#include "redis/pubsub/census.h"
 
 namespace raft::redis::pubsub {
 namespace {
@@ -49,13 +50,13 @@ std::optional<std::string_view> Subscriber::checkRoom(Kind kind, Args wanted) co
 }
 
 void Subscriber::subscribe(Kind kind, std::string_view name) {
-  if (loss_ || !(kind == Kind::Channel ? channels_ : patterns_).emplace(name).second) return;
+  if (loss_ || !names_.at(std::to_underlying(kind)).emplace(name).second) return;
   nameBytes_ += name.size();
   broker_.add(kind, name, *this);
 }
 
 void Subscriber::unsubscribe(Kind kind, std::string_view name) {
-  Names& own = kind == Kind::Channel ? channels_ : patterns_;
+  Names& own = names_.at(std::to_underlying(kind));
   const auto found = own.find(name);
   if (found == own.end()) return;
   nameBytes_ -= name.size();
@@ -64,29 +65,35 @@ void Subscriber::unsubscribe(Kind kind, std::string_view name) {
 }
 
 void Subscriber::unsubscribeAll() {
-  while (!channels_.empty()) unsubscribe(Kind::Channel, *channels_.begin());
-  while (!patterns_.empty()) unsubscribe(Kind::Pattern, *patterns_.begin());
+  for (const Kind kind : {Kind::Channel, Kind::Pattern, Kind::ShardChannel}) {
+    while (!names(kind).empty()) unsubscribe(kind, *names(kind).begin());
+  }
+}
+
+Broker::Topics& Broker::topicsOf(Kind kind, std::string_view name) {
+  if (kind == Kind::Pattern) return patterns_[std::string(prefixOf(name))];
+  return kind == Kind::Channel ? channels_ : shardChannels_;
 }
 
 void Broker::add(Kind kind, std::string_view name, Subscriber& subscriber) {
-  Topics& topics = kind == Kind::Channel ? channels_ : patterns_[std::string(prefixOf(name))];
-  Audience& audience = topics[std::string(name)];
+  Audience& audience = topicsOf(kind, name)[std::string(name)];
   if (kind == Kind::Pattern && audience.empty()) ++patternCount_;
   audience[subscriber.id_] = &subscriber;
   subscriptionBytes_ += memoryOf(name);
+  census_.setSubscribers(kind, name, audience.size());
 }
 
 void Broker::remove(Kind kind, std::string_view name, const Subscriber& subscriber) {
   subscriptionBytes_ -= memoryOf(name);
-  const auto group = kind == Kind::Channel ? patterns_.end() : patterns_.find(prefixOf(name));
-  Topics& topics = kind == Kind::Channel ? channels_ : group->second;
+  Topics& topics = topicsOf(kind, name);
   const auto topic = topics.find(name);
   topic->second.erase(subscriber.id_);
+  census_.setSubscribers(kind, name, topic->second.size());
   if (!topic->second.empty()) return;
   topics.erase(topic);
-  if (kind == Kind::Channel) return;
+  if (kind != Kind::Pattern) return;
   --patternCount_;
-  if (topics.empty()) patterns_.erase(group);
+  if (topics.empty()) patterns_.erase(std::string(prefixOf(name)));
 }
 
 struct Broker::Publication {
@@ -94,6 +101,7 @@ struct Broker::Publication {
   std::string_view message;
   std::shared_ptr<const Frame> encoded = {};  // these two, once somebody gets them
   std::uint64_t receivers = 0;
+  std::string_view word = "message";  // with which it begins, unless a pattern gets it
 };
 
 void Broker::publish(std::string_view channel, std::string_view message) {
@@ -115,6 +123,16 @@ void Broker::publish(std::string_view channel, std::string_view message) {
   } else if (publication.receivers != 0) {
     receivers_.emplace(channel, publication.receivers);
   }
+  publication.encoded.reset();
+  removeCutOff();
+  if (heldBytes_ > maxHeldBytes) shed();
+}
+
+void Broker::publishToShard(std::string_view channel, std::string_view message) {
+  const auto found = shardChannels_.find(channel);
+  if (found == shardChannels_.end()) return;
+  Publication publication = {.channel = channel, .message = message, .word = "smessage"};
+  deliver(publication, found->second, nullptr);
   publication.encoded.reset();
   removeCutOff();
   if (heldBytes_ > maxHeldBytes) shed();
@@ -199,7 +217,7 @@ std::shared_ptr<const Frame> Broker::frameOf(Publication& publication, const std
   std::string head;
   Reply reply(head, protocol);
   reply.push(pattern != nullptr ? 4 : 3);
-  reply.bulk(pattern != nullptr ? "pmessage" : "message");
+  reply.bulk(pattern != nullptr ? "pmessage" : publication.word);
   if (pattern != nullptr) reply.bulk(*pattern);
   return std::make_shared<const Frame>(std::move(head), publication.encoded, &heldBytes_);
 }

@@ -3,6 +3,7 @@
 //
 // No subscriber is ever skipped. One that cannot get a message is cut off, and must be closed.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -11,6 +12,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "redis/limits.h"
@@ -20,7 +22,7 @@
 
 namespace raft::redis::pubsub {
 
-enum class Kind : std::uint8_t { Channel, Pattern };
+enum class Kind : std::uint8_t { Channel, Pattern, ShardChannel };
 
 // Why a subscriber is cut off.
 enum class Loss : std::uint8_t {
@@ -30,6 +32,7 @@ enum class Loss : std::uint8_t {
 };
 
 class Broker;
+class Census;
 
 // The part of a session that listens.
 class Subscriber {
@@ -48,8 +51,8 @@ class Subscriber {
   void unsubscribe(Kind kind, std::string_view name);
   void unsubscribeAll();
 
-  const Names& names(Kind kind) const { return kind == Kind::Channel ? channels_ : patterns_; }
-  std::size_t count() const { return channels_.size() + patterns_.size(); }
+  const Names& names(Kind kind) const { return names_.at(std::to_underlying(kind)); }
+  std::size_t count() const { return names_[0].size() + names_[1].size() + names_[2].size(); }
   // In RESP2, a client with subscriptions may use only a few commands.
   bool isRestricted() const { return count() != 0 && protocol_ == Protocol::Resp2; }
   // If it has a value, the client must get no further byte.
@@ -63,8 +66,7 @@ class Subscriber {
   Broker& broker_;
   const std::uint64_t id_;
   const Protocol& protocol_;
-  Names channels_ = {};
-  Names patterns_ = {};
+  std::array<Names, 3> names_ = {};  // by Kind
   std::uint64_t nameBytes_ = 0;
   std::optional<Loss> loss_ = {};
   bool hasNews_ = false;  // in this turn
@@ -77,13 +79,17 @@ class Broker {
   using Audience = std::map<std::uint64_t, Subscriber*>;
   using Topics = std::map<std::string, Audience, std::less<>>;
 
+  // It tells the census, which must outlive it, of each change of a subscription.
+  explicit Broker(Census& census) : census_(census) {}
+
   // The server sets these three.
   std::uint64_t maxUnreadBytes = Limits{}.replyBytes;    // of one subscriber
   std::uint64_t maxHeldBytes = 2 * Limits{}.replyBytes;  // of all, with each message counted once
   std::function<void()> onTurnBegun = [] {};             // asks for endTurn(), later
 
-  // It calls no session, so the store may call it in the middle of a command.
+  // These two call no session, so the store may call them in the middle of a command.
   void publish(std::string_view channel, std::string_view message);
+  void publishToShard(std::string_view channel, std::string_view message);
   // Publishes an event of Sentinel, such as `+sdown`, which is not in the log. A pattern gets it
   // only if it spells out the name after the sign, so `*` gets the same messages at each member.
   void announce(std::string_view event, std::string_view message);
@@ -94,7 +100,10 @@ class Broker {
   // How many got the last message of this turn on that channel.
   std::uint64_t receiversOf(std::string_view channel) const;
 
-  const Topics& channels() const { return channels_; }
+  // Requires a kind of channel.
+  const Topics& channels(Kind kind = Kind::Channel) const {
+    return kind == Kind::Channel ? channels_ : shardChannels_;
+  }
   std::uint64_t patternCount() const { return patternCount_; }
   std::uint64_t heldBytes() const { return heldBytes_; }
 
@@ -102,6 +111,7 @@ class Broker {
   friend class Subscriber;
   struct Publication;
 
+  Topics& topicsOf(Kind kind, std::string_view name);
   void add(Kind kind, std::string_view name, Subscriber& subscriber);
   void remove(Kind kind, std::string_view name, const Subscriber& subscriber);
   void deliverByPatterns(Publication& publication);
@@ -115,8 +125,10 @@ class Broker {
   void removeCutOff();
   void shed();
 
+  Census& census_;
   Audience subscribers_ = {};  // also those without a subscription
   Topics channels_ = {};
+  Topics shardChannels_ = {};
   // By their literal beginning, so that a message meets only the patterns that may match.
   std::map<std::string, Topics, std::less<>> patterns_ = {};
   std::uint64_t patternCount_ = 0;

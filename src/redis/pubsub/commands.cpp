@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "redis/commands/collections.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
 #include "redis/session.h"
@@ -10,21 +11,29 @@
 namespace raft::redis::pubsub {
 namespace {
 
-// The store knows no subscriber, and its reply must be the same on every member.
+// The store knows no subscriber, and its reply must be the same on every member. Only a script gets
+// that reply, and libraries take 0 for "nobody listens".
+template <Kind kind>
 void publish(const WriteCall& call) {
   const std::string_view channel = call.args[1];
   const std::string_view message = call.args[2];
   if (!call.request.spend(workPerLookup + channel.size() + message.size(), call.reply)) return;
-  if (call.request.observer != nullptr) call.request.observer->onPublish(channel, message);
-  call.reply.integer(0);
+  call.request.heldMessageBytes += frameOverheadBytes + channel.size() + message.size();
+  if (const Observer* observer = call.request.observer) {
+    (kind == Kind::Channel ? observer->onPublish : observer->onShardPublish)(channel, message);
+  }
+  call.reply.integer(call.request.version.value >= 3 ? 1 : 0);
 }
 
-void confirm(std::string_view what, std::optional<std::string_view> name, std::size_t count,
-             Reply& reply) {
+// `verb` is "subscribe" or "unsubscribe". Sharded channels are counted apart.
+void confirm(Kind kind, const char* verb, std::optional<std::string_view> name,
+             const Subscriber& subscriber, Reply& reply) {
+  constexpr std::array letters = {"", "p", "s"};
+  const std::size_t sharded = subscriber.names(Kind::ShardChannel).size();
   reply.push(3);
-  reply.bulk(what);
+  reply.bulk(std::string(letters.at(std::to_underlying(kind))) + verb);
   name ? reply.bulk(*name) : reply.null();
-  reply.integer(static_cast<std::int64_t>(count));
+  replyWithCount(reply, kind == Kind::ShardChannel ? sharded : subscriber.count() - sharded);
 }
 
 template <Kind kind>
@@ -33,25 +42,25 @@ void subscribe(RespSession& session, Args args, Reply& reply) {
   if (const auto error = subscriber.checkRoom(kind, args.subspan(1))) return reply.error(*error);
   for (const std::string_view name : args.subspan(1)) {
     subscriber.subscribe(kind, name);
-    confirm(kind == Kind::Channel ? "subscribe" : "psubscribe", name, subscriber.count(), reply);
+    confirm(kind, "subscribe", name, subscriber, reply);
   }
 }
 
 template <Kind kind>
 void unsubscribe(RespSession& session, Args args, Reply& reply) {
-  const std::string_view what = kind == Kind::Channel ? "unsubscribe" : "punsubscribe";
   Subscriber& subscriber = session.subscriber;
   const Subscriber::Names& own = subscriber.names(kind);
   const auto leave = [&](std::string_view name) {
     subscriber.unsubscribe(kind, name);
-    confirm(what, name, subscriber.count(), reply);
+    confirm(kind, "unsubscribe", name, subscriber, reply);
   };
   for (const std::string_view name : args.subspan(1)) leave(name);
   if (args.size() > 1) return;
-  if (own.empty()) confirm(what, std::nullopt, subscriber.count(), reply);
+  if (own.empty()) confirm(kind, "unsubscribe", std::nullopt, subscriber, reply);
   while (!own.empty()) leave(std::string(*own.begin()));
 }
 
+template <Kind kind>
 void listChannels(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) {
     return reply.error("ERR unknown subcommand or wrong number of arguments for '" +
@@ -60,7 +69,7 @@ void listChannels(RespSession& session, Args args, Reply& reply) {
   std::vector<std::string_view> names;
   std::uint64_t bytes = 0;
   std::uint64_t steps = globStepBudget;
-  for (const auto& [name, audience] : session.server().broker.channels()) {
+  for (const std::string_view name : session.server().census.names(kind)) {
     std::optional<bool> isMatch = args.size() == 2 || (name.empty() && args[2].empty());
     if (args.size() == 3 && !name.empty()) isMatch = globMatchesInSteps(args[2], name, steps);
     if (!isMatch) return reply.error("ERR this pattern takes too long to match: use a simpler one");
@@ -75,27 +84,34 @@ void listChannels(RespSession& session, Args args, Reply& reply) {
   for (const std::string_view name : names) reply.bulk(name);
 }
 
+// Of a channel, at all members.
+std::uint64_t subscribersOf(const ServerContext& server, Kind kind, std::string_view name) {
+  const Broker::Topics& own = server.broker.channels(kind);
+  const auto found = own.find(name);
+  return (found == own.end() ? 0 : found->second.size()) + server.census.subscribersOf(kind, name);
+}
+
+template <Kind kind>
 void countSubscribers(RespSession& session, Args args, Reply& reply) {
-  const Broker::Topics& channels = session.server().broker.channels();
   reply.array(2 * (args.size() - 2));
   for (const std::string_view name : args.subspan(2)) {
-    const auto found = channels.find(name);
     reply.bulk(name);
-    reply.integer(found == channels.end() ? 0 : std::ssize(found->second));
+    replyWithCount(reply, subscribersOf(session.server(), kind, name));
   }
 }
 
 void countPatterns(RespSession& session, Args, Reply& reply) {
-  reply.integer(static_cast<std::int64_t>(session.server().broker.patternCount()));
+  replyWithCount(reply, session.server().census.names(Kind::Pattern).size());
 }
 
 constexpr int subscriptionFlags = CommandSpec::PubSub | CommandSpec::NoScript;
 
+// The summaries of version 2's subcommands are stored data, so they still speak of one member.
 constexpr auto rows = std::to_array<CommandSpec>({
     {.name = "publish",
      .arity = 3,
      .flags = CommandSpec::PubSub | CommandSpec::Fast,
-     .handler = publish,
+     .handler = publish<Kind::Channel>,
      .summary = "Sends a message to a channel's subscribers at all members.",
      .since = 2},
     {.name = "subscribe",
@@ -126,13 +142,13 @@ constexpr auto rows = std::to_array<CommandSpec>({
     {.name = "pubsub|channels",
      .arity = -2,
      .flags = subscriptionFlags,
-     .handler = listChannels,
+     .handler = listChannels<Kind::Channel>,
      .summary = "Lists the channels that have subscribers at this member.",
      .since = 2},
     {.name = "pubsub|numsub",
      .arity = -2,
      .flags = subscriptionFlags,
-     .handler = countSubscribers,
+     .handler = countSubscribers<Kind::Channel>,
      .summary = "Counts the subscribers of channels at this member.",
      .since = 2},
     {.name = "pubsub|numpat",
@@ -141,17 +157,51 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .handler = countPatterns,
      .summary = "Counts the patterns that have subscribers at this member.",
      .since = 2},
+    {.name = "spublish",
+     .arity = 3,
+     .flags = CommandSpec::PubSub | CommandSpec::Fast,
+     .handler = publish<Kind::ShardChannel>,
+     .summary = "Sends a message to a sharded channel's subscribers at all members.",
+     .since = 3},
+    {.name = "ssubscribe",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = subscribe<Kind::ShardChannel>,
+     .summary = "Listens to sharded channels.",
+     .since = 3},
+    {.name = "sunsubscribe",
+     .arity = -1,
+     .flags = subscriptionFlags,
+     .handler = unsubscribe<Kind::ShardChannel>,
+     .summary = "Stops listening to some sharded channels, or to all.",
+     .since = 3},
+    {.name = "pubsub|shardchannels",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = listChannels<Kind::ShardChannel>,
+     .summary = "Lists the sharded channels that have subscribers.",
+     .since = 3},
+    {.name = "pubsub|shardnumsub",
+     .arity = -2,
+     .flags = subscriptionFlags,
+     .handler = countSubscribers<Kind::ShardChannel>,
+     .summary = "Counts the subscribers of sharded channels.",
+     .since = 3},
 });
 
 }  // namespace
 
 bool subscribes(const CommandSpec& command) {
-  return command.has(CommandSpec::PubSub) &&
-         (command.name == "subscribe" || command.name == "psubscribe");
+  return command.has(CommandSpec::PubSub) && command.name.ends_with("subscribe") &&
+         !command.name.ends_with("unsubscribe");
+}
+
+bool publishes(const CommandSpec& command) {
+  return command.has(CommandSpec::PubSub) && command.name.ends_with("publish");
 }
 
 bool mayPublish(const CommandSpec& command) {
-  return command.name == "publish" || command.name == "exec" || command.name.starts_with("eval");
+  return publishes(command) || command.name == "exec" || command.name.starts_with("eval");
 }
 
 bool isAllowedWhileSubscribed(const CommandSpec& command) {
@@ -160,7 +210,7 @@ bool isAllowedWhileSubscribed(const CommandSpec& command) {
 }
 
 std::vector<std::string> wordsToKeep(const CommandSpec& command, Args args) {
-  if (command.name == "publish") return {std::string(args[0]), std::string(args[1])};
+  if (publishes(command)) return {std::string(args[0]), std::string(args[1])};
   // In a transaction, a PING may follow a SUBSCRIBE.
   if (subscribes(command) || command.name == "ping") return {args.begin(), args.end()};
   return {};
@@ -169,8 +219,14 @@ std::vector<std::string> wordsToKeep(const CommandSpec& command, Args args) {
 void completeCommand(RespSession& session, const CommandSpec& command,
                      const std::vector<std::string>& kept, std::string_view stored, Reply& reply) {
   if (isErrorReply(stored)) return reply.raw(stored);
+  const ServerContext& server = session.server();
   if (command.name == "publish") {
-    return reply.integer(static_cast<std::int64_t>(session.server().broker.receiversOf(kept[1])));
+    return replyWithCount(reply, server.broker.receiversOf(kept[1]) +
+                                     server.census.subscribersOf(Kind::Channel, kept[1]) +
+                                     server.census.subscribersByPatterns(kept[1]));
+  }
+  if (command.name == "spublish") {
+    return replyWithCount(reply, subscribersOf(server, Kind::ShardChannel, kept[1]));
   }
   const std::vector<std::string_view> args(kept.begin(), kept.end());
   if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&command.handler)) {

@@ -8,8 +8,10 @@
 
 namespace raft::redis::pubsub {
 
-// Whether it is SUBSCRIBE or PSUBSCRIBE. These wait for a read index.
+// Whether it is SUBSCRIBE, PSUBSCRIBE or SSUBSCRIBE. These wait for a read index.
 bool subscribes(const CommandSpec& command);
+// Whether it is PUBLISH or SPUBLISH.
+bool publishes(const CommandSpec& command);
 // Whether it may publish. Its client gets such a message after the reply.
 bool mayPublish(const CommandSpec& command);
 // Whether a client that is Subscriber::isRestricted() may use it.

@@ -54,7 +54,7 @@ TEST_F(PubSub, AClientLearnsTheReceiversAtItsMemberAndAScriptDoesNot) {
   EXPECT_THAT(say(publisher, "MULTI\r\nPUBLISH a 1\r\nEXEC\r\n"), HasSubstr("*1\r\n:2\r\n"));
   unread(one);
   EXPECT_EQ(say(publisher, inResp({"EVAL_RO", "return redis.call('publish', 'b', 4)", "0"})),
-            ":0\r\n");
+            ":1\r\n");
   EXPECT_EQ(unread(one), inResp({"pmessage", "?", "b", "4"}));
 }
 

@@ -90,7 +90,7 @@ TEST_F(Parking, APopThatTakesNothingOutOfTheStoreParksNothing) {
   EXPECT_EQ(pop(one.open(), "BRPOP none 0"), "*-1\r\n");
   EXPECT_THAT(pop(one.open(), "BRPOP s 0"), StartsWith("-WRONGTYPE"));
   EXPECT_THAT(pop(one.open(), "BRPOP q 0", {.limits = {.replyBytes = 1024}}),
-              StartsWith("-ERR the command has taken nothing"));
+              StartsWith("-ERR the reply would have more"));
   EXPECT_THAT(pop(one.open(), "BRPOPLPUSH q r 0"), StartsWith("$2000"));
   EXPECT_THAT(pop(one.open(), "FLUSHALL"), StartsWith("-ERR"));
   EXPECT_EQ(parked().size(), 0U);

@@ -130,6 +130,8 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
               "Connections beyond --max-clients.");
+  out.counter("raftlab_limit_errors_total", sample.limitErrors,
+              "Commands, scripts and transactions that were undone at a limit.");
   out.begin("raftlab_dropped_clients_total", "counter", "Connections that the member has closed.");
   out.add("{reason=\"login\"}", sample.dropped.strangers);
   out.add("{reason=\"slow\"}", sample.dropped.slow);

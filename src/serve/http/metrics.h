@@ -60,6 +60,7 @@ struct MetricsSample {
   std::uint64_t clients = 0;
   std::uint64_t blockedClients = 0;
   std::uint64_t refusedClients = 0;
+  std::uint64_t limitErrors = 0;
   DroppedClients dropped = {};
   std::uint64_t commands = 0;
   std::uint64_t unreadMessageBytes = 0;

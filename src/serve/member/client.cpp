@@ -124,7 +124,9 @@ void ClientConnection::send() {
     session_.subscriber.unsubscribeAll();
   }
   if (!isConnected_ || isDropped_) outbox.clear();
-  connection_->send(outbox.take(replies_, connection_->unsentBytes() == 0 ? messageChunkBytes : 0));
+  auto bytes = outbox.take(replies_, connection_->unsentBytes() == 0 ? messageChunkBytes : 0);
+  shared_.service.statistics.sentBytes += bytes.size();
+  connection_->send(std::move(bytes));
   connection_->flush();
   if (outbox.bytes() != 0 && connection_->unsentBytes() == 0) connection_->defer();
 }

@@ -94,9 +94,21 @@ void ClientPool::tick() {
   dropSlowClients();
   noteMemoryLimit();
   if (ticks_ % (std::chrono::seconds(1) / tickInterval) != 0) return;
+  logLimitErrors();
   for (auto& [id, client] : clients_) client.checkForStall();
   if (idleTimeout_.count() == 0) return;
   for (auto& [id, client] : clients_) client.checkForIdleness(idleTimeout_);
+}
+
+void ClientPool::logLimitErrors() {
+  const redis::Statistics& statistics = shared_.service.statistics;
+  const std::uint64_t before = std::exchange(loggedLimitErrors_, statistics.limitErrors);
+  if (before == statistics.limitErrors) return;
+  writeLog({"other", "limitReached",
+            node::words("This member has refused ", statistics.limitErrors - before,
+                        " of its clients' commands, scripts or transactions at a limit. The last "
+                        "one got: ",
+                        statistics.lastLimitError)});
 }
 
 void ClientPool::noteMemoryLimit() {

@@ -43,6 +43,7 @@ class ClientPool {
   void updateListener();
   void dropSlowClients();
   void noteMemoryLimit();
+  void logLimitErrors();
   void resumeWaiting();
   void serveSubscribers();
   void noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers);
@@ -58,6 +59,7 @@ class ClientPool {
   std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival
   std::uint64_t admitted_ = 0;
   std::int64_t ticks_ = 0;
+  std::uint64_t loggedLimitErrors_ = 0;
   bool hasLoggedMemoryLimit_ = false;
 };
 

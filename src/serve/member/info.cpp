@@ -1,6 +1,7 @@
 #include "serve/member/info.h"
 
 #include <algorithm>
+#include <random>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -8,6 +9,7 @@
 #include "raft/quorum.h"
 #include "redis/waiting/waiters.h"
 #include "serve/admin/status_text.h"
+#include "serve/limits.h"
 #include "serve/member/process_info.h"
 
 namespace raft::serve {
@@ -50,10 +52,11 @@ Fields raftFields(const Status& status) {
 
 Fields memoryFields(const ServerSettings& settings, const ServerStats& stats,
                     const redis::Store* store) {
-  Fields fields = processMemoryFields();
-  if (store == nullptr) return fields;
+  if (store == nullptr) return processMemoryFields();
   const redis::Dataset& data = store->data();
-  addBytes(fields, "used_memory", data.bytes());
+  Fields fields;
+  addBytes(fields, "used_memory", data.bytes());  // redis-cli takes the first name that begins so
+  std::ranges::move(processMemoryFields(), std::back_inserter(fields));
   addBytes(fields, "used_memory_peak", std::max(stats.peakDataBytes, data.bytes()));
   addBytes(fields, "maxmemory", settings.limits.memoryBytes);
   fields.emplace_back("maxmemory_policy", "noeviction");
@@ -73,7 +76,55 @@ Fields keyspaceFields(const redis::Dataset& data) {
   return fields;
 }
 
+ServerStats::Traffic trafficOf(const redis::ServerContext& service) {
+  return {service.commandsProcessed, service.statistics.receivedBytes,
+          service.statistics.sentBytes};
+}
+
+Fields statsFields(const redis::ServerContext& service, const ServerStats& stats) {
+  using Traffic = ServerStats::Traffic;
+  const auto total = [&](std::uint64_t Traffic::* count) {
+    return to_string(trafficOf(service).*count - stats.trafficAtReset.*count);
+  };
+  const auto rate = [&recent = stats.recentTraffic](std::uint64_t Traffic::* count) {
+    if (recent.size() < 2) return 0.0;
+    const std::chrono::duration<double> time = (recent.size() - 1) * tickInterval;
+    return static_cast<double>(recent.back().*count - recent.front().*count) / time.count();
+  };
+  return {{"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
+          {"total_commands_processed", total(&Traffic::commands)},
+          {"instantaneous_ops_per_sec", fmt::format("{:.0f}", rate(&Traffic::commands))},
+          {"total_net_input_bytes", total(&Traffic::receivedBytes)},
+          {"total_net_output_bytes", total(&Traffic::sentBytes)},
+          {"instantaneous_input_kbps", fmt::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
+          {"instantaneous_output_kbps", fmt::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
+          {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
+          {"keyspace_hits", to_string(stats.hits)},
+          {"keyspace_misses", to_string(stats.misses)},
+          {"limit_errors", to_string(service.statistics.limitErrors)},
+          {"pubsub_channels", to_string(service.broker.channels().size())},
+          {"pubsub_patterns", to_string(service.broker.patternCount())}};
+}
+
 }  // namespace
+
+std::string newRunId() {
+  std::random_device device;
+  std::string id;
+  while (id.size() < 40) id += fmt::format("{:08x}", device());
+  return id;
+}
+
+void ServerStats::addLookups(redis::Lookups lookups) {
+  hits.fetch_add(lookups.hits, std::memory_order_relaxed);
+  misses.fetch_add(lookups.misses, std::memory_order_relaxed);
+}
+
+void ServerStats::sampleRates(const redis::ServerContext& service) {
+  constexpr std::size_t samples = 16;  // as in Redis
+  if (recentTraffic.size() > samples) recentTraffic.pop_front();
+  recentTraffic.push_back(trafficOf(service));
+}
 
 void ServerStats::notePeak(const redis::Store* store) {
   if (store != nullptr) peakDataBytes = std::max(peakDataBytes, store->data().bytes());
@@ -83,43 +134,39 @@ void ServerStats::reset(const redis::ServerContext& service) {
   peakDataBytes = 0;
   connectionsAtReset = connections;
   refusedAtReset = refusedConnections;
-  commandsAtReset = service.commandsProcessed;
+  trafficAtReset = trafficOf(service);
+  hits = misses = 0;
 }
 
 std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
                                              const redis::ServerContext& service,
                                              const ServerStats& stats, const Status& status,
                                              const redis::Store* store) {
-  return {
-      {"Server",
-       {{"redis_version", std::string(redis::redisVersion)},
-        {"raftlab_version", RAFTLAB_VERSION},
-        {"redis_mode", "standalone"},
-        {"arch_bits", to_string(8 * sizeof(void*))},
-        {"process_id", to_string(::getpid())},
-        {"tcp_port", portOf(settings.listen)},
-        {"uptime_in_seconds", to_string(stats.uptimeSeconds)},
-        {"uptime_in_days", to_string(stats.uptimeSeconds / 86400)}}},
-      {"Clients",
-       {{"connected_clients", to_string(service.sessions.size())},
-        {"maxclients", to_string(settings.maxClients)},
-        {"blocked_clients", to_string(service.waiters->blockedCount())},
-        {"total_blocking_keys", to_string(service.waiters->keyCount())},
-        {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
-      {"Memory", memoryFields(settings, stats, store)},
-      {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
-      {"Stats",
-       {{"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
-        {"total_commands_processed", to_string(service.commandsProcessed - stats.commandsAtReset)},
-        {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
-        {"pubsub_channels", to_string(service.broker.channels().size())},
-        {"pubsub_patterns", to_string(service.broker.patternCount())}}},
-      // Each member takes writes, so to a client each is a master.
-      {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
-      {"CPU", cpuFields()},
-      {"Cluster", {{"cluster_enabled", "0"}}},
-      {"Raft", raftFields(status)},
-      {"Keyspace", store != nullptr ? keyspaceFields(store->data()) : Fields()}};
+  return {{"Server",
+           {{"redis_version", std::string(redis::redisVersion)},
+            {"raftlab_version", RAFTLAB_VERSION},
+            {"redis_mode", "standalone"},
+            {"arch_bits", to_string(8 * sizeof(void*))},
+            {"process_id", to_string(::getpid())},
+            {"run_id", stats.runId},
+            {"tcp_port", portOf(settings.listen)},
+            {"uptime_in_seconds", to_string(stats.uptimeSeconds)},
+            {"uptime_in_days", to_string(stats.uptimeSeconds / 86400)}}},
+          {"Clients",
+           {{"connected_clients", to_string(service.sessions.size())},
+            {"maxclients", to_string(settings.maxClients)},
+            {"blocked_clients", to_string(service.waiters->blockedCount())},
+            {"total_blocking_keys", to_string(service.waiters->keyCount())},
+            {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
+          {"Memory", memoryFields(settings, stats, store)},
+          {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
+          {"Stats", statsFields(service, stats)},
+          // Each member takes writes, so to a client each is a master.
+          {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
+          {"CPU", cpuFields()},
+          {"Cluster", {{"cluster_enabled", "0"}}},
+          {"Raft", raftFields(status)},
+          {"Keyspace", store != nullptr ? keyspaceFields(store->data()) : Fields()}};
 }
 
 Fields configParameters(const ServerSettings& settings) {

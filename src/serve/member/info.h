@@ -1,6 +1,9 @@
 // The contents of INFO and CONFIG GET.
 #pragma once
+#include <atomic>
 #include <cstdint>
+#include <deque>
+#include <string>
 #include <vector>
 
 #include "node/status.h"
@@ -10,7 +13,17 @@
 
 namespace raft::serve {
 
+// Forty random hexadecimal digits.
+std::string newRunId();
+
 struct ServerStats {
+  struct Traffic {
+    std::uint64_t commands = 0;
+    std::uint64_t receivedBytes = 0;
+    std::uint64_t sentBytes = 0;
+  };
+
+  std::string runId = newRunId();
   std::uint64_t uptimeSeconds = 0;
   std::uint64_t connections = 0;
   std::uint64_t refusedConnections = 0;
@@ -18,8 +31,15 @@ struct ServerStats {
   // INFO counts from these values. The counters themselves never fall: they give ids and metrics.
   std::uint64_t connectionsAtReset = 0;
   std::uint64_t refusedAtReset = 0;
-  std::uint64_t commandsAtReset = 0;
+  Traffic trafficAtReset = {};
+  std::deque<Traffic> recentTraffic = {};  // at the last ticks
+  std::atomic<std::uint64_t> hits = 0;
+  std::atomic<std::uint64_t> misses = 0;
 
+  // Any thread may call it.
+  void addLookups(redis::Lookups lookups);
+  // Call it every tickInterval.
+  void sampleRates(const redis::ServerContext& service);
   // `store` may be null.
   void notePeak(const redis::Store* store);
   // For CONFIG RESETSTAT.

@@ -219,6 +219,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   member.insecure = settings.insecure;
   member.password = settings.password.line(0);
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
+  member.setsTimeFromVersion = MachineVersion{2};
   member.listener = makeElectionLogger();
   if (flags.logsReplication) member.listener = makeReplicationLogger(member.listener);
   settings.scripts = !flags.noScripts;

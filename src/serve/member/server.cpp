@@ -14,6 +14,7 @@
 #include "serve/limits.h"
 #include "serve/member/backup_streams.h"
 #include "serve/member/blocked_clients.h"
+#include "serve/member/census_reports.h"
 #include "serve/member/client_pool.h"
 #include "serve/member/credentials.h"
 #include "serve/member/failover.h"
@@ -59,18 +60,18 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   RunningStoreServer(ServerSettings settings, Endpoints endpoints,
                      std::unique_ptr<asio::ssl::context> tls)
       : settings_(std::move(settings)), endpoints_(std::move(endpoints)), tls_(std::move(tls)) {
-    shared_.service = {.scripts = settings_.scripts,
-                       .limits = settings_.limits,
-                       .configuration = configParameters(settings_),
-                       .info = [this] { return info(); },
-                       .majority = [this] { return majorityOf(shared_.member->status()); }};
+    shared_.service.scripts = settings_.scripts;
+    shared_.service.limits = settings_.limits;
+    shared_.service.configuration = configParameters(settings_);
+    shared_.service.info = [this] { return info(); };
+    shared_.service.majority = [this] { return majorityOf(shared_.member->status()); };
     setPasswords(shared_.service, settings_.password, settings_.adminPassword);
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
     shared_.service.clusterSettings = [this] {
       return peekAtStore() != nullptr ? &peekAtStore()->data().settings : nullptr;
     };
-    observer_.onPublish = std::bind_front(&redis::pubsub::Broker::publish, &shared_.service.broker);
+    observeMessages();
     shared_.tls = tls_.get();
     if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
     shared_.random.seed = std::random_device()();
@@ -100,6 +101,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       // Unlike the store's load(), this event runs on the loop, and still before the next entry.
       if (std::holds_alternative<node::event::SnapshotLoaded>(event)) {
         shared_.service.broker.onSnapshotLoaded();
+        shared_.service.census.onSnapshotLoaded();
         observer_.onAllKeysChanged();
       }
       if (next) next(event);
@@ -160,6 +162,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     return {};
   }
 
+  void observeMessages() {
+    using redis::pubsub::Broker;
+    observer_.onPublish = std::bind_front(&Broker::publish, &shared_.service.broker);
+    observer_.onShardPublish = std::bind_front(&Broker::publishToShard, &shared_.service.broker);
+    observer_.onCensus = std::bind_front(&redis::pubsub::Census::onReport, &shared_.service.census);
+    observer_.onLookups = std::bind_front(&ServerStats::addLookups, &stats_);
+  }
+
   // The store applies entries only on the loop.
   void prepareWaiting(asio::io_context& loop) {
     blocked_ = std::make_unique<BlockedClients>(
@@ -171,6 +181,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   void prepareThreads(asio::io_context& loop) {
     const auto post = [&loop](std::function<void()> work) { asio::post(loop, std::move(work)); };
+    census_ = std::make_unique<CensusReports>(*shared_.member, shared_.service.census, post);
     backups_ = std::make_unique<BackupStreams>(post);
     shared_.backups = backups_.get();
     longReads_ =
@@ -192,6 +203,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   void detach() override {
     timer_.reset();
+    census_.reset();
     backups_.reset();
     longReads_.reset();
     if (clients_) clients_->disconnectAll();
@@ -217,6 +229,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       clients_->tick();
       failover_->tick();
       blocked_->tick();
+      census_->tick();
+      stats_.sampleRates(shared_.service);
     });
   }
 
@@ -252,6 +266,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     sample_.unreadMessageBytes = shared_.service.broker.heldBytes();
     sample_.dropped = shared_.dropped;
     sample_.refusedClients = stats_.refusedConnections;
+    sample_.limitErrors = shared_.service.statistics.limitErrors;
     sample_.commands = shared_.service.commandsProcessed;
     monitor_->publish(sample_);
   }
@@ -290,6 +305,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<ClientPool> clients_ = {};
   std::unique_ptr<Failover> failover_ = {};
   std::unique_ptr<BlockedClients> blocked_ = {};
+  std::unique_ptr<CensusReports> census_ = {};
   ServerStats stats_ = {};
   bool isExpiring_ = false;
   std::atomic<bool> hasStarted_ = false;

@@ -103,7 +103,7 @@ SORTED_SETS = Family(
         "low": ["-inf", "-inf", 0, "(0", 1, "(1", "(-inf", "{score}", "(", "(x"],
         "high": ["+inf", "inf", 1, "(2", "2.5", 50, "(50", "(inf", "{score}"],
         # A range of names has a meaning only if all scores are equal, as they are in `names`.
-        "names": [*["names"] * 9, "missing", "a-list"],
+        "names": [*["names"] * 9, "missing", "never-a-zset"],
         "low-name": ["-", "-", "[a", "(a", "[", "(m1", "+", "a"],
         "high-name": ["+", "+", "[b", "(c", "[m2", "(m5", "-", ""],
         "withscores": ["WITHSCORES"],
@@ -135,6 +135,7 @@ SORTED_SETS = Family(
         ZRANGESTORE z3 {names} {high-name} {low-name} BYLEX REV {page}?
         ZREMRANGEBYRANK {zset} {place} {place} | ZREMRANGEBYSCORE {zset} {score} {high}
         ZREMRANGEBYLEX {names} {low-name} {high-name} | ZPOPMIN {zset} {count}?
+        SET never-a-zset x
         ZPOPMAX {zset} {count}? | ZMPOP {zsets} {extreme} {with-count}?
         BZPOPMIN {zset} {zset}* {timeout} | BZPOPMAX {zset} {zset}* {timeout}
         BZMPOP {timeout} {zsets} {extreme} {with-count}? | ZRANDMEMBER {zset} {draws}?

@@ -11,7 +11,9 @@ from server.support.servers import Reply
 
 from .generator import FUTURE, WRAPPERS
 
-UNORDERED = {"KEYS", "HKEYS", "HVALS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "PUBSUB CHANNELS"}
+UNORDERED = {"KEYS", "HKEYS", "HVALS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "PUBSUB CHANNELS",
+             "PUBSUB SHARDCHANNELS"}
+PUBLISHERS = {"PUBLISH", "SPUBLISH"}
 CONTAINERS = {"OBJECT", "MEMORY", "SCRIPT", "XGROUP", "XINFO", "PUBSUB"}
 # Of XINFO.
 CLOCK_FIELDS = {b"idle", b"inactive", b"seen-time", b"active-time"}
@@ -182,8 +184,8 @@ def agree(words, ours, theirs, version):
         return True
     if ours.kind == theirs.kind == "-":
         return errors_agree(words, ours.value, theirs.value, version)
-    if words != unwrapped(words) and unwrapped(words)[0] == "PUBLISH" and theirs.kind == ":":
-        return ours == Reply(":", 0)  # a script's result must be the same at all members
+    if words != unwrapped(words) and unwrapped(words)[0] in PUBLISHERS and theirs.kind == ":":
+        return ours == Reply(":", 1)  # a script's result must be the same at all members
     words = unwrapped(words)
     if words[0] in ("BITCOUNT", "BITPOS") and version >= (7, 4) and theirs.kind == "-":
         return ours.value in (0, -1)  # a newer Redis checks the range even if the key is missing

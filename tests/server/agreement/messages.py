@@ -101,10 +101,11 @@ PUBSUB = Family(
     words={"channels": ["*", "a*", "a?", "[ak]*", "{pattern}"]},
     commands="""
         PUBLISH {channel} {value} | PUBLISH {channel} {value} | PUBSUB NUMSUB {channel}*
-        PUBSUB CHANNELS {channels}? | PUBSUB NUMPAT
+        PUBSUB CHANNELS {channels}? | PUBSUB NUMPAT | SPUBLISH {channel} {value}
+        PUBSUB SHARDCHANNELS {channels}? | PUBSUB SHARDNUMSUB {channel}*
     """,
     dialogues={subscribe: """
         SUBSCRIBE {channel} {channel}* | SUBSCRIBE {channel} | UNSUBSCRIBE {channel}*
         PSUBSCRIBE {channels} {channels}? | PUNSUBSCRIBE {channels}* | PING {value}? | GET a
-        SUBSCRIBE
+        SUBSCRIBE | SSUBSCRIBE {channel} {channel}? | SUNSUBSCRIBE {channel}*
     """})

@@ -136,7 +136,7 @@ class Operator(ServerTest):
     def damage(self, host):
         segment = max((self.machines / host / "var/lib/raftlab").glob("log-*"))
         contents = bytearray(segment.read_bytes())
-        contents[200] ^= 1
+        contents[20] ^= 1  # in the header: a last record would pass for a torn one
         segment.write_bytes(contents)
 
     def perform(self, step, host):

@@ -1,0 +1,93 @@
+// The commands for HyperLogLogs. Each decodes the values whole, and writes a changed one anew.
+#include <array>
+
+#include "redis/commands/collections.h"
+#include "redis/commands/groups.h"
+#include "redis/keyspace/hyperloglog.h"
+
+namespace raft::redis {
+namespace hyperloglogs {
+namespace {
+
+// Of decoding, counting or encoding one value.
+constexpr std::uint64_t workPerValue = HyperLogLog::registerCount;
+constexpr std::uint64_t workPerElement = workPerVisit;
+
+// Merges the values of these keys into `all`. If it returns false, it has replied with an error.
+bool mergeKeys(const ReadCall& call, Args keys, HyperLogLog& all) {
+  if (!call.request.spend(workPerValue * (keys.size() + 1), call.reply)) return false;
+  for (const std::string_view key : keys) {
+    const std::optional<const Item*> item = call.findString(key);
+    if (!item) return false;
+    if (*item == nullptr) continue;
+    const bool isOne = HyperLogLog::isOne((*item)->value());
+    if (isOne && all.merge((*item)->value())) continue;
+    call.reply.error(isOne ? "INVALIDOBJ Corrupted HLL object detected"
+                           : "WRONGTYPE Key is not a valid HyperLogLog string value.");
+    return false;
+  }
+  return true;
+}
+
+// The first key keeps its deadline.
+void write(const WriteCall& call, const HyperLogLog& value) {
+  const Item* old = call.keys().find(call.args[1]);
+  call.keys().set(call.args[1], value.encode(), old != nullptr ? old->deadline() : never);
+  notify(call, EventClass::String, "pfadd", call.args[1]);
+}
+
+void pfadd(const WriteCall& call) {
+  HyperLogLog value;
+  if (!mergeKeys(call.asRead(), call.args.subspan(1, 1), value)) return;
+  call.request.work += workPerElement * call.args.size();
+  bool hasChanged = call.keys().find(call.args[1]) == nullptr;
+  for (const std::string_view element : call.args.subspan(2)) hasChanged |= value.add(element);
+  call.reply.integer(hasChanged ? 1 : 0);
+  if (hasChanged) write(call, value);
+}
+
+void pfcount(const ReadCall& call) {
+  HyperLogLog all;
+  if (mergeKeys(call, call.args.subspan(1), all)) replyWithCount(call.reply, all.count());
+}
+
+void pfmerge(const WriteCall& call) {
+  HyperLogLog all;
+  if (!mergeKeys(call.asRead(), call.args.subspan(1), all)) return;
+  call.reply.ok();
+  write(call, all);
+}
+
+std::uint64_t bytesOfCount(Args args, const Keyspace&) { return workPerValue * args.size(); }
+
+constexpr auto rows = std::to_array<CommandSpec>({
+    {.name = "pfadd",
+     .arity = -2,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .keys = oneKey,
+     .handler = pfadd,
+     .summary = "Adds elements to a HyperLogLog, and tells whether it has changed.",
+     .since = 3},
+    {.name = "pfcount",
+     .arity = -2,
+     .flags = CommandSpec::ReadOnly,
+     .keys = allKeys,
+     .handler = pfcount,
+     .summary = "Estimates the number of distinct elements in HyperLogLogs.",
+     .since = 3,
+     .visitedBytes = bytesOfCount},
+    {.name = "pfmerge",
+     .arity = -2,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom,
+     .keys = allKeys,
+     .handler = pfmerge,
+     .summary = "Adds the elements of HyperLogLogs to the first one.",
+     .since = 3},
+});
+
+}  // namespace
+}  // namespace hyperloglogs
+
+std::span<const CommandSpec> hyperLogLogCommands() { return hyperloglogs::rows; }
+
+}  // namespace raft::redis

@@ -1,0 +1,69 @@
+// The undo log of a keyspace. It holds the old item of each key that changes. That makes the item
+// shared, so a change copies it, and of a large value only the way to the changed elements.
+#include "redis/keyspace/keyspace.h"
+
+namespace raft::redis {
+
+void Keyspace::beginUndoLog() {
+  const Tombstones& tombstones = state_.tombstones;
+  undo_.emplace(UndoLog{.revision = revision(),
+                        .tombstoneDigest = tombstones.digest,
+                        .hadTombstones = !tombstones.buckets.empty()});
+}
+
+void Keyspace::undo() {
+  if (!undo_) return;
+  UndoLog log = std::move(*undo_);
+  undo_.reset();
+  if (log.contents) {
+    std::tie(state_, byDeadline_, bytes_, itemsDigest_) = std::move(*log.contents);
+  }
+  for (const auto& [key, item] : log.items) {
+    if (const ItemPointer undone = exchange(sortKeyOf(key), item)) garbage_.add(*undone);
+  }
+  Tombstones& tombstones = state_.tombstones;
+  for (const auto& [place, bucket] : log.tombstones) tombstones.buckets[place] = bucket;
+  if (!log.hadTombstones) tombstones.buckets.clear();
+  tombstones.digest = log.tombstoneDigest;
+  state_.revision = log.revision;
+  undo_.emplace(UndoLog{.copiedBytes = log.copiedBytes, .leavesToFree = log.leavesToFree});
+}
+
+std::uint64_t Keyspace::endUndoLog() {
+  if (!undo_) return 0;
+  const std::uint64_t copiedBytes = undo_->copiedBytes;
+  const std::uint64_t leavesToFree = undo_->leavesToFree;
+  undo_.reset();
+  garbage_.freeLeaves(leavesToFree);
+  return copiedBytes;
+}
+
+// Returns whether this is the key's first change.
+bool Keyspace::logOldItem(std::string_view key, const ItemPointer& old) {
+  if (!undo_ || undo_->contents) return false;
+  const auto place = undo_->items.lower_bound(key);
+  if (place != undo_->items.end() && place->first == key) return false;
+  undo_->items.emplace_hint(place, key, old);
+  return true;
+}
+
+// Call it before all keys change. The log then takes no further item.
+void Keyspace::logContents() {
+  if (undo_ && !undo_->contents) undo_->contents.emplace(state_, byDeadline_, bytes_, itemsDigest_);
+}
+
+void Keyspace::addTombstone(std::uint64_t rank, std::uint64_t revision) {
+  if (undo_ && !undo_->contents && undo_->hadTombstones) {
+    const std::uint64_t place = rank % tombstoneBuckets;
+    undo_->tombstones.try_emplace(place, state_.tombstones.buckets[place]);
+  }
+  state_.tombstones.add(rank, revision);
+}
+
+// While the log shares a value, the garbage could only let go of it, and the log would then free it
+// all at once.
+void Keyspace::freeGarbage(std::uint64_t leaves) {
+  undo_ ? void(undo_->leavesToFree += leaves) : garbage_.freeLeaves(leaves);
+}
+
+}  // namespace raft::redis

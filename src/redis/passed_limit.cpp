@@ -1,0 +1,51 @@
+#include "redis/passed_limit.h"
+
+#include <algorithm>
+
+namespace raft::redis {
+namespace {
+
+std::string causeOf(PassedLimit limit, const Limits& limits) {
+  using std::to_string;
+  switch (limit) {
+    case PassedLimit::Instructions:
+      return "the script takes more than " + to_string(limits.scriptInstructions) +
+             " instructions, with any before it in a transaction: make it shorter, or raise "
+             "--script-instructions.";
+    case PassedLimit::ScriptMemory:
+      return "the script allocates more than " +
+             to_string(std::min(limits.scriptBytes, lua::maxHeapBytes)) +
+             " bytes: make it smaller, or raise --script-memory.";
+    case PassedLimit::Work:
+      return "copying and searching values takes more than " + to_string(maxWork) +
+             " steps, a limit without a flag: split the work.";
+    case PassedLimit::Pattern:
+      return "the pattern takes more than " + to_string(globStepBudget) +
+             " steps, a limit without a flag: use a simpler one.";
+    case PassedLimit::Nesting:
+      return "the script has a pattern too complex, or input that nests more than " +
+             to_string(lua::maxUnpackDepth) + " tables, limits without a flag: flatten it.";
+    case PassedLimit::Request:
+      return "a string or a command would have more than " + to_string(limits.requestBytes) +
+             " bytes: use smaller values, or raise --max-request.";
+    case PassedLimit::Reply:
+      return "the reply would have more than " + to_string(limits.replyBytes) +
+             " bytes: ask for less, or raise --max-reply.";
+    case PassedLimit::Memory:
+      return "the data would grow far beyond " + to_string(limits.memoryBytes) +
+             " bytes: delete keys, or raise --max-memory.";
+    case PassedLimit::None: break;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction) {
+  std::string text = isTransaction ? "EXECABORT Transaction discarded because of: " : "";
+  if (limit == PassedLimit::Memory) text += "OOM ";
+  if (text.empty()) text = "ERR ";
+  return text.append(causeOf(limit, limits)).append(nothingHasChanged);
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,30 @@
+// The limits that Redis does not have. From version 3 of the store on, a command, a script or a
+// transaction that reaches one has no effect at all.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "redis/limits.h"
+
+namespace raft::redis {
+
+enum class PassedLimit : std::uint8_t {
+  None,
+  Instructions,
+  ScriptMemory,
+  Work,
+  Pattern,
+  Nesting,  // of a pattern of Lua, or of the input of cmsgpack
+  Request,  // by a string, or by a command of a script
+  Reply,
+  Memory,  // after a start that Redis would have allowed
+};
+
+// Each error of limitErrorText() ends so.
+constexpr std::string_view nothingHasChanged = " Nothing has changed.";
+
+// The error reply, which names the limit and its flag. These words are stored data.
+std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction);
+
+}  // namespace raft::redis

@@ -1,0 +1,80 @@
+// What a member knows of the other members' subscriptions and named clients, so that an application
+// sees one Redis.
+//
+// Each member reports its changes through the log, by a command that only members send, and that
+// changes nothing in the store. It belongs to version 3:
+//
+//   "" census MEMBER SCOPE [KEY VALUE]...
+//
+// A key is a letter for its kind, and a name. Its value is the number of subscribers, or the line
+// of CLIENT LIST; an empty one removes the key. SCOPE is `changes`, or `all` to forget the member's
+// earlier keys, or `ask` to get those of all others as well. No snapshot has any of this, so a
+// member that loads one asks. A cluster without subscribers and names writes no other report.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "redis/commands/command.h"
+#include "redis/pubsub/broker.h"
+
+namespace raft::redis::pubsub {
+
+class Census {
+ public:
+  // What this member knows of its cluster.
+  struct View {
+    std::uint32_t self = 0;
+    std::map<std::uint32_t, bool> others =
+        {};  // whether each answers; else its clients do not count
+  };
+
+  // The server sets it. It asks for takeRequest(), later.
+  std::function<void()> onChange = [] {};
+
+  // These two note this member's own. 0 subscribers, or an empty line, remove one.
+  void setSubscribers(Kind kind, std::string_view name, std::uint64_t count);
+  void setClient(std::uint64_t id, std::string line);
+
+  // Call it before takeRequest(), and whenever a member may have fallen silent.
+  void setView(View view);
+  // Returns a report to propose. It is empty if none is due, or the last one has no answer yet.
+  std::string takeRequest();
+  void onAnswer(bool isApplied);
+  // Takes the words of each report that the store applies, also of this member's.
+  void onReport(Args words);
+  void onSnapshotLoaded();
+
+  // These three concern the other members.
+  std::uint64_t subscribersOf(Kind kind, std::string_view name) const;
+  // The subscribers of the patterns that match the channel, as far as maxStepsPerMatch reaches.
+  std::uint64_t subscribersByPatterns(std::string_view channel) const;
+  // Each id begins with the member's, so that it names no client of this one.
+  std::string clientLines() const;
+  // The names that have subscribers at any member, also at this one. Valid until the next change.
+  std::set<std::string_view> names(Kind kind) const;
+
+ private:
+  using Table = std::map<std::string, std::string, std::less<>>;
+
+  void set(std::string key, std::string value);
+  std::vector<const Table*> tablesOfOthers() const;
+
+  View view_ = {};
+  Table own_ = {};
+  std::map<std::uint32_t, Table> reported_ = {};
+  std::set<std::string> changed_ = {};  // keys of `own_` that are to be reported
+  bool owesAll_ = true;
+  bool asks_ = false;
+  bool isWaiting_ = false;
+};
+
+inline bool isCensusCommand(Args args, MachineVersion version) {
+  return version.value >= 3 && args.size() >= 4 && args[0].empty() && args[1] == "census";
+}
+
+}  // namespace raft::redis::pubsub

@@ -1,0 +1,97 @@
+// Three members, whose reports go through one log.
+#include "redis/pubsub/census.h"
+
+#include <array>
+
+#include <gmock/gmock.h>
+
+#include "redis/session_test_support.h"
+
+namespace raft::redis::census_test {
+namespace {
+
+using pubsub::Census;
+using testing::HasSubstr;
+using testing::Not;
+
+class Censuses : public testing::Test {
+ protected:
+  Censuses() {
+    for (std::uint32_t id = 0; id < 3; ++id) setView(id, true);
+  }
+
+  Census& census(std::uint32_t id) { return members.at(id).service.census; }
+  void setView(std::uint32_t id, bool doOthersAnswer) {
+    census(id).setView({id, {{(id + 1) % 3, doOthersAnswer}, {(id + 2) % 3, doOthersAnswer}}});
+  }
+
+  // Applies the reports until none is due, and counts them.
+  int exchange() {
+    int reports = 0;
+    for (std::uint32_t id = 0, quiet = 0; quiet < 3; id = (id + 1) % 3) {
+      const std::string request = census(id).takeRequest();
+      quiet = request.empty() ? quiet + 1 : 0;
+      if (request.empty()) continue;
+      for (std::uint32_t each = 0; each < 3; ++each) {
+        const Observer observer = {.onCensus = [&](Args words) { census(each).onReport(words); }};
+        Store(&observer).apply({.version = latestVersion}, request);
+      }
+      census(id).onAnswer(true);
+      ++reports;
+    }
+    return reports;
+  }
+
+  std::string ask(std::string_view line) {
+    return members[0].talk(asker, std::string(line) + "\n");
+  }
+
+  std::array<InProcessServer, 3> members = {};
+  RespSession asker{members[0].service, 1, "asker"};
+  std::optional<RespSession> one{std::in_place, members[1].service, 1, "one"};
+  RespSession two{members[2].service, 1, "two"};
+};
+
+TEST_F(Censuses, CountTheSubscribersOfAllMembers) {
+  EXPECT_EQ(exchange(), 0);
+  members[1].talk(*one, "subscribe a b\npsubscribe a*\nssubscribe a\n");
+  members[2].talk(two, "subscribe a\npsubscribe a*\n");
+  EXPECT_EQ(exchange(), 2);
+  EXPECT_EQ(ask("publish a x\nspublish a x\npubsub numpat"), ":4\r\n:1\r\n:1\r\n");
+  EXPECT_EQ(ask("pubsub numsub a"), "*2\r\n$1\r\na\r\n:2\r\n");
+  EXPECT_EQ(ask("pubsub channels"), inResp({"a", "b"}));
+  EXPECT_EQ(ask("pubsub shardchannels"), inResp({"a"}));
+
+  one.reset();
+  exchange();
+  EXPECT_EQ(ask("publish a x\nspublish a x"), ":2\r\n:0\r\n");
+  setView(0, false);
+  EXPECT_EQ(ask("publish a x"), ":0\r\n");
+}
+
+TEST_F(Censuses, ListNamedClientsUnderIdsOfTheirOwn) {
+  members[1].talk(*one, "client setname worker\n");
+  exchange();
+  EXPECT_THAT(ask("client list"), HasSubstr("\nid=1000000000001 addr=one "));
+  EXPECT_THAT(ask("client list"), Not(HasSubstr("addr=two")));
+  one.reset();
+  exchange();
+  EXPECT_THAT(ask("client list"), Not(HasSubstr("worker")));
+}
+
+TEST_F(Censuses, AreWholeAgainAfterASnapshotOrALostReport) {
+  members[1].talk(*one, "subscribe a\n");
+  exchange();
+  census(0).onSnapshotLoaded();
+  exchange();
+  EXPECT_EQ(ask("publish a x"), ":1\r\n");
+
+  members[1].talk(*one, "unsubscribe a\n");
+  EXPECT_NE(census(1).takeRequest(), "");
+  census(1).onAnswer(false);
+  exchange();
+  EXPECT_EQ(ask("publish a x"), ":0\r\n");
+}
+
+}  // namespace
+}  // namespace raft::redis::census_test

@@ -1,0 +1,49 @@
+#include "redis/savepoint.h"
+
+namespace raft::redis {
+
+Savepoint::Savepoint(Dataset& data, RequestState& request)
+    : data_(data),
+      request_(request),
+      undo_(data.beginUndo()),
+      random_(request.random),
+      observer_(request.observer) {
+  request_.heldMessageBytes = 0;
+  if (observer_ == nullptr) return;
+  holder_.onKeyChanged = [this](std::string_view key) {
+    if (changedKeys_.empty() || changedKeys_.back() != key) changedKeys_.emplace_back(key);
+  };
+  holder_.onAllKeysChanged = [this] { haveAllKeysChanged_ = true; };
+  holder_.onPublish = [this](std::string_view channel, std::string_view message) {
+    messages_.push_back({std::string(channel), std::string(message), false});
+  };
+  holder_.onShardPublish = [this](std::string_view channel, std::string_view message) {
+    messages_.push_back({std::string(channel), std::string(message), true});
+  };
+  request_.observer = &holder_;
+  data_.setObserver(&holder_);
+}
+
+void Savepoint::keep() {
+  end();
+  if (observer_ == nullptr) return;
+  for (const std::string& key : changedKeys_) observer_->onKeyChanged(key);
+  if (haveAllKeysChanged_) observer_->onAllKeysChanged();
+  for (const auto& [channel, text, isSharded] : messages_) {
+    (isSharded ? observer_->onShardPublish : observer_->onPublish)(channel, text);
+  }
+}
+
+void Savepoint::rollBack() {
+  data_.undo(undo_);
+  request_.random = random_;
+  end();
+}
+
+void Savepoint::end() {
+  for (Keyspace& keys : data_.databasesInUse()) request_.work += keys.endUndoLog();
+  request_.observer = observer_;
+  data_.setObserver(observer_);
+}
+
+}  // namespace raft::redis

@@ -1,0 +1,43 @@
+// Makes a script or a transaction atomic: until it ends, its changes can be undone, and the store's
+// observer hears of none.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "redis/commands/command.h"
+
+namespace raft::redis {
+
+// End it by keep() or rollBack(). The data and the request must outlive it.
+class Savepoint {
+ public:
+  Savepoint(Dataset& data, RequestState& request);
+  Savepoint(const Savepoint&) = delete;
+
+  void keep();
+  // Only the work that was done remains, in the request.
+  void rollBack();
+
+ private:
+  struct Message {
+    std::string channel;
+    std::string text;
+    bool isSharded;
+  };
+
+  void end();
+
+  Dataset& data_;
+  RequestState& request_;
+  const Dataset::Undo undo_;
+  const Random random_;
+  const Observer* const observer_;
+
+  // It takes the place of `observer_`, and fills the members below.
+  Observer holder_;
+  std::vector<std::string> changedKeys_ = {};
+  bool haveAllKeysChanged_ = false;
+  std::vector<Message> messages_ = {};
+};
+
+}  // namespace raft::redis

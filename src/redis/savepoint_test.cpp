@@ -1,0 +1,236 @@
+// What reaches a limit that Redis does not have has no effect at all.
+#include <map>
+#include <sstream>
+
+#include <gmock/gmock.h>
+
+#include "redis/keyspace/keyspace_test_support.h"
+#include "redis/lua/eval_test_support.h"
+
+namespace raft::redis::savepoint_test {
+namespace {
+
+using eval_support::Words;
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::EndsWith;
+using testing::HasSubstr;
+using testing::StartsWith;
+
+auto isLimitError(const char* start, const char* flag) {
+  return AllOf(StartsWith(start), HasSubstr(flag), EndsWith(std::string(nothingHasChanged)));
+}
+
+class AtALimit : public eval_support::ScriptTest {
+ protected:
+  void pushJobs(std::string_view key, int count, std::size_t padding) {
+    for (int i = 0; i < count; ++i) {
+      say({"RPUSH", key, std::to_string(100'000 + i) + std::string(padding, 'x')});
+    }
+  }
+};
+
+constexpr std::string_view moveSlowly =
+    "local j = redis.call('lpop', 'from') for i = 1, 2e7 do end "
+    "return redis.call('rpush', 'to', j)";
+
+TEST_F(AtALimit, AScriptLeavesItsJobWhereItWas) {
+  header.limits.scriptInstructions = 100'000;
+  say({"RPUSH", "from", "job"});
+  EXPECT_THAT(eval(moveSlowly), isLimitError("-ERR ", "--script-instructions"));
+  EXPECT_EQ(say({"LRANGE", "from", "0", "-1"}), "*1 $3 job");
+  EXPECT_EQ(say({"SCRIPT", "EXISTS", sha1Hex(moveSlowly)}), "*1 :0");
+
+  context.version = 2;
+  EXPECT_THAT(eval(moveSlowly), EndsWith("Its writes so far remain."));
+  EXPECT_EQ(say({"EXISTS", "from", "to"}), ":0");
+}
+
+TEST_F(AtALimit, AScriptsOwnErrorKeepsItsWrites) {
+  refuses("redis.call('set', 'a', 1) error('mine')", "mine");
+  refuses("redis.call('incr', 'a') redis.call('setrange', 'b', 2^29, 'x')", "maximum allowed size");
+  EXPECT_EQ(say({"GET", "a"}), "$1 2");
+}
+
+TEST_F(AtALimit, NoPcallHidesACommandThatWasLeftOut) {
+  header.limits.requestBytes = 1000;
+  for (const std::string command :
+       {"'setrange', 'b', 1000, 'x'", "'setbit', 'b', 8000, 1", "'set', 'b', ('x'):rep(1000)"}) {
+    EXPECT_THAT(eval("redis.call('set', 'a', 1) redis.pcall(" + command + ") return 1"),
+                isLimitError("-ERR ", "--max-request"));
+  }
+  EXPECT_EQ(say({"DBSIZE"}), ":0");
+}
+
+TEST_F(AtALimit, TheRarerLimitsUndoAScriptToo) {
+  say({"SADD", "s", "a"});
+  header.limits.scriptBytes = 4'000'000;
+  for (const std::string call :
+       {"redis.call('srandmember', 's', -1000000)", "('a'):rep(300):find(('a?'):rep(300))",
+        "cmsgpack.unpack(('\\145'):rep(2000))",
+        "(function(x) for i = 1, 50 do redis.call('publish', 'c', x) end end)(('x'):rep(1e5))"}) {
+    EXPECT_THAT(eval("redis.call('set', 'a', 1) pcall(function() return " + call + " end)"),
+                EndsWith(std::string(nothingHasChanged)));
+  }
+  EXPECT_EQ(say({"DBSIZE"}), ":1");
+}
+
+TEST_F(AtALimit, ATransactionFailsAsAWhole) {
+  say({"SET", "long", std::string(20'000, 'x')});
+  header = {.limits = {.replyBytes = 10'000}, .isTransaction = true};
+  EXPECT_THAT(send({{"INCR", "n"}, {"GET", "long"}, {"INCR", "n"}}),
+              ElementsAre(isLimitError("-EXECABORT ", "--max-reply")));
+  EXPECT_THAT(send({{"INCR", "n"}, {"LPOP", "n"}}),
+              ElementsAre("+OK", ":1", StartsWith("-WRONGTYPE")));
+}
+
+TEST_F(AtALimit, ACommandKeepsTheValueThatItCannotReplyWith) {
+  say({"SET", "long", std::string(20'000, 'x')});
+  header.limits.replyBytes = 10'000;
+  for (const Words& words : {Words{"GETDEL", "long"}, Words{"GETSET", "long", "1"},
+                             Words{"SET", "long", "1", "GET"}, Words{"GETEX", "long", "EX", "9"}}) {
+    EXPECT_THAT(say(words), isLimitError("-ERR ", "--max-reply"));
+  }
+  EXPECT_THAT(send({{"STRLEN", "long"}, {"TTL", "long"}}), ElementsAre(":20000", ":-1"));
+}
+
+TEST_F(AtALimit, LongStringsThatDifferInFewPlacesCostNoMore) {
+  pushJobs("z", 1000, 2400);
+  header.limits.scriptInstructions = 1'000'000;
+  EXPECT_EQ(eval("return #redis.call('lrange', 'z', 0, -1)"), ":1000");
+  // Equal strings stay one string, wherever they come from.
+  EXPECT_EQ(eval("local seen = {} for _, job in ipairs(redis.call('lrange', 'z', 0, -1)) do "
+                 "seen[job] = true end return seen[100999 .. ('x'):rep(2400)]"),
+            ":1");
+
+  context.version = 2;
+  refuses("return #redis.call('lrange', 'z', 0, -1)", "--script-instructions");
+}
+
+// In these, K stands for a key, N for a number, and V for a value.
+constexpr auto patterns = std::to_array<std::string_view>({
+    "SET sK V",
+    "SET sK V PX N",
+    "APPEND sK V",
+    "SETRANGE sK N V",
+    "SETBIT sK N 1",
+    "GETDEL sK",
+    "INCR nK",
+    "PEXPIRE sK N",
+    "PEXPIRE lK N",
+    "PERSIST sK",
+    "DEL lK zK",
+    "RENAME sK sK",
+    "COPY hK hK REPLACE",
+    "RPUSH lK V V V",
+    "LPOP lK 2",
+    "LMOVE lK lK LEFT RIGHT",
+    "LTRIM lK 1 N",
+    "LRANGE lK 0 -1",
+    "HSET hK N V",
+    "HDEL hK N",
+    "SADD tK N V",
+    "SPOP tK",
+    "SUNIONSTORE tK tK tK",
+    "ZADD zK N V",
+    "ZPOPMIN zK",
+    "XADD xK * f V",
+    "XGROUP CREATE xK g 0 MKSTREAM",
+    "XREADGROUP GROUP g c COUNT 1 STREAMS xK >",
+    "XTRIM xK MAXLEN 2",
+    "MOVE lK K",
+    "SELECT K",
+    "PUBLISH K V",
+});
+constexpr auto rarePatterns =
+    std::to_array<std::string_view>({"FLUSHDB", "FLUSHALL", "SWAPDB K K"});
+
+using Command = std::vector<std::string>;
+
+Command drawCommand(Random& random) {
+  const std::string_view pattern = random.below(60) == 0
+                                       ? rarePatterns.at(random.below(rarePatterns.size()))
+                                       : patterns.at(random.below(patterns.size()));
+  std::istringstream words{std::string(pattern)};
+  Command command;
+  for (std::string word; words >> word; command.push_back(word)) {
+    if (word == "N") word = std::to_string(1 + random.below(300));
+    if (word == "V") word = std::string(random.below(400), 'v');
+    if (word.size() <= 2 && word.ends_with('K')) word.back() = "0123"[random.below(4)];
+  }
+  return command;
+}
+
+// The commands as one script, which goes on after their errors and returns all replies.
+Command asScript(const std::vector<Command>& commands) {
+  std::string script = "local r = {math.random(9)} ";
+  for (const Command& command : commands) {
+    script += "r[#r + 1] = redis.pcall(";
+    for (const std::string& word : command) script += "'" + word + "',";
+    script.back() = ')';
+  }
+  return {"EVAL", script + " return r", "0"};
+}
+
+Limits drawLimits(Random& random, std::uint64_t dataBytes) {
+  switch (random.below(6)) {
+    case 0: return {.scriptInstructions = 1 + random.below(12'000)};
+    case 1: return {.scriptBytes = 1 + random.below(30'000)};
+    case 2: return {.replyBytes = 1 + random.below(3000)};
+    case 3: return {.requestBytes = 100 + random.below(600)};
+    case 4: return {.requestBytes = 400, .memoryBytes = 1 + dataBytes};
+    default: return {};
+  }
+}
+
+std::string drawRequest(Random& random, std::uint64_t dataBytes) {
+  std::vector<Command> commands(1 + random.below(20));
+  for (Command& command : commands) command = drawCommand(random);
+  const bool isTransaction = random.below(2) == 0;
+  if (!isTransaction) commands = {asScript(commands)};
+  if (isTransaction && random.below(2) == 0) commands.push_back(asScript(commands));
+  std::string request =
+      beginRequest({.limits = drawLimits(random, dataBytes), .isTransaction = isTransaction});
+  for (const Command& each : commands) appendCommand(request, Words(each.begin(), each.end()));
+  return request;
+}
+
+// A store, and all that it has told its member.
+struct Observed {
+  std::string heard = {};
+  Observer observer = {
+      .onKeyChanged = [this](std::string_view key) { heard.append(key).append(" changed\n"); },
+      .onAllKeysChanged = [this] { heard += "all changed\n"; },
+      .onPublish = [this](auto channel, auto text) { heard.append(channel).append(text); }};
+  Store store = Store(&observer);
+};
+
+TEST(Savepoint, AfterALimitAStoreIsLikeOneThatNeverGotTheRequest) {
+  std::map<std::string, int> stops;
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    Random random = {.seed = seed};
+    Observed all;
+    Observed spared;
+    std::string request = beginRequest({});
+    appendCommand(request, Words{"CONFIG", "SET", "notify-keyspace-events", "KEAn"});
+    for (std::uint64_t index = 1; index <= 200; ++index) {
+      const Context context = {index, std::chrono::milliseconds(10 * index), index, latestVersion};
+      const std::string answer = all.store.apply(context, request);
+      const bool isStopped = answer.contains(nothingHasChanged);
+      const std::string other = spared.store.apply(context, isStopped ? beginRequest({}) : request);
+      ASSERT_EQ(other, isStopped ? "" : answer) << seed << " " << index;
+      ASSERT_EQ(std::exchange(all.heard, {}), std::exchange(spared.heard, {})) << seed;
+      ASSERT_EQ(all.store.digest(), spared.store.digest()) << seed << " " << index;
+      ASSERT_EQ(all.store.data().bytes(), spared.store.data().bytes()) << seed << " " << index;
+      ASSERT_EQ(keyspace_support::savedBytes(all.store), keyspace_support::savedBytes(spared.store))
+          << seed << " " << index;
+      if (isStopped) ++stops[answer.substr(answer.rfind(" --"))];
+      request = drawRequest(random, all.store.data().bytes());
+    }
+  }
+  EXPECT_THAT(stops,
+              AllOf(testing::SizeIs(5), testing::Each(testing::Pair(testing::_, testing::Gt(20)))));
+}
+
+}  // namespace
+}  // namespace raft::redis::savepoint_test

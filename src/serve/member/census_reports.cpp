@@ -1,0 +1,51 @@
+#include "serve/member/census_reports.h"
+
+#include <utility>
+
+namespace raft::serve {
+
+CensusReports::CensusReports(runtime::Member& member, redis::pubsub::Census& census,
+                             std::function<void(std::function<void()>)> post)
+    : member_(member), census_(census) {
+  census_.onChange = [this, post = std::move(post)] {
+    if (std::exchange(isPosted_, true)) return;
+    post([this] {
+      isPosted_ = false;
+      mayReport_ ? propose() : tick();
+    });
+  };
+}
+
+CensusReports::~CensusReports() {
+  census_.onChange = [] {};
+}
+
+void CensusReports::tick() {
+  const Status status = member_.status();
+  mayReport_ = status.leader && status.version.value >= 3;
+  redis::pubsub::Census::View view = {.self = status.id.value};
+  for (const MemberStatus& member : status.members) {
+    if (member.id != status.id) view.others[member.id.value] = member.answers;
+  }
+  // Before that, it may not know the members whose reports it has applied.
+  if (status.leader) census_.setView(std::move(view));
+  // No event tells of the snapshot that a start has loaded.
+  if (status.leader && !std::exchange(hasSeenLeader_, true) && status.snapshotIndex.value != 0) {
+    census_.onSnapshotLoaded();
+  }
+  if (mayReport_) propose();
+}
+
+// After a failure, the next tick tries again.
+void CensusReports::propose() {
+  std::string request = census_.takeRequest();
+  if (request.empty()) return;
+  const auto done = [this](const Result<std::string>& answer) {
+    const bool isApplied = answer && !answer->empty();
+    census_.onAnswer(isApplied);
+    if (isApplied) propose();
+  };
+  member_.propose(std::move(request), done, {});
+}
+
+}  // namespace raft::serve
