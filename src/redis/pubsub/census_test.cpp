@@ -2,6 +2,7 @@
 #include "redis/pubsub/census.h"
 
 #include <array>
+#include <memory>
 
 #include <gmock/gmock.h>
 
@@ -48,7 +49,7 @@ class Censuses : public testing::Test {
 
   std::array<InProcessServer, 3> members = {};
   RespSession asker{members[0].service, 1, "asker"};
-  std::optional<RespSession> one{std::in_place, members[1].service, 1, "one"};
+  std::unique_ptr<RespSession> one = std::make_unique<RespSession>(members[1].service, 1, "one");
   RespSession two{members[2].service, 1, "two"};
 };
 
