@@ -26,6 +26,7 @@ class Interpreter {
     stringBuckets_ = stringBuckets();
     mutableRanges_ = tracker_.findMutableRanges(state_);
     heap_.restoreImage();
+    hashStringsAsLua();
   }
 
   MachineVersion version() const { return version_; }
@@ -61,6 +62,7 @@ class InterpreterScope {
   }
   ~InterpreterScope() {
     uselocale(previousLocale_);
+    hashStringsAsLua();
     interpreter_.reset();
   }
   InterpreterScope(const InterpreterScope&) = delete;

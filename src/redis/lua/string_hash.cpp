@@ -41,6 +41,8 @@ void moveToBucket(lua_State* state, layout::String* string, std::uint32_t hash) 
 
 void hashStringsAs(MachineVersion version) { hashesWholeStrings = version.value >= 3; }
 
+void hashStringsAsLua() { hashesWholeStrings = false; }
+
 // Lua keeps each text once. It finds none that was moved, so it is asked only for a new one.
 const layout::String* makeString(lua_State* state, const char* text, std::size_t size) {
   if (size <= maxBytesHashedByLua || !hashesWholeStrings) return makeStringInLua(state, text, size);

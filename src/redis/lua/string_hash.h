@@ -8,6 +8,9 @@ namespace raft::redis::lua {
 
 // From now on, this thread hashes as that version of the store does: whole strings from 3 on. Call
 // it before each use of a Lua state, always with the same version for the same state.
+// The state must collect no garbage.
 void hashStringsAs(MachineVersion version);
+// Call it after that use, so that any other state of Lua is left alone.
+void hashStringsAsLua();
 
 }  // namespace raft::redis::lua
