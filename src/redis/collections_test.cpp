@@ -160,7 +160,7 @@ TEST_F(Collections, APopWhoseReplyIsTooLongTakesNothing) {
 
 TEST_F(Collections, TheWorkOfOneCommandIsBounded) {
   say("SADD s m");
-  EXPECT_THAT(say("SRANDMEMBER s -9223372036854775807"), HasSubstr("ask for at most"));
+  EXPECT_THAT(say("SRANDMEMBER s -9223372036854775807"), HasSubstr("split the work"));
   member.service.limits.scriptInstructions = 100'000;
   fill("RPUSH l", 5000);
   EXPECT_THAT(say("EVAL \"for i = 1, 1000 do redis.call('lrem', 'l', 0, 'x') end\" 0"),

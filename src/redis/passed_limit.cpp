@@ -23,8 +23,9 @@ std::string causeOf(PassedLimit limit, const Limits& limits) {
       return "the pattern takes more than " + to_string(globStepBudget) +
              " steps, a limit without a flag: use a simpler one.";
     case PassedLimit::Nesting:
-      return "the script has a pattern too complex, or input that nests more than " +
-             to_string(lua::maxUnpackDepth) + " tables, limits without a flag: flatten it.";
+      return "the script has a pattern too complex, a reply that nests more than " +
+             to_string(lua::maxReplyDepth) + " tables, or input that nests more than " +
+             to_string(lua::maxUnpackDepth) + ", limits without a flag: flatten it.";
     case PassedLimit::Request:
       return "a string or a command would have more than " + to_string(limits.requestBytes) +
              " bytes: use smaller values, or raise --max-request.";
@@ -34,6 +35,15 @@ std::string causeOf(PassedLimit limit, const Limits& limits) {
     case PassedLimit::Memory:
       return "the data would grow far beyond " + to_string(limits.memoryBytes) +
              " bytes: delete keys, or raise --max-memory.";
+    case PassedLimit::GroupNames:
+      return "XREADGROUP names too many streams for so long a group and consumer, a limit without "
+             "a flag: read fewer at once, or use shorter names.";
+    case PassedLimit::Transaction:
+      return "its commands have more than " + to_string(limits.requestBytes) +
+             " bytes: split it, or raise --max-request.";
+    case PassedLimit::Subscriptions:
+      return "the connection or the member would have too many subscriptions, a limit without a "
+             "flag: use a pattern, or another connection.";
     case PassedLimit::None: break;
   }
   return {};

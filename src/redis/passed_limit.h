@@ -15,10 +15,14 @@ enum class PassedLimit : std::uint8_t {
   ScriptMemory,
   Work,
   Pattern,
-  Nesting,  // of a pattern of Lua, or of the input of cmsgpack
+  Nesting,  // of a pattern or a reply of Lua, or of the input of cmsgpack
   Request,  // by a string, or by a command of a script
   Reply,
-  Memory,  // after a start that Redis would have allowed
+  Memory,      // after a start that Redis would have allowed
+  GroupNames,  // of XREADGROUP
+  // A session refuses a transaction at these two, before it sends it.
+  Transaction,
+  Subscriptions,
 };
 
 // Each error of limitErrorText() ends so.

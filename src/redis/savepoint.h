@@ -1,6 +1,7 @@
 // Makes a script or a transaction atomic: until it ends, its changes can be undone, and the store's
 // observer hears of none.
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,7 +36,8 @@ class Savepoint {
 
   // It takes the place of `observer_`, and fills the members below.
   Observer holder_;
-  std::vector<std::string> changedKeys_ = {};
+  std::set<std::string, std::less<>> distinctKeys_ = {};
+  std::vector<std::string_view> changedKeys_ = {};  // those, in the order of their first change
   bool haveAllKeysChanged_ = false;
   std::vector<Message> messages_ = {};
 };

@@ -92,7 +92,8 @@ struct Transaction {
   bool writes = false;
   bool visitsData = false;  // a command has CommandSpec::visitedBytes
   bool mayAddData = false;
-  std::optional<DatabaseIndex> selects = {};  // the database of its last valid SELECT
+  std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
+  PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
 };
 
 // What a session asks its server to carry out.
@@ -202,8 +203,15 @@ class RespSession {
 void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
 // Gives the connection this name, which may be empty, and tells the other members.
 void setClientName(RespSession& session, std::string_view name);
+// Tells the other members the fields of the connection anew, if it has a name.
+void reportClient(RespSession& session);
 // Whether the command needs the admin's password at a member that has one.
 bool isOnlyForAdmin(const CommandSpec& command);
+// The limit that the session's own commands in this transaction would reach. They run after those
+// of the store, when it is too late to undo anything.
+PassedLimit findSessionLimit(RespSession& session, const Transaction& multi);
+// For a CommandSpec::Report: replies with the limit's error, and lets a transaction fail.
+void refuseAtLimit(RespSession& session, PassedLimit limit, Reply& reply);
 // Discards the transaction and the watches.
 void endTransaction(RespSession& session);
 

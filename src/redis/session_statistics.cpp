@@ -13,8 +13,8 @@ std::int64_t countReplies(std::string_view answer) {
   return count;
 }
 
-void countStoreReply(Statistics& statistics, const CommandSpec& command, std::string_view reply,
-                     std::chrono::nanoseconds time) {
+void countReply(Statistics& statistics, const CommandSpec& command, std::string_view reply,
+                std::chrono::nanoseconds time) {
   const bool hasFailed = isErrorReply(reply);
   statistics.commands.addCall(command, hasFailed, time);
   if (!hasFailed) return;
@@ -32,13 +32,13 @@ void countStoreReply(Statistics& statistics, const CommandSpec& command, std::st
 void countTransaction(Statistics& statistics, const CommandSpec& exec, const Transaction& multi,
                       std::string_view answer, std::chrono::nanoseconds time) {
   const std::string_view outcome = takeReply(answer);
-  countStoreReply(statistics, exec, outcome, time);
+  countReply(statistics, exec, outcome, time);
   if (!isStatusReply(outcome)) return;
   const auto share = time / std::max<std::int64_t>(countReplies(answer), 1);
   for (const CommandSpec* row : multi.rows) {
     std::holds_alternative<CommandSpec::SessionHandler>(row->handler)
         ? statistics.commands.addCall(*row, false, {})
-        : countStoreReply(statistics, *row, takeReply(answer), share);
+        : countReply(statistics, *row, takeReply(answer), share);
   }
 }
 
@@ -80,7 +80,7 @@ void RespSession::countAnswer(std::string_view answer, Duration time) {
   const std::int64_t done = std::clamp<std::int64_t>(countReplies(answer), 1, std::ssize(pending_));
   const auto share = std::chrono::nanoseconds(time) / done;
   for (const PendingCommand& pending : std::span(pending_).first(done)) {
-    countStoreReply(statistics, *pending.command, takeReply(answer), share);
+    countReply(statistics, *pending.command, takeReply(answer), share);
   }
   logIfSlow(done, time);
 }
@@ -97,7 +97,7 @@ void RespSession::countFailure(Duration time) {
 void RespSession::countLocally(const ResolvedCommand& command, bool isRejected,
                                std::string_view reply) {
   CommandStats& stats = server_.statistics.commands;
-  if (!isRejected) return stats.addCall(**command, isErrorReply(reply), {});
+  if (!isRejected) return countReply(server_.statistics, **command, reply, {});
   const CommandSpec* row = command ? *command : findCommand(command.error().command, latestVersion);
   if (row != nullptr) stats.addRejection(*row);
 }

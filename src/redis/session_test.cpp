@@ -187,7 +187,25 @@ TEST_F(Sessions, RefuseATransactionBeyondTheLimitAsAWhole) {
   member.service.limits.requestBytes = 200;
   const std::string replies = talk("multi\r\nincr a\r\nincr a\r\nincr a\r\nexec\r\nget a\r\n");
   EXPECT_THAT(replies, HasSubstr("at most 200 bytes (--max-request)\r\n-EXECABORT"));
-  EXPECT_THAT(replies, EndsWith("$-1\r\n"));
+  EXPECT_THAT(replies, EndsWith("--max-request. Nothing has changed.\r\n$-1\r\n"));
+  EXPECT_EQ(member.service.statistics.limitErrors, 1U);
+}
+
+TEST_F(Sessions, RefuseATransactionWhoseOwnCommandsWouldReachALimit) {
+  member.service.limits.replyBytes = 1000;
+  EXPECT_THAT(talk("multi\nincr a\ncommand\nexec\nget a\n"),
+              EndsWith("--max-reply. Nothing has changed.\r\n$-1\r\n"));
+  member.service.limits = {.requestBytes = 2 * maxSubscribedNameBytes};
+  const std::string name((maxSubscribedNameBytes / 2) + 1, 'c');
+  talk("multi\nincr a\n" + inResp({"subscribe", name}) + inResp({"psubscribe", name}));
+  EXPECT_THAT(talk("exec\nget a\n"), EndsWith("connection. Nothing has changed.\r\n$-1\r\n"));
+  EXPECT_EQ(member.service.statistics.limitErrors, 2U);
+}
+
+TEST_F(Sessions, ScanSmallValuesInTheOrderOfRedis) {
+  talk("sadd s 10 -3 7 200\nzadd z 2 b 2 a 1 d 3 c\n");
+  EXPECT_THAT(talk("sscan s 0\n"), EndsWith(inResp({"-3", "7", "10", "200"})));
+  EXPECT_THAT(talk("zscan z 0\n"), EndsWith(inResp({"d", "1", "a", "2", "b", "2", "c", "3"})));
 }
 
 TEST_F(Sessions, RefuseToGrowBeyondTheMemoryButStillReadAndDelete) {

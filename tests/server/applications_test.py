@@ -9,8 +9,9 @@ import shutil
 import subprocess
 
 from runtime.support import Process
+from server.failover_test import HAPROXY, configure_haproxy
 from server.support.npm import PACKAGES, need_npm_packages
-from server.support.servers import ServerTest
+from server.support.servers import ServerTest, listens
 from support.marks import SLOW, mark
 from support.process import PATIENCE, ROOT, until
 from support.skips import need
@@ -165,16 +166,35 @@ class BullMQ(NodeTest):
 
 
 class SocketIo(NodeTest):
-    def find_users(self, adapter):
-        users = ["anna", "ben", "cleo"]
-        servers = [self.node("socket_io.mjs", member, adapter, user)
-                   for member, user in zip(self.members, users)]
+    def find_users(self, adapter, port_of):
+        users, servers = ["anna", "ben", "cleo"], []
+        for member, user in zip(self.members, users):
+            servers.append(self.start("node", DRIVERS / "socket_io.mjs", PACKAGES, port_of(member),
+                                      adapter, user))
+            self.assertIn(user, self.ask(servers[-1], "fetch"))
         until(lambda: all(self.ask(each, "fetch") == users for each in servers),
               "all users at each server")
         self.assertEqual([each.end() for each in servers], [0, 0, 0])
 
-    def test_each_server_finds_the_users_of_all(self):
-        self.find_users("createAdapter")
+    def test_each_server_finds_the_users_of_all_behind_haproxy(self):
+        need(HAPROXY, "HAProxy (Debian: haproxy)")
+        for member in self.members:
+            member.stop()
+            member.http = self.port()
+            member.start("--http", f"127.0.0.1:{member.http}")
+        self.terms()
+        port = configure_haproxy(self, self.members)
+        self.start(HAPROXY, "-f", "haproxy.cfg")
+        until(lambda: listens(port), "HAProxy")
+        self.find_users("createAdapter", lambda _: port)
+
+    def test_each_server_finds_the_users_of_all_whichever_leader_sentinel_has_named(self):
+        def port_after_transfer(member):
+            number = int(member.info()["raft_id"])
+            self.assertEqual(member.call("RAFT", "TRANSFER", number), number)
+            return until(lambda: member.call("SENTINEL", "get-master-addr-by-name", "raftlab"),
+                         "a master")[1]
+        self.find_users("createAdapter", port_after_transfer)
 
     def test_each_server_finds_the_users_of_all_through_sharded_channels(self):
-        self.find_users("createShardedAdapter")
+        self.find_users("createShardedAdapter", lambda member: member.port)

@@ -29,6 +29,16 @@ def lines_of(heading):
     return manual.blocks(manual.section(PAGE, heading))[0].code
 
 
+def configure_haproxy(test, members):
+    """Writes the manual's haproxy.cfg for these members, and returns the port for clients."""
+    ports = {7000: test.port()}
+    for number, member in enumerate(members, 1):
+        ports |= {7000 + number: member.port, 7100 + number: member.http}
+    (test.folder / "haproxy.cfg").write_text(
+        re.sub(r"\b7\d{3}\b", lambda found: str(ports[int(found[0])]), lines_of("HAProxy")))
+    return ports[7000]
+
+
 class FailoverTest(QueueTest):
     """`home` is the leader, and comes first in each list of members. Clients ask it first."""
 
@@ -164,14 +174,10 @@ class HAProxy(OneAddressTest):
         super().setUpClass()
 
     def test_the_clients_go_on_after_a_kill_a_cut_and_a_freeze(self):
-        ports = {7000: self.port()}
-        for number, member in enumerate(self.members, 1):
-            ports |= {7000 + number: member.port, 7100 + number: member.http}
-        (self.folder / "haproxy.cfg").write_text(
-            re.sub(r"\b7\d{3}\b", lambda found: str(ports[int(found[0])]), lines_of("HAProxy")))
+        port = configure_haproxy(self, self.members)
         self.start(f"{HAPROXY} -f haproxy.cfg")
-        until(lambda: listens(ports[7000]), "HAProxy")
-        self.url = f"redis://127.0.0.1:{ports[7000]}"
+        until(lambda: listens(port), "HAProxy")
+        self.url = f"redis://127.0.0.1:{port}"
         self.survive(self.killed, self.cut_off, paused)
 
 

@@ -135,6 +135,33 @@ class Info(Operators):
         self.assertEqual((stats["total_connections_received"], stats["total_commands_processed"]),
                          ("2", "2"))
 
+    def test_the_traffic_and_the_lookups_are_counted(self):
+        member = self.single(*PATIENT)
+        member.call("SET", "a", "x" * 100_000)
+        member.call("MGET", "a", "a", "b")
+        stats = member.info("stats")
+        self.assertEqual((stats["keyspace_hits"], stats["keyspace_misses"]), ("2", "1"))
+        self.assertGreater(int(stats["total_net_input_bytes"]), 100_000)
+        self.assertGreater(int(stats["total_net_output_bytes"]), 200_000)
+        until(lambda: int(member.info("stats")["instantaneous_ops_per_sec"]), "a rate")
+        self.assertRegex(member.info("server")["run_id"], "^[0-9a-f]{40}$")
+        # redis-cli --stat takes the first name that begins so.
+        self.assertRegex(member.call("INFO").split("used_memory")[1], r"^:100\d{3}\s")
+
+    def test_each_member_counts_a_confirmed_subscription(self):
+        members = self.cluster(*PATIENT)
+        one, other = (each.client() for each in members.followers())
+        one.call("SUBSCRIBE", "first")
+        until(lambda: other.call("PUBSUB", "CHANNELS"), "the first report")
+        for name in map(str, range(30)):
+            one.call("SUBSCRIBE", name)
+            self.assertEqual(other.call("PUBSUB", "NUMSUB", name), [name, 1])
+
+    def test_the_id_of_another_members_client_kills_nobody(self):
+        one, two = (self.single(*PATIENT).client() for _ in range(2))
+        self.assertEqual(two.call("CLIENT", "KILL", "ID", one.call("CLIENT", "ID"), "SKIPME", "no"),
+                         0)
+
     def test_memory_has_the_data_its_peak_and_the_process(self):
         member = self.single("--max-memory", "1MiB", *PATIENT)
         member.call("SET", "a", "x" * 2_000_000)

@@ -40,10 +40,10 @@ void writeField(const WriteCall& call, Field field, std::int64_t number) {
   std::string bytes(
       valueOrEmpty(call.keys().find(call.args[1])).substr(first, field.endByte() - first));
   for (std::uint64_t at = field.offset; at < field.end(); ++at) {
-    const bool isOne = ((number >> (field.end() - 1 - at)) & 1) != 0;
+    const bool hasValidHeader = ((number >> (field.end() - 1 - at)) & 1) != 0;
     const int mask = 0x80 >> (at % 8);
     char& byte = bytes[at / 8 - first];
-    byte = static_cast<char>(isOne ? byte | mask : byte & ~mask);
+    byte = static_cast<char>(hasValidHeader ? byte | mask : byte & ~mask);
   }
   call.keys().write(call.args[1], first, bytes);
 }
@@ -184,14 +184,14 @@ void getbit(const ReadCall& call) {
 void setbit(const WriteCall& call) {
   const std::optional<std::uint64_t> offset = parseOffset(call.args[2], call.request);
   if (!offset) return call.reply.error(badOffset);
-  const bool isOne = call.args[3] == "1";
-  if (!isOne && call.args[3] != "0") {
+  const bool hasValidHeader = call.args[3] == "1";
+  if (!hasValidHeader && call.args[3] != "0") {
     return call.reply.error("ERR bit is not an integer or out of range");
   }
   const Field bit = {.offset = *offset};
   const std::uint64_t revision = call.asRead().keys().revision();
   if (!growValue(call, bit.endByte(), 0)) return;
-  perform(call, {Action::Set, bit, isOne ? 1 : 0});
+  perform(call, {Action::Set, bit, hasValidHeader ? 1 : 0});
   notifyIfChanged(call, revision);
 }
 

@@ -25,8 +25,8 @@ TEST_F(Bits, EndWithTheLargestValue) {
   header.limits.requestBytes = 10;
   EXPECT_EQ(say({"SETBIT", "k", "79", "1"}), ":0");
   EXPECT_EQ(say({"GETBIT", "k", "79"}), ":1");
-  EXPECT_EQ(say({"SETBIT", "k", "80", "1"}), "-ERR bit offset is not an integer or out of range");
-  EXPECT_EQ(say({"GETBIT", "k", "80"}), "-ERR bit offset is not an integer or out of range");
+  EXPECT_TRUE(say({"SETBIT", "k", "80", "1"}).contains("--max-request"));
+  EXPECT_TRUE(say({"GETBIT", "k", "80"}).contains("--max-request"));
   EXPECT_EQ(say({"STRLEN", "k"}), ":10");
   header.limits.memoryBytes = 1;
   EXPECT_TRUE(say({"SETBIT", "k", "0", "1"}).starts_with("-OOM "));
@@ -109,7 +109,8 @@ TEST_F(Bits, OfAFieldWrapSaturateOrFail) {
 TEST_F(Bits, OfAFieldMustFitTheLargestValue) {
   header.limits.requestBytes = 10;
   const std::string error = "-ERR bit offset is not an integer or out of range";
-  EXPECT_EQ(say({"BITFIELD", "k", "SET", "u8", "0", "1", "SET", "u8", "73", "1"}), error);
+  EXPECT_TRUE(say({"BITFIELD", "k", "SET", "u8", "0", "1", "SET", "u8", "73", "1"})
+                  .contains("--max-request"));
   EXPECT_EQ(say({"BITFIELD", "k", "GET", "i64", "#288230376151711744"}), error);
   EXPECT_EQ(say({"EXISTS", "k"}), ":0");
   EXPECT_EQ(say({"BITFIELD", "k", "SET", "u8", "72", "1", "GET", "u8", "79"}), "*2 :0 :128");

@@ -1,5 +1,6 @@
-// CLIENT: the connections of this member.
+// CLIENT: the connections of this member, and the named ones of the others.
 #include <array>
+#include <set>
 
 #include "redis/commands/client_name.h"
 #include "redis/commands/groups.h"
@@ -118,17 +119,32 @@ void clientList(RespSession& session, Args args, Reply& reply) {
   const std::string error = checkListFilter(args.subspan(2));
   if (!error.empty()) return reply.error(error);
   const std::string filter = args.size() > 2 ? lowerCase(args[2]) : "";
+  const Args values = args.subspan(std::min<std::size_t>(args.size(), 3));
+  const std::set<std::string_view> ids(values.begin(), values.end());
+  const auto isListed = [&](std::uint64_t id, bool isSubscriber) {
+    if (filter == "id") return ids.contains(std::to_string(id));
+    return filter.empty() || equalsIgnoreCase(values[0], isSubscriber ? "pubsub" : "normal");
+  };
   std::string lines;
-  for (const auto& entry : session.server().sessions) {
-    RespSession& other = *entry.second;
-    const auto isMatch = [&](std::string_view one) { return matchesFilter(other, filter, one); };
-    if (other.isClosed() || (!filter.empty() && !std::ranges::any_of(args.subspan(3), isMatch))) {
-      continue;
-    }
-    lines += clientListLine(other);
+  for (const auto& [id, other] : session.server().sessions) {
+    if (other->isClosed() || !isListed(id, other->subscriber.count() != 0)) continue;
+    lines += clientListLine(*other);
   }
-  if (filter.empty()) lines += session.server().census.clientLines();
+  for (const auto& [id, line] : session.server().census.clientLines()) {
+    if (isListed(id, line.contains(" flags=P"))) lines += line;
+  }
   reply.verbatim("txt", lines);
+}
+
+// CLIENT LIST shows such a client, so a count of 0 would wrongly say that it has left.
+bool refusesForeignClient(RespSession& session, std::string_view filter, std::string_view value,
+                          Reply& reply) {
+  if (filter != "id" && filter != "addr") return false;
+  const std::string field = (filter == "id" ? "id=" : " addr=") + std::string(value) + ' ';
+  const auto hasField = [&](const auto& each) { return each.second.contains(field); };
+  if (std::ranges::none_of(session.server().census.clientLines(), hasField)) return false;
+  reply.error("ERR that client is connected to another member: send this to its laddr");
+  return true;
 }
 
 using KillFilters = std::map<std::string, std::string_view>;
@@ -163,6 +179,9 @@ void clientKill(RespSession& session, Args args, Reply& reply) {
     if (!error.empty()) return reply.error(error);
     filters[filter] = pair[1];
   }
+  for (const auto& [filter, value] : filters) {
+    if (refusesForeignClient(session, filter, value, reply)) return;
+  }
   const bool skipsCaller = equalsIgnoreCase(filters.extract("skipme").mapped(), "yes");
   reply.integer(closeSessions(session, filters, skipsCaller));
 }
@@ -178,6 +197,7 @@ void clientUnblock(RespSession& session, Args args, Reply& reply) {
   }
   const std::optional<std::int64_t> id = parseInteger(args[2]);
   if (!id) return reply.error(notAnInteger);
+  if (refusesForeignClient(session, "id", args[2], reply)) return;
   Waiters* waiters = session.server().waiters;
   const auto ending = withError ? Waiters::Ending::Unblocked : Waiters::Ending::Timeout;
   reply.integer(waiters != nullptr && waiters->end(static_cast<std::uint64_t>(*id), ending) ? 1
@@ -198,7 +218,7 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .summary = "Tells this connection's number."},
     {.name = "client|getname",
      .arity = 2,
-     .flags = CommandSpec::NoScript,
+     .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = getName,
      .summary = "Tells this connection's name."},
     {.name = "client|setname",
@@ -213,14 +233,14 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .summary = "Notes the client's LIB-NAME or LIB-VER."},
     {.name = "client|info",
      .arity = 2,
-     .flags = CommandSpec::NoScript,
+     .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = clientInfo,
      .summary = "Describes this connection."},
     {.name = "client|list",
      .arity = -2,
-     .flags = CommandSpec::NoScript,
+     .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = clientList,
-     .summary = "Describes this member's connections."},
+     .summary = "Describes this member's connections, and the named ones of the others."},
     {.name = "client|kill",
      .arity = -3,
      .flags = CommandSpec::NoScript,
@@ -248,7 +268,12 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
 
 void setClientName(RespSession& session, std::string_view name) {
   session.client.name = name;
-  session.server().census.setClient(session.client.id, name.empty() ? "" : clientListLine(session));
+  name.empty() ? session.server().census.setClient(session.client.id, {}) : reportClient(session);
+}
+
+void reportClient(RespSession& session) {
+  if (session.client.name.empty()) return;
+  session.server().census.setClient(session.client.id, clientListLine(session));
 }
 
 std::span<const CommandSpec> clientCommands() { return clientRows; }

@@ -127,7 +127,7 @@ bool spendOnVisits(const ReadCall& call, std::uint64_t count) {
 
 void storeResult(const WriteCall& call, ValueType type, Elements result, std::uint64_t count) {
   if (!fitsInPlaceOf(call, call.keys().find(call.args[1]), result.bytes()))
-    return replyOutOfMemory(call);
+    return refuseAtMemoryLimit(call);
   replyWithCount(call.reply, count);
   if (result.empty()) return void(deleteKey(call, call.args[1]));
   call.keys().set(call.args[1], type, std::move(result));

@@ -21,6 +21,15 @@ std::size_t bucketOfName(std::string_view name) {
   return ((name.size() * 211) + (letter(name.front()) * 29) + letter(name.back())) % nameBuckets;
 }
 
+// The store answers HELP, so earlier versions keep their words. They saw one member.
+std::string summaryIn(MachineVersion version, const CommandSpec& row) {
+  std::string summary(row.summary);
+  if (version.value >= 3) return summary;
+  if (row.name == "client|list") return "Describes this member's connections.";
+  if (row.name.starts_with("pubsub|")) summary.insert(summary.size() - 1, " at this member");
+  return summary;
+}
+
 void help(const StatelessCall& call) {
   const auto& [args, reply, version, database] = call;
   const std::vector<const CommandSpec*> rows =
@@ -29,7 +38,7 @@ void help(const StatelessCall& call) {
   reply.status(upperCase(args[0]) + " <subcommand> [<arg> ...]. Subcommands are:");
   for (const CommandSpec* row : rows) {
     reply.status(upperCase(row->name.substr(args[0].size() + 1)));
-    reply.status("    " + std::string(row->summary));
+    reply.status("    " + summaryIn(version, *row));
   }
 }
 
@@ -181,7 +190,7 @@ bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes) {
   const std::uint64_t most =
       (workerMemoryFactor * limits.memoryBytes) + (memoryOverdraftFactor * limits.requestBytes);
   const bool hasRoom = bytes == 0 || limits.memoryBytes == 0 || call.data.bytes() + bytes <= most;
-  if (!hasRoom) replyOutOfMemory(call);
+  if (!hasRoom) refuseAtMemoryLimit(call);
   return hasRoom;
 }
 
@@ -203,7 +212,7 @@ void replyOverMemoryLimit(const WriteCall& call) {
   call.reply.error(errorText({RejectionCode::OutOfMemory}));
 }
 
-void replyOutOfMemory(const WriteCall& call) {
+void refuseAtMemoryLimit(const WriteCall& call) {
   replyOverMemoryLimit(call);
   call.request.notePassed(PassedLimit::Memory);
 }
@@ -215,7 +224,7 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
   }
   if (command.has(CommandSpec::DenyOom) &&
       isOverMemoryLimit(call.data, call.request.limits, mayOverdraw)) {
-    return mayOverdraw ? replyOutOfMemory(call) : replyOverMemoryLimit(call);
+    return mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
   }
   const Lookups before = call.request.lookups;  // as in Redis, only reads count
   (*write)(call);

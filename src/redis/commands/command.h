@@ -37,7 +37,7 @@ struct RequestState {
   std::uint64_t scriptInstructions = 0;
   // The work so far, in steps (limits.h).
   std::uint64_t work = 0;
-  // Set by replyOutOfMemory(). A script clears it before each command that it calls.
+  // Set by replyOverMemoryLimit(). A script clears it before each command that it calls.
   bool wasOutOfMemory = false;
   // Set by noteUnchanged(). The store clears it after each command.
   bool wasUnchanged = false;
@@ -46,6 +46,8 @@ struct RequestState {
   std::uint64_t heldMessageBytes = 0;  // published since the Savepoint began
   Lookups lookups = {};
   PassedLimit passedLimit = PassedLimit::None;  // by this command; the store clears it
+  // A transaction of version 3 has begun below the memory limit. As in Redis, that admits its scripts.
+  bool mayOverdraw = false;
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {
@@ -160,6 +162,9 @@ struct CommandSpec {
     MovableKeys = 64,  // the positions of its keys depend on its words
     Blocking = 128,    // it may let a client wait; in the store it never does
     PubSub = 256,
+    // COMMAND does not show those that follow.
+    Undoable = 512,  // it may write and then reach a limit, so it runs within a Savepoint
+    Report = 1024,   // its SessionHandler changes nothing, and may write a long reply
   };
 
   std::string_view name = {};  // in lower case; a subcommand is `script|load`
@@ -229,7 +234,7 @@ std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view wo
 
 // Replies with the OOM error where Redis does, and sets RequestState::wasOutOfMemory.
 void replyOverMemoryLimit(const WriteCall& call);
-// The same for a command that Redis would run, however much memory it takes.
-void replyOutOfMemory(const WriteCall& call);
+// The same for a command that Redis would run, however much memory it takes. It is a PassedLimit.
+void refuseAtMemoryLimit(const WriteCall& call);
 
 }  // namespace raft::redis

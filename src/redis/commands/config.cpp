@@ -104,7 +104,7 @@ constexpr auto configRows = std::to_array<CommandSpec>({
     {.name = "config", .arity = -2, .summary = "Tells and changes settings."},
     {.name = "config|get",
      .arity = -3,
-     .flags = CommandSpec::NoScript,
+     .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = configGet,
      .summary = "Tells the settings that fit patterns."},
     {.name = "config|set",

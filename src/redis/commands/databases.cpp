@@ -94,7 +94,7 @@ void copyCommand(const WriteCall& call) {
     return call.reply.integer(0);
   }
   if (item->type() != ValueType::String && !fitsInPlaceOf(call, old, item->bytes())) {
-    return replyOutOfMemory(call);
+    return refuseAtMemoryLimit(call);
   }
   if (!copyItem(call, *item, target, call.args[2])) return;
   notifyIn(target, call, EventClass::Generic, "copy_to", call.args[2]);

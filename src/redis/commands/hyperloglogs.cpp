@@ -1,4 +1,4 @@
-// The commands for HyperLogLogs. Each decodes the values whole, and writes a changed one anew.
+// The commands for HyperLogLogs.
 #include <array>
 
 #include "redis/commands/collections.h"
@@ -20,30 +20,42 @@ bool mergeKeys(const ReadCall& call, Args keys, HyperLogLog& all) {
     const std::optional<const Item*> item = call.findString(key);
     if (!item) return false;
     if (*item == nullptr) continue;
-    const bool isOne = HyperLogLog::isOne((*item)->value());
-    if (isOne && all.merge((*item)->value())) continue;
-    call.reply.error(isOne ? "INVALIDOBJ Corrupted HLL object detected"
-                           : "WRONGTYPE Key is not a valid HyperLogLog string value.");
+    const bool hasValidHeader = HyperLogLog::hasValidHeader((*item)->value());
+    if (hasValidHeader && all.merge((*item)->value())) continue;
+    call.reply.error(hasValidHeader ? "INVALIDOBJ Corrupted HLL object detected"
+                                    : "WRONGTYPE Key is not a valid HyperLogLog string value.");
     return false;
   }
   return true;
 }
 
 // The first key keeps its deadline.
-void write(const WriteCall& call, const HyperLogLog& value) {
+void write(const WriteCall& call, std::string_view value) {
   const Item* old = call.keys().find(call.args[1]);
-  call.keys().set(call.args[1], value.encode(), old != nullptr ? old->deadline() : never);
+  call.keys().set(call.args[1], value, old != nullptr ? old->deadline() : never);
   notify(call, EventClass::String, "pfadd", call.args[1]);
 }
 
+void addToDense(const WriteCall& call, std::string_view dense) {
+  if (!call.request.spend(workPerElement * call.args.size(), call.reply)) return;
+  const std::string changed = HyperLogLog::addToDense(dense, call.args.subspan(2));
+  call.request.work += changed.size();
+  call.reply.integer(changed.empty() ? 0 : 1);
+  if (!changed.empty()) write(call, changed);
+}
+
 void pfadd(const WriteCall& call) {
+  const std::optional<const Item*> item = call.findString(call.args[1]);
+  if (!item) return;
+  if (*item != nullptr && HyperLogLog::isDense((*item)->value()))
+    return addToDense(call, (*item)->value());
   HyperLogLog value;
   if (!mergeKeys(call.asRead(), call.args.subspan(1, 1), value)) return;
   call.request.work += workPerElement * call.args.size();
-  bool hasChanged = call.keys().find(call.args[1]) == nullptr;
+  bool hasChanged = *item == nullptr;
   for (const std::string_view element : call.args.subspan(2)) hasChanged |= value.add(element);
   call.reply.integer(hasChanged ? 1 : 0);
-  if (hasChanged) write(call, value);
+  if (hasChanged) write(call, value.encode());
 }
 
 void pfcount(const ReadCall& call) {
@@ -55,7 +67,7 @@ void pfmerge(const WriteCall& call) {
   HyperLogLog all;
   if (!mergeKeys(call.asRead(), call.args.subspan(1), all)) return;
   call.reply.ok();
-  write(call, all);
+  write(call, all.encode());
 }
 
 std::uint64_t bytesOfCount(Args args, const Keyspace&) { return workPerValue * args.size(); }

@@ -15,6 +15,7 @@ inline void notifyIn(const Keyspace& keys, const WriteCall& call, EventClass kin
                      std::string_view event, std::string_view key) {
   if (!areEventsOn(call)) return;
   call.request.work += workPerEvent + (workPerEventByte * key.size());
+  call.request.heldMessageBytes += 2 * (frameOverheadBytes + key.size());
   keys.notify(kind, event, key);
 }
 

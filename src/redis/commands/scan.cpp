@@ -1,10 +1,12 @@
 #include "redis/commands/scan.h"
 
+#include <algorithm>
 #include <charconv>
 #include <string>
 
 #include "redis/commands/glob.h"
 #include "redis/keyspace/hashed.h"
+#include "redis/keyspace/sorted_set.h"
 
 namespace raft::redis {
 namespace {
@@ -65,6 +67,18 @@ std::optional<std::vector<Element>> matchingElements(const ReadCall& call, const
   return std::nullopt;
 }
 
+// Gives all of a small value the order that it has in Redis.
+void sortAsRedis(std::vector<Element>& found, ValueType type) {
+  if (type == ValueType::Set) {
+    std::ranges::stable_sort(found, {},
+                             [](Element member) { return parseInteger(hashed::nameOf(member)); });
+  } else if (type == ValueType::SortedSet) {
+    std::ranges::sort(found, {}, [](Element member) {
+      return std::pair(sorted_set::scoreIn(member.value), hashed::nameOf(member));
+    });
+  }
+}
+
 }  // namespace
 
 Parsed<ScanOptions> parseScanOptions(Args words, bool takesType) {
@@ -98,8 +112,10 @@ void scanElements(const ReadCall& call, ValueType type,
       elements->empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false);
   if (!options) return call.reply.error(options.error());
   const ScanStep step = nextScanStep(*elements, *options);
-  const auto found = matchingElements(call, *elements, step.range, options->pattern);
+  auto found = matchingElements(call, *elements, step.range, options->pattern);
   if (!found) return;
+  if (call.request.version.value >= 3 && found->size() <= maxScannedAtOnce)
+    sortAsRedis(*found, type);
   call.reply.array(2);
   call.reply.bulk(std::to_string(step.nextCursor));
   call.reply.array(found->size() * (writeValue != nullptr ? 2 : 1));

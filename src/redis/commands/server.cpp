@@ -91,6 +91,7 @@ constexpr auto serverRows = std::to_array<CommandSpec>({
      .summary = "Tells the cluster's time."},
     {.name = "info",
      .arity = -1,
+     .flags = CommandSpec::Report,
      .handler = info,
      .summary = "Tells what this member knows. It may be stale."},
     {.name = "role",

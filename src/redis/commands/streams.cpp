@@ -100,7 +100,7 @@ bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
   const std::uint64_t nameBytes = 2 * consumer.size() * newConsumers;
   if (newConsumers > 0 && consumer.size() > maxShortConsumerBytes &&
       (isOverMemoryLimit(call.data, call.request.limits) || !fitsInMemory(call, nameBytes))) {
-    replyOutOfMemory(call);
+    refuseAtMemoryLimit(call);
     return false;
   }
   return checkRoomForWorker(call, nameBytes + (recordBytes * (newConsumers + newPending)));

@@ -198,6 +198,7 @@ class Delivery {
 
 void xreadgroup(const WriteCall& call) {
   const Parsed<ReadWords> words = parseRead(call.args);
+  if (!words && words.error() == namesTooLong) call.request.notePassed(PassedLimit::GroupNames);
   if (!words) return call.reply.error(words.error());
   const std::uint64_t workPerKey = workPerLookup + words->group.size() + words->consumer.size();
   if (!call.request.spend(workPerKey * words->keys.size(), call.reply)) return;

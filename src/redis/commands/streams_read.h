@@ -21,6 +21,11 @@ struct ReadWords {
   std::optional<Millis> timeout = {};  // of BLOCK; 0: for ever
 };
 
+// The error of parseRead() beyond maxGroupReadNameBytes.
+constexpr std::string_view namesTooLong =
+    "ERR XREADGROUP names too many streams for so long a group and consumer: read fewer at once, "
+    "or use shorter names";
+
 // Requires that the first word is XREAD or XREADGROUP.
 Parsed<ReadWords> parseRead(Args args);
 

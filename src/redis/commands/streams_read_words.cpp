@@ -77,9 +77,7 @@ Parsed<ReadWords> parseRead(Args args) {
   words.keys = rest.subspan(1, rest.size() / 2);
   words.ids = rest.last(rest.size() / 2);
   if (words.keys.size() * (words.group.size() + words.consumer.size()) > maxGroupReadNameBytes) {
-    return std::unexpected(
-        "ERR XREADGROUP names too many streams for so long a group and consumer: read fewer at "
-        "once, or use shorter names");
+    return std::unexpected(namesTooLong);
   }
   return words;
 }

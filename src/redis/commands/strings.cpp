@@ -87,7 +87,7 @@ bool pairsFit(const WriteCall& call) {
 bool checkPairs(const WriteCall& call) {
   const bool arePairs = call.args.size() % 2 == 1;
   if (arePairs && pairsFit(call)) return true;
-  arePairs ? replyOutOfMemory(call) : call.reply.error(wrongArityText(lowerCase(call.args[0])));
+  arePairs ? refuseAtMemoryLimit(call) : call.reply.error(wrongArityText(lowerCase(call.args[0])));
   return false;
 }
 
@@ -200,19 +200,19 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .summary = "Writes a value that lasts so many milliseconds."},
     {.name = "getset",
      .arity = 3,
-     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
+     .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast | CommandSpec::Undoable,
      .keys = oneKey,
      .handler = getset,
      .summary = "Writes a value, and replies with the old one."},
     {.name = "getdel",
      .arity = 2,
-     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .flags = CommandSpec::Write | CommandSpec::Fast | CommandSpec::Undoable,
      .keys = oneKey,
      .handler = getdel,
      .summary = "Reads a value, and deletes its key."},
     {.name = "getex",
      .arity = -2,
-     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .flags = CommandSpec::Write | CommandSpec::Fast | CommandSpec::Undoable,
      .keys = oneKey,
      .handler = getex,
      .summary = "Reads a value, and may change its deadline."},

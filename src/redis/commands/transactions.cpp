@@ -3,6 +3,7 @@
 
 #include "raft/wire.h"
 #include "redis/commands/groups.h"
+#include "redis/pubsub/commands.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -21,8 +22,11 @@ void multi(RespSession& session, Args, Reply& reply) {
 // Handles only an EXEC that fails. The session sends a valid transaction to the store instead.
 void rejectExec(RespSession& session, Args, Reply& reply) {
   if (!session.transaction) return reply.error("ERR EXEC without MULTI");
+  const PassedLimit limit = session.transaction->passedLimit;
   endTransaction(session);
-  reply.error("EXECABORT Transaction discarded because of previous errors.");
+  reply.error(limit == PassedLimit::None
+                  ? "EXECABORT Transaction discarded because of previous errors."
+                  : limitErrorText(limit, session.server().limits, true));
 }
 
 void discard(RespSession& session, Args, Reply& reply) {
@@ -109,6 +113,25 @@ void completeWatch(RespSession& session, std::string_view stored, Reply& reply) 
     return reply.ok();
   session.hasFailedWatch = true;
   added ? reply.error(tooManyWatches) : reply.raw(stored);
+}
+
+PassedLimit findSessionLimit(RespSession& session, const Transaction& multi) {
+  if (!pubsub::hasRoomFor(session.subscriber, multi.queued)) return PassedLimit::Subscriptions;
+  std::string replies;
+  for (std::size_t i = 0; i < multi.rows.size(); ++i) {
+    if (!multi.rows[i]->has(CommandSpec::Report)) continue;
+    const std::vector<std::string_view> args(multi.queued[i].begin(), multi.queued[i].end());
+    Reply reply(replies, session.client.protocol);
+    std::get<CommandSpec::SessionHandler>(multi.rows[i]->handler)(session, args, reply);
+    if (multi.passedLimit != PassedLimit::None) return multi.passedLimit;  // by refuseAtLimit()
+    if (replies.size() > session.server().limits.replyBytes) return PassedLimit::Reply;
+  }
+  return PassedLimit::None;
+}
+
+void refuseAtLimit(RespSession& session, PassedLimit limit, Reply& reply) {
+  if (session.transaction) session.transaction->passedLimit = limit;
+  reply.error(limitErrorText(limit, session.server().limits, false));
 }
 
 void endTransaction(RespSession& session) {

@@ -36,6 +36,17 @@ std::uint64_t murmurHash(std::string_view bytes) {
   return fold(fold(hash) * factor);
 }
 
+struct Register {
+  std::size_t index;
+  std::uint8_t value;
+};
+
+Register registerFor(std::string_view element) {
+  const std::uint64_t hash = murmurHash(element);
+  const int value = 1 + std::min(std::countr_zero(hash >> indexBits), valueBits);
+  return {hash % HyperLogLog::registerCount, static_cast<std::uint8_t>(value)};
+}
+
 // The two series of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches".
 // Each product that is added has a power of two as a factor, so a fused multiply-add rounds alike.
 double sigma(double x) {
@@ -66,7 +77,7 @@ double tau(double x) {
 }  // namespace
 }  // namespace hyperloglog
 
-bool HyperLogLog::isOne(std::string_view value) {
+bool HyperLogLog::hasValidHeader(std::string_view value) {
   using namespace hyperloglog;
   if (value.size() < sparseHeader.size() || !value.starts_with("HYLL")) return false;
   return value[encodingAt] == 1 || (value[encodingAt] == 0 && value.size() == denseBytes);
@@ -106,13 +117,32 @@ bool HyperLogLog::mergeRuns(std::string_view runs) {
 }
 
 bool HyperLogLog::add(std::string_view element) {
-  using namespace hyperloglog;
-  const std::uint64_t hash = murmurHash(element);
-  const int value = 1 + std::min(std::countr_zero(hash >> indexBits), valueBits);
-  std::uint8_t& own = registers_.at(hash % registerCount);
-  if (value <= own) return false;
-  own = static_cast<std::uint8_t>(value);
+  const auto [index, value] = hyperloglog::registerFor(element);
+  if (value <= registers_.at(index)) return false;
+  registers_.at(index) = value;
   return true;
+}
+
+bool HyperLogLog::isDense(std::string_view value) {
+  return hasValidHeader(value) && value[hyperloglog::encodingAt] == 0;
+}
+
+std::string HyperLogLog::addToDense(std::string_view dense,
+                                    std::span<const std::string_view> elements) {
+  using namespace hyperloglog;
+  std::string changed;
+  for (const std::string_view element : elements) {
+    const auto [index, value] = registerFor(element);
+    const std::size_t place = sparseHeader.size() + (index / 4 * 3);
+    const std::size_t shift = 6 * (index % 4);
+    const std::uint64_t bits = loadLittleEndian<3>(dense.substr(place));
+    const std::uint64_t old = (bits >> shift) % 64;
+    if (value <= old) continue;
+    if (changed.empty()) dense = changed.assign(dense);
+    storeLittleEndian<3>(&changed[place], bits + ((value - old) << shift));
+    changed[sparseHeader.size() - 1] = sparseHeader.back();  // the cached count is stale
+  }
+  return changed;
 }
 
 std::uint64_t HyperLogLog::count() const {

@@ -8,6 +8,7 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -18,9 +19,12 @@ class HyperLogLog {
   static constexpr std::size_t registerCount = 16384;
 
   // Whether the value has the header, and if it is dense, the size.
-  static bool isOne(std::string_view value);
+  static bool hasValidHeader(std::string_view value);
+  static bool isDense(std::string_view value);
+  // Adds to a value that isDense(), without decoding it. The result is empty if nothing changes.
+  static std::string addToDense(std::string_view dense, std::span<const std::string_view> elements);
 
-  // Adds all elements of a value that isOne(). Returns false if its runs are corrupt.
+  // Adds all elements of a value that hasValidHeader(). Returns false if its runs are corrupt.
   bool merge(std::string_view value);
   // Returns whether a register has changed.
   bool add(std::string_view element);

@@ -9,6 +9,10 @@
 namespace raft::redis {
 namespace {
 
+bool isMemoryFull(const WriteCall& call) {
+  return !call.request.mayOverdraw && isOverMemoryLimit(call.data, call.request.limits);
+}
+
 // A script's source and the flags of its shebang, such as `#!lua flags=no-writes,allow-oom`.
 struct ParsedScript {
   std::string_view source = {};  // it keeps the shebang's line break, so lines keep their numbers
@@ -67,14 +71,14 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
     if (script.isReadOnly) {
       return refuse("ERR Can not execute a script with write flag using *_ro command.");
     }
-    if (!parsed->allowsOom && isOverMemoryLimit(call.data, call.request.limits)) {
+    if (!parsed->allowsOom && isMemoryFull(call)) {
       replyOverMemoryLimit(call);
       return false;
     }
   }
   script.source = parsed->source;
   script.isReadOnly = script.isReadOnly || parsed->noWrites;
-  script.mayOverdraw = parsed->allowsOom;
+  script.mayOverdraw = parsed->allowsOom || call.request.mayOverdraw;
   const DatabaseIndex database = call.request.database;
   const bool hasCompiled = lua::run(script, call);
   call.request.database = database;  // a script's SELECT ends with it
@@ -106,7 +110,7 @@ void evalScript(const WriteCall& call) {
   const std::shared_ptr<const std::string> kept = call.data.scripts.find(sha);
   if (by == ScriptBy::Sha && kept == nullptr) return call.reply.error(noScript);
   // Over the memory limit a script still runs, since it may delete keys. But it is not kept.
-  const bool shouldKeep = kept == nullptr && !isOverMemoryLimit(call.data, call.request.limits);
+  const bool shouldKeep = kept == nullptr && !isMemoryFull(call);
   const auto keys = static_cast<std::size_t>(*count);
   const lua::Script script = {.sha = sha,
                               .keys = words.first(keys),
@@ -122,7 +126,7 @@ void scriptLoad(const WriteCall& call) {
   const std::string_view text = call.args[2];
   const std::string sha = sha1Hex(text);
   if (call.data.scripts.find(sha) == nullptr) {
-    if (isOverMemoryLimit(call.data, call.request.limits)) return replyOverMemoryLimit(call);
+    if (isMemoryFull(call)) return replyOverMemoryLimit(call);
     const auto parsed = parseShebang(text);
     if (!parsed) return call.reply.error(parsed.error());
     if (const auto error = lua::checkSyntax(parsed->source, call)) return call.reply.error(*error);
@@ -156,25 +160,27 @@ void scriptKill(const StatelessCall& call) {
 constexpr auto scriptRows = std::to_array<CommandSpec>({
     {.name = "eval",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, false>,
      .summary = "Runs a Lua script as one step."},
     {.name = "evalsha",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Sha, false>,
      .summary = "Runs the loaded script that has this SHA-1."},
     {.name = "eval_ro",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly |
+              CommandSpec::Undoable,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, true>,
      .summary = "Runs a Lua script, and refuses its writes."},
     {.name = "evalsha_ro",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::ReadOnly |
+              CommandSpec::Undoable,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Sha, true>,
      .summary = "Runs the loaded script that has this SHA-1, and refuses its writes."},

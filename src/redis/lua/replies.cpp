@@ -39,6 +39,10 @@ class ReplyWriter {
     const layout::Value value = layout::valueAt(state_, -1);
     sandbox_.charge(3 + 4 * price::copy(value.stringSize()));
     if (depth > maxReplyDepth || lua_checkstack(state_, 8) == 0) {
+      // Redis gives this error, too, but deeper. So it stays for a script that has had no effect.
+      RequestState& request = sandbox_.call.request;
+      if (sandbox_.script.mayOverdraw || request.heldMessageBytes != 0)
+        request.notePassed(PassedLimit::Nesting);
       reply_.error("ERR reached lua stack limit");
     } else if (value.type == LUA_TSTRING) {
       reply_.bulk(stringAt(state_, -1));

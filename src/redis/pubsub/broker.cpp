@@ -31,12 +31,12 @@ Subscriber::~Subscriber() {
   broker_.subscribers_.erase(id_);
 }
 
-std::optional<std::string_view> Subscriber::checkRoom(Kind kind, Args wanted) const {
-  std::set<std::string_view> added;
+std::optional<std::string_view> Subscriber::checkRoom(const Wanted& wanted) const {
+  std::set<Wanted::value_type> added;
   std::uint64_t bytes = nameBytes_;
   std::uint64_t total = broker_.subscriptionBytes_;
-  for (const std::string_view name : wanted) {
-    if (names(kind).contains(name) || !added.insert(name).second) continue;
+  for (const auto& [kind, name] : wanted) {
+    if (names(kind).contains(name) || !added.emplace(kind, name).second) continue;
     bytes += name.size();
     total += memoryOf(name);
     if (count() + added.size() > maxSubscriptions || bytes > maxSubscribedNameBytes) {

@@ -38,6 +38,7 @@ class Census;
 class Subscriber {
  public:
   using Names = std::set<std::string, std::less<>>;
+  using Wanted = std::vector<std::pair<Kind, std::string_view>>;
 
   // The broker and `protocol`, which is the connection's, must outlive it.
   Subscriber(Broker& broker, std::uint64_t id, const Protocol& protocol);
@@ -45,7 +46,7 @@ class Subscriber {
   ~Subscriber();
 
   // Returns the error reply if these subscriptions would pass a limit.
-  std::optional<std::string_view> checkRoom(Kind kind, Args names) const;
+  std::optional<std::string_view> checkRoom(const Wanted& wanted) const;
   // These two do nothing if it is so already.
   void subscribe(Kind kind, std::string_view name);
   void unsubscribe(Kind kind, std::string_view name);

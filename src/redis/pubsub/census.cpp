@@ -11,7 +11,6 @@ namespace census {
 namespace {
 
 constexpr char clientLetter = 'n';
-constexpr std::uint64_t clientIdsPerMember = 1'000'000'000'000;
 
 char letterOf(Kind kind) { return std::string_view("cps").at(std::to_underlying(kind)); }
 
@@ -22,6 +21,28 @@ auto keysWith(char letter, const auto& table) {
 
 std::uint64_t numberIn(std::string_view word) {
   return static_cast<std::uint64_t>(parseInteger(word).value_or(0));
+}
+
+// Visits the patterns whose literal beginning fits the channel, until `visit` returns false.
+bool visitCandidates(const auto& table, std::string_view channel, const auto& visit) {
+  constexpr std::string_view wildcards = "*?[\\";
+  const auto visitAll = [&](const std::string& prefix) {
+    for (auto each = table.lower_bound(prefix);
+         each != table.end() && each->first.starts_with(prefix); ++each) {
+      if (!visit(std::string_view(each->first).substr(1), each->second)) return false;
+    }
+    return true;
+  };
+  std::string prefix(1, letterOf(Kind::Pattern));
+  for (const char next :
+       channel.substr(0, std::min(channel.find_first_of(wildcards), maxPatternPrefixBytes))) {
+    const auto first = table.lower_bound(prefix);
+    if (first == table.end() || !first->first.starts_with(prefix)) return true;
+    if (!std::ranges::all_of(wildcards, [&](char each) { return visitAll(prefix + each); }))
+      return false;
+    prefix += next;
+  }
+  return visitAll(prefix);
 }
 
 }  // namespace
@@ -51,11 +72,26 @@ void Census::setView(View view) {
   });
 }
 
+bool Census::hasNews() {
+  if (view_.others.empty()) return false;
+  return owesAll_ ? asks_ || !own_.empty() || !reported_[view_.self].empty() : !changed_.empty();
+}
+
+void Census::holdUntilReported(std::uint64_t client) {
+  if (hasNews()) heldForNext_.insert(client);
+}
+
+void Census::release(const std::set<std::uint64_t>& clients) const {
+  for (const std::uint64_t client : clients) onReported(client);
+}
+
 std::string Census::takeRequest() {
   if (view_.others.empty()) owesAll_ = true;  // to whoever joins
-  const bool hasNews =
-      owesAll_ ? asks_ || !own_.empty() || !reported_[view_.self].empty() : !changed_.empty();
-  if (isWaiting_ || view_.others.empty() || !hasNews) return {};
+  if (isWaiting_) return {};
+  if (!hasNews()) {
+    release(std::exchange(heldForNext_, {}));
+    return {};
+  }
   std::vector<std::string> words = {"", "census", std::to_string(view_.self), "changes"};
   if (std::exchange(owesAll_, false)) {
     words.back() = asks_ ? "ask" : "all";
@@ -72,12 +108,17 @@ std::string Census::takeRequest() {
   std::string request = beginRequest({});
   appendCommand(request, std::vector<std::string_view>(words.begin(), words.end()));
   isWaiting_ = true;
+  if (changed_.empty()) heldForLast_ = std::exchange(heldForNext_, {});
   return request;
 }
 
 void Census::onAnswer(bool isApplied) {
   isWaiting_ = false;
-  if (!isApplied) owesAll_ = true;
+  if (!isApplied) {
+    owesAll_ = true;
+    release(std::exchange(heldForNext_, {}));
+  }
+  release(std::exchange(heldForLast_, {}));
 }
 
 void Census::onReport(Args words) {
@@ -92,7 +133,9 @@ void Census::onReport(Args words) {
   if (member == view_.self && isWaiting_) {
     asks_ = false;
   } else {
-    owesAll_ = true;
+    // As changes, since `all` would empty the others' counts until its last piece.
+    for (const auto& [key, value] : own_) changed_.insert(key);
+    owesAll_ |= member == view_.self;
     onChange();
   }
 }
@@ -123,28 +166,24 @@ std::uint64_t Census::subscribersOf(Kind kind, std::string_view name) const {
 std::uint64_t Census::subscribersByPatterns(std::string_view channel) const {
   std::uint64_t count = 0;
   std::uint64_t steps = maxStepsPerMatch;
+  const auto add = [&](std::string_view pattern, std::string_view subscribers) {
+    // As in Redis, only the empty pattern matches an empty name.
+    const std::optional<bool> isMatch =
+        channel.empty() ? pattern.empty() : globMatchesInSteps(pattern, channel, steps);
+    if (isMatch.value_or(false)) count += census::numberIn(subscribers);
+    return isMatch.has_value();
+  };
   for (const Table* table : tablesOfOthers()) {
-    for (const auto& [key, value] : census::keysWith(census::letterOf(Kind::Pattern), *table)) {
-      const std::string_view pattern = std::string_view(key).substr(1);
-      // As in Redis, only the empty pattern matches an empty name.
-      const std::optional<bool> isMatch =
-          channel.empty() ? pattern.empty() : globMatchesInSteps(pattern, channel, steps);
-      if (!isMatch) return count;
-      if (*isMatch) count += census::numberIn(value);
-    }
+    if (!census::visitCandidates(*table, channel, add)) return std::max<std::uint64_t>(count, 1);
   }
   return count;
 }
 
-std::string Census::clientLines() const {
-  std::string lines;
-  for (const auto& [member, answers] : view_.others) {
-    const auto table = reported_.find(member);
-    if (!answers || table == reported_.end()) continue;
-    for (const auto& [key, line] : census::keysWith(census::clientLetter, table->second)) {
-      const std::uint64_t id = census::numberIn(std::string_view(key).substr(1));
-      lines += "id=" + std::to_string((member * census::clientIdsPerMember) + id);
-      lines += std::string_view(line).substr(std::min(line.find(' '), line.size()));
+std::map<std::uint64_t, std::string_view> Census::clientLines() const {
+  std::map<std::uint64_t, std::string_view> lines;
+  for (const Table* table : tablesOfOthers()) {
+    for (const auto& [key, line] : census::keysWith(census::clientLetter, *table)) {
+      lines[census::numberIn(std::string_view(key).substr(1))] = line;
     }
   }
   return lines;

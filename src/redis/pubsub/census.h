@@ -35,10 +35,18 @@ class Census {
 
   // The server sets it. It asks for takeRequest(), later.
   std::function<void()> onChange = [] {};
+  // The server sets it, too. It ends holdUntilReported() for a client, which may have left.
+  std::function<void(std::uint64_t client)> onReported = [](std::uint64_t) {};
 
   // These two note this member's own. 0 subscribers, or an empty line, remove one.
   void setSubscribers(Kind kind, std::string_view name, std::uint64_t count);
   void setClient(std::uint64_t id, std::string line);
+  // The client gets no byte until the changes so far are in the log, or their report has failed. So
+  // every member counts a subscription that is confirmed.
+  void holdUntilReported(std::uint64_t client);
+  bool holds(std::uint64_t client) const {
+    return heldForNext_.contains(client) || heldForLast_.contains(client);
+  }
 
   // Call it before takeRequest(), and whenever a member may have fallen silent.
   void setView(View view);
@@ -51,10 +59,10 @@ class Census {
 
   // These three concern the other members.
   std::uint64_t subscribersOf(Kind kind, std::string_view name) const;
-  // The subscribers of the patterns that match the channel, as far as maxStepsPerMatch reaches.
+  // The subscribers of the patterns that match the channel. At least 1 beyond maxStepsPerMatch.
   std::uint64_t subscribersByPatterns(std::string_view channel) const;
-  // Each id begins with the member's, so that it names no client of this one.
-  std::string clientLines() const;
+  // By id. Valid until the next change.
+  std::map<std::uint64_t, std::string_view> clientLines() const;
   // The names that have subscribers at any member, also at this one. Valid until the next change.
   std::set<std::string_view> names(Kind kind) const;
 
@@ -62,12 +70,16 @@ class Census {
   using Table = std::map<std::string, std::string, std::less<>>;
 
   void set(std::string key, std::string value);
+  bool hasNews();
+  void release(const std::set<std::uint64_t>& clients) const;
   std::vector<const Table*> tablesOfOthers() const;
 
   View view_ = {};
   Table own_ = {};
   std::map<std::uint32_t, Table> reported_ = {};
-  std::set<std::string> changed_ = {};  // keys of `own_` that are to be reported
+  std::set<std::string> changed_ = {};        // keys of `own_` that are to be reported
+  std::set<std::uint64_t> heldForNext_ = {};  // clients, by the report that they await
+  std::set<std::uint64_t> heldForLast_ = {};
   bool owesAll_ = true;
   bool asks_ = false;
   bool isWaiting_ = false;

@@ -49,8 +49,8 @@ class Censuses : public testing::Test {
 
   std::array<InProcessServer, 3> members = {};
   RespSession asker{members[0].service, 1, "asker"};
-  std::unique_ptr<RespSession> one = std::make_unique<RespSession>(members[1].service, 1, "one");
-  RespSession two{members[2].service, 1, "two"};
+  std::unique_ptr<RespSession> one = std::make_unique<RespSession>(members[1].service, 11, "one");
+  RespSession two{members[2].service, 21, "two"};
 };
 
 TEST_F(Censuses, CountTheSubscribersOfAllMembers) {
@@ -70,11 +70,27 @@ TEST_F(Censuses, CountTheSubscribersOfAllMembers) {
   EXPECT_EQ(ask("publish a x"), ":0\r\n");
 }
 
-TEST_F(Censuses, ListNamedClientsUnderIdsOfTheirOwn) {
+TEST_F(Censuses, HoldAConfirmationUntilAllCountIt) {
+  members[1].talk(*one, "psubscribe * a?c ab* abc [ab]bc abc* abcd* b* ab\n");
+  EXPECT_TRUE(census(1).holds(11));
+  exchange();
+  EXPECT_FALSE(census(1).holds(11));
+  EXPECT_EQ(ask("publish abc x\npublish a*c x"), ":6\r\n:2\r\n");
+}
+
+TEST_F(Censuses, ListTheNamedClientsOfAllMembers) {
   members[1].talk(*one, "client setname worker\n");
   exchange();
-  EXPECT_THAT(ask("client list"), HasSubstr("\nid=1000000000001 addr=one "));
+  EXPECT_THAT(ask("client list"), HasSubstr("\nid=11 addr=one "));
   EXPECT_THAT(ask("client list"), Not(HasSubstr("addr=two")));
+  EXPECT_THAT(ask("client list id 5 11"), HasSubstr("worker"));
+  EXPECT_THAT(ask("client list type normal"), HasSubstr("worker"));
+  EXPECT_THAT(ask("client list id 1\nclient list type pubsub"), Not(HasSubstr("worker")));
+  members[1].talk(*one, "subscribe a\n");
+  exchange();
+  EXPECT_THAT(ask("client list type pubsub"), HasSubstr("worker"));
+  EXPECT_THAT(ask("client kill id 11"), HasSubstr("another member"));
+  EXPECT_THAT(ask("client unblock 11"), HasSubstr("another member"));
   one.reset();
   exchange();
   EXPECT_THAT(ask("client list"), Not(HasSubstr("worker")));

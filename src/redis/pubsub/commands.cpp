@@ -39,11 +39,15 @@ void confirm(Kind kind, const char* verb, std::optional<std::string_view> name,
 template <Kind kind>
 void subscribe(RespSession& session, Args args, Reply& reply) {
   Subscriber& subscriber = session.subscriber;
-  if (const auto error = subscriber.checkRoom(kind, args.subspan(1))) return reply.error(*error);
+  Subscriber::Wanted wanted;
+  for (const std::string_view name : args.subspan(1)) wanted.emplace_back(kind, name);
+  if (const auto error = subscriber.checkRoom(wanted)) return reply.error(*error);
   for (const std::string_view name : args.subspan(1)) {
     subscriber.subscribe(kind, name);
     confirm(kind, "subscribe", name, subscriber, reply);
   }
+  reportClient(session);
+  session.server().census.holdUntilReported(session.client.id);
 }
 
 template <Kind kind>
@@ -55,9 +59,11 @@ void unsubscribe(RespSession& session, Args args, Reply& reply) {
     confirm(kind, "unsubscribe", name, subscriber, reply);
   };
   for (const std::string_view name : args.subspan(1)) leave(name);
-  if (args.size() > 1) return;
-  if (own.empty()) confirm(kind, "unsubscribe", std::nullopt, subscriber, reply);
-  while (!own.empty()) leave(std::string(*own.begin()));
+  if (args.size() == 1) {
+    if (own.empty()) confirm(kind, "unsubscribe", std::nullopt, subscriber, reply);
+    while (!own.empty()) leave(std::string(*own.begin()));
+  }
+  reportClient(session);
 }
 
 template <Kind kind>
@@ -72,13 +78,13 @@ void listChannels(RespSession& session, Args args, Reply& reply) {
   for (const std::string_view name : session.server().census.names(kind)) {
     std::optional<bool> isMatch = args.size() == 2 || (name.empty() && args[2].empty());
     if (args.size() == 3 && !name.empty()) isMatch = globMatchesInSteps(args[2], name, steps);
-    if (!isMatch) return reply.error("ERR this pattern takes too long to match: use a simpler one");
+    if (!isMatch) return refuseAtLimit(session, PassedLimit::Pattern, reply);
     if (!*isMatch) continue;
     names.emplace_back(name);
     bytes += name.size();
   }
   if (bytes > session.server().limits.replyBytes) {
-    return reply.error("ERR the names of these channels are too long (--max-reply): use a pattern");
+    return refuseAtLimit(session, PassedLimit::Reply, reply);
   }
   reply.array(names.size());
   for (const std::string_view name : names) reply.bulk(name);
@@ -106,7 +112,6 @@ void countPatterns(RespSession& session, Args, Reply& reply) {
 
 constexpr int subscriptionFlags = CommandSpec::PubSub | CommandSpec::NoScript;
 
-// The summaries of version 2's subcommands are stored data, so they still speak of one member.
 constexpr auto rows = std::to_array<CommandSpec>({
     {.name = "publish",
      .arity = 3,
@@ -138,24 +143,24 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .handler = unsubscribe<Kind::Pattern>,
      .summary = "Stops listening to some patterns, or to all.",
      .since = 2},
-    {.name = "pubsub", .arity = -2, .summary = "Tells of this member's subscriptions.", .since = 2},
+    {.name = "pubsub", .arity = -2, .summary = "Tells of the subscriptions.", .since = 2},
     {.name = "pubsub|channels",
      .arity = -2,
-     .flags = subscriptionFlags,
+     .flags = subscriptionFlags | CommandSpec::Report,
      .handler = listChannels<Kind::Channel>,
-     .summary = "Lists the channels that have subscribers at this member.",
+     .summary = "Lists the channels that have subscribers.",
      .since = 2},
     {.name = "pubsub|numsub",
      .arity = -2,
-     .flags = subscriptionFlags,
+     .flags = subscriptionFlags | CommandSpec::Report,
      .handler = countSubscribers<Kind::Channel>,
-     .summary = "Counts the subscribers of channels at this member.",
+     .summary = "Counts the subscribers of channels.",
      .since = 2},
     {.name = "pubsub|numpat",
      .arity = 2,
      .flags = subscriptionFlags,
      .handler = countPatterns,
-     .summary = "Counts the patterns that have subscribers at this member.",
+     .summary = "Counts the patterns that have subscribers.",
      .since = 2},
     {.name = "spublish",
      .arity = 3,
@@ -177,13 +182,13 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .since = 3},
     {.name = "pubsub|shardchannels",
      .arity = -2,
-     .flags = subscriptionFlags,
+     .flags = subscriptionFlags | CommandSpec::Report,
      .handler = listChannels<Kind::ShardChannel>,
      .summary = "Lists the sharded channels that have subscribers.",
      .since = 3},
     {.name = "pubsub|shardnumsub",
      .arity = -2,
-     .flags = subscriptionFlags,
+     .flags = subscriptionFlags | CommandSpec::Report,
      .handler = countSubscribers<Kind::ShardChannel>,
      .summary = "Counts the subscribers of sharded channels.",
      .since = 3},
@@ -194,6 +199,24 @@ constexpr auto rows = std::to_array<CommandSpec>({
 bool subscribes(const CommandSpec& command) {
   return command.has(CommandSpec::PubSub) && command.name.ends_with("subscribe") &&
          !command.name.ends_with("unsubscribe");
+}
+
+bool needsReadIndex(const CommandSpec& command) {
+  return subscribes(command) ||
+         (command.has(CommandSpec::PubSub) && command.name.starts_with("pubsub|"));
+}
+
+bool hasRoomFor(const Subscriber& subscriber, std::span<const std::vector<std::string>> commands) {
+  constexpr std::array verbs = {"subscribe", "psubscribe", "ssubscribe"};
+  Subscriber::Wanted wanted;
+  for (const std::span<const std::string> words : commands) {
+    for (const Kind kind : {Kind::Channel, Kind::Pattern, Kind::ShardChannel}) {
+      if (words.empty() || !equalsIgnoreCase(words[0], verbs.at(std::to_underlying(kind))))
+        continue;
+      for (const std::string& name : words.subspan(1)) wanted.emplace_back(kind, name);
+    }
+  }
+  return !subscriber.checkRoom(wanted);
 }
 
 bool publishes(const CommandSpec& command) {
@@ -212,7 +235,7 @@ bool isAllowedWhileSubscribed(const CommandSpec& command) {
 std::vector<std::string> wordsToKeep(const CommandSpec& command, Args args) {
   if (publishes(command)) return {std::string(args[0]), std::string(args[1])};
   // In a transaction, a PING may follow a SUBSCRIBE.
-  if (subscribes(command) || command.name == "ping") return {args.begin(), args.end()};
+  if (needsReadIndex(command) || command.name == "ping") return {args.begin(), args.end()};
   return {};
 }
 

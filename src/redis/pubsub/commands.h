@@ -5,11 +5,16 @@
 #include <vector>
 
 #include "redis/commands/command.h"
+#include "redis/pubsub/broker.h"
 
 namespace raft::redis::pubsub {
 
-// Whether it is SUBSCRIBE, PSUBSCRIBE or SSUBSCRIBE. These wait for a read index.
+// Whether it is SUBSCRIBE, PSUBSCRIBE or SSUBSCRIBE.
 bool subscribes(const CommandSpec& command);
+// Whether it is one of those, or PUBSUB. The session runs these after a read index.
+bool needsReadIndex(const CommandSpec& command);
+// Whether the subscriptions of these commands fit its limits. Other commands count for nothing.
+bool hasRoomFor(const Subscriber& subscriber, std::span<const std::vector<std::string>> commands);
 // Whether it is PUBLISH or SPUBLISH.
 bool publishes(const CommandSpec& command);
 // Whether it may publish. Its client gets such a message after the reply.

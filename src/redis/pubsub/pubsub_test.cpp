@@ -199,8 +199,9 @@ TEST_F(PubSub, ACommandBeyondALimitSubscribesToNothing) {
 
   std::vector<std::string> names(maxSubscriptions);
   for (std::size_t i = 0; i < names.size(); ++i) names[i] = std::to_string(i);
-  const std::vector<std::string_view> all(names.begin(), names.end());
-  EXPECT_TRUE(one.subscriber.checkRoom(Kind::Channel, all));
+  pubsub::Subscriber::Wanted all;
+  for (const std::string& name : names) all.emplace_back(Kind::Channel, name);
+  EXPECT_TRUE(one.subscriber.checkRoom(all));
 }
 
 }  // namespace

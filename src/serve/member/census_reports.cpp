@@ -28,7 +28,7 @@ void CensusReports::tick() {
     if (member.id != status.id) view.others[member.id.value] = member.answers;
   }
   // Before that, it may not know the members whose reports it has applied.
-  if (status.leader) census_.setView(std::move(view));
+  if (mayReport_) census_.setView(std::move(view));
   // No event tells of the snapshot that a start has loaded.
   if (status.leader && !std::exchange(hasSeenLeader_, true) && status.snapshotIndex.value != 0) {
     census_.onSnapshotLoaded();

@@ -122,6 +122,8 @@ void ClientConnection::send() {
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
   if (session_.isClosed() || !isConnected_ || (isInputClosed_ && !hasWork)) {
     session_.subscriber.unsubscribeAll();
+  } else if (shared_.service.census.holds(session_.client.id)) {
+    return;
   }
   if (!isConnected_ || isDropped_) outbox.clear();
   auto bytes = outbox.take(replies_, connection_->unsentBytes() == 0 ? messageChunkBytes : 0);

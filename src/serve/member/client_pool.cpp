@@ -31,6 +31,9 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
   shared_.done = std::bind_front(&ClientPool::remove, this);
   shared_.service.closed = [this](std::uint64_t id) { clients_.at(id).proceed(); };
   shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
+  shared_.service.census.onReported = [this](std::uint64_t id) {
+    if (clients_.contains(id)) clients_.at(id).proceed();
+  };
   redis::Statistics& statistics = shared_.service.statistics;
   statistics.slowLog.threshold = settings.slowLogThreshold;
   statistics.slowLog.wallClock = wallClockMillis;
@@ -53,7 +56,7 @@ void ClientPool::accept(runtime::Socket socket) {
     return;
   }
   if (isFull()) dropOldestStranger(loginIsLate);
-  const std::uint64_t id = ++stats_.connections;
+  const std::uint64_t id = idOffset_ + ++stats_.connections;
   strangers_.emplace(id, ticks_);
   clients_.try_emplace(id, shared_, id, std::move(socket)).first->second.start();
   updateListener();

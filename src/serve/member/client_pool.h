@@ -57,6 +57,9 @@ class ClientPool {
   BufferBudget budget_;
   std::map<std::uint64_t, ClientConnection> clients_;
   std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival
+  // Random, so that CLIENT KILL with an id from another member or an earlier start hits nobody. An
+  // id still fits a double.
+  const std::uint64_t idOffset_ = shared_.random.below(1'000'000'000) * 1'000'000;
   std::uint64_t admitted_ = 0;
   std::int64_t ticks_ = 0;
   std::uint64_t loggedLimitErrors_ = 0;
