@@ -25,7 +25,7 @@ void RunningNode::applyCommitted() {
 // little.
 Time RunningNode::applyingDueAt() const {
   if (!applier_.hasWork()) return Time::max();
-  const bool isAwaited = server_.isLeader() || !proposals_.empty() || reads_.size() != 0;
+  const bool isAwaited = server_.isLeader() || calls_.hasClients();
   return isAwaited || !log_.hasWork() ? Time{} : applyBy_;
 }
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "node/members/versions.h"
 #include "node/running_node.h"
-#include "node/versions.h"
 
 namespace raft::node {
 
@@ -28,8 +28,8 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
                                              " bytes, and the limit is ", maxCommandBytes, ".")));
   }
   if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
-  if (proposals_.bytes() + command.size() > maxWaitingBytes) return done(overloaded());
-  proposals_.add(std::move(command), deadline, std::move(done));
+  if (calls_.proposals.bytes() + command.size() > maxWaitingBytes) return done(overloaded());
+  calls_.proposals.add(std::move(command), deadline, std::move(done));
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
@@ -40,8 +40,8 @@ void RunningNode::read(Time deadline, Callback<> done) {
 void RunningNode::readForBackup(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
-  if (reads_.size() >= maxPendingReads) return done(overloaded());
-  reads_.add(deadline, std::move(done));
+  if (calls_.reads.size() >= maxPendingReads) return done(overloaded());
+  calls_.reads.add(deadline, std::move(done));
 }
 
 void RunningNode::add(std::string address, Time deadline, Callback<ServerId> done) {
@@ -49,12 +49,12 @@ void RunningNode::add(std::string address, Time deadline, Callback<ServerId> don
   if (!isPrintableAddress(address)) {
     return done(notDone(Error::Code::BadAddress, "An address is HOST:PORT."));
   }
-  adminRequests_.add(std::move(address), deadline, std::move(done));
+  calls_.admin.add(std::move(address), deadline, std::move(done));
 }
 
 void RunningNode::remove(ServerId id, Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
-  adminRequests_.remove(id, deadline, [done = std::move(done)](const Result<ServerId>& result) {
+  calls_.admin.remove(id, deadline, [done = std::move(done)](const Result<ServerId>& result) {
     done(result ? Result<>() : Result<>(std::unexpected(result.error())));
   });
   tickAt_ = retryMembershipAt_ = {};
@@ -65,31 +65,30 @@ void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<S
   if (to && !ServerSet::canHold(*to)) {
     return done(notDone(Error::Code::NoSuchMember, words("There is no member ", *to, ".")));
   }
-  adminRequests_.transfer(to.value_or(0), deadline, std::move(done));
+  calls_.admin.transfer(to.value_or(0), deadline, std::move(done));
   tickAt_ = retryMembershipAt_ = {};
 }
 
 void RunningNode::snapshot(Time deadline, Callback<Index> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
-  if (snapshotRequests_.size() >= maxSnapshotRequests) return done(overloaded());
+  if (calls_.snapshots.size() >= maxSnapshotRequests) return done(overloaded());
   applier_.requestSnapshot(applier_.lastApplied());
-  snapshotRequests_.add(applier_.lastApplied(), deadline, std::move(done));
+  calls_.snapshots.add(applier_.lastApplied(), deadline, std::move(done));
 }
 
 void RunningNode::setTime(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
-  if (timeRequests_.size() >= maxTimeRequests) return done(overloaded());
+  if (calls_.times.size() >= maxTimeRequests) return done(overloaded());
   if (std::string why = whyTimeStays(links_, server_.id, settings_); !why.empty()) {
     return done(notDone(Error::Code::ChangeRefused, std::move(why)));
   }
-  timeRequests_.add(deadline, std::move(done));
+  calls_.times.add(deadline, std::move(done));
 }
 
 // A member whose state has diverged gives no reply that comes from it, and does not lead.
 void RunningNode::withdraw() {
-  if (!proposals_.empty()) proposals_.expire(Time::max(), reporter_.whyDiverged());
-  if (reads_.size() != 0) reads_.expire(Time::max(), reporter_.whyDiverged());
+  calls_.failClients(reporter_.whyDiverged());
   if (server_.isLeader()) inbox_.transferLeadership(0);
 }
 
@@ -109,10 +108,10 @@ void RunningNode::forwardCalls() {
   if (!forwarder_.route().exists() || !isActive()) return;
   if (resend) retryMembershipAt_ = retryRaiseAt_ = {};
   proposeRaise();
-  timeRequests_.send(host_.now(), forwarder_);
-  proposals_.send(server_.id, roster_.starts, resend,
-                  [this](const machine::Payload& batch) { forwarder_.submit(batch); });
-  const std::optional<std::uint64_t> requestId = reads_.nextRequestId(resend);
+  calls_.times.send(host_.now(), forwarder_);
+  calls_.proposals.send(server_.id, roster_.starts, resend,
+                        [this](const machine::Payload& batch) { forwarder_.submit(batch); });
+  const std::optional<std::uint64_t> requestId = calls_.reads.nextRequestId(resend);
   if (!requestId) return;
   forwarder_.requestReadIndex(*requestId);
   // A single voter has confirmed the read already.
@@ -121,7 +120,7 @@ void RunningNode::forwardCalls() {
 }
 
 bool RunningNode::canServeRead() const {
-  return applier_.isMachineAvailable() && reads_.canServe(applier_.lastApplied());
+  return applier_.isMachineAvailable() && calls_.reads.canServe(applier_.lastApplied());
 }
 
 // Many short reads must not add up to a long turn.
@@ -129,24 +128,8 @@ void RunningNode::serveReads() {
   if (!canServeRead()) return;
   const Time until = host_.now() + applyTimeBudget;
   do {
-    reads_.serveNext();
+    calls_.reads.serveNext();
   } while (canServeRead() && host_.now() < until);
-}
-
-Time RunningNode::nextExpiry() const {
-  const Time first =
-      std::min({proposals_.nextDeadline(), reads_.nextDeadline(), adminRequests_.nextDeadline(),
-                snapshotRequests_.nextDeadline(), timeRequests_.nextDeadline()});
-  return std::max(first, lastExpiryAt_ + expiryInterval);
-}
-
-void RunningNode::expireCalls(Time now, const Reason& why) {
-  lastExpiryAt_ = host_.now();
-  proposals_.expire(now, why);
-  reads_.expire(now, why);
-  adminRequests_.expire(now, why, settings_.names);
-  snapshotRequests_.expire(now, why);
-  timeRequests_.expire(now, why);
 }
 
 }  // namespace raft::node

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "node/limits.h"
-#include "node/links.h"
+#include "node/links/links.h"
 
 namespace raft::node {
 

@@ -44,7 +44,7 @@ void RunningNode::yieldId() {
 // A stopping leader transfers its leadership, or the cluster would have none for an election
 // timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
 void RunningNode::continueShutdown() {
-  const bool hasCalls = !proposals_.empty() || reads_.size() != 0;
+  const bool hasCalls = calls_.hasClients();
   const bool hasSuccessor = server_.isLeader() && inbox_.successor();
   const bool awaitsLeader = reporter_.awaitsSuccessor();
   if (hasSuccessor) inbox_.transferLeadership(0);
@@ -61,7 +61,7 @@ void RunningNode::close(const Reason& why) {
   phase_ = saves ? Phase::Saving : Phase::Closing;
   if (saves) applier_.requestSnapshot(applier_.lastCommands());
   reporter_.onStopped(why);
-  expireCalls(Time::max(), reporter_.whyStopped());
+  calls_.expire(Time::max(), reporter_.whyStopped());
 }
 
 // Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.

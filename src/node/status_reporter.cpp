@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/forwarder.h"
+#include "node/calls/forwarder.h"
 #include "node/limits.h"
 #include "raft/quorum.h"
 

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "node/alarms.h"
-#include "node/applier.h"
-#include "node/divergence.h"
-#include "node/links.h"
-#include "node/log_queue.h"
+#include "node/links/links.h"
 #include "node/reports.h"
+#include "node/state/applier.h"
+#include "node/state/divergence.h"
+#include "node/storage/log_queue.h"
 #include "node/words.h"
 
 namespace raft::node {

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/rescue.h"
+#include "node/storage/rescue.h"
 #include "node/words.h"
 #include "runtime/backup_path.h"
 #include "runtime/member.h"

@@ -1,4 +1,4 @@
-// Restores and recoveries (node/rescue.h) in real folders, for Replica<M> and for the server.
+// Restores and recoveries (node/storage/rescue.h) in real folders, for Replica<M> and the server.
 #pragma once
 #include <cstdint>
 #include <memory>

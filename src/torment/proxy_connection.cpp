@@ -6,8 +6,8 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
-#include "node/frame.h"
-#include "node/protocol.h"
+#include "node/links/frame.h"
+#include "node/links/protocol.h"
 #include "raft/wire.h"
 
 namespace raft::torment {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/frame.h"
-#include "node/protocol.h"
+#include "node/links/frame.h"
+#include "node/links/protocol.h"
 #include "raft/wire.h"
 #include "runtime/loopback_test_support.h"
 #include "serve/cluster/ports.h"

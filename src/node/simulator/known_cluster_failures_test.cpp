@@ -2,8 +2,8 @@
 #include <map>
 #include <memory>
 
-#include "node/frame.h"
-#include "node/protocol.h"
+#include "node/links/frame.h"
+#include "node/links/protocol.h"
 #include "node/simulator/known_failures.h"
 #include "raft/wire.h"
 

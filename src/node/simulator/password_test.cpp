@@ -1,6 +1,6 @@
 // The password between members.
-#include "node/frame.h"
-#include "node/protocol.h"
+#include "node/links/frame.h"
+#include "node/links/protocol.h"
 #include "node/simulator/members_fixture.h"
 #include "raft/wire.h"
 

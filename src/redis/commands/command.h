@@ -46,7 +46,7 @@ struct RequestState {
   std::uint64_t heldMessageBytes = 0;  // published since the Savepoint began
   Lookups lookups = {};
   PassedLimit passedLimit = PassedLimit::None;  // by this command; the store clears it
-  // A transaction of version 3 has begun below the memory limit. As in Redis, that admits its scripts.
+  // A transaction of version 3 has begun below the memory limit. That admits its scripts.
   bool mayOverdraw = false;
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.

@@ -37,7 +37,7 @@ std::uint64_t murmurHash(std::string_view bytes) {
 }
 
 struct Register {
-  std::size_t index;
+  std::uint64_t index;
   std::uint8_t value;
 };
 

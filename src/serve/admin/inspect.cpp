@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "node/snapshot_stream.h"
+#include "node/state/snapshot_stream.h"
 #include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"

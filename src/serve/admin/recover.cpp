@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "node/rescue.h"
+#include "node/storage/rescue.h"
 #include "redis/lua/self_check.h"
 #include "redis/protocol/words.h"
 #include "runtime/rescue.h"

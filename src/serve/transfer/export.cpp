@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "node/snapshot_stream.h"
+#include "node/state/snapshot_stream.h"
 #include "redis/keyspace/snapshot.h"
 #include "redis/versions.h"
 #include "runtime/backup_path.h"

@@ -1,0 +1,163 @@
+#include "node/calls/clock.h"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "machine/replicated.h"
+#include "node/limits.h"
+#include "node/words.h"
+#include "raft/quorum.h"
+
+namespace raft::node {
+
+ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& server, Links& links,
+                           Alarms& alarms, const Applier& applier)
+    : host_(host),
+      settings_(settings),
+      server_(server),
+      links_(links),
+      alarms_(alarms),
+      applier_(applier),
+      anchor_(applier.state().time()),
+      anchoredAt_(host.now()) {}
+
+// A stamp from before a SetTime entry would undo that entry, if it followed it in the log.
+Duration ClusterClock::now() const {
+  return isBeingSet() ? majorityClock() : std::max(majorityClock(), runningTime());
+}
+
+Duration ClusterClock::corrected() const {
+  const Duration right = majorityClock();
+  return runningTime() - right > maxClockSkew ? right : now();
+}
+
+Duration ClusterClock::ownClock() const {
+  return std::clamp(host_.wallTime(), Duration::zero(), maxClockTime);
+}
+
+Duration ClusterClock::earliestOf(const PeerClock& peer, Time now) {
+  return peer.time + (now - peer.receivedAt);
+}
+
+// A clock that may be equal to this member's counts as equal. So a changing delay of reports does
+// not move the time.
+Duration ClusterClock::clockOf(const PeerClock& peer, Duration own, Time now) {
+  const Duration earliest = earliestOf(peer, now);
+  const bool mayBeEqual =
+      earliest <= own && own - earliest <= std::min(peer.roundTrip, maxClockSkew);
+  return mayBeEqual ? own : earliest;
+}
+
+bool ClusterClock::isRecent(const PeerClock& peer, Time now) const {
+  return now - peer.receivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
+}
+
+// Without recent reports of a majority, it is the earliest of all clocks that it has heard of.
+Duration ClusterClock::majorityClock() const {
+  const ServerSet voters = server_.configuration.allVoters();
+  const Duration own = ownClock();
+  const Time now = host_.now();
+  Duration earliest = own;
+  std::vector<Duration> clocks;
+  clocks.reserve(voters.size());
+  for (const ServerId voter : voters) {
+    if (voter == server_.id || withoutReports_.contains(voter)) {
+      clocks.push_back(own);
+    } else if (const auto peer = peers_.find(voter); peer != peers_.end()) {
+      const Duration theirs = clockOf(peer->second, own, now);
+      earliest = std::min(earliest, theirs);
+      if (isRecent(peer->second, now)) clocks.push_back(theirs);
+    }
+  }
+  const std::uint32_t needed = majority(voters.size());
+  if (clocks.size() < needed) return earliest;
+  std::ranges::sort(clocks, std::greater());
+  return clocks[needed - 1];
+}
+
+// It runs a little slow. Else the fastest monotonic clock would take the time ever further ahead.
+Duration ClusterClock::runningTime() const {
+  const Duration elapsed = host_.now() - anchoredAt_;
+  return std::min(anchor_, maxClockTime) + elapsed - elapsed / clockSlewDivisor;
+}
+
+void ClusterClock::onReport(ServerId from, const ClockReport& report) {
+  const auto bounded = [](std::uint64_t micros) {
+    return Duration(std::min<std::uint64_t>(micros, maxClockTime.count()));
+  };
+  const Time now = host_.now();
+  const Time echo = bounded(report.echo);
+  const bool isOwnEcho =
+      report.echo != 0 && echo <= now;  // not from before a restart of the machine
+  peers_[from] = {.time = bounded(report.time),
+                  .roundTrip = isOwnEcho ? now - echo : maxClockTime,
+                  .sentAt = bounded(report.sentAt),
+                  .receivedAt = now};
+}
+
+void ClusterClock::onEntry(Index index, const Entry& entry) {
+  const bool sets =
+      entry.type == EntryType::Command && machine::holds<machine::SetTime>(entry.command.bytes());
+  lastSetTime_ = sets ? index : std::min(lastSetTime_, index - 1);
+}
+
+// A follower takes its leader's time even if that is lower, so that it makes no jump when it leads.
+// A leader would lose the time of each commit that way.
+void ClusterClock::onApplied() {
+  if (!server_.isLeader() || applier_.state().time() > runningTime()) onSet();
+}
+
+void ClusterClock::onSet() {
+  anchor_ = applier_.state().time();
+  anchoredAt_ = host_.now();
+}
+
+void ClusterClock::tick() {
+  if (host_.now() < nextReportAt_) return;
+  nextReportAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
+  const ServerSet reporting = links_.speaking(clockProtocol);
+  withoutReports_ = links_.connected() - reporting;
+  for (const ServerId id : reporting) {
+    const auto peer = peers_.find(id);
+    const Time now = host_.now();
+    const Time echo =
+        peer == peers_.end() ? Time() : peer->second.sentAt + (now - peer->second.receivedAt);
+    links_.send(links_.to(id), clockReport(ownClock(), now, echo));
+  }
+  const std::string wrong = whyWrong();
+  alarms_.set(Error::Code::WrongClock, wrong);
+  if (wrong.empty()) alarms_.set(Error::Code::TimeAhead, whyAhead());
+}
+
+// Empty if a majority's clocks agree with this member's, or if none is known to differ.
+std::string ClusterClock::whyWrong() const {
+  const ServerSet voters = server_.configuration.allVoters();
+  ServerSet agreeing = voters & (withoutReports_ | ServerSet{server_.id});
+  std::string difference;
+  for (const auto& [id, peer] : peers_) {
+    if (!voters.contains(id) || !isRecent(peer, host_.now())) continue;
+    const Duration lead = ownClock() - earliestOf(peer, host_.now());
+    if (-lead > maxClockSkew) {
+      difference = words(spanText(-lead), " behind that of member ", id);
+    } else if (lead - peer.roundTrip > maxClockSkew) {
+      difference = words(spanText(lead), " ahead of that of member ", id);
+    } else {
+      agreeing.insert(id);
+    }
+  }
+  if (difference.empty() || agreeing.size() >= majority(voters.size())) return {};
+  return words("This member's clock is ", difference,
+               ", and no majority agrees with it. Keep all clocks in step, for example with NTP.");
+}
+
+// Without a leader, it may not know the others' clocks, and its own may be behind.
+std::string ClusterClock::whyAhead() const {
+  const Duration lead = runningTime() - std::max(ownClock(), majorityClock());
+  if (lead <= maxClockSkew || isBeingSet() || !server_.leader()) return {};
+  return words("The cluster's time is ", spanText(lead), " ahead of the members' clocks, and runs ",
+               "on from there. If the clocks are right, set it back with ", settings_.names.setTime,
+               ".");
+}
+
+}  // namespace raft::node

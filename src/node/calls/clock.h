@@ -1,0 +1,76 @@
+// The cluster's time, which a leader stamps on each entry.
+//
+// One clock must not decide it. Members tell each other their clocks, and the time is the latest
+// that a majority's clocks have reached. It may be ahead of those all the same: a majority was
+// wrong, or there is only one member. It then goes on by the monotonic clock, so that it never
+// stands still, until a SetTime entry sets it back.
+#pragma once
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "node/alarms.h"
+#include "node/links/links.h"
+#include "node/state/applier.h"
+
+namespace raft::node {
+
+class ClusterClock {
+ public:
+  // The applier must not have begun.
+  ClusterClock(Host& host, const Settings& settings, const Server& server, Links& links,
+               Alarms& alarms, const Applier& applier);
+
+  // Since 1970. It may be below the time of an entry that is not applied yet.
+  Duration now() const;
+  // The time that a SetTime entry should set. That is now(), unless it is ahead of the clocks.
+  Duration corrected() const;
+  // Whether an entry that may set the time is not applied yet.
+  bool isBeingSet() const { return applier_.lastApplied() < lastSetTime_; }
+
+  void onReport(ServerId from, const ClockReport& report);
+  // The log has got this entry in place of all from that index on, or has it at the start.
+  void onEntry(Index index, const Entry& entry);
+  // A snapshot up to that entry will be loaded, which may include a SetTime entry.
+  void maySetTimeAt(Index index) { lastSetTime_ = std::max(lastSetTime_, index); }
+  // Call the first after each applied entry, and the second where the time may have fallen: after a
+  // SetTime entry or a snapshot.
+  void onApplied();
+  void onSet();
+  // Sends this member's clock to its peers, and judges all clocks, if that is due.
+  void tick();
+
+ private:
+  // The last report of a peer. At its arrival, that clock was from `time` to `time + roundTrip`.
+  struct PeerClock {
+    Duration time = {};
+    Duration roundTrip = {};
+    Time sentAt = {};  // by the peer's monotonic clock
+    Time receivedAt = {};
+  };
+
+  Duration ownClock() const;
+  static Duration earliestOf(const PeerClock& peer, Time now);
+  static Duration clockOf(const PeerClock& peer, Duration own, Time now);
+  bool isRecent(const PeerClock& peer, Time now) const;
+  Duration majorityClock() const;
+  Duration runningTime() const;
+  std::string whyWrong() const;
+  std::string whyAhead() const;
+
+  Host& host_;
+  const Settings& settings_;
+  const Server& server_;
+  Links& links_;
+  Alarms& alarms_;
+  const Applier& applier_;
+  std::map<ServerId, PeerClock> peers_ = {};  // it keeps those that are gone
+  ServerSet withoutReports_ = {};             // connected members of earlier releases
+  Duration anchor_;                           // the time of an applied entry
+  Time anchoredAt_;                           // when that was applied
+  Index lastSetTime_ = 0;
+  Time nextReportAt_ = {};
+};
+
+}  // namespace raft::node

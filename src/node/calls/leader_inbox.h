@@ -1,0 +1,82 @@
+// What a leader does with the requests of all members, its own included: proposals, read indexes,
+// transfers of the leadership, and corrections of the time.
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "machine/entry.h"
+#include "node/calls/clock.h"
+#include "node/links/links.h"
+
+namespace raft::node {
+
+class LeaderInbox {
+ public:
+  struct Callbacks {
+    std::function<const Effects&(const Input&)> step;  // of the server
+    std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
+  };
+
+  LeaderInbox(const Settings& settings, const ClusterClock& clock, const Server& server,
+              Links& links, const ServerSet& diverged, Random& random, Callbacks callbacks)
+      : settings_(settings),
+        clock_(clock),
+        server_(server),
+        links_(links),
+        diverged_(diverged),
+        random_(random),
+        callbacks_(std::move(callbacks)) {}
+
+  // Whether this member leads that term. The next six functions require it.
+  bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
+
+  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
+  // queue is then too long.
+  bool enqueue(std::string_view payload);
+  // The same for one of this member's own, which it encodes.
+  void enqueueOwn(const machine::Payload& payload);
+  // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns
+  // false, and drops the request, if too many are pending.
+  bool requestReadIndex(LinkId link, std::uint64_t requestId);
+  // The connected voter that should lead next.
+  std::optional<ServerId> successor() const;
+  // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
+  void transferLeadership(ServerId to);
+  // Appends a SetTime entry at once, or drops the request.
+  void setTime(std::uint64_t requestId);
+
+  // Proposes all queued payloads in one step, or drops them if this member no longer leads. They
+  // stay queued during a transfer, and while too much is uncommitted.
+  void proposeQueued();
+  // Responds to the requests that a step has confirmed, and drops those that it has lost.
+  void answerReads(const Effects& effects);
+
+ private:
+  bool stampAndQueue(std::uint64_t expectedBytes, const auto& writePayload);
+  void dropQueued();
+
+  struct PendingReadIndex {
+    ReadId id;
+    LinkId link;
+    std::uint64_t requestId;
+  };
+
+  const Settings& settings_;
+  const ClusterClock& clock_;
+  const Server& server_;
+  Links& links_;
+  const ServerSet& diverged_;
+  Random& random_;
+  Callbacks callbacks_;
+  std::string stamped_ = {};  // reused, to save allocations
+  std::vector<Command> queued_ = {};
+  std::uint64_t queuedBytes_ = 0;
+  std::deque<PendingReadIndex> reads_ = {};
+};
+
+}  // namespace raft::node

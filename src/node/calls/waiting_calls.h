@@ -1,0 +1,56 @@
+// All calls that wait at this member, and their deadlines.
+#pragma once
+#include <algorithm>
+
+#include "node/calls/pending_calls.h"
+#include "node/calls/snapshot_requests.h"
+#include "node/calls/time_requests.h"
+#include "node/limits.h"
+#include "node/members/membership.h"
+
+namespace raft::node {
+
+class WaitingCalls {
+ public:
+  WaitingCalls(Host& host, const Settings& settings, Random& random)
+      : proposals(settings.commandsPerEntry),
+        times(settings, random),
+        host_(host),
+        settings_(settings) {}
+
+  bool hasClients() const { return !proposals.empty() || reads.size() != 0; }
+  // Ends all proposals and reads.
+  void failClients(const Reason& why) {
+    if (!proposals.empty()) proposals.expire(Time::max(), why);
+    if (reads.size() != 0) reads.expire(Time::max(), why);
+  }
+
+  Time nextExpiry() const {
+    const Time first =
+        std::min({proposals.nextDeadline(), reads.nextDeadline(), admin.nextDeadline(),
+                  snapshots.nextDeadline(), times.nextDeadline()});
+    return std::max(first, lastExpiryAt_ + expiryInterval);
+  }
+  // Ends the calls whose deadline is `now` or earlier.
+  void expire(Time now, const Reason& why) {
+    lastExpiryAt_ = host_.now();
+    proposals.expire(now, why);
+    reads.expire(now, why);
+    admin.expire(now, why, settings_.names);
+    snapshots.expire(now, why);
+    times.expire(now, why);
+  }
+
+  PendingProposals proposals;
+  PendingReads reads = {};
+  AdminRequests admin = {};
+  SnapshotRequests snapshots = {};
+  TimeRequests times;
+
+ private:
+  Host& host_;
+  const Settings& settings_;
+  Time lastExpiryAt_ = {};
+};
+
+}  // namespace raft::node

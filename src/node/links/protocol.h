@@ -1,0 +1,150 @@
+// The messages between members. Each frame holds one Packet.
+//
+// Different releases must interoperate. So no field ever changes. A new packet type goes last,
+// raises protocolVersion, and is sent only to peers whose Hello has that version.
+#pragma once
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "machine/entry.h"
+#include "node/status.h"
+#include "raft/codec.h"
+
+namespace raft::node {
+
+using machine::MemberRecord;
+using raft::operator==;
+
+constexpr std::uint32_t protocolVersion = 5;
+constexpr std::uint32_t oldestProtocolVersion = 1;
+constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
+// From this one on, a member knows the versions of state machines, and stops at an unknown entry.
+constexpr std::uint32_t versionedProtocol = 3;
+constexpr std::uint32_t clockProtocol = 4;      // it has brought ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;       // it has brought DiskReport
+constexpr std::uint32_t passwordProtocol = 4;   // it has brought PasswordChallenge
+constexpr std::uint32_t promotionProtocol = 4;  // it has brought PromoteRequest
+constexpr std::uint32_t detailsProtocol = 5;    // it has brought MemberDetails
+
+// The first packet of each side. It is repeated when its contents change. With the identity 0 it is
+// anonymous: it tells only the sender's cluster, and each release refuses it.
+struct Hello {
+  std::uint32_t version = protocolVersion;
+  std::uint32_t oldestVersion = oldestProtocolVersion;
+  std::uint32_t codec = codecVersion;
+  std::uint64_t cluster = 0;  // 0: it has none yet
+  MemberRecord from = {};     // with the id 0, it asks to be admitted
+  std::vector<MemberRecord> members = {};
+};
+struct Ping {};  // shows that an idle connection works
+struct Rpc {
+  std::string_view envelope = {};  // a Raft message, encoded by raft/codec.h
+};
+
+// The next three go to the leader of `term`. Any other member drops them, and the sender resends
+// them when it learns of a new leader.
+struct ProposeRequest {
+  Term term = 0;
+  std::string_view payload = {};  // a machine::Payload
+};
+struct ReadIndexRequest {
+  Term term = 0;
+  std::uint64_t requestId = 0;
+};
+struct TransferRequest {
+  Term term = 0;
+  ServerId to = 0;  // 0: any voter
+};
+// The answer to ReadIndexRequest, on the same connection.
+struct ReadIndexResponse {
+  std::uint64_t requestId = 0;
+  Index index = 0;
+};
+
+// A follower pulls the snapshot that an InstallSnapshot has named, block by block.
+struct BlockRequest {
+  Index snapshot = 0;
+  std::uint64_t number = 0;
+};
+struct BlockResponse {
+  Index snapshot = 0;
+  std::uint64_t number = 0;
+  std::uint64_t blocks = 0;  // 0: the sender does not have that snapshot
+  std::string_view bytes = {};
+};
+
+struct Digest {
+  Index index = 0;
+  std::uint64_t value = 0;
+};
+
+// From version 2 on. MemberReport is part of the protocol, so it gets no more fields.
+struct Lag {
+  ServerId member = 0;
+  std::uint64_t entries = 0;
+};
+struct StatusReport {
+  MemberReport own = {};
+  std::vector<Lag> lags = {};  // only a leader knows them
+};
+
+// From version 3 on.
+struct VersionReport {  // follows each Hello, once the other side's protocol is known
+  MachineVersion known = 1;
+  MachineVersion allowed = 1;  // by Settings::maxVersion
+  MachineVersion inForce = 1;
+};
+struct ReplyHash {        // in place of a Digest, for a class without one
+  Digest ofReplies = {};  // since the previous comparison
+};
+
+// From version 4 on.
+// It follows each VersionReport, and is repeated. All times are in microseconds.
+struct ClockReport {
+  std::uint64_t time = 0;    // of the sender's wall clock, since 1970
+  std::uint64_t sentAt = 0;  // by the sender's monotonic clock
+  // `sentAt` of the receiver's last report, plus the time since its arrival. 0: none has arrived.
+  std::uint64_t echo = 0;
+};
+inline ClockReport clockReport(Duration time, Time sentAt, Time echo = {}) {
+  const auto micros = [](Duration it) {
+    return static_cast<std::uint64_t>(std::max(it, Duration::zero()).count());
+  };
+  return {micros(time), micros(sentAt.sinceOrigin()), micros(echo.sinceOrigin())};
+}
+struct SetTimeRequest {  // to the leader of `term`, like a TransferRequest
+  Term term = 0;
+  std::uint64_t requestId = 0;
+};
+struct DiskReport {  // is repeated while the sender's disk is full, and sent once afterwards
+  bool isFull = false;
+};
+
+struct PromoteRequest {  // to the leader of `term`: an add() waits for this learner
+  Term term = 0;
+  ServerId learner = 0;
+};
+// These three precede the acceptor's Hello (node/links/links_password.cpp).
+struct PasswordChallenge {
+  std::string nonce = {};
+};
+struct PasswordResponse {
+  std::string proof = {};  // empty: it has no password
+  std::string nonce = {};
+};
+struct PasswordResult {
+  bool isRefused = false;
+  std::string proof = {};
+};
+
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails>;
+
+}  // namespace raft::node

@@ -1,0 +1,53 @@
+#include "node/members/contacts.h"
+
+#include <algorithm>
+
+#include "node/words.h"
+
+namespace raft::node {
+
+Contacts::Contacts(const Settings& settings, const Roster& roster)
+    : settings_(settings),
+      roster_(roster),
+      addresses_(settings.cluster.begin(), settings.cluster.end()) {
+  addresses_.insert(settings.join.begin(), settings.join.end());
+  addresses_.erase(settings.address);
+  untried_ = addresses_;
+}
+
+void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
+  untried_.erase(address);
+  if (isOtherCluster && addresses_.contains(address)) {
+    ofOtherClusters_.insert(address);
+  } else {
+    ofOtherClusters_.erase(address);
+  }
+}
+
+// A member that is alone does not serve again because of a silence, which may be a partition.
+void Contacts::onNoAnswer(const std::string& address) {
+  untried_.erase(address);
+  if (!hasAlwaysBeenAlone(roster_)) ofOtherClusters_.erase(address);
+}
+
+std::string Contacts::alarm() const {
+  const OptionNames& names = settings_.names;
+  if (disputedBy_ && mustNotServe()) {
+    return words("A peer at ", *disputedBy_, " knows member 1 with another data folder, so this ",
+                 "member serves no client. ", howToResolveSecondFounding(names));
+  }
+  if (ofOtherClusters_.empty()) return {};
+  const std::string& address = *ofOtherClusters_.begin();
+  const std::string& option =
+      std::ranges::count(settings_.join, address) != 0 ? names.join : names.cluster;
+  const std::string found = words(address, " is in this member's ", option,
+                                  ", but belongs to another cluster, with other data. ");
+  if (!mustNotServe()) {
+    return words(found, "Stop the members of the wrong cluster, or correct ", option, ".");
+  }
+  return words(found, "This member has always been alone, so it serves no client. Back up what ",
+               "you need. Then keep one member's folder, and start the others with empty folders ",
+               "and ", names.join, ". Or start this one without that address.");
+}
+
+}  // namespace raft::node

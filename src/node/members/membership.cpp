@@ -1,0 +1,293 @@
+#include "node/members/membership.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "machine/replicated.h"
+#include "raft/quorum.h"
+
+namespace raft::node {
+
+namespace {
+
+using State = MemberRecord::State;
+
+// Returns the member at that address, or null.
+const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std::string& address) {
+  const auto found = std::ranges::find_if(members, [&](const MemberRecord& each) {
+    return each.address == address && each.state != State::Removed;
+  });
+  return found == members.end() ? nullptr : &*found;
+}
+
+// A member that has diverged does not count: it never leads, and its log may keep others from that.
+ServerSet reachable(const ClusterView& view) {
+  return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
+}
+
+// The index of the last configuration, or of the snapshot that includes it.
+Index configuredAt(const Server& server) {
+  return std::max(server.configurationIndex, server.log.baseIndex());
+}
+
+// Whether this member leads, has no change or transfer in progress, and has applied its
+// configuration.
+bool mayReconfigure(const ClusterView& view) {
+  const Leader* leader = view.server.as<Leader>();
+  return leader && !leader->beyond.changing && !leader->beyond.transfer &&
+         view.lastApplied >= configuredAt(view.server);
+}
+
+// Whether a learner needs no more snapshots, so that the server can time its catch-up (thesis
+// §4.2.1).
+bool isCatchingUpByLog(const Server& server, ServerId learner) {
+  const Progress& progress = server.as<Leader>()->of(learner);
+  return progress.matchIndex >= server.configurationIndex && progress.matchIndex != Index{0} &&
+         !server.needsSnapshot(progress);
+}
+
+// Another learner would stop at the first entry of that version, and leave a dead voter.
+bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
+  const std::optional<VersionReport> versions = view.links.versionsOf(learner);
+  return versions && versions->known >= view.roster.version;
+}
+
+// A voter that has diverged never leads, and its log may keep the others from that.
+bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
+  return member.state == State::Present && view.server.configuration.learners.contains(member.id) &&
+         knowsVersionInForce(view, member.id) && isCatchingUpByLog(view.server, member.id) &&
+         reachable(view).contains(member.id);
+}
+
+// Each new voter may raise the majority. So spares that join and vanish in turn would end the
+// cluster, unless each waits for the one before. A voter that has lost its power seems to answer
+// for a while, so it must also have the last configuration, which came with the learner or later.
+bool doAllVotersAnswer(const ClusterView& view) {
+  const Leader& leader = *view.server.as<Leader>();
+  const ServerSet answering = view.links.answering();
+  const auto isSilent = [&](ServerId voter) {
+    return !answering.contains(voter) || leader.of(voter).matchIndex < configuredAt(view.server);
+  };
+  return those(view.server.configuration.allVoters() - ServerSet{view.server.id}, isSilent).empty();
+}
+
+// Returns why the cluster would lose its quorum without that member. Empty if it would not.
+std::string whyIndispensable(const ClusterView& view, ServerId id) {
+  if (view.server.configuration.learners.contains(id)) return {};
+  const ServerSet left = view.server.configuration.allVoters() - ServerSet{id};
+  if (left.empty()) return words("Member ", id, " is the only voter.");
+  const std::uint32_t reached = (left & reachable(view)).size();
+  if (reached >= majority(left.size())) return {};
+  return words("Without member ", id, ", this member would reach ", reached, " of ", left.size(),
+               " voters, and a majority is ", majority(left.size()), ".",
+               (left & view.diverged).empty() ? "" : " A member that has diverged does not count.");
+}
+
+}  // namespace
+
+std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
+  const MemberRecord& self = view.roster.self;
+  if (view.table.empty()) {
+    if (view.roster.founders == 0) return std::nullopt;
+    return machine::Bootstrap{view.roster.members};
+  }
+  const MemberRecord* listed = machine::find(view.table, self.id);
+  const bool isOwn = listed && (listed->identity == 0 || listed->identity == self.identity);
+  if (isOwn && (listed->identity == 0 || listed->address != self.address)) {
+    return machine::UpdateMember{self};
+  }
+  for (const MemberRecord& newcomer : view.links.newcomers()) {
+    const auto known = std::ranges::find(view.table, newcomer.identity, &MemberRecord::identity);
+    if (known != view.table.end() || memberAt(view.table, newcomer.address)) continue;
+    return machine::AddMember{newcomer.identity, newcomer.address};
+  }
+  return std::nullopt;
+}
+
+std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view) {
+  if (!mayReconfigure(view)) return std::nullopt;
+  const Configuration& configuration = view.server.configuration;
+  for (const MemberRecord& member : view.table) {
+    const ServerSet one = {member.id};
+    if (member.state != State::Present) {
+      const bool mayLeave =
+          configuration.contains(member.id) && whyIndispensable(view, member.id).empty();
+      if (mayLeave) return ChangeConfiguration{.removed = one};
+    } else if (!configuration.contains(member.id)) {
+      return ChangeConfiguration{.learners = one};
+    } else if (isReadyToVote(view, member) && doAllVotersAnswer(view)) {
+      return ChangeConfiguration{.voters = one};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, ServerId learner) {
+  const MemberRecord* member = machine::find(view.table, learner);
+  if (!member || !mayReconfigure(view) || !isReadyToVote(view, *member)) return std::nullopt;
+  return ChangeConfiguration{.voters = ServerSet{learner}};
+}
+
+std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view) {
+  if (!mayReconfigure(view)) return std::nullopt;
+  for (const MemberRecord& member : view.table) {
+    const bool hasLeft = !view.server.configuration.contains(member.id);
+    if (member.state == State::Leaving && hasLeft) return machine::FinishRemoval{member.id};
+  }
+  return std::nullopt;
+}
+
+std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& candidates) {
+  const Leader& leader = *server.as<Leader>();
+  const auto rank = [&](ServerId id) {
+    return std::pair(leader.of(id).matchIndex.value, leader.of(id).beyond.heardAt);
+  };
+  std::optional<ServerId> best;
+  for (const ServerId id : server.configuration.allVoters() & candidates) {
+    if (!best || rank(id) > rank(*best)) best = id;
+  }
+  return best;
+}
+
+void AdminRequests::add(std::string address, Time deadline, Callback<ServerId> done) {
+  requests_.push_back({Kind::Add, std::move(address), 0, deadline, std::move(done)});
+}
+
+void AdminRequests::remove(ServerId id, Time deadline, Callback<ServerId> done) {
+  requests_.push_back({Kind::Remove, {}, id, deadline, std::move(done)});
+}
+
+void AdminRequests::transfer(ServerId to, Time deadline, Callback<ServerId> done) {
+  requests_.push_back({Kind::Transfer, {}, to, deadline, std::move(done)});
+}
+
+std::vector<std::string> AdminRequests::joiningAddresses() const {
+  std::vector<std::string> addresses;
+  for (const AdminRequest& request : requests_) {
+    if (request.kind == Kind::Add) addresses.push_back(request.address);
+  }
+  return addresses;
+}
+
+ServerSet AdminRequests::learnersToPromote(const ClusterView& view) const {
+  ServerSet members;
+  for (const std::string& address : joiningAddresses()) {
+    if (const MemberRecord* member = memberAt(view.roster.members, address))
+      members.insert(member->id);
+  }
+  return members & view.server.configuration.learners;
+}
+
+// Dialling the address is enough, because nextRegistration() admits each connected newcomer.
+AdminRequests::Outcome AdminRequests::advanceAdd(AdminRequest& request, const ClusterView& view) {
+  const MemberRecord* member = memberAt(view.roster.members, request.address);
+  const std::vector<MemberRecord> newcomers = view.links.newcomers();
+  const MemberRecord* newcomer = memberAt(newcomers, request.address);
+  if (member && newcomer && member->identity != newcomer->identity && !request.hasBegun) {
+    return notDone(Error::Code::ChangeRefused, words("Member ", member->id, " has the address ",
+                                                     request.address, ". Remove it first."));
+  }
+  if (member && (view.diverged & view.server.configuration.learners).contains(member->id)) {
+    return notDone(Error::Code::ChangeRefused,
+                   words("The state of member ", member->id, " has diverged, so it gets no vote."));
+  }
+  request.hasBegun |= member || newcomer;
+  if (!member || view.links.to(member->id) == 0) {
+    if (!member || member->id != view.server.id) return std::nullopt;
+  }
+  const bool isCommitted = view.server.configurationIndex <= view.server.commitIndex;
+  if (isCommitted && view.server.configuration.isVoter(member->id)) return member->id;
+  return std::nullopt;
+}
+
+AdminRequests::Outcome AdminRequests::advanceRemove(AdminRequest& request, const ClusterView& view,
+                                                    Forwarder* forwarder) {
+  const MemberRecord* member = machine::find(view.roster.members, request.id);
+  if (!member) {
+    return notDone(Error::Code::NoSuchMember,
+                   words("This member knows no member ", request.id, "."));
+  }
+  if (member->state == State::Removed) return request.id;
+  request.hasBegun |= member->state == State::Leaving;
+  if (member->state == State::Leaving || !forwarder) return std::nullopt;
+  // Without a leader, this member may just have started, and not have met the others yet.
+  if (!request.hasBegun && view.server.leader()) {
+    if (std::string why = whyIndispensable(view, request.id); !why.empty()) {
+      return notDone(Error::Code::ChangeRefused, std::move(why));
+    }
+  }
+  request.hasBegun |= forwarder->submit(machine::BeginRemoval{request.id});
+  return std::nullopt;
+}
+
+AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
+                                                      const ClusterView& view,
+                                                      Forwarder* forwarder) {
+  const std::optional<ServerId> leader = view.server.leader();
+  if (!leader) return std::nullopt;
+  if (request.firstLeader == ServerId{0}) request.firstLeader = *leader;
+  const bool isToAny = request.id == ServerId{0};
+  if (isToAny ? *leader != request.firstLeader : *leader == request.id) return *leader;
+  const ServerSet others = view.server.configuration.allVoters() - ServerSet{*leader};
+  if (!request.hasBegun && isToAny && others.empty()) {
+    return notDone(Error::Code::ChangeRefused, "The leader is the only voter.");
+  }
+  if (!request.hasBegun && !isToAny && !others.contains(request.id)) {
+    return notDone(Error::Code::ChangeRefused, words("Member ", request.id, " is no voter."));
+  }
+  if (!isToAny && view.diverged.contains(request.id)) {
+    return notDone(Error::Code::ChangeRefused,
+                   words("The state of member ", request.id, " has diverged."));
+  }
+  // This member may just have started, so it waits for them until the deadline.
+  request.isTargetSilent = ((isToAny ? others : ServerSet{request.id}) & reachable(view)).empty();
+  if (!request.hasBegun && request.isTargetSilent) return std::nullopt;
+  if (forwarder) request.hasBegun |= forwarder->requestTransfer(request.id);
+  return std::nullopt;
+}
+
+void AdminRequests::advance(const ClusterView& view, Forwarder* forwarder) {
+  completeIf([&](AdminRequest& request) {
+    if (request.kind == Kind::Add) return advanceAdd(request, view);
+    return request.kind == Kind::Remove ? advanceRemove(request, view, forwarder)
+                                        : advanceTransfer(request, view, forwarder);
+  });
+}
+
+void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names) {
+  completeIf([&](const AdminRequest& request) -> Outcome {
+    if (request.deadline > now) return std::nullopt;
+    if (request.hasBegun) {
+      return unknown(Error::Code::ChangeInProgress,
+                     "The change has begun, and may still complete. " + why.text);
+    }
+    if (request.isTargetSilent) {
+      return notDone(Error::Code::Unreachable,
+                     "Nothing has changed: the voter to lead does not answer.");
+    }
+    if (request.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);
+    return notDone(
+        Error::Code::Unreachable,
+        words("No new member has answered at ", request.address,
+              ". It must run with an empty folder, and ", names.waitForAdd, ". ", why.text));
+  });
+}
+
+// A callback may add a request, so the callbacks run last.
+void AdminRequests::completeIf(const std::function<Outcome(AdminRequest&)>& outcomeOf) {
+  std::vector<std::pair<Callback<ServerId>, Result<ServerId>>> ended;
+  for (AdminRequest& request : requests_) {
+    Outcome end = outcomeOf(request);
+    if (end) ended.emplace_back(std::exchange(request.done, nullptr), std::move(*end));
+  }
+  std::erase_if(requests_, [](const AdminRequest& request) { return !request.done; });
+  for (auto& [done, result] : ended) done(std::move(result));
+}
+
+Time AdminRequests::nextDeadline() const {
+  Time next = Time::max();
+  for (const AdminRequest& request : requests_) next = std::min(next, request.deadline);
+  return next;
+}
+
+}  // namespace raft::node

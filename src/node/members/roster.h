@@ -1,0 +1,86 @@
+// This member's identity, the members that it knows, and the rules of the handshake.
+//
+// The replicated member table is the authority. But a starting member must find the others before
+// it has applied anything. So it caches the table in its member file, and adds what it learns from
+// handshakes.
+#pragma once
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <vector>
+
+#include "node/links/protocol.h"
+#include "node/settings.h"
+#include "raft/codec_versions.h"
+
+namespace raft::node {
+
+// The result of checking a Hello.
+struct Handshake {
+  enum class Kind : std::uint8_t {
+    Peer,      // another member
+    Newcomer,  // it asks to be admitted
+    Waiting,   // this member is not admitted yet
+    Refused,
+    Replaced,  // the sender knows another data folder under this member's id
+  };
+  Kind kind = Kind::Refused;
+  std::string why = {};  // for Refused and Replaced; empty if it is not worth logging
+};
+
+// The contents of the member file: a stored format (raft/wire.h).
+struct Roster {
+  std::uint64_t cluster = 0;   // 0: it has none yet
+  std::uint32_t founders = 0;  // how many founded the cluster; 0 if this member was not among them
+  std::uint64_t starts = 0;    // the count of successful starts
+  MemberRecord self = {};
+  std::vector<MemberRecord> members = {};  // includes this one, once it has an id
+
+  // The file has these, and format 2, only if one of them differs from its default.
+  bool hasRaise = false;       // it has got a RaiseVersion or SetTime, or a later snapshot
+  MachineVersion version = 1;  // the highest that this member has seen in force
+  Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
+};
+
+// Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even
+// one, so that no list of addresses yields it.
+constexpr bool isRecoveredCluster(std::uint64_t cluster) {
+  return cluster != 0 && cluster % 2 == 0;
+}
+
+// Returns the roster for an empty folder, or what is wrong with the settings.
+std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity);
+// The oldest protocol that this member accepts. A release before versionedProtocol would skip a
+// RaiseVersion, and apply all later entries by the wrong version.
+std::uint32_t oldestProtocolOf(const Roster& roster);
+Hello helloOf(const Roster& roster);
+// Without an identity or members, for whoever may be a stranger.
+Hello anonymousHelloOf(const Roster& roster);
+// As that, but with the removed members, whose identities open no door. It shows a founder that has
+// lost its folder, and was removed, that it is not alone.
+Hello probeOf(const Roster& roster);
+bool isOfOtherCluster(const Roster& roster, const Hello& hello);
+// Whether the sender is a member of a second cluster. Machines that were started alone with the
+// same address, such as a default, have founded clusters of the same id.
+bool isOfSecondCluster(const Roster& roster, const Hello& hello);
+// Whether the sender knows another folder under this member's id, in this member's cluster.
+bool disputesOwnId(const Roster& roster, const Hello& hello);
+// Whether the roster has that id with that identity, and not as removed.
+bool isPresentMember(const Roster& roster, const MemberRecord& member);
+// Whether it has founded its cluster alone, and has never admitted anybody. A recovery or a restore
+// is no founding.
+bool hasAlwaysBeenAlone(const Roster& roster);
+// Whether it has always been alone, and has met members that know another folder under its id. The
+// member file records that as a removal, which every release refuses to start.
+bool hasYieldedId(const Roster& roster);
+// Classifies the sender. Unless it is refused, merges its members into the roster.
+Handshake processHello(Roster& roster, const Hello& hello);
+// Merges the replicated table into the roster. Members in `connected` keep their addresses.
+void mergeTable(Roster& roster, const std::vector<MemberRecord>& table, const ServerSet& connected);
+// Whether an address is safe to print: short, and without control characters.
+bool isPrintableAddress(std::string_view address);
+
+}  // namespace raft::node
+
+template <>
+inline constexpr auto raft::addedIn<raft::node::Roster> = std::array{2, 2, 2};

@@ -1,0 +1,82 @@
+#include "node/state/compactor.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "node/limits.h"
+#include "wal/snapshot_file.h"
+
+namespace raft::node {
+
+// The state may shrink while a follower still fetches a large snapshot.
+void Compactor::noteSnapshot(Index saved, std::uint64_t bytes) {
+  const Leader* leader = server_.as<Leader>();
+  const bool hasOlder = leader && (saved > server_.log.baseIndex() || leader->beyond.backlog);
+  largestSnapshotBytes_ = hasOlder ? std::max(largestSnapshotBytes_, bytes) : bytes;
+}
+
+std::uint64_t Compactor::maxBacklogBytes() const {
+  return backlogPerSnapshotAfterByte * settings_.snapshotAfterBytes +
+         backlogPerSnapshotByte * largestSnapshotBytes_;
+}
+
+// At a compaction, the server drops the backlog of a follower that has been silent for two election
+// timeouts, although it may only be busy for a moment.
+bool Compactor::shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const {
+  const Progress& progress = leader.of(follower);
+  if (progress.matchIndex >= saved) return false;
+  if (progress.matchIndex >= server_.log.baseIndex()) return true;
+  return leader.beyond.catchingUp.contains(follower) &&
+         std::cmp_greater(progress.beyond.unanswered, heartbeatsPerTimeout);
+}
+
+bool Compactor::shouldCompact(Index saved, const ServerSet& connected) {
+  if (saved <= server_.log.baseIndex()) return false;
+  if (const Leader* leader = server_.as<Leader>()) {
+    const auto isBehind = [&](ServerId peer) { return shouldWaitFor(*leader, peer, saved); };
+    const Time now = host_.now();
+    compactAt_ = std::min(compactAt_, now + timeoutsUntilCompaction * settings_.electionTimeout);
+    const ServerSet followers = server_.configuration.members() & connected;
+    if (now < compactAt_ && !those(followers, isBehind).empty()) return false;
+  }
+  compactAt_ = Time::max();
+  return true;
+}
+
+// The machine's worker removes the files, so that a removal cannot overtake a load.
+void Compactor::removeOldSnapshots(Index durable) {
+  std::vector<Index> spared;
+  if (const Leader* leader = server_.as<Leader>()) {
+    for (const SnapshotTransfer& transfer : leader->beyond.transfers) {
+      const Index sent = transfer.snapshot.lastIncludedIndex;
+      if (sent < durable) spared.push_back(sent);
+    }
+  }
+  if (durable <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
+  retryAt_ = Time::max();
+  removedBefore_ = durable;
+  spared_ = spared;
+  ++pendingRemovals_;
+  const auto result = std::make_shared<wal::Result<>>();
+  const auto then = [this, result] {
+    --pendingRemovals_;
+    if (*result) return problem_.clear();
+    retryAt_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
+    if (!std::exchange(problem_, result->error().message).empty()) return;
+    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
+  };
+  const auto work = [this, result, durable, spared] {
+    *result = wal::removeSnapshotsBefore(folder_, durable, spared);
+  };
+  host_.run(Worker::Machine, work, then);
+}
+
+bool Compactor::isBeingSent(Index snapshot) const {
+  const Leader* leader = server_.as<Leader>();
+  return leader && std::ranges::any_of(leader->beyond.transfers, [&](const SnapshotTransfer& each) {
+           return each.snapshot.lastIncludedIndex == snapshot;
+         });
+}
+
+}  // namespace raft::node

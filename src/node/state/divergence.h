@@ -1,0 +1,86 @@
+// Detects state machines that have diverged, and which of them is wrong.
+//
+// The leader proposes a CompareDigests entry now and then, and each member sends the others its
+// digest as of that entry. A member whose digest differs from that of a majority of the voters has
+// diverged, until a later comparison agrees. A class without digest() has a hash of its replies
+// compared. A difference in those is only reported, and lasts while its member stays connected.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/event.h"
+#include "node/links/links.h"
+#include "node/state/applier.h"
+
+namespace raft::node {
+
+class DivergenceDetector {
+ public:
+  // It keeps Roster::divergedAt. The applier must not have begun.
+  DivergenceDetector(Host& host, const Settings& settings, Roster& roster, const Server& server,
+                     Links& links, const Applier& applier);
+
+  void onCommandsApplied(const std::vector<std::string>& replies);
+  void onComparisonApplied(Index index);
+  void onSnapshotLoaded() { replyHash_.reset(); }
+  void receive(ServerId peer, const Digest& digest);
+  void receive(ServerId peer, const ReplyHash& hash);
+  // Forgets the members that are gone, and sends its digests on each new connection.
+  void followConnections();
+  // Whether a leader should propose a comparison now. If so, the interval starts again.
+  bool takeDueCheck(Time now);
+
+  // Judges what has arrived, and reports each change of the alarm.
+  void update(Time now);
+  // The members that must not serve or lead: this one, and connected ones.
+  const ServerSet& diverged() const { return diverged_; }
+  bool hasDiverged() const { return roster_.divergedAt != Index{0}; }
+  const std::optional<event::StateDiverged>& alarm() const { return alarm_; }
+
+ private:
+  struct Comparison {
+    Index index = 0;  // 0: there is none
+    bool agrees = true;
+  };
+  using Reference = std::function<std::optional<std::uint64_t>(Index)>;
+
+  void record(ServerId member, const Digest& digest);
+  void send(ServerId peer, const Digest& digest);
+  std::optional<std::uint64_t> digestOf(ServerId member, Index index) const;
+  ServerSet membersWith(const Digest& digest) const;
+  std::optional<std::uint64_t> majorityAt(Index index) const;
+  Comparison compare(ServerId member, const Reference& referenceAt) const;
+  void judge(ServerId member);
+  void findDisputes(Time now);
+  std::optional<event::StateDiverged> currentAlarm(Time now) const;
+
+  Host& host_;
+  const Settings& settings_;
+  Roster& roster_;
+  const Server& server_;
+  Links& links_;
+  const Applier& applier_;
+  const bool hasDigest_;
+
+  // Since the last comparison. Nothing if a snapshot has replaced some of those commands.
+  std::optional<std::uint64_t> replyHash_;
+  bool needsCheck_ = false;
+  Time nextCheckAt_ = {};
+  std::map<ServerId, LinkId> connections_ = {};
+  std::map<ServerId, std::map<Index, std::uint64_t>> digests_ = {};  // this member's, too
+  bool hasNews_ = true;
+
+  // Each with the entry at which it was found.
+  std::map<ServerId, Index> outvoted_ = {};  // differs from a majority
+  std::map<ServerId, Index> disputed_ = {};  // differs from this member, without a majority
+  Time reportDisputeAt_ = Time::max();
+  ServerSet diverged_ = {};
+  std::optional<event::StateDiverged> alarm_ = {};
+  std::optional<event::StateDiverged> reported_ = {};
+};
+
+}  // namespace raft::node

@@ -1,0 +1,114 @@
+#include "node/state/snapshot_stream.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/words.h"
+#include "wal/snapshot_file.h"
+
+namespace raft::node {
+
+namespace {
+
+class FileSink final : public SnapshotSink {
+ public:
+  explicit FileSink(wal::SnapshotWriter& writer) : writer_(writer) {}
+  void write(std::string_view bytes) override {
+    if (result_) result_ = writer_.write(bytes);
+  }
+  const wal::Result<>& result() const { return result_; }
+
+ private:
+  wal::SnapshotWriter& writer_;
+  wal::Result<> result_ = {};
+};
+
+class FileSource final : public SnapshotSource {
+ public:
+  explicit FileSource(wal::BlockReader& reader) : reader_(reader), left_(reader.size()) {}
+
+  std::string_view read(std::uint64_t size) override {
+    size = std::min(size, left_);
+    if (buffer_.size() - offset_ < size) fill(size);
+    const std::string_view bytes = std::string_view(buffer_).substr(offset_, size);
+    offset_ += bytes.size();
+    left_ = bytes.size() < size ? 0 : left_ - size;
+    return bytes;
+  }
+  std::uint64_t left() const override { return left_; }
+  const wal::Result<>& result() const { return result_; }
+
+ private:
+  void fill(std::uint64_t size) {
+    buffer_.erase(0, std::exchange(offset_, 0));
+    while (result_ && buffer_.size() < size && nextBlock_ < reader_.blocks()) {
+      const wal::Result<std::string> block = reader_.block(nextBlock_++);
+      if (!block) {
+        result_ = std::unexpected(block.error());
+        return;
+      }
+      buffer_.reserve(size + block->size());
+      buffer_ += *block;
+    }
+  }
+
+  wal::BlockReader& reader_;
+  std::uint64_t left_;
+  std::uint64_t nextBlock_ = 0;
+  std::string buffer_ = {};
+  std::uint64_t offset_ = 0;  // in the buffer
+  wal::Result<> result_ = {};
+};
+
+}  // namespace
+
+wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
+                                        const machine::Machine::Frozen& save) {
+  const auto writer = wal::SnapshotWriter::create(folder, index, "saved", blockBytes);
+  if (!writer) return std::unexpected(writer.error());
+  FileSink sink(**writer);
+  save(sink);
+  if (!sink.result()) return std::unexpected(sink.result().error());
+  return (*writer)->finish();
+}
+
+wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
+                                        machine::ReplicatedState& state) {
+  const auto reader = wal::openSnapshot(folder, index);
+  if (!reader) return std::unexpected(reader.error());
+  const wal::Result<bool> isLoaded =
+      loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
+  if (!isLoaded) return std::unexpected(isLoaded.error());
+  if (*isLoaded) return (*reader)->size();
+  if (const MachineVersion known = state.machine().knownVersion(); state.version() > known) {
+    const std::string what = words(folder.pathOf(""), ": the snapshot up to entry ", index);
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew, needsVersion(what, state.version(), known)));
+  }
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Refused,
+                 words(folder.pathOf(""), ": the state machine refuses the snapshot up to entry ",
+                       index, ". Is this the program that wrote it?")));
+}
+
+Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
+                                   machine::ReplicatedState& state) {
+  const wal::Result<std::uint64_t> size = readSnapshot(folder, index, state);
+  if (size) return *size;
+  return notDone(codeOf(size.error()), size.error().message);
+}
+
+// All blocks are checked first: a user's load() need not expect a stream that ends early.
+wal::Result<bool> loadBlocks(wal::BlockReader& reader,
+                             const std::function<bool(SnapshotSource&)>& load) {
+  for (std::uint64_t number = 0; number < reader.blocks(); ++number) {
+    const wal::Result<std::string> block = reader.block(number);
+    if (!block) return std::unexpected(block.error());
+  }
+  FileSource source(reader);
+  const bool isLoaded = load(source);
+  if (!source.result()) return std::unexpected(source.result().error());
+  return isLoaded;
+}
+
+}  // namespace raft::node

@@ -1,0 +1,76 @@
+// Transfers snapshot files from a leader to a follower.
+//
+// The core's snapshots have no bytes: their index names a file. A follower holds an InstallSnapshot
+// back until it has fetched that file, block by block. It asks for a few blocks at a time, so
+// neither side needs much memory, and heartbeats pass between them.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "node/links/links.h"
+#include "wal/snapshot_file.h"
+
+namespace raft::node {
+
+class SnapshotTransfers {
+ public:
+  struct Callbacks {
+    std::function<void(const Envelope&)> fetched;  // the InstallSnapshot that was held back
+    std::function<void(Index, const wal::Error&)> unreadable;
+  };
+
+  SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, Links& links,
+                    Callbacks callbacks)
+      : host_(host),
+        folder_(folder),
+        settings_(settings),
+        links_(links),
+        callbacks_(std::move(callbacks)) {}
+
+  // The follower's part. Requires an InstallSnapshot::Request.
+  void fetch(LinkId link, const Envelope& install);
+  void receive(LinkId link, const BlockResponse& block);
+  // Abandons a fetch that makes no progress.
+  void tick();
+  // Why the last snapshot could not be stored. Empty if it could, or is not needed any more.
+  std::string storeProblem(Index lastApplied) const {
+    return hasFailedToStore_ && lastApplied < failedIndex_ ? storeProblem_ : "";
+  }
+
+  // The leader's part.
+  void receive(LinkId link, const BlockRequest& request);
+
+ private:
+  struct File {  // only the worker touches it
+    std::unique_ptr<wal::SnapshotWriter> writer = {};
+    wal::Result<> result = {};
+  };
+  struct Fetch {
+    LinkId link;
+    Envelope install;
+    Index index;
+    Time lastProgressAt;
+    std::shared_ptr<File> file = std::make_shared<File>();
+    std::uint64_t received = 0;  // blocks
+    std::uint64_t written = 0;
+  };
+  void write(File& file, Index index, const std::string& bytes, bool isLast);
+  void onBlockWritten(const wal::Result<>& result, std::uint64_t blocks);
+  void endFetch();
+
+  Host& host_;
+  wal::Folder& folder_;
+  const Settings& settings_;
+  Links& links_;
+  Callbacks callbacks_;
+  std::unique_ptr<Fetch> fetch_ = {};
+  Time fetchNotBefore_ = {};
+  bool hasFailedToStore_ = false;   // since the last complete fetch; retries are not logged
+  std::uint64_t pendingReads_ = 0;  // blocks for followers
+  Index failedIndex_ = 0;
+  std::string storeProblem_ = {};
+};
+
+}  // namespace raft::node

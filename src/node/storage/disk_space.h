@@ -1,0 +1,79 @@
+// Keeps the reserve on this member's disk, and finds out whether a majority's disks have room.
+//
+// A disk is full if the reserve is not whole, or if the next snapshot and one large command might
+// not fit. Its member goes on with the reserve, and saves a snapshot soon after each change: that
+// frees the disk once the state is smaller.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "node/alarms.h"
+#include "node/links/links.h"
+#include "node/state/applier.h"
+#include "node/storage/log_queue.h"
+#include "wal/reserve.h"
+
+namespace raft::node {
+
+class DiskSpace {
+ public:
+  // `logFolder` is the view through which `log` writes.
+  DiskSpace(Host& host, const Settings& settings, wal::Folder& folder,
+            wal::ReservedFolder& logFolder, const Server& server, Links& links, Applier& applier,
+            const LogQueue& log, Alarms& alarms)
+      : host_(host),
+        settings_(settings),
+        folder_(folder),
+        logFolder_(logFolder),
+        server_(server),
+        links_(links),
+        applier_(applier),
+        log_(log),
+        alarms_(alarms) {}
+
+  // It tells the others at once when the log has met a full disk, since writes use up the reserve.
+  void turn();
+  void tick();
+  void onReport(ServerId from, const DiskReport& report);
+
+  // Of the files that a start would read, at the last measurement.
+  std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
+
+ private:
+  struct Sizes {
+    Index snapshotIndex = 0;
+    std::uint64_t snapshot = 0;
+    std::uint64_t log = 0;
+    std::uint64_t cushion = 0;  // the reserve is this, and room for a copy of the log
+    bool isReserveWhole = true;
+  };
+
+  void measure();
+  std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
+  void onMeasured(const Sizes& sizes);
+  void judgeOwnDisk();
+  void judgeCluster();
+  void saveEarly();
+  std::uint64_t neededBytes() const { return (2 * dataBytes()) + sizes_.cushion; }
+
+  Host& host_;
+  const Settings& settings_;
+  wal::Folder& folder_;
+  wal::ReservedFolder& logFolder_;
+  const Server& server_;
+  Links& links_;
+  Applier& applier_;
+  const LogQueue& log_;
+  Alarms& alarms_;
+  Sizes sizes_ = {};
+  Time measureAt_ = {};  // Time::max() while it measures
+  Time saveNotBefore_ = {};
+  Time fullUntil_ = {};  // at least, since the log has met a full disk
+  bool renewsAllowance_ = false;
+  bool isFull_ = false;
+  bool isNearlyFull_ = false;
+  std::map<ServerId, Time> fullPeers_ = {};  // with the end of their report's validity
+};
+
+}  // namespace raft::node

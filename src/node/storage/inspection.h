@@ -1,0 +1,47 @@
+// Inspects a data folder: its contents, and whether a member could start with it.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "machine/machine.h"
+#include "node/storage/stored.h"
+#include "wal/survey.h"
+
+namespace raft::node {
+
+struct LogSummary {
+  Term term = 0;
+  Index snapshotIndex = 0;
+  Index lastIndex = 0;
+  Term lastTerm = 0;
+
+  static LogSummary of(const Persistent& state);
+};
+
+struct Inspection {
+  enum class Verdict : std::uint8_t {
+    Whole,    // a start accepts the folder
+    Empty,    // it has no member, so a start makes a new one
+    Damaged,  // a start refuses this and all below
+    Unfinished,
+    Removed,
+    NeedsUpgrade,  // it has a version or a format that only a later program knows
+  };
+
+  std::optional<RosterFile> member = {};  // nothing if its file cannot be read
+  std::optional<LogSummary> log = {};     // nothing if a start cannot read it
+  wal::Survey survey = {};
+
+  Verdict verdict() const;
+};
+
+// Reads the folder as a start does, and surveys all files, without writing. Loads the snapshot into
+// `machine`, which loses its state. Fails only if the folder cannot be listed.
+wal::Result<Inspection> inspect(wal::Folder& folder, machine::Machine& machine);
+// For a folder in use, where a write may look like damage. If `first` has any, it inspects again,
+// and keeps the damage that both have found.
+wal::Result<Inspection> confirmDamage(wal::Folder& folder, machine::Machine& machine,
+                                      Inspection first);
+
+}  // namespace raft::node

@@ -1,0 +1,71 @@
+// Group commit: one job at a time writes everything that was queued since the last job, with one
+// sync.
+#pragma once
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/host.h"
+#include "node/members/roster.h"
+#include "wal/log.h"
+
+namespace raft::node {
+
+class LogQueue {
+ public:
+  // Steps the server with a Written or a WriteFailed.
+  using Step = std::function<void(const Input&)>;
+
+  // `delay` is both the wait before a retry, and the idle time after which the log is sealed.
+  LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration delay, Step step);
+
+  void add(Write write) { queued_.push_back(std::move(write)); }
+  // Writes the member file, before the writes that are added later.
+  void addMemberFile(Roster roster) { memberFile_ = std::move(roster); }
+
+  // Holds the message back, and returns true, if the write that it depends on is not durable yet.
+  // takeReleased() returns it once that write is.
+  bool holdUntilDurable(const Send& send);
+  std::optional<Envelope> takeReleased();
+
+  // Starts a job if one is due. With `closing`, it seals the log at once, and retries nothing.
+  void turn(bool closing);
+  bool isBusy() const { return isBusy_; }
+  // Whether a job runs, or writes wait for one.
+  bool hasWork() const { return isBusy_ || !queued_.empty(); }
+  std::uint64_t jobsBegun() const { return jobsBegun_; }
+  // Why the last job failed. Empty if it did not.
+  const std::string& problem() const { return problem_; }
+  // The last included index of the snapshot that the log on the disk names.
+  Index durableSnapshot() const { return durableSnapshot_; }
+
+ private:
+  struct Job {
+    std::optional<Roster> memberFile;
+    std::vector<Write> writes;
+    wal::Result<> result = {};
+  };
+  void perform(Job& job);
+  void onSuccess(const Job& job);
+  void onFailure(Job& job);
+
+  Host& host_;
+  wal::Folder& folder_;
+  wal::Log log_;  // only the worker touches it while a job runs
+  Duration delay_;
+  Step step_;
+  std::vector<Write> queued_ = {};
+  std::optional<Roster> memberFile_ = {};
+  std::deque<Send> held_ = {};
+  WriteId durable_ = 0;
+  Index durableSnapshot_;
+  std::uint64_t jobsBegun_ = 0;
+  bool isBusy_ = false;
+  bool isSealed_ = false;
+  Time lastJobEndedAt_ = {};
+  std::string problem_ = {};
+};
+
+}  // namespace raft::node

@@ -1,0 +1,154 @@
+#include "node/storage/rescue.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/state/snapshot_stream.h"
+#include "node/words.h"
+#include "raft/random.h"
+#include "wal/member_file.h"
+
+namespace raft::node {
+
+namespace {
+
+Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uint64_t seed) {
+  MemberRecord self = before.self;
+  self.state = MemberRecord::State::Present;
+  const std::uint64_t cluster =
+      2 * (Random::stream(seed, 0, 1).next() | 1);  // see isRecoveredCluster()
+  return {.cluster = cluster,
+          .starts = before.starts + 1,
+          .self = self,
+          .members = {self},
+          .hasRaise = version != MachineVersion{1},
+          .version = version};
+}
+
+// The log and the member file cannot change atomically. So a marker prevents a start while the log
+// is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet,
+// so a full disk leaves the old folder intact.
+wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
+                                          std::uint64_t seed) {
+  const Roster roster = singleMemberRoster(survivor.roster, survivor.state.version(), seed);
+  const Index index = survivor.log.state().log.lastIndex() + 1;
+  const Term term = survivor.log.state().currentTerm + 1;
+  survivor.state.keepOnly(roster.self);
+  const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
+  if (auto saved = saveSnapshot(folder, index, Settings().blockBytes, save); !saved) return saved;
+
+  Write write{.id = 0, .currentTerm = term};
+  write.snapshot = Snapshot{.lastIncludedIndex = index,
+                            .lastIncludedTerm = term,
+                            .configuration = ServerSet{roster.self.id}};
+  wal::Result<> result = writeRosterFile(folder, {survivor.roster, work});
+  if (result) result = survivor.log.append({&write, 1});
+  if (result) result = writeRosterFile(folder, {roster});
+  if (result) result = wal::keepOnlySnapshot(folder, index);
+  if (!result) return std::unexpected(result.error());
+  return roster.cluster;
+}
+
+// The roster of a restore that has begun in this folder, or nothing if the folder is empty.
+wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder, const OptionNames& options) {
+  auto names = folder.list();
+  if (!names) return std::unexpected(names.error());
+  std::erase(*names, "lost+found");  // the folder may be a disk of its own
+  std::erase(*names, "member.tmp");
+  std::erase(*names, "reserve");
+  if (names->empty()) return std::nullopt;
+  const std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
+  if (file && file->unfinished == Unfinished::Restore) return file->roster;
+  const std::string refusal =
+      words(folder.pathOf(""), " is not empty: it has ", std::ranges::min(*names),
+            ". Nothing was changed. Restore into a new folder");
+  return std::unexpected(
+      words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
+}
+
+wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
+  if (restore.version > machine.knownVersion()) {
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew,
+                   needsVersion(restore.backupPath, restore.version, machine.knownVersion())));
+  }
+  const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
+    machine.version = source.version = restore.version;
+    return machine.load(source);
+  });
+  if (!isLoaded)
+    return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
+  if (*isLoaded) return {};
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Refused,
+                 words(restore.backupPath, " is whole, but this program cannot read its ",
+                       "data. Use the release that wrote it.")));
+}
+
+}  // namespace
+
+wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                   const OptionNames& names) {
+  const auto file = readRosterFile(folder);
+  if (!file) return std::unexpected(file.error());
+  const std::optional<RosterFile>& stored = *file;
+  if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data folder."));
+  if (stored->unfinished == Unfinished::Restore) {
+    return std::unexpected(whyNoStart(folder, *stored, names));
+  }
+  const MachineVersion known = machine.knownVersion();
+  if (auto fits = checkVersion(folder, stored->roster, known); !fits)
+    return std::unexpected(fits.error());
+  wal::Result<wal::Log> read = readLog(folder, stored->roster, Settings().segmentBytes);
+  if (!read) return std::unexpected(read.error());
+  Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
+  const Log& log = survivor.log.state().log;
+  if (log.lastIndex() == Index{0} || survivor.roster.self.id == ServerId{0}) {
+    return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
+  }
+  if (log.baseIndex() != Index{0}) {
+    const auto loaded = readSnapshot(folder, log.baseIndex(), survivor.state);
+    if (!loaded) return std::unexpected(loaded.error());
+  }
+  std::vector<std::string> replies;
+  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
+    if (log[index].type != EntryType::Command) continue;
+    const auto applied = survivor.state.apply(index, log[index].command.bytes(), replies);
+    if (applied.effect != machine::ReplicatedState::Effect::Unreadable) continue;
+    return std::unexpected(
+        wal::Error(wal::Error::Code::TooNew,
+                   words(folder.pathOf(""), ": ", cannotApply(index, applied.needs, known))));
+  }
+  return survivor;
+}
+
+wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
+                                        std::uint64_t seed) {
+  return bootstrapAlone(folder, survivor, Unfinished::Recovery, seed);
+}
+
+// The marker is written before the slow steps, because a start would treat an empty folder as a new
+// member.
+wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
+                                        const Restore& restore) {
+  const auto found = earlierRestore(folder, restore.names);
+  if (!found) return std::unexpected(found.error());
+  const std::uint64_t identity = Random::stream(restore.identitySeed, 0, 0).next() | 1;
+  Roster roster = found->value_or(Roster{.self = {.id = 1, .identity = identity}});
+  roster.self.address = restore.address;
+  if (auto marked = writeRosterFile(folder, {roster, Unfinished::Restore}); !marked) {
+    return std::unexpected(marked.error());
+  }
+  if (const wal::Result<> loaded = loadBackup(machine, restore); !loaded) {
+    const wal::Result<> undone = *found ? wal::Result<>() : wal::removeMemberFile(folder);
+    return std::unexpected(undone ? loaded.error()
+                                  : loaded.error().followedBy(undone.error().message));
+  }
+  if (restore.time) machine.onTimeSet(*restore.time, *restore.time);
+  wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
+  if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
+  Survivor founder{roster, std::move(*log), machine::ReplicatedState(machine)};
+  return bootstrapAlone(folder, founder, Unfinished::Restore, restore.seed);
+}
+
+}  // namespace raft::node

@@ -1,0 +1,50 @@
+// Creates a single-member cluster from the folder of a surviving member, or from a backup.
+//
+// The cluster gets a random id, so no member of another cluster ever talks to it. Its whole state
+// is in one snapshot, which each member that joins fetches.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "machine/replicated.h"
+#include "node/storage/stored.h"
+#include "wal/snapshot_file.h"
+
+namespace raft::node {
+
+struct Survivor {
+  Roster roster;
+  wal::Log log;
+  machine::ReplicatedState state;  // after the last entry of the log, committed or not
+};
+
+// Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
+// later program can apply. `machine` must be new, and outlive the result.
+wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                   const OptionNames& names = {});
+
+// Makes the survivor the only member of a new cluster, and returns its id. After a failure or a
+// crash, the folder is the old one, or the new one, or one with which no member starts until
+// another call has completed it. `seed` must differ at each call.
+wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor, std::uint64_t seed);
+
+struct Restore {
+  wal::BlockReader& backup;    // what a Machine has saved
+  std::string backupPath;      // for messages
+  std::string address;         // of the member
+  std::uint64_t seed;          // must differ at each call
+  MachineVersion version = 1;  // in force when the backup was taken
+  OptionNames names = {};
+  std::optional<Duration> time = {};  // the present, since 1970, for Machine::onTimeSet()
+  // The identity is a secret. The cluster's id is none, and tells of `seed`.
+  std::uint64_t identitySeed = seed;
+};
+
+// Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the
+// backup, the folder is as before. After another failure or a crash, the folder has no member yet,
+// or is whole, or no member starts with it until another call has completed it.
+wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
+                                        const Restore& restore);
+
+}  // namespace raft::node

@@ -1,0 +1,259 @@
+// Recovery, restore and inspection, against what a start does with the folder afterwards.
+#include "node/storage/rescue.h"
+
+#include <map>
+#include <set>
+
+#include <gmock/gmock.h>
+
+#include "node/node.h"
+#include "node/state/snapshot_stream.h"
+#include "node/storage/inspection.h"
+#include "raft/wire.h"
+#include "wal/backup_file.h"
+#include "wal/memory_folder_test_support.h"
+
+namespace raft::node::rescue_test {
+
+using testing::HasSubstr;
+using wal::MemoryFolder;
+using Outcome = Inspection::Verdict;
+
+struct Text {
+  std::string all = {};
+  std::string apply(std::string_view command) { return all += command; }
+  std::string save() const { return all; }
+  void load(std::string_view bytes) { all = bytes; }
+};
+using TextMachine = machine::MachineOf<Text>;
+
+struct IdleHost final : Host {
+  Time now() override { return {}; }
+  Duration wallTime() override { return {}; }
+  void dial(LinkId, const std::string&) override {}
+  void send(LinkId, std::string) override {}
+  void close(LinkId) override {}
+  void run(Worker, std::function<void()>, std::function<void()>) override {}
+  void report(const Event&) override {}
+};
+
+Settings oldSettings() { return {.address = "b:1", .cluster = {"a:1", "b:1", "c:1"}}; }
+Roster oldRoster() { return initialRoster(oldSettings(), 77).value(); }
+
+// Why a start refuses a copy of the folder. Empty if it does not.
+std::string refusalOfStart(const MemoryFolder& folder) {
+  MemoryFolder copy;
+  for (const auto& [name, bytes] : folder.files()) copy.put(name, bytes);
+  IdleHost host;
+  TextMachine machine;
+  const auto node = Node::open(oldSettings(), 1, host, copy, machine);
+  return node ? "" : node.error().message;
+}
+
+// Member 2 of three, with the text "abcdef": two letters in a snapshot, and four in its segments.
+void writeOldMember(MemoryFolder& folder) {
+  Roster roster = oldRoster();
+  roster.starts = 1;
+  ASSERT_TRUE(writeRosterFile(folder, {roster}));
+  TextMachine machine;
+  machine::ReplicatedState state(machine);
+  wal::Log log = wal::Log::read(folder, 77, true, 600).value();
+  std::vector<std::string> replies;
+  for (std::uint64_t i = 1; i <= 6; ++i) {
+    const std::string letter(1, static_cast<char>('a' + i - 1));
+    const std::string request = wire::bytesOf(machine::Payload(
+        machine::CommandBatch{.origin = 1, .incarnation = 1, .sequence = i, .commands = {letter}}));
+    const std::string stamped = wire::bytesOf(machine::StampedPayload{.payload = request});
+    Log one;
+    one.append({.term = 3, .command = std::string_view(stamped)});
+    Write write{.id = 0, .currentTerm = 3, .from = i, .entries = one.from(1)};
+    if (i == 3) {
+      ASSERT_TRUE(saveSnapshot(folder, 2, 8, [&](SnapshotSink& sink) { state.save(sink); }));
+      write.snapshot = Snapshot{2, 3, ServerSet::firstServers(3)};
+    }
+    ASSERT_TRUE(log.append({&write, 1}));
+    state.apply(i, stamped, replies);
+  }
+  ASSERT_TRUE(log.seal());
+}
+
+Roster rosterOf(MemoryFolder& folder) {
+  return readRosterFile(folder)->value_or(RosterFile()).roster;
+}
+
+Inspection inspected(MemoryFolder& folder) {
+  TextMachine machine;
+  return inspect(folder, machine).value();
+}
+
+wal::Result<std::uint64_t> recover(MemoryFolder& folder, std::uint64_t seed) {
+  TextMachine machine;
+  wal::Result<Survivor> survivor = readSurvivor(folder, machine);
+  if (!survivor) return std::unexpected(survivor.error());
+  return recoverAlone(folder, std::move(*survivor), seed);
+}
+
+void expectNewCluster(MemoryFolder& folder, const std::string& text) {
+  ASSERT_EQ(refusalOfStart(folder), "");
+  TextMachine machine;
+  const Survivor found = readSurvivor(folder, machine).value();
+  EXPECT_EQ(machine.state().all, text);
+  EXPECT_TRUE(isRecoveredCluster(found.roster.cluster));
+  EXPECT_TRUE(found.roster.members == std::vector{found.roster.self});
+  EXPECT_TRUE(found.state.members() == found.roster.members);
+  EXPECT_TRUE(found.log.state().snapshot.configuration ==
+              Configuration(ServerSet{found.roster.self.id}));
+}
+
+TEST(Recovery, ACrashAtAnyPointLeavesTheOldFolderTheNewOneOrOneThatDoesNotStart) {
+  std::map<std::string, int> seen;
+  for (std::uint64_t point = 0; seen["ended"] < 3; ++point) {
+    for (std::uint64_t seed = 0; seed < 3; ++seed) {
+      SCOPED_TRACE(testing::Message() << "operation " << point << ", seed " << seed);
+      MemoryFolder folder({.seed = 3 * point + seed});
+      writeOldMember(folder);
+      const Persistent before = readLog(folder, oldRoster(), 600)->state();
+      folder.cutPowerAfter(point);
+      const bool hasEnded = recover(folder, seed).has_value();
+      folder.crash();
+      const std::string refusal = refusalOfStart(folder);
+      if (!refusal.empty()) {
+        EXPECT_THAT(refusal, HasSubstr("Run recover() again"));
+        EXPECT_EQ(inspected(folder).verdict(), Outcome::Unfinished);
+        ++seen["unfinished"];
+      } else if (rosterOf(folder).cluster == oldRoster().cluster) {
+        EXPECT_TRUE(readLog(folder, oldRoster(), 600)->state() == before);
+        ++seen["old"];
+      } else {
+        expectNewCluster(folder, "abcdef");
+        ++seen[hasEnded ? "ended" : "new"];
+        continue;
+      }
+      ASSERT_FALSE(hasEnded);
+      ASSERT_TRUE(recover(folder, seed + 10));
+      expectNewCluster(folder, "abcdef");
+    }
+  }
+  for (const char* each : {"old", "unfinished", "new"}) EXPECT_GT(seen[each], 0) << each;
+}
+
+TEST(Recovery, ANewcomerAtAnOldAddressDoesNotBindItselfToTheOldCluster) {
+  MemoryFolder folder;
+  writeOldMember(folder);
+  const std::uint64_t cluster = recover(folder, 1).value();
+  Roster newcomer = initialRoster({.address = "a:1", .join = {"b:1"}}, 99).value();
+  const Roster old =
+      initialRoster({.address = "c:1", .cluster = oldSettings().cluster}, 55).value();
+  processHello(newcomer, helloOf(old));
+  const Hello recovered = helloOf(rosterOf(folder));
+  EXPECT_EQ(processHello(newcomer, recovered).kind, Handshake::Kind::Waiting);
+  EXPECT_EQ(newcomer.cluster, cluster);
+}
+
+std::string backupOf(std::string_view text) {
+  std::string file;
+  wal::BackupEncoder({.blockBytes = 4, .size = text.size()}, [&](const std::string& piece) {
+    file += piece;
+  }).write(text);
+  return file;
+}
+
+wal::Result<std::uint64_t> restore(MemoryFolder& folder, const std::string& bytes,
+                                   std::uint64_t seed) {
+  MemoryFolder elsewhere;
+  elsewhere.put("backup", bytes);
+  const wal::Result<wal::BackupFile> backup = wal::openBackup(elsewhere, "backup");
+  if (!backup) return std::unexpected(backup.error());
+  TextMachine machine;
+  return restoreAlone(folder, machine, {*backup->blocks, "backup", "b:1", seed});
+}
+
+TEST(Restore, AfterACrashAtAnyPointNoMemberStartsWithoutTheData) {
+  int unfinished = 0;
+  bool hasEnded = false;
+  for (std::uint64_t run = 0; !hasEnded; ++run) {
+    SCOPED_TRACE(run);
+    MemoryFolder folder({.seed = run});
+    folder.cutPowerAfter(run / 3);
+    hasEnded = restore(folder, backupOf("0123456789"), run).has_value();
+    folder.crash();
+    const std::string refusal = refusalOfStart(folder);
+    if (!folder.files().contains("member") || !refusal.empty()) {
+      ASSERT_FALSE(hasEnded);
+      if (!refusal.empty()) ++unfinished;
+      EXPECT_THAT(refusal, testing::AnyOf("", HasSubstr("a restore has begun and not ended")));
+      ASSERT_TRUE(restore(folder, backupOf("0123456789"), run + 1000));
+    }
+    expectNewCluster(folder, "0123456789");
+  }
+  EXPECT_GT(unfinished, 0);
+}
+
+TEST(Restore, EachWrongByteAndEachCutIsRefusedAndLeavesNoFile) {
+  const std::string whole = backupOf("0123456789");
+  for (std::size_t at = 0; at < whole.size(); ++at) {
+    std::string flipped = whole;
+    flipped[at] = static_cast<char>(flipped[at] ^ 1);
+    for (const std::string& bytes : {flipped, whole.substr(0, at), whole + "x"}) {
+      MemoryFolder folder;
+      EXPECT_FALSE(restore(folder, bytes, 1)) << at;
+      EXPECT_TRUE(folder.files().empty()) << at;
+    }
+  }
+}
+
+void expectAgreement(MemoryFolder& folder) {
+  const auto before = folder.files();
+  const std::uint64_t syncs = folder.syncs();
+  const Inspection found = inspected(folder);
+  const std::string refusal = refusalOfStart(folder);
+  EXPECT_EQ(found.verdict(), refusal.empty() ? Outcome::Whole : Outcome::Damaged) << refusal;
+  EXPECT_TRUE(folder.files() == before && folder.syncs() == syncs);
+}
+
+TEST(Inspection, ItsVerdictIsThatOfAStartAfterFlipsCutsAndLosses) {
+  MemoryFolder folder;
+  writeOldMember(folder);
+  ASSERT_GE(folder.files().size(), 4U);
+  for (const auto& [name, bytes] : folder.files()) {
+    for (std::size_t at = 0; at < bytes.size(); at += 13) {
+      SCOPED_TRACE(testing::Message() << name << " at " << at);
+      folder.flipBit(name, 8 * at);
+      expectAgreement(folder);
+      EXPECT_LE(inspected(folder).survey.damage.size(), 1U);
+      folder.put(name, bytes.substr(0, at));
+      expectAgreement(folder);
+      folder.put(name, bytes);
+    }
+    folder.erase(name);
+    expectAgreement(folder);
+    folder.put(name, bytes);
+  }
+}
+
+TEST(Inspection, ItFindsTheDamageOfEachRecordAndBlock) {
+  MemoryFolder folder;
+  writeOldMember(folder);
+  std::set<std::pair<std::string, std::uint64_t>> flipped = {{"member", 24}};
+  folder.flipBit("member", std::uint64_t{8} * 30);
+  for (const std::uint64_t block : {56, 72}) {
+    folder.flipBit("snapshot-0000000002", 8 * block);
+    flipped.emplace("snapshot-0000000002", block);
+  }
+  for (const auto& [name, bytes] : folder.files()) {
+    for (auto at = bytes.find("RECORD-B"); at < bytes.size();
+         at = bytes.find("RECORD-B", at + 112)) {
+      if (bytes[at + 8] == 0) continue;  // the seal has no body
+      folder.flipBit(name, 8 * (at + 112));
+      flipped.emplace(name, at);
+    }
+  }
+  ASSERT_EQ(flipped.size(), 7U);
+  std::set<std::pair<std::string, std::uint64_t>> found;
+  for (const wal::Damage& each : inspected(folder).survey.damage) {
+    found.emplace(each.file, each.offset.value_or(0));
+  }
+  EXPECT_EQ(found, flipped);
+}
+
+}  // namespace raft::node::rescue_test

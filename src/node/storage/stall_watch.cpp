@@ -1,0 +1,45 @@
+#include "node/storage/stall_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/limits.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+void StallWatch::tick(std::uint64_t dataBytes) {
+  if (settings_.reserveBytes == 0) return;
+  // While the whole process is paused, its workers are not to blame.
+  const Time now = host_.now();
+  const Duration passed =
+      std::min(now - std::exchange(lastTickAt_, now), settings_.electionTimeout);
+  const bool isSameJob = std::exchange(logJob_, log_.jobsBegun()) == log_.jobsBegun();
+  logWaited_ = log_.isBusy() && isSameJob ? logWaited_ + passed : Duration::zero();
+  const Duration machineWaited = advance(machine_, passed);
+  const Duration transferWaited = advance(transfer_, passed);
+  const Duration snapshotTime =
+      maxSnapshotTime + std::chrono::seconds(dataBytes / minSnapshotBytesPerSecond);
+
+  const auto sentence = [&](const char* what, Duration waited) {
+    return words(what, folder_.pathOf(""), " has not ended for ", spanText(waited),
+                 ". Check that disk, and replace the member if this lasts.");
+  };
+  alarms_.set(Error::Code::DiskStalled,
+              logWaited_ >= maxDiskJobTime       ? sentence("A write of the log in ", logWaited_)
+              : transferWaited >= maxDiskJobTime ? sentence("A use of a file in ", transferWaited)
+              : machineWaited >= snapshotTime    ? sentence("Work on a snapshot in ", machineWaited)
+                                                 : "");
+}
+
+// Returns for how long the probe has been in the queue.
+Duration StallWatch::advance(Probe& probe, Duration passed) {
+  probe.waited += passed;
+  if (probe.isQueued) return probe.waited;
+  if (probe.waited < workerProbeInterval) return {};
+  probe = {probe.worker, true};
+  host_.run(probe.worker, [] {}, [&probe] { probe = {probe.worker}; });
+  return {};
+}
+
+}  // namespace raft::node

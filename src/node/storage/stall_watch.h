@@ -1,0 +1,41 @@
+// Raises an alarm while a job of a worker does not end, as on a disk that hangs.
+#pragma once
+#include <cstdint>
+
+#include "node/alarms.h"
+#include "node/settings.h"
+#include "node/storage/log_queue.h"
+
+namespace raft::node {
+
+class StallWatch {
+ public:
+  StallWatch(Host& host, const Settings& settings, const wal::Folder& folder, const LogQueue& log,
+             Alarms& alarms)
+      : host_(host), settings_(settings), folder_(folder), log_(log), alarms_(alarms) {}
+
+  // A snapshot of more data may take longer.
+  void tick(std::uint64_t dataBytes);
+
+ private:
+  // An empty job. It ends when the worker has done all jobs before it.
+  struct Probe {
+    Worker worker;
+    bool isQueued = false;
+    Duration waited = {};  // in the queue, or else since its end
+  };
+  Duration advance(Probe& probe, Duration passed);
+
+  Host& host_;
+  const Settings& settings_;
+  const wal::Folder& folder_;
+  const LogQueue& log_;
+  Alarms& alarms_;
+  Time lastTickAt_ = host_.now();
+  std::uint64_t logJob_ = 0;
+  Duration logWaited_ = {};
+  Probe machine_ = {Worker::Machine};
+  Probe transfer_ = {Worker::Transfer};
+};
+
+}  // namespace raft::node

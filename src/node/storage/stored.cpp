@@ -1,0 +1,102 @@
+// The member file holds the Roster (raft/wire.h). During a recovery or a restore, a marker follows
+// it. A release that knows no markers cannot parse such a file, so it does not start either.
+#include "node/storage/stored.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "node/words.h"
+#include "raft/wire.h"
+#include "wal/member_file.h"
+
+namespace raft::node {
+
+namespace {
+
+// In the order of Unfinished.
+constexpr std::array<std::string_view, 3> unfinishedMarks = {"", "RECOVERY", "RESTORE"};
+
+std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string_view what) {
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Damaged, words(folder.pathOf(""), ": ", what, ".")));
+}
+
+// Format 1 as long as it holds all, so that a member can return to a release that knows no other.
+// A member that has diverged cannot: such a release would let it serve.
+std::uint8_t formatOf(const Roster& roster) {
+  return roster.hasRaise || roster.divergedAt != Index{0} ? 2 : 1;
+}
+
+std::optional<Roster> rosterIn(std::string_view bytes, std::uint8_t format) {
+  wire::Reader reader{.rest = bytes, .version = format};
+  Roster roster;
+  reader.take(roster);
+  if (reader.problem != nullptr || !reader.rest.empty()) return std::nullopt;
+  return roster;
+}
+
+}  // namespace
+
+wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
+  const auto file = wal::readMemberFile(folder);
+  if (!file) return std::unexpected(file.error());
+  const std::optional<std::string>& contents = *file;
+  if (!contents) return std::nullopt;
+  for (const Unfinished kind : {Unfinished::Nothing, Unfinished::Recovery, Unfinished::Restore}) {
+    std::string_view bytes = *contents;
+    const std::string_view mark = unfinishedMarks.at(std::to_underlying(kind));
+    if (!bytes.ends_with(mark)) continue;
+    bytes.remove_suffix(mark.size());
+    for (const std::uint8_t format : {1, 2}) {
+      if (auto roster = rosterIn(bytes, format)) return RosterFile{std::move(*roster), kind};
+    }
+  }
+  return damagedFolder(folder, "the member file cannot be read");
+}
+
+wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
+  const std::string_view mark = unfinishedMarks.at(std::to_underlying(file.unfinished));
+  const std::uint8_t format = formatOf(file.roster);
+  std::string bytes;
+  wire::Writer{bytes, format}.put(file.roster);
+  return wal::writeMemberFile(folder, bytes.append(mark), format);
+}
+
+std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
+                       const OptionNames& names) {
+  const std::string path = folder.pathOf("");
+  if (file.unfinished == Unfinished::Recovery) {
+    return words(path, ": a recovery has begun and not ended. Run ", names.recover, " again.");
+  }
+  if (file.unfinished == Unfinished::Restore) {
+    return words(path, ": a restore has begun and not ended. Run ", names.restore, " again.");
+  }
+  if (file.roster.self.state != MemberRecord::State::Removed) return {};
+  if (hasYieldedId(file.roster)) {
+    return words(path,
+                 ": this folder has founded its cluster a second time, and other members know ",
+                 "another folder as member 1. ", howToResolveSecondFounding(names));
+  }
+  return words(path, ": member ", file.roster.self.id,
+               " was removed from its cluster. To return, let it join with an empty folder.");
+}
+
+wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known) {
+  if (roster.version <= known) return {};
+  return std::unexpected(
+      wal::Error(wal::Error::Code::TooNew, needsVersion(folder.pathOf(""), roster.version, known)));
+}
+
+wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
+                              std::uint64_t segmentBytes) {
+  wal::Result<wal::Log> log =
+      wal::Log::read(folder, roster.self.identity, roster.starts == 0, segmentBytes);
+  if (!log) return log;
+  const ServerId id = std::max(roster.self.id, ServerId{1});
+  const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());
+  if (brokenRule == nullptr) return log;
+  return damagedFolder(folder, words("the log breaks the rule that ", brokenRule));
+}
+
+}  // namespace raft::node

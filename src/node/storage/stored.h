@@ -1,0 +1,34 @@
+// Reads the member file and the log, for a start, an inspection and a recovery alike.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "node/members/roster.h"
+#include "wal/log.h"
+
+namespace raft::node {
+
+// An operation of node/storage/rescue.h that was interrupted.
+enum class Unfinished : std::uint8_t { Nothing, Recovery, Restore };
+
+struct RosterFile {
+  Roster roster;
+  Unfinished unfinished = Unfinished::Nothing;
+};
+
+// Returns nothing if the folder has no member file, log or snapshot.
+wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder);
+// Writes it durably and atomically.
+wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
+// Returns why a member must not start with this undamaged file, and what to do. Empty if it may.
+std::string whyNoStart(const wal::Folder& folder, const RosterFile& file, const OptionNames& names);
+
+// Refuses a folder that has seen a version in force which the program does not know.
+wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known);
+
+// Refuses a log with which the member's server cannot start.
+wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
+                              std::uint64_t segmentBytes);
+
+}  // namespace raft::node
