@@ -11,7 +11,7 @@ x-member: &member
   stop_grace_period: 1m  # a member saves a snapshot before it stops
 
 x-settings: &settings
-  RAFTLAB_CLUSTER: member-1:8001,member-2:8002,member-3:8003
+  RAFTLAB_BOOTSTRAP: member-1:8001,member-2:8002,member-3:8003
   RAFTLAB_PASSWORD_FILE: /run/secrets/password
   # Members talk without TLS, in a network that only the containers of this file share.
   RAFTLAB_INSECURE: "true"

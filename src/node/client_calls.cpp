@@ -21,7 +21,8 @@ std::unexpected<Error> overloaded() {
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
-  if (!whyNotServing_.text.empty()) return done(refuse(whyNotServing_));
+  if (const Reason& why = bootstrapper_.whyNotServing(); !why.text.empty())
+    return done(refuse(why));
   if (command.size() > maxCommandBytes) {
     return done(
         notDone(Error::Code::TooLarge, words("The command has ", command.size(),
@@ -33,7 +34,8 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
-  if (phase_ == Phase::Running && !whyNotServing_.text.empty()) return done(refuse(whyNotServing_));
+  const Reason& why = bootstrapper_.whyNotServing();
+  if (phase_ == Phase::Running && !why.text.empty()) return done(refuse(why));
   readForBackup(deadline, std::move(done));
 }
 

@@ -63,6 +63,9 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::NoRoom, "noRoom", "Full disks are no reason to refuse data now."},
     {Error::Code::OtherCluster, "otherCluster", "No other cluster is known to be in reach now."},
     {Error::Code::AddressTaken, "addressTaken", "No other member has this member's address now."},
+    {Error::Code::BootstrapWaits, "bootstrapWaits", "The bootstrap waits for no member now."},
+    {Error::Code::Duplicate, "duplicateMember", "No copy of a running member connects now."},
+    {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

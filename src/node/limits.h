@@ -92,6 +92,8 @@ constexpr int dialsPerTimeout = 2;       // at least, for member 1
 // Of an address of `cluster` or `join` that is no member's.
 constexpr int timeoutsBetweenProbes = 10;
 constexpr int timeoutsUntilRejectionEnds = 30;
+constexpr int timeoutsUntilBootstrap = 4;  // without a sign of a cluster
+constexpr int timeoutsOfDuplicateAlarm = 100;
 constexpr int timeoutsUntilUnresponsive = 3;
 constexpr int timeoutsUntilDisconnect = 10;
 constexpr int timeoutsUntilRefetch = 10;  // after a fetch of a snapshot has stalled or failed
@@ -141,6 +143,8 @@ static_assert(1 < dialsPerTimeout && dialsPerTimeout <= heartbeatsPerTimeout,
               "a wiped founder is dialled before it can elect itself");
 static_assert(timeoutsUntilDisconnect + timeoutsBetweenProbes < timeoutsUntilRejectionEnds,
               "a peer repeats its rejection before that ends");
+static_assert(timeoutsBetweenDials < timeoutsUntilBootstrap,
+              "a cluster dials a wiped member before that can create another");
 static_assert(timeoutsToGatherDigests < timeoutsBetweenDigests,
               "one comparison can raise an alarm");
 static_assert(minElectionTimeout / heartbeatsPerTimeout > Duration::zero(),

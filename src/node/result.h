@@ -55,8 +55,12 @@ struct Error {
     SnapshotFails,        // it cannot be saved, stored or removed
     DiskNearlyFull,       // and DiskFull, once the member lives on its reserve
     NoRoom,               // on the disks of any majority, so add no data
-    OtherCluster,  // `cluster` or `join` leads to one; a member that is alone then refuses calls
-    AddressTaken,  // a new member cannot join, because a present one has its address
+    OtherCluster,    // `cluster` or `join` leads to one; a member that is alone then refuses calls
+    AddressTaken,    // a new member cannot join, because a present one has its address
+    BootstrapWaits,  // an empty member cannot tell yet whether its cluster exists
+    // Of a member that stops for good, and of its peers' alarms.
+    Duplicate,  // a second process runs with a copy of a member's data directory
+    Stale,      // a member has lost a term or entries that it had stored
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -40,6 +40,7 @@ struct OptionNames {
   std::string restore = "restore()";
   std::string withoutRestore = "with open() alone";  // "... or start its member with open() alone"
   std::string setTime = "setTime()";
+  std::string bootstrap = "`bootstrap`";
 };
 
 struct Settings {
@@ -73,6 +74,9 @@ struct Settings {
   std::uint64_t reserveBytes = std::uint64_t{4} << 20;
   std::string metadata = {};                               // for MemberDetails
   std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
+  std::vector<std::string> bootstrap = {};                 // see Options
+  // Where it would create an empty cluster, it stops with Unfinished: its host then restores.
+  bool bootstrapsFromBackup = false;
 };
 
 }  // namespace raft::node

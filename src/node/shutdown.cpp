@@ -14,18 +14,13 @@ void RunningNode::closeIfExcluded() {
   const MachineVersion known = links_.ownVersions().known;
   if (roster_.self.state == MemberRecord::State::Removed) {
     close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
-  } else if (mustYieldId()) {
+  } else if (bootstrapper_.isRestoreDue()) {
+    close({Error::Code::Unfinished, "All members are empty, so it restores the backup now."});
+  } else if (bootstrapper_.mustYieldId()) {
     yieldId();
   } else if (server_.id == ServerId{0} && links_.versionToJoin() > known) {
     close({Error::Code::NeedsUpgrade, needsVersion("The cluster", links_.versionToJoin(), known)});
   }
-}
-
-// Of two folders under one id, that with entries and with other members behind it goes on. So a
-// wiped peer cannot stop it. A founder that is alone may have elected itself before it heard.
-bool RunningNode::mustYieldId() const {
-  return !links_.rejectionReason().empty() &&
-         (server_.log.lastIndex() == Index{0} || hasAlwaysBeenAlone(roster_));
 }
 
 // A founder that is alone needs nobody's vote, so its folder must not start again.

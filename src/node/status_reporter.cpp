@@ -16,6 +16,11 @@ bool isWarning(const Alarm& alarm) {
          alarm.code == Error::Code::DiskNearlyFull;
 }
 
+bool keepsEmptyMemberOut(const Alarm& alarm) {
+  using enum Error::Code;
+  return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster;
+}
+
 }  // namespace
 
 std::string sentenceOf(const NoQuorum& count) {
@@ -154,8 +159,9 @@ void StatusReporter::tick(Time now) {
     if (!server_.isLeader() || member.state == MemberRecord::State::Removed) continue;
     if (const auto lag = lagOf(member.id)) report.lags.push_back({member.id, *lag});
   }
-  links_.broadcast(report);
-  links_.broadcast(*(details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails())));
+  links_.broadcast(report, reportingProtocol);
+  details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails());
+  links_.broadcast(*details_[server_.id], detailsProtocol);
 }
 
 std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) const {
@@ -167,9 +173,10 @@ std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) con
 }
 
 Reason StatusReporter::whyNoLeader() const {
+  const auto obstacle = std::ranges::find_if(alarms_.all(), keepsEmptyMemberOut);
+  if (obstacle != alarms_.all().end() && server_.log.lastIndex() == Index{0})
+    return {obstacle->code, obstacle->message};
   if (server_.id == ServerId{0}) {
-    const auto taken = std::ranges::find(alarms_.all(), Error::Code::AddressTaken, &Alarm::code);
-    if (taken != alarms_.all().end()) return {taken->code, taken->message};
     return {Error::Code::NoLeader,
             "No cluster has admitted this member yet. That needs a leader, and an address that no "
             "other member has."};

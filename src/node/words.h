@@ -53,6 +53,13 @@ inline std::string howToResolveSecondFounding(const OptionNames& names) {
                names.recover, " on it.");
 }
 
+inline std::string howToUseCopy(const OptionNames& names) {
+  return words("Run the member with its latest data directory, or replace it with an empty one (",
+               names.manual,
+               ", \"Replace a member\"). To make a separate cluster of this copy, run ",
+               names.recover, " on it.");
+}
+
 inline std::string needsVersion(std::string_view what, MachineVersion needed,
                                 MachineVersion known) {
   return words(what, " has version ", needed, ", and this program knows only version ", known,

@@ -34,6 +34,7 @@ class LoopService {
 
   // Those of its own ports, for the member's alarms. After attach(), only the loop uses them.
   Validities certificates;
+  bool hasBackup = false;  // for node::Settings::bootstrapsFromBackup
 };
 
 // As Member::open().

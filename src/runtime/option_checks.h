@@ -23,8 +23,9 @@ inline Result<> checkOptions(const Options& options) {
     return notDone(Error::Code::BadOption, "The option `data` is empty. Name a folder.");
   }
   const node::OptionNames& names = options.names;
-  const Result<> cluster = checkAddresses(names.cluster, options.cluster, names);
-  return cluster ? checkAddresses(names.join, options.join, names) : cluster;
+  Result<> checked = checkAddresses(names.cluster, options.cluster, names);
+  if (checked) checked = checkAddresses(names.join, options.join, names);
+  return checked ? checkAddresses(names.bootstrap, options.bootstrap, names) : checked;
 }
 
 inline node::Settings settingsOf(const Options& options) {
@@ -36,7 +37,8 @@ inline node::Settings settingsOf(const Options& options) {
           .names = options.names,
           .maxVersion = options.maxVersion,
           .metadata = options.metadata,
-          .setsTimeFromVersion = options.setsTimeFromVersion};
+          .setsTimeFromVersion = options.setsTimeFromVersion,
+          .bootstrap = options.bootstrap};
 }
 
 }  // namespace raft::runtime

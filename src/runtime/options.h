@@ -92,6 +92,10 @@ struct Options {
   // setTime() is refused while `maxVersion` holds a member for a return to an earlier program,
   // which might stop at that entry. The programs of this version and later ones are known not to.
   std::optional<MachineVersion> setsTimeFromVersion = {};
+  // In place of `cluster` and `join`: the addresses of all intended members, the same at each and
+  // for every start. A member with an empty folder creates a cluster only when all of them have
+  // answered that they are empty. Otherwise it joins, and replaces a lost member at its address.
+  std::vector<std::string> bootstrap = {};
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

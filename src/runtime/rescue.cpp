@@ -9,6 +9,7 @@
 
 #include "node/storage/rescue.h"
 #include "node/words.h"
+#include "raft/random.h"
 #include "runtime/backup_path.h"
 #include "runtime/member.h"
 #include "runtime/option_checks.h"
@@ -33,7 +34,13 @@ std::unexpected<Error> refusedBy(const wal::Error& error) {
 
 bool hasFinishedMember(wal::Folder& folder) {
   const auto file = node::readRosterFile(folder).value_or(std::nullopt);
-  return file && file->unfinished == node::Unfinished::Nothing;
+  return file && file->marker == node::Marker::None && file->roster.self.id != ServerId{0};
+}
+
+// It is stored data, as a part of a cluster's id.
+std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
+  return static_cast<std::uint32_t>(
+      hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
 Result<> recoverFolder(const std::string& path, machine::Machine& machine) {
@@ -58,6 +65,21 @@ Result<> withNewMachine(const Member::MakeMachine& make, const std::string& fail
 
 }  // namespace
 
+RestoreTarget examineTarget(const std::string& path, const std::string& data) {
+  const auto folder = PosixFolder::openUnlocked(data);
+  const auto file = folder ? node::readRosterFile(**folder).value_or(std::nullopt) : std::nullopt;
+  if (!file || file->roster.self.id == ServerId{0}) return RestoreTarget::NoMember;
+  const std::uint64_t cluster = file->roster.cluster;
+  if (file->marker == node::Marker::Restore || !node::isRecoveredCluster(cluster))
+    return RestoreTarget::Other;
+  if (::access(path.c_str(), F_OK) != 0) return RestoreTarget::Restored;
+  const wal::Result<BackupPath> place = BackupPath::of(path);
+  if (!place) return RestoreTarget::Other;
+  const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
+  const bool isSame = backup && hashOfBackup(backup->header) == node::backupHashOf(cluster);
+  return isSame ? RestoreTarget::Restored : RestoreTarget::Other;
+}
+
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
                                machine::Machine& machine) {
   const wal::Result<BackupPath> place = BackupPath::of(path);
@@ -71,7 +93,7 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const wal::Result<std::uint64_t> cluster = node::restoreAlone(
       **folder, machine,
       {*backup->blocks, path, member.address, randomSeed(), backup->header.version, member.names,
-       sinceEpochOf<std::chrono::system_clock>(), randomSeed()});
+       sinceEpochOf<std::chrono::system_clock>(), randomSeed(), hashOfBackup(backup->header)});
   if (cluster) return Restored{backup->header, *cluster};
   if (!hadMember && hasFinishedMember(**folder)) {  // only its last step has failed
     return unknown(node::codeOf(cluster.error()), cluster.error().message);

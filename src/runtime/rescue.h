@@ -17,6 +17,14 @@ struct Restored {
   std::uint64_t cluster = 0;  // the id of the new one
 };
 
+enum class RestoreTarget : std::uint8_t {
+  NoMember,  // of any cluster, as far as it can be read
+  Restored,  // its cluster comes from this backup, or from any if that file is gone
+  Other,
+};
+// What the folder `data` is to the backup at `path`. It changes nothing.
+RestoreTarget examineTarget(const std::string& path, const std::string& data);
+
 // Founds a cluster of one in the folder of `member`, which is made if it is missing. A refusal
 // leaves no new file or folder. `machine` must be new. It runs on the caller's thread.
 Result<Restored> restoreBackup(const std::string& path, const Options& member,

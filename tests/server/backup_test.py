@@ -70,9 +70,9 @@ class Backup(BackupTest):
         self.assertEqual(contents(restored), expected)
         self.assertNotEqual(inspected(restored.data)[1]["cluster"], saved["cluster"])
         restored.kill()
-        self.expect(run(*restored.command[1:], "--restore", self.file), 2, "is not empty",
-                    "without --restore")
-        new = self.joined(restored.start())
+        self.expect(run(*restored.command[1:], "--restore", RELEASE / "store.backup"), 2,
+                    "is not empty", "without --restore")
+        new = self.joined(restored.start("--restore", self.file))
         self.assertEqual(contents(new), expected)
         self.assertEqual(new.call("EVALSHA", script, 1, "lease"), "held")
 

@@ -88,7 +88,7 @@ class Manual(Operator):
         old = server_of(FromVersion1.RELEASE)
         self.packages = {"old": old, "new": PROGRAM}
         self.installed = dict.fromkeys(HOSTS, old)
-        self.follow(SECTIONS["Three machines with TLS"])
+        self.follow(SECTIONS["Three machines with TLS"].replace("bootstrap =", "cluster ="))
         self.follow(SECTIONS["Status"].split("$ admin status")[0])  # it defines `admin`
         self.follow(SECTIONS["Upgrade"])
         self.assertEqual([self.installed[host] for host in self.units], [PROGRAM] * 3)

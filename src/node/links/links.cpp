@@ -8,6 +8,7 @@
 #include "node/links/frame.h"
 #include "node/links/nested.h"
 #include "node/words.h"
+#include "raft/assert.h"
 #include "raft/wire.h"
 
 namespace raft::node {
@@ -37,6 +38,17 @@ void appendRpc(const Envelope& envelope, std::uint8_t codec, std::string& out) {
 }
 
 }  // namespace
+
+Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersion knownVersion,
+             std::uint64_t seed, Callbacks callbacks)
+    : host_(host),
+      settings_(settings),
+      roster_(roster),
+      knownVersion_(knownVersion),
+      random_{.seed = seed},
+      callbacks_(std::move(callbacks)),
+      process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
+               settings.bootstrapsFromBackup} {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 
@@ -85,14 +97,21 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
     return onResponse(id, link, *response) ? nullptr : malformed;
   if (const auto* result = std::get_if<PasswordResult>(&*packet))
     return onResult(link, *result) ? nullptr : malformed;
-  if (link.heldHello && std::holds_alternative<Ping>(*packet)) return nullptr;
-  if (link.peer.identity == 0) return malformed;
-  if (const auto* versions = std::get_if<VersionReport>(&*packet)) {
-    link.versions = *versions;
-    return nullptr;
-  }
-  if (link.kind != Kind::Peer || std::holds_alternative<Ping>(*packet)) return nullptr;
-  return deliver(id, link.peer.id, *packet) ? nullptr : malformed;
+  if ((link.heldHello || link.claim) && std::holds_alternative<Ping>(*packet)) return nullptr;
+  if (link.peer.identity == 0 && !link.claim) return malformed;
+  return handlePeerPacket(id, link, *packet, deliver) ? nullptr : malformed;
+}
+
+bool Links::handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver) {
+  if (const auto* process = std::get_if<ProcessReport>(&packet)) link.process = *process;
+  decideClaim(id, link);
+  if (const auto* versions = std::get_if<VersionReport>(&packet)) link.versions = *versions;
+  if (link.kind != Kind::Peer) return true;
+  if (const auto* request = std::get_if<AliveRequest>(&packet))
+    append(link, AliveResponse{request->requestId});
+  if (const auto* response = std::get_if<AliveResponse>(&packet))
+    onAlive(link, response->requestId);
+  return deliver(id, link.peer.id, packet);
 }
 
 // Returns as handleFrame().
@@ -102,7 +121,8 @@ const char* Links::receiveHello(LinkId id, Link& link, const Hello& hello) {
     contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
   }
   if (link.isProbe) return "it has answered";
-  if (checkPassword(link, hello)) onHello(id, link, hello);
+  if (isFormerCluster(roster_, hello)) noteDispute(hello);
+  if (checkPassword(link, hello)) onTrustedHello(id, link, hello);
   return nullptr;
 }
 
@@ -144,6 +164,7 @@ void Links::onHello(LinkId id, Link& link, const Hello& hello) {
     backoffs_.erase(link.dialledAddress);
     contacts_.onAnswer(link.peer.address, false);
     sendLinks_[link.peer.id] = id;  // an older one may lead to a process that is gone
+    if (link.version >= identityProtocol) append(link, callbacks_.watermarks());
   }
   selectSendLinks();
 }
@@ -156,6 +177,7 @@ void Links::sendHello(Link& link, const Hello& hello) {
 
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
 void Links::sendVersions(Link& link) const {
+  if (link.version >= identityProtocol) appendPacket(process_, link.out);
   if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
   if (link.version >= clockProtocol)
     appendPacket(clockReport(host_.wallTime(), host_.now()), link.out);
@@ -279,6 +301,8 @@ void Links::send(LinkId id, const Packet& packet) {
 void Links::send(const Envelope& envelope) {
   const auto found = links_.find(to(envelope.to));
   if (found == links_.end()) return;
+  RAFT_ASSERT(found->second.kind == Kind::Peer && found->second.peer.id == envelope.to,
+              "a message goes to an accepted process of its member");
   const std::optional<Envelope> heartbeat =
       sentEntries_[envelope.to].replace(found->first, envelope);
   appendRpc(heartbeat ? *heartbeat : envelope, found->second.codec, found->second.out);
@@ -307,12 +331,8 @@ ServerSet Links::speaking(std::uint32_t protocol) const {
   return those(connected(), [&](ServerId peer) { return links_.at(to(peer)).version >= protocol; });
 }
 
-void Links::broadcast(const StatusReport& report) {
-  for (const ServerId peer : speaking(reportingProtocol)) send(to(peer), report);
-}
-
-void Links::broadcast(const MemberDetails& details) {
-  for (const ServerId peer : speaking(detailsProtocol)) send(to(peer), details);
+void Links::broadcast(const Packet& packet, std::uint32_t protocol) {
+  for (const ServerId peer : speaking(protocol)) send(to(peer), packet);
 }
 
 void Links::flush() {
@@ -325,6 +345,7 @@ void Links::flush() {
 
 // TCP may take minutes to notice a dead peer, and as long to resume after a partition.
 void Links::tick(const std::vector<std::string>& joiningAddresses) {
+  reviewClaims();
   const Time now = host_.now();
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);

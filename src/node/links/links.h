@@ -25,13 +25,19 @@ class Links {
   // Handles a packet from a member. Returns false if it is invalid, which closes the connection.
   using Deliver = std::function<bool(LinkId, ServerId from, const Packet&)>;
 
+  struct Callbacks {
+    std::function<Watermarks()> watermarks;
+    // A second process has claimed to be that member, from that address, while the first answered.
+    std::function<void(const MemberRecord&)> duplicateFound;
+  };
+  // Who has answered at an address, while one of the two sides is no member.
+  struct Answer {
+    MemberRecord peer;
+    ProcessReport process;
+  };
+
   Links(Host& host, const Settings& settings, Roster& roster, MachineVersion knownVersion,
-        std::uint64_t seed)
-      : host_(host),
-        settings_(settings),
-        roster_(roster),
-        knownVersion_(knownVersion),
-        random_{.seed = seed} {}
+        std::uint64_t seed, Callbacks callbacks);
 
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
@@ -56,6 +62,11 @@ class Links {
   MachineVersion versionToJoin() const;
   // The connected peers that ask to be admitted, and know the version in force.
   std::vector<MemberRecord> newcomers() const;
+  // Only a connection that this member has dialled shows who is at an address.
+  std::optional<Answer> answerAt(const std::string& address) const;
+  const ProcessReport& ownProcess() const { return process_; }
+  // For a member that is not admitted: whether a peer is a member of a cluster.
+  bool seesCluster() const;
   // Why a peer has rejected this member's data folder. Empty if none has.
   const std::string& rejectionReason() const { return rejectionReason_; }
   // Whether a peer has done so recently.
@@ -72,10 +83,8 @@ class Links {
   void onAppendResponse(ServerId peer, const AppendEntries::Response& response) {
     sentEntries_[peer].onResponse(response);
   }
-  // Sends it to the connected members whose protocol has StatusReport.
-  void broadcast(const StatusReport& report);
-  // The same for MemberDetails.
-  void broadcast(const MemberDetails& details);
+  // Sends it to the connected members that speak this version of the protocol.
+  void broadcast(const Packet& packet, std::uint32_t protocol);
   // Passes the buffered packets to the host.
   void flush();
   // Sends the changed roster to all peers, and stops talking to those that it now excludes.
@@ -107,6 +116,9 @@ class Links {
     bool isTrusted = false;               // it has passed the check of the password, or needs none
     std::string nonce = {};               // that the peer must sign
     std::optional<Hello> heldHello = {};  // until it has
+    bool hasProved = false;               // the password
+    std::optional<ProcessReport> process = {};
+    std::optional<Hello> claim = {};  // to be a known member, until that is decided
   };
   struct Backoff {
     Time notBefore = {};
@@ -114,6 +126,7 @@ class Links {
   };
 
   const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
+  bool handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver);
   const char* receiveHello(LinkId id, Link& link, const Hello& hello);
   void onHello(LinkId id, Link& link, const Hello& hello);
   void sendHello(Link& link, const Hello& hello);
@@ -125,6 +138,17 @@ class Links {
   void selectSendLinks();
   void reportOnce(const Event& event);
   static void append(Link& link, const Packet& packet);
+
+  // links_claims.cpp
+  void onTrustedHello(LinkId id, Link& link, const Hello& hello);
+  void decideClaim(LinkId id, Link& link);
+  static bool areRivals(const Link& accepted, const Link& claimant, const MemberRecord& claimed);
+  LinkId answeringRivalOf(const Link& claimant, const MemberRecord& claimed) const;
+  bool hasMoved(const MemberRecord& claimed) const;
+  bool isContested(const Link& claimant, const MemberRecord& claimed) const;
+  void onAlive(const Link& first, LinkId second);
+  void reviewClaims();
+  void noteDispute(const Hello& hello);
 
   // links_password.cpp. The last three return false for a packet that is out of place.
   bool checkPassword(Link& link, const Hello& hello);
@@ -139,6 +163,10 @@ class Links {
   Roster& roster_;
   MachineVersion knownVersion_;
   Random random_;
+  const Callbacks callbacks_;
+  const ProcessReport process_;
+  const Time startedAt_ = host_.now();
+  std::map<ServerId, Time> lastHeardAt_ = {};
   LinkId lastId_ = 0;
   std::map<LinkId, Link> links_ = {};
   std::map<ServerId, LinkId> sendLinks_ = {};

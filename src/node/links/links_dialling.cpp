@@ -25,8 +25,7 @@ std::set<std::string> Links::addressesToDial(
     isAnyMissing = true;
   }
   if (isAnyMissing) {  // it may have moved to one of these
-    addresses.insert(settings_.cluster.begin(), settings_.cluster.end());
-    addresses.insert(settings_.join.begin(), settings_.join.end());
+    addresses.insert(contacts_.addresses().begin(), contacts_.addresses().end());
   }
   for (const auto& [id, link] : links_) {
     if (link.kind == Kind::Peer) addresses.erase(link.peer.address);
@@ -71,6 +70,21 @@ void Links::probe(const std::set<std::string>& dialled) {
     host_.dial(lastId_, address);
     append(link, probeOf(roster_));
   }
+}
+
+std::optional<Links::Answer> Links::answerAt(const std::string& address) const {
+  for (const auto& [id, link] : links_) {
+    const bool isOpen = link.kind == Kind::Waiting || link.kind == Kind::Newcomer;
+    if (isOpen && link.process && link.dialledAddress == address)
+      return Answer{link.peer, *link.process};
+  }
+  return std::nullopt;
+}
+
+bool Links::seesCluster() const {
+  return std::ranges::any_of(links_, [](const auto& each) {
+    return each.second.kind == Kind::Waiting && each.second.peer.id != ServerId{0};
+  });
 }
 
 // A cluster that this member does not ask may dial it, too: its old one, after a recovery.

@@ -10,7 +10,7 @@
 // Each side trusts a peer that proves the password, or that names the identity of a present member.
 // So members stay connected while their passwords differ, and with releases that prove none. For
 // that reason, whoever merely connects learns no identity. Whoever is dialled does: those releases
-// expect the dialler's Hello first.
+// expect the dialler's Hello first. A member at a new address must prove it (links_claims.cpp).
 #include <utility>
 
 #include "node/links/links.h"
@@ -51,11 +51,7 @@ bool Links::checkPassword(Link& link, const Hello& hello) {
 void Links::refuseStranger(Link& link, const Hello& hello) {
   link.kind = Handshake::Kind::Refused;
   const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
-  // This member may be a wiped founder. But the word of a stranger must not end its folder.
-  if (hasAlwaysBeenAlone(roster_) && disputesOwnId(roster_, hello)) {
-    contacts_.onDispute(address);
-    disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
-  }
+  if (disputesOwnId(roster_, hello)) noteDispute(hello);
   if (hello.version >= passwordProtocol) {
     append(link, PasswordResult{.isRefused = true});
     return reportOnce(event::PeerRefused{
@@ -88,9 +84,10 @@ bool Links::onResponse(LinkId id, Link& link, const PasswordResponse& response) 
   if (!hello) return false;
   const bool isRight = isProof(response.proof, diallerText(hello->from.identity, link.nonce));
   if (isRight) append(link, PasswordResult{.proof = host_.sign(acceptorText(response.nonce))});
+  link.hasProved = isRight;
   link.isTrusted = isRight || isPresentMember(roster_, hello->from);
   if (link.isTrusted) {
-    onHello(id, link, *hello);
+    onTrustedHello(id, link, *hello);
   } else if (hello->from.identity == 0) {
     link.kind = Handshake::Kind::Refused;  // a probe, which has its answer
   } else {
@@ -102,7 +99,8 @@ bool Links::onResponse(LinkId id, Link& link, const PasswordResponse& response) 
 bool Links::onResult(Link& link, const PasswordResult& result) {
   if (!result.isRefused) {
     if (link.dialledAddress.empty() || link.nonce.empty()) return false;
-    link.isTrusted = isProof(result.proof, acceptorText(std::exchange(link.nonce, {})));
+    link.isTrusted = link.hasProved =
+        isProof(result.proof, acceptorText(std::exchange(link.nonce, {})));
     return true;
   }
   link.kind = Handshake::Kind::Refused;

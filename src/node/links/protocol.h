@@ -19,7 +19,7 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 5;
+constexpr std::uint32_t protocolVersion = 6;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
@@ -29,6 +29,7 @@ constexpr std::uint32_t diskProtocol = 4;       // it has brought DiskReport
 constexpr std::uint32_t passwordProtocol = 4;   // it has brought PasswordChallenge
 constexpr std::uint32_t promotionProtocol = 4;  // it has brought PromoteRequest
 constexpr std::uint32_t detailsProtocol = 5;    // it has brought MemberDetails
+constexpr std::uint32_t identityProtocol = 6;   // it has brought ProcessReport and Watermarks
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -141,10 +142,39 @@ struct PasswordResult {
   std::string proof = {};
 };
 
+// From version 6 on.
+struct ProcessReport {              // precedes each VersionReport
+  std::uint64_t token = 0;          // random, so it tells a copy of a member from that member
+  std::uint64_t start = 0;          // Roster::starts
+  std::uint64_t bootstrapList = 0;  // a hash of Settings::bootstrap; 0: it has none
+  bool bootstrapsFromBackup = false;
+};
+// These three find a second process of one member (links_claims.cpp).
+struct AliveRequest {
+  std::uint64_t requestId = 0;
+};
+struct AliveResponse {
+  std::uint64_t requestId = 0;
+};
+struct DuplicateNotice {};
+// What a member has acknowledged as stored, and so can never lose (node/members/identity.h).
+struct Watermark {
+  std::uint64_t identity = 0;
+  Term term = 0;
+  Index matchIndex = 0;  // with the leader of `term`; a later one may truncate that
+  Index commitIndex = 0;
+  Term commitTerm = 0;  // of that entry; 0: unknown
+};
+struct Watermarks {  // precedes the first Rpc of a connection, and is repeated when it changes
+  std::vector<Watermark> members = {};
+};
+struct StaleNotice {};  // the sender is below its watermark, and stops
+
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
                  ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
                  VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
-                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails>;
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
+                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice>;
 
 }  // namespace raft::node

@@ -6,14 +6,19 @@
 
 namespace raft::node {
 
+std::set<std::string> contactsOf(const Settings& settings) {
+  std::set<std::string> addresses;
+  for (const auto* list : {&settings.bootstrap, &settings.cluster, &settings.join})
+    addresses.insert(list->begin(), list->end());
+  addresses.erase(settings.address);
+  return addresses;
+}
+
 Contacts::Contacts(const Settings& settings, const Roster& roster)
     : settings_(settings),
       roster_(roster),
-      addresses_(settings.cluster.begin(), settings.cluster.end()) {
-  addresses_.insert(settings.join.begin(), settings.join.end());
-  addresses_.erase(settings.address);
-  untried_ = addresses_;
-}
+      addresses_(contactsOf(settings)),
+      untried_(addresses_) {}
 
 void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
   untried_.erase(address);
@@ -33,13 +38,15 @@ void Contacts::onNoAnswer(const std::string& address) {
 std::string Contacts::alarm() const {
   const OptionNames& names = settings_.names;
   if (disputedBy_ && mustNotServe()) {
-    return words("A peer at ", *disputedBy_, " knows member 1 with another data folder, so this ",
+    return words("A peer at ", *disputedBy_,
+                 " knows this address with another data folder, so this ",
                  "member serves no client. ", howToResolveSecondFounding(names));
   }
   if (ofOtherClusters_.empty()) return {};
   const std::string& address = *ofOtherClusters_.begin();
-  const std::string& option =
-      std::ranges::count(settings_.join, address) != 0 ? names.join : names.cluster;
+  std::string option = names.cluster;
+  if (std::ranges::count(settings_.join, address) != 0) option = names.join;
+  if (std::ranges::count(settings_.bootstrap, address) != 0) option = names.bootstrap;
   const std::string found = words(address, " is in this member's ", option,
                                   ", but belongs to another cluster, with other data. ");
   if (!mustNotServe()) {
@@ -47,7 +54,8 @@ std::string Contacts::alarm() const {
   }
   return words(found, "This member has always been alone, so it serves no client. Back up what ",
                "you need. Then keep one member's folder, and start the others with empty folders ",
-               "and ", names.join, ". Or start this one without that address.");
+               "and ", names.bootstrap, " or ", names.join,
+               ". Or start this one without that address.");
 }
 
 }  // namespace raft::node

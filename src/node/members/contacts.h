@@ -1,4 +1,4 @@
-// What a member has found at the addresses of its options `cluster` and `join`.
+// What a member has found at the addresses of its options `bootstrap`, `cluster` and `join`.
 //
 // The folder says who a member is, so these options cannot merge clusters. An operator who has
 // started each machine alone first has several clusters, and each would grant the same lock.
@@ -11,24 +11,27 @@
 
 namespace raft::node {
 
+// The addresses of those options, without this member's own.
+std::set<std::string> contactsOf(const Settings& settings);
+
 class Contacts {
  public:
   Contacts(const Settings& settings, const Roster& roster);
 
-  // Without this member's own.
   const std::set<std::string>& addresses() const { return addresses_; }
   // These two ignore other addresses.
   void onAnswer(const std::string& address, bool isOtherCluster);
   void onNoAnswer(const std::string& address);
-  // A peer that has not proved the password knows another folder under this member's id.
+  // A peer that is not trusted knows another folder in this member's place.
   void onDispute(const std::string& address) { disputedBy_ = address; }
   void endDispute() { disputedBy_.reset(); }
 
-  // Whether this member has always been alone, and has not tried each address yet.
-  bool mustWait() const { return hasAlwaysBeenAlone(roster_) && !untried_.empty(); }
-  // Whether it has always been alone, and has met another cluster.
+  bool hasTriedAll() const { return untried_.empty(); }
+  bool hasMetOtherCluster() const { return disputedBy_ || !ofOtherClusters_.empty(); }
+  // Whether it is alone, and may be a second cluster beside the real one.
   bool mustNotServe() const {
-    return hasAlwaysBeenAlone(roster_) && (disputedBy_ || !ofOtherClusters_.empty());
+    return hasAlwaysBeenAlone(roster_) ? hasMetOtherCluster()
+                                       : disputedBy_ && roster_.members.size() == 1;
   }
   // The sentence of the alarm OtherCluster. Empty if it has met no other cluster.
   std::string alarm() const;

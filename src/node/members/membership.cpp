@@ -83,6 +83,18 @@ std::string whyIndispensable(const ClusterView& view, ServerId id) {
                (left & view.diverged).empty() ? "" : " A member that has diverged does not count.");
 }
 
+// The member that has lost its folder, and has returned at its address as this newcomer.
+std::optional<ServerId> formerSelfOf(const ClusterView& view, const MemberRecord& newcomer) {
+  const std::optional<Links::Answer> answer = view.links.answerAt(newcomer.address);
+  if (!answer || answer->peer != newcomer || answer->process.bootstrapList == 0)
+    return std::nullopt;
+  const MemberRecord* former = memberAt(view.roster.members, newcomer.address);
+  if (!former || former->state != State::Present || former->identity == newcomer.identity ||
+      former->id == view.server.id || view.links.to(former->id) != 0)
+    return std::nullopt;
+  return former->id;
+}
+
 }  // namespace
 
 std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
@@ -98,8 +110,12 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
   }
   for (const MemberRecord& newcomer : view.links.newcomers()) {
     const auto known = std::ranges::find(view.table, newcomer.identity, &MemberRecord::identity);
-    if (known != view.table.end() || memberAt(view.table, newcomer.address)) continue;
-    return machine::AddMember{newcomer.identity, newcomer.address};
+    if (known != view.table.end()) continue;
+    if (!memberAt(view.table, newcomer.address))
+      return machine::AddMember{newcomer.identity, newcomer.address};
+    const std::optional<ServerId> former = formerSelfOf(view, newcomer);
+    if (former && mayReconfigure(view) && whyIndispensable(view, *former).empty())
+      return machine::BeginRemoval{*former};
   }
   return std::nullopt;
 }
@@ -183,7 +199,9 @@ AdminRequests::Outcome AdminRequests::advanceAdd(AdminRequest& request, const Cl
   const MemberRecord* member = memberAt(view.roster.members, request.address);
   const std::vector<MemberRecord> newcomers = view.links.newcomers();
   const MemberRecord* newcomer = memberAt(newcomers, request.address);
-  if (member && newcomer && member->identity != newcomer->identity && !request.hasBegun) {
+  const bool mayReplace = view.links.ownProcess().bootstrapList != 0;
+  if (member && newcomer && member->identity != newcomer->identity && !request.hasBegun &&
+      !mayReplace) {
     return notDone(Error::Code::ChangeRefused, words("Member ", member->id, " has the address ",
                                                      request.address, ". Remove it first."));
   }

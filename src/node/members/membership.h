@@ -26,8 +26,8 @@ struct ClusterView {
   const ServerSet& diverged;  // the members that must not lead
 };
 
-// The next change of the table that this member must propose: the founders, its own address, or a
-// newcomer that has connected to it.
+// The next change of the table that this member must propose: the founders, its own address, a
+// newcomer that has connected to it, or the removal of that newcomer's former self.
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);
 // A leader's next steps to make the configuration match the table.
 std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);

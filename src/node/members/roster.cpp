@@ -5,6 +5,7 @@
 
 #include "machine/replicated.h"
 #include "node/words.h"
+#include "raft/assert.h"
 #include "raft/random.h"
 
 namespace raft::node {
@@ -112,11 +113,52 @@ bool mayAdmit(const Hello& hello, const MemberRecord& newcomer) {
   });
 }
 
+// The id that createCluster() gives to a cluster of the first `count` members.
+std::uint64_t clusterOf(const std::vector<MemberRecord>& members, std::uint32_t count) {
+  std::uint64_t hash = 0;
+  for (std::uint32_t id = 1; id <= count; ++id) {
+    const MemberRecord* member = find(members, id);
+    hash = hashWith(hash, member != nullptr ? member->identity : 0);
+  }
+  return hash | 1;
+}
+
+// No entry has the first configuration, so a founder must know it. Returns 0 for a later member.
+std::uint32_t countFounders(const Hello& hello, ServerId own) {
+  const std::uint64_t most = std::min<std::uint64_t>(hello.members.size(), ServerSet::maxServers);
+  for (std::uint32_t count = own.value; count <= most; ++count) {
+    if (clusterOf(hello.members, count) == hello.cluster) return count;
+  }
+  return 0;
+}
+
+// Empty if the lists are valid for an empty folder.
+std::string whyListsAreInvalid(const Settings& settings) {
+  const OptionNames& names = settings.names;
+  const bool bootstraps = !settings.bootstrap.empty();
+  if (bootstraps && !(settings.cluster.empty() && settings.join.empty())) {
+    return words(names.bootstrap, " takes the place of ", names.cluster, " and ", names.join,
+                 ". Leave those out.");
+  }
+  if (!settings.cluster.empty() && !settings.join.empty()) {
+    return words("A member with an empty folder takes ", names.cluster, " or ", names.join,
+                 ", not both.");
+  }
+  std::vector<std::string> addresses = bootstraps ? settings.bootstrap : settings.cluster;
+  std::ranges::sort(addresses);
+  if (const auto twice = std::ranges::adjacent_find(addresses); twice != addresses.end()) {
+    return words(bootstraps ? names.bootstrap : names.founders, " names ", *twice, " twice.");
+  }
+  if (addresses.size() <= ServerSet::maxServers) return {};
+  return words("A cluster has at most ", ServerSet::maxServers, " members.");
+}
+
 // A newcomer is admitted when it finds itself in the roster of a member.
 void acceptAdmission(Roster& roster, const Hello& hello) {
   const auto own = std::ranges::find(hello.members, roster.self.identity, &MemberRecord::identity);
   if (own == hello.members.end() || own->id == hello.from.id) return;
   roster.cluster = hello.cluster;
+  roster.founders = countFounders(hello, own->id);
   roster.self.id = own->id;
   roster.self.state = own->state;
   roster.members = {roster.self};
@@ -130,25 +172,34 @@ bool isPrintableAddress(std::string_view address) {
          std::ranges::all_of(address, isVisible);
 }
 
+std::uint64_t hashOfAddresses(std::vector<std::string> addresses) {
+  std::ranges::sort(addresses);
+  std::uint64_t hash = 0;
+  for (const std::string& address : addresses) hash = hashWith(hash, hashOf(address)) | 1;
+  return hash;
+}
+
+// Strangers learn the id, and the hash of a single identity would give that away.
+void createCluster(Roster& roster, std::vector<MemberRecord> founders, std::uint64_t random) {
+  RAFT_ASSERT(roster.cluster == 0 && roster.members.empty(), "only an empty member bootstraps");
+  for (MemberRecord& founder : founders) {
+    founder.id = ++roster.founders;
+    if (founder.identity == roster.self.identity) roster.self = founder;
+  }
+  roster.cluster = roster.founders == 1 ? random | 1 : clusterOf(founders, roster.founders);
+  roster.members = std::move(founders);
+}
+
 // All founders have the same list, so they compute the same member ids and the same cluster id.
 std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity) {
   Roster roster{.self = {.identity = identity, .address = settings.address}};
+  if (std::string why = whyListsAreInvalid(settings); !why.empty()) return std::unexpected(why);
   if (settings.cluster.empty()) return roster;
   const OptionNames& names = settings.names;
-  if (!settings.join.empty()) {
-    return std::unexpected(words("A member with an empty folder takes ", names.cluster, " or ",
-                                 names.join, ", not both."));
-  }
   std::vector<std::string> addresses = settings.cluster;
   std::ranges::sort(addresses);
-  if (const auto twice = std::ranges::adjacent_find(addresses); twice != addresses.end()) {
-    return std::unexpected(words(names.founders, " names ", *twice, " twice."));
-  }
-  if (addresses.size() > ServerSet::maxServers) {
-    return std::unexpected(words("A cluster has at most ", ServerSet::maxServers, " members."));
-  }
+  roster.cluster = hashOfAddresses(addresses);
   for (const std::string& address : addresses) {
-    roster.cluster = hashWith(roster.cluster, hashOf(address)) | 1;
     roster.members.push_back({.id = ++roster.founders, .address = address});
     if (address == settings.address) roster.self.id = roster.founders;
   }
@@ -198,6 +249,12 @@ bool isOfSecondCluster(const Roster& roster, const Hello& hello) {
 
 bool disputesOwnId(const Roster& roster, const Hello& hello) {
   return hello.cluster == roster.cluster && checkIdentities(roster, hello).kind == Replaced;
+}
+
+bool isFormerCluster(const Roster& roster, const Hello& hello) {
+  const bool isSameBackup = backupHashOf(roster.cluster) == backupHashOf(hello.cluster);
+  return isOfOtherCluster(roster, hello) && !mayAdmit(hello, roster.self) &&
+         (hasAlwaysBeenAlone(roster) || isSameBackup);
 }
 
 bool isPresentMember(const Roster& roster, const MemberRecord& member) {

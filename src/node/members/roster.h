@@ -32,7 +32,7 @@ struct Handshake {
 struct Roster {
   std::uint64_t cluster = 0;   // 0: it has none yet
   std::uint32_t founders = 0;  // how many founded the cluster; 0 if this member was not among them
-  std::uint64_t starts = 0;    // the count of successful starts
+  std::uint64_t starts = 0;    // 0 before the first start; each raises it, to the time in ms
   MemberRecord self = {};
   std::vector<MemberRecord> members = {};  // includes this one, once it has an id
 
@@ -42,12 +42,20 @@ struct Roster {
   Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
 };
 
-// Founders compute an odd cluster id from their addresses. A recovery or a restore draws an even
-// one, so that no list of addresses yields it.
+// Founders compute an odd cluster id from their addresses or identities. A recovery or a restore
+// draws an even one, so that no list of addresses yields it.
 constexpr bool isRecoveredCluster(std::uint64_t cluster) {
   return cluster != 0 && cluster % 2 == 0;
 }
 
+// The upper half of a restored cluster's id is a hash of its backup.
+constexpr std::uint32_t backupHashOf(std::uint64_t cluster) { return cluster >> 32; }
+
+// It is odd, and the same in any order. It is 0 for no address.
+std::uint64_t hashOfAddresses(std::vector<std::string> addresses);
+// Creates the cluster of these empty members, of which this is one. Each other one finds itself in
+// the next Hello. `random` must tell nothing of an identity.
+void createCluster(Roster& roster, std::vector<MemberRecord> founders, std::uint64_t random);
 // Returns the roster for an empty folder, or what is wrong with the settings.
 std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity);
 // The oldest protocol that this member accepts. A release before versionedProtocol would skip a
@@ -65,6 +73,9 @@ bool isOfOtherCluster(const Roster& roster, const Hello& hello);
 bool isOfSecondCluster(const Roster& roster, const Hello& hello);
 // Whether the sender knows another folder under this member's id, in this member's cluster.
 bool disputesOwnId(const Roster& roster, const Hello& hello);
+// Whether the sender's cluster has a member at this address, which has since lost its folder, and
+// has founded alone or restored the same backup again.
+bool isFormerCluster(const Roster& roster, const Hello& hello);
 // Whether the roster has that id with that identity, and not as removed.
 bool isPresentMember(const Roster& roster, const MemberRecord& member);
 // Whether it has founded its cluster alone, and has never admitted anybody. A recovery or a restore

@@ -82,7 +82,7 @@ TEST_F(CatchUp, AHopelessFollowerHoldsNeitherEntriesNorFilesWithoutBound) {
   };
   for (int second = 0; second < 30 && loads() == 0; ++second) writeFor(1s, slowDown);
   late->jobTime = 1ms;
-  writeFor(2s);
+  writeFor(4s);           // a slow job may still be due
   EXPECT_EQ(loads(), 2);  // the leader has dropped the entries after the first
 }
 

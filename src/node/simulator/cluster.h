@@ -34,6 +34,26 @@ class Cluster {
     member.password = password_;
     return member;
   }
+  // It has the settings of the original and a copy of its folder as it is now. It is not started,
+  // no check judges it, and it is none of `members`.
+  SimulatedMember& copyOf(const SimulatedMember& original) {
+    const auto number = static_cast<std::uint32_t>(100 + copies_.size());
+    SimulatedMember& copy =
+        copies_.emplace_back(number, original.settings, timeline, network, checks);
+    for (const auto& [name, bytes] : original.folder.files()) copy.folder.put(name, bytes);
+    copy.password = original.password;
+    copy.knownVersion = original.knownVersion;
+    copy.hasDigest = original.hasDigest;
+    copy.isChecked = false;
+    copy.mayStop = copy.mayDiffer = true;
+    timeline.note(copy.name() + " is a copy of " + original.name());
+    return copy;
+  }
+  // Gives the founders `bootstrap` in place of `cluster`.
+  void useBootstrap() {
+    for (SimulatedMember& member : members)
+      member.settings.bootstrap = std::exchange(member.settings.cluster, {});
+  }
   // For all members, also later ones.
   void setPassword(const std::string& password) {
     password_ = password;
@@ -81,6 +101,7 @@ class Cluster {
 
  private:
   Settings settings_;
+  std::deque<SimulatedMember> copies_ = {};
   std::string password_ = {};
   std::uint32_t addresses_ = 0;
 };

@@ -40,12 +40,15 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
   cluster_.checks.onRaise = [this] {
     if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
   };
+  if (timeline_.oneIn(3))
+    timeline_.after(1s + timeline_.upTo(1s), [this] { wipeDuringBootstrap(); });
   timeline_.at(end_, [this] { endFaults(); });
   if (!kinds_.empty()) next();
 }
 
 bool Faults::mustBeMember(const SimulatedMember& member) {
-  return !member.mayStop && !(member.settings.cluster.empty() && member.settings.join.empty());
+  return !member.mayStop && !(member.settings.cluster.empty() && member.settings.join.empty() &&
+                              member.settings.bootstrap.empty());
 }
 
 void Faults::next() {
@@ -119,7 +122,10 @@ void Faults::start(SimulatedMember& member) {
 
 // Members with an empty folder must be given the founders' first addresses.
 bool Faults::mayMove() const {
-  return !isOver() && !hasLosses_ &&
+  const auto awaitsBootstrap = [](const SimulatedMember& each) {
+    return !each.settings.bootstrap.empty() && each.contents.commands == 0;
+  };
+  return !isOver() && !hasLosses_ && std::ranges::none_of(cluster_.members, awaitsBootstrap) &&
          std::ranges::all_of(states_, [](const auto& each) { return each.second.hasOpened; });
 }
 

@@ -65,6 +65,8 @@ class Faults {
 
   // faults_of_members.cpp
   void wipeDisk();
+  void wipeDuringBootstrap();
+  void restartEmpty(SimulatedMember& old);
   void addVanishingSpares();
   void addVanishingSpare(std::uint32_t left);
   bool mayLoseMembers(std::uint64_t fewest) const;

@@ -42,6 +42,7 @@ void Faults::wipeDisk() {
   SimulatedMember& old = victim();
   timeline_.note(old.name() + " loses its disk");
   ++timeline_.counters["disks wiped"];
+  if (!old.settings.bootstrap.empty()) return restartEmpty(old);
   const ServerId id = old.status().id;
   lose(old);
   timeline_.after(timeline_.upTo(3s), [this, id] {
@@ -65,6 +66,34 @@ void Faults::wipeDisk() {
     manage(joiner);
     if (isOver()) endFaultsOf(joiner);
   });
+}
+
+void Faults::wipeDuringBootstrap() {
+  SimulatedMember& old = timeline_.oneIn(2) ? cluster_.members.front() : victim();
+  const bool isRemoving = std::ranges::any_of(cluster_.members, &SimulatedMember::mayStop);
+  if (old.settings.bootstrap.size() < 3 || hasLosses_ || hasCorrupted_ || isRemoving ||
+      !freeAddresses_.empty())
+    return;
+  hasLosses_ = true;
+  timeline_.note(old.name() + " loses its disk");
+  ++timeline_.counters["disks wiped during a bootstrap"];
+  restartEmpty(old);
+}
+
+// With `bootstrap`, no operator has to act.
+void Faults::restartEmpty(SimulatedMember& old) {
+  lose(old);
+  old.isChecked = false;
+  SimulatedMember& successor = cluster_.newMember();
+  successor.settings.address = old.settings.address;
+  successor.settings.bootstrap = old.settings.bootstrap;
+  // The operator has kept the list up to date.
+  for (const SimulatedMember& member : cluster_.members) {
+    std::vector<std::string>& list = successor.settings.bootstrap;
+    if (old.contents.commands != 0 && std::ranges::count(list, member.settings.address) == 0)
+      list.push_back(member.settings.address);
+  }
+  manage(successor);
 }
 
 // As pods without a volume do. Nobody removes them before the faults end.

@@ -64,7 +64,8 @@ Inspection::Verdict Inspection::verdict() const {
   if (std::ranges::any_of(survey.damage, isTooNew)) return Verdict::NeedsUpgrade;
   if (!std::ranges::all_of(survey.damage, &wal::Damage::isHarmless)) return Verdict::Damaged;
   if (!member) return Verdict::Empty;
-  if (member->unfinished != Unfinished::Nothing) return Verdict::Unfinished;
+  if (member->marker == Marker::Stale) return Verdict::Stale;
+  if (member->marker != Marker::None) return Verdict::Unfinished;
   return member->roster.self.state == MemberRecord::State::Removed ? Verdict::Removed
                                                                    : Verdict::Whole;
 }

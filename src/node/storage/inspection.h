@@ -25,6 +25,7 @@ struct Inspection {
     Empty,    // it has no member, so a start makes a new one
     Damaged,  // a start refuses this and all below
     Unfinished,
+    Stale,  // its member has gone on with another copy
     Removed,
     NeedsUpgrade,  // it has a version or a format that only a later program knows
   };

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/host.h"
-#include "node/members/roster.h"
+#include "node/storage/stored.h"
 #include "wal/log.h"
 
 namespace raft::node {
@@ -23,7 +23,7 @@ class LogQueue {
 
   void add(Write write) { queued_.push_back(std::move(write)); }
   // Writes the member file, before the writes that are added later.
-  void addMemberFile(Roster roster) { memberFile_ = std::move(roster); }
+  void addMemberFile(RosterFile file) { memberFile_ = std::move(file); }
 
   // Holds the message back, and returns true, if the write that it depends on is not durable yet.
   // takeReleased() returns it once that write is.
@@ -43,7 +43,7 @@ class LogQueue {
 
  private:
   struct Job {
-    std::optional<Roster> memberFile;
+    std::optional<RosterFile> memberFile;
     std::vector<Write> writes;
     wal::Result<> result = {};
   };
@@ -57,7 +57,7 @@ class LogQueue {
   Duration delay_;
   Step step_;
   std::vector<Write> queued_ = {};
-  std::optional<Roster> memberFile_ = {};
+  std::optional<RosterFile> memberFile_ = {};
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;
   Index durableSnapshot_;

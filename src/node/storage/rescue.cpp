@@ -12,11 +12,14 @@ namespace raft::node {
 
 namespace {
 
-Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uint64_t seed) {
+// See isRecoveredCluster().
+std::uint64_t drawCluster(std::uint64_t seed) {
+  return 2 * (Random::stream(seed, 0, 1).next() | 1);
+}
+
+Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uint64_t cluster) {
   MemberRecord self = before.self;
   self.state = MemberRecord::State::Present;
-  const std::uint64_t cluster =
-      2 * (Random::stream(seed, 0, 1).next() | 1);  // see isRecoveredCluster()
   return {.cluster = cluster,
           .starts = before.starts + 1,
           .self = self,
@@ -28,9 +31,9 @@ Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uin
 // The log and the member file cannot change atomically. So a marker prevents a start while the log
 // is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet,
 // so a full disk leaves the old folder intact.
-wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Unfinished work,
-                                          std::uint64_t seed) {
-  const Roster roster = singleMemberRoster(survivor.roster, survivor.state.version(), seed);
+wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivor, Marker work,
+                                          std::uint64_t cluster) {
+  const Roster roster = singleMemberRoster(survivor.roster, survivor.state.version(), cluster);
   const Index index = survivor.log.state().log.lastIndex() + 1;
   const Term term = survivor.log.state().currentTerm + 1;
   survivor.state.keepOnly(roster.self);
@@ -49,16 +52,18 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   return roster.cluster;
 }
 
-// The roster of a restore that has begun in this folder, or nothing if the folder is empty.
-wal::Result<std::optional<Roster>> earlierRestore(wal::Folder& folder, const OptionNames& options) {
+// The file of a restore that has begun, or of a member that no cluster has admitted. Nothing if the
+// folder is empty. It refuses any other folder.
+wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
+                                                         const OptionNames& options) {
   auto names = folder.list();
   if (!names) return std::unexpected(names.error());
   std::erase(*names, "lost+found");  // the folder may be a disk of its own
   std::erase(*names, "member.tmp");
   std::erase(*names, "reserve");
   if (names->empty()) return std::nullopt;
-  const std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
-  if (file && file->unfinished == Unfinished::Restore) return file->roster;
+  std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
+  if (file && (file->marker == Marker::Restore || file->roster.self.id == ServerId{0})) return file;
   const std::string refusal =
       words(folder.pathOf(""), " is not empty: it has ", std::ranges::min(*names),
             ". Nothing was changed. Restore into a new folder");
@@ -93,7 +98,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
   if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data folder."));
-  if (stored->unfinished == Unfinished::Restore) {
+  if (stored->marker == Marker::Restore) {
     return std::unexpected(whyNoStart(folder, *stored, names));
   }
   const MachineVersion known = machine.knownVersion();
@@ -124,23 +129,26 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
 
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
                                         std::uint64_t seed) {
-  return bootstrapAlone(folder, survivor, Unfinished::Recovery, seed);
+  return bootstrapAlone(folder, survivor, Marker::Recovery, drawCluster(seed));
 }
 
 // The marker is written before the slow steps, because a start would treat an empty folder as a new
 // member.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
                                         const Restore& restore) {
-  const auto found = earlierRestore(folder, restore.names);
+  const auto found = memberWithoutData(folder, restore.names);
   if (!found) return std::unexpected(found.error());
   const std::uint64_t identity = Random::stream(restore.identitySeed, 0, 0).next() | 1;
-  Roster roster = found->value_or(Roster{.self = {.id = 1, .identity = identity}});
+  const std::optional<RosterFile>& before = *found;
+  Roster roster = before ? before->roster : Roster{.self = {.identity = identity}};
+  roster.self.id = 1;
   roster.self.address = restore.address;
-  if (auto marked = writeRosterFile(folder, {roster, Unfinished::Restore}); !marked) {
+  if (auto marked = writeRosterFile(folder, {roster, Marker::Restore}); !marked) {
     return std::unexpected(marked.error());
   }
   if (const wal::Result<> loaded = loadBackup(machine, restore); !loaded) {
-    const wal::Result<> undone = *found ? wal::Result<>() : wal::removeMemberFile(folder);
+    const wal::Result<> undone =
+        before ? writeRosterFile(folder, *before) : wal::removeMemberFile(folder);
     return std::unexpected(undone ? loaded.error()
                                   : loaded.error().followedBy(undone.error().message));
   }
@@ -148,7 +156,9 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
   Survivor founder{roster, std::move(*log), machine::ReplicatedState(machine)};
-  return bootstrapAlone(folder, founder, Unfinished::Restore, restore.seed);
+  const std::uint64_t cluster =
+      std::uint64_t{restore.backupHash} << 32 | (drawCluster(restore.seed) & UINT32_MAX);
+  return bootstrapAlone(folder, founder, Marker::Restore, cluster);
 }
 
 }  // namespace raft::node

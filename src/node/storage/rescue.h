@@ -39,6 +39,7 @@ struct Restore {
   std::optional<Duration> time = {};  // the present, since 1970, for Machine::onTimeSet()
   // The identity is a secret. The cluster's id is none, and tells of `seed`.
   std::uint64_t identitySeed = seed;
+  std::uint32_t backupHash = 0;  // for backupHashOf()
 };
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the

@@ -1,5 +1,5 @@
-// The member file holds the Roster (raft/wire.h). During a recovery or a restore, a marker follows
-// it. A release that knows no markers cannot parse such a file, so it does not start either.
+// The member file holds the Roster (raft/wire.h). A Marker may follow it. A release that does not
+// know the marker cannot parse such a file, so it does not start either.
 #include "node/storage/stored.h"
 
 #include <algorithm>
@@ -14,8 +14,8 @@ namespace raft::node {
 
 namespace {
 
-// In the order of Unfinished.
-constexpr std::array<std::string_view, 3> unfinishedMarks = {"", "RECOVERY", "RESTORE"};
+// In the order of Marker.
+constexpr std::array<std::string_view, 4> markers = {"", "RECOVERY", "RESTORE", "STALE"};
 
 std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string_view what) {
   return std::unexpected(
@@ -43,9 +43,9 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
   if (!file) return std::unexpected(file.error());
   const std::optional<std::string>& contents = *file;
   if (!contents) return std::nullopt;
-  for (const Unfinished kind : {Unfinished::Nothing, Unfinished::Recovery, Unfinished::Restore}) {
+  for (const Marker kind : {Marker::None, Marker::Recovery, Marker::Restore, Marker::Stale}) {
     std::string_view bytes = *contents;
-    const std::string_view mark = unfinishedMarks.at(std::to_underlying(kind));
+    const std::string_view mark = markers.at(std::to_underlying(kind));
     if (!bytes.ends_with(mark)) continue;
     bytes.remove_suffix(mark.size());
     for (const std::uint8_t format : {1, 2}) {
@@ -56,7 +56,7 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
-  const std::string_view mark = unfinishedMarks.at(std::to_underlying(file.unfinished));
+  const std::string_view mark = markers.at(std::to_underlying(file.marker));
   const std::uint8_t format = formatOf(file.roster);
   std::string bytes;
   wire::Writer{bytes, format}.put(file.roster);
@@ -66,11 +66,15 @@ wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
 std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
                        const OptionNames& names) {
   const std::string path = folder.pathOf("");
-  if (file.unfinished == Unfinished::Recovery) {
+  if (file.marker == Marker::Recovery) {
     return words(path, ": a recovery has begun and not ended. Run ", names.recover, " again.");
   }
-  if (file.unfinished == Unfinished::Restore) {
+  if (file.marker == Marker::Restore) {
     return words(path, ": a restore has begun and not ended. Run ", names.restore, " again.");
+  }
+  if (file.marker == Marker::Stale) {
+    return words(path, ": this is a stale copy of the data directory of member ",
+                 file.roster.self.id, ". ", howToUseCopy(names));
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   if (hasYieldedId(file.roster)) {

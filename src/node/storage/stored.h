@@ -9,12 +9,17 @@
 
 namespace raft::node {
 
-// An operation of node/storage/rescue.h that was interrupted.
-enum class Unfinished : std::uint8_t { Nothing, Recovery, Restore };
+// No member starts with a marker in its file.
+enum class Marker : std::uint8_t {
+  None,
+  Recovery,  // these two operations of rescue.h were interrupted
+  Restore,
+  Stale,  // the member has gone on with another copy of this folder
+};
 
 struct RosterFile {
   Roster roster;
-  Unfinished unfinished = Unfinished::Nothing;
+  Marker marker = Marker::None;
 };
 
 // Returns nothing if the folder has no member file, log or snapshot.

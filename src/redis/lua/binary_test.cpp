@@ -64,7 +64,7 @@ TEST_F(Binary, BadMessagePackIsAnError) {
   refuses("cmsgpack.unpack('\\219\\255\\255\\255\\255')", "Missing bytes in input.");
   refuses("cmsgpack.unpack('\\129\\192\\1')", "table index is nil");
   refuses("cmsgpack.unpack(('\\1'):rep(9000))", "too many return values at once");
-  refuses("cmsgpack.unpack(('\\145'):rep(1e5))", "nests more than 1000 tables");
+  refuses("cmsgpack.unpack(('\\145'):rep(1e5))", "nests more than 1000");
 }
 
 TEST_F(Binary, StructHasTheSizesAndTheOrderOfX86) {

@@ -182,7 +182,8 @@ void addVerdict(InspectionReport& out, const node::Inspection& found, const wal:
   } else if (verdict == FolderVerdict::Whole) {
     out.conclude("whole", exitSuccess, "Whole: a start accepts this folder.");
   } else {
-    out.conclude(verdict == FolderVerdict::Removed ? "removed" : "unfinished", exitFailure,
+    const char* word = verdict == FolderVerdict::Removed ? "removed" : "unfinished";
+    out.conclude(verdict == FolderVerdict::Stale ? "stale" : word, exitFailure,
                  "A start refuses " + node::whyNoStart(folder, *found.member, flagNames()));
   }
 }

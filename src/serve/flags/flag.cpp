@@ -180,7 +180,8 @@ node::OptionNames flagNames() {
           .recover = "`raftlab recover`",
           .restore = "`raftlab serve --restore`",
           .withoutRestore = "without --restore",
-          .setTime = "`raftlab admin set-time`"};
+          .setTime = "`raftlab admin set-time`",
+          .bootstrap = "--bootstrap"};
 }
 
 }  // namespace raft::serve

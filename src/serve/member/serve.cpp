@@ -28,7 +28,7 @@ namespace {
 constexpr const char* serveFooter = R"(
 Examples:
   raftlab serve                             a cluster of one, for clients at port 7001
-  raftlab serve --data one --peer 127.0.0.1:8001 --cluster 127.0.0.1:8001,127.0.0.1:8002
+  raftlab serve --data one --peer 127.0.0.1:8001 --bootstrap 127.0.0.1:8001,127.0.0.1:8002
   raftlab serve --data new --listen 127.0.0.1:7003 --join 127.0.0.1:8001
   raftlab serve --settings member.conf      lines such as: max-memory = 4GiB
 
@@ -127,6 +127,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       sentinelNameFlag(all.sentinelName),
       memberFlag("peer", member.address,
                  "Where members reach it (default: 127.0.0.1, client port + 1000)"),
+      membersFlag("bootstrap", member.bootstrap,
+                  "The --peer of all intended members, the same at each and for every start"),
       membersFlag("cluster", member.cluster, "The --peer of all founders (default: only this one)"),
       membersFlag("join", member.join, "Join the running cluster of these members"),
       switchFlag("wait-for-add", out.waitsForAdd,
@@ -178,6 +180,28 @@ void resolveAdvertised(ServerSettings& settings) {
   settings.member.metadata = toMetadata(settings.advertised);
 }
 
+// Checks the flags that say what a member does with an empty data directory.
+Result<> resolveFirstStart(ServerSettings& settings, bool waitsForAdd) {
+  Options& member = settings.member;
+  const bool namesMembers = !member.cluster.empty() || !member.join.empty();
+  if (!member.bootstrap.empty()) {
+    settings.restoreAwaitsBootstrap = !settings.restore.empty();
+    if (!namesMembers && !waitsForAdd) return {};
+    return notDone(
+        "--bootstrap takes the place of --cluster, --join and --wait-for-add: leave those out");
+  }
+  if (waitsForAdd && namesMembers) {
+    return notDone("--wait-for-add goes with neither --cluster nor --join");
+  }
+  if (!settings.restore.empty() && (namesMembers || waitsForAdd)) {
+    return notDone(
+        "--restore founds a cluster of one, so it goes with none of --cluster, --join and "
+        "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
+  }
+  if (!namesMembers && !waitsForAdd) member.cluster = {member.address};
+  return {};
+}
+
 // Checks the flags that belong together, and fills in the defaults that depend on other flags.
 Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   ServerSettings settings = flags.settings;
@@ -205,16 +229,8 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   if (isHttp(settings.listen) || isHttp(member.address)) {
     return notDone("--http is " + settings.http + ", as --listen or --peer: it needs its own port");
   }
-  const bool namesMembers = !member.cluster.empty() || !member.join.empty();
-  if (flags.waitsForAdd && namesMembers) {
-    return notDone("--wait-for-add goes with neither --cluster nor --join");
-  }
-  if (!settings.restore.empty() && (namesMembers || flags.waitsForAdd)) {
-    return notDone(
-        "--restore founds a cluster of one, so it goes with none of --cluster, --join and "
-        "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
-  }
-  if (!namesMembers && !flags.waitsForAdd) member.cluster = {member.address};
+  if (Result<> valid = resolveFirstStart(settings, flags.waitsForAdd); !valid)
+    return std::unexpected(valid.error());
   resolveAdvertised(settings);
   member.insecure = settings.insecure;
   member.password = settings.password.line(0);
@@ -260,7 +276,10 @@ int refuseToServe(const Error& error, bool logsJson) {
 // For a member that has stopped by itself. It has logged the reason already.
 int exitCodeOf(const Status& stopped) {
   // Another start would stop again, and the unit for systemd does not restart after this code.
-  if (stopped.problemCode == Error::Code::NeedsUpgrade) return exitBadInput;
+  using enum Error::Code;
+  if (const auto code = stopped.problemCode;
+      code == NeedsUpgrade || code == Stale || code == Duplicate)
+    return exitBadInput;
   if (stopped.problemCode == Error::Code::Replaced) return exitFailure;
   const auto isSelf = [&](const MemberStatus& each) { return each.id == stopped.id; };
   const bool isRemoved = stopped.id != ServerId{0} && std::ranges::none_of(stopped.members, isSelf);
@@ -274,7 +293,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   Options& member = settings.member;
   member.names = flagNames();
   member.onEvent = logNodeEvent;
-  const Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
+  Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(server.error(), logsJson);
   if (!settings.http.empty()) {
     writeLog({"start", "listeningHttp", "Listening for HTTP at " + settings.http + "."});
@@ -284,7 +303,13 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
                         member.data, ".")});
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {
-    if (const Status status = (*server)->status(); status.isStopped) return exitCodeOf(status);
+    if (const Status status = (*server)->status(); status.isStopped) {
+      if (status.problemCode != Error::Code::Unfinished) return exitCodeOf(status);
+      server->reset();
+      settings.restoreAwaitsBootstrap = false;
+      server = StoreServer::open(settings);
+      if (!server) return refuseToServe(server.error(), logsJson);
+    }
     if (takeReloadRequest()) (*server)->reload();
     ::poll(nullptr, 0, pollMilliseconds);
   }

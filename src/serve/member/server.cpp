@@ -72,6 +72,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       return peekAtStore() != nullptr ? &peekAtStore()->data().settings : nullptr;
     };
     observeMessages();
+    hasBackup = !settings_.restore.empty();
     shared_.tls = tls_.get();
     if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
     shared_.random.seed = std::random_device()();
@@ -192,12 +193,21 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   // A restore follows the binding of the ports, so that a port in use leaves no new cluster behind.
   Result<> prepareFolder() const override {
     if (settings_.restore.empty()) return {};
+    const auto target = runtime::examineTarget(settings_.restore, settings_.member.data);
+    if (target == runtime::RestoreTarget::NoMember && settings_.restoreAwaitsBootstrap) return {};
+    if (target == runtime::RestoreTarget::Restored) {
+      writeLog(
+          {"other", "restoreSkipped",
+           "This member skips --restore: " + settings_.member.data +
+               " has a restored cluster already. To restore again, use an empty data directory."});
+      return {};
+    }
     machine::MachineOf<redis::Store> store;
     const auto restored = runtime::restoreBackup(settings_.restore, settings_.member, store);
     if (!restored) return std::unexpected(restored.error());
     writeLog({"other", "backupRestored",
               "Restored " + backupSummary(restored->backup) + ", as the new cluster " +
-                  clusterIdText(restored->cluster) + ". Start it without --restore from now on."});
+                  clusterIdText(restored->cluster) + "."});
     return {};
   }
 

@@ -35,6 +35,7 @@ struct ServerSettings {
   redis::Limits limits = {};
   std::string http = {};     // for metrics, probes and the page; empty: none
   std::string restore = {};  // a backup, from which to found a cluster in an empty folder
+  bool restoreAwaitsBootstrap = false;  // until all of --bootstrap are known to be empty
   AdvertisedAddresses advertised = {};
   std::string sentinelName = "raftlab";
 

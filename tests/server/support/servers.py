@@ -238,11 +238,11 @@ class ServerTest(ProcessTest):
             return None
         return until(reserve, "free ports")
 
-    def member(self, *flags, peer=None):
-        """A member that has not started. Without --cluster or --join, it is its own cluster."""
+    def member(self, *flags, peer=None, alone=True):
+        """A member that has not started. With `alone`, --cluster is its own by default."""
         port, peer = self.port(), peer or self.address()
         data = self.folder / f"data-{port}"
-        if not {"--cluster", "--join", "--wait-for-add"} & set(flags):
+        if alone and not {"--cluster", "--join", "--wait-for-add"} & set(flags):
             flags = ("--cluster", peer, *flags)
         member = Server(self, port, [PROGRAM, "serve", "--data", data, "--peer", peer,
                                      "--listen", f"127.0.0.1:{port}", *flags])

@@ -1,0 +1,109 @@
+#include "node/members/bootstrapper.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "node/limits.h"
+
+namespace raft::node {
+
+void Bootstrapper::tick() {
+  const bool isWithoutCluster = roster_.self.id == ServerId{0} && !links_.seesCluster();
+  ticksWithoutCluster_ = isWithoutCluster ? ticksWithoutCluster_ + 1 : 0;
+  const bool hasWaited = ticksWithoutCluster_ / heartbeatsPerTimeout >= timeoutsUntilBootstrap;
+  if (hasWaited) roster_.cluster = 0;  // the one that it has asked may be gone for good
+  alarms_.set(Error::Code::BootstrapWaits,
+              hasWaited && !settings_.bootstrap.empty() ? tryToCreate() : "");
+  watchContacts();
+  watchOwnAddress();
+}
+
+// Returns what it waits for, if an operator may have to act.
+std::string Bootstrapper::tryToCreate() {
+  const std::string& option = settings_.names.bootstrap;
+  const std::string waits = "This member is empty, and has found no cluster. It waits, because ";
+  const std::set<std::string> listed(settings_.bootstrap.begin(), settings_.bootstrap.end());
+  if (!listed.contains(settings_.address)) {
+    return words(waits, option, " does not name its address, ", settings_.address,
+                 ". Start the listed members, or add it to the list.");
+  }
+  const Links::Answer own = {roster_.self, links_.ownProcess()};
+  std::vector<MemberRecord> founders;
+  std::string restorer;
+  for (const std::string& address : listed) {
+    const auto answer = address == settings_.address ? own : links_.answerAt(address);
+    if (!answer) {
+      return words(waits, address,
+                   " does not answer, and may have the data. Start that member, or take it out of ",
+                   option, " everywhere if it has none.");
+    }
+    if (answer->peer.address != address ||
+        answer->process.bootstrapList != own.process.bootstrapList) {
+      return words(waits, "the member at ", address, " has another ", option, " or ",
+                   settings_.names.address, ". Give all the same list.");
+    }
+    if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
+      return words(waits, address, " has a copy of another's data directory. Empty it.");
+    }
+    founders.push_back(answer->peer);
+    if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;
+  }
+  isRestoreDue_ = restorer == settings_.address;
+  if (restorer.empty() && founders.front() == roster_.self)
+    createCluster(roster_, std::move(founders), hashOf(host_.nonce()));
+  return {};
+}
+
+// The founders of Settings::cluster start with a majority, but not beside a cluster that they have
+// met. That holds through a short silence, such as a restart.
+void Bootstrapper::watchContacts() {
+  const Contacts& contacts = links_.contacts();
+  const bool isEmptyFounder =
+      !settings_.cluster.empty() && roster_.founders > 1 && server_.log.lastIndex() == Index{0};
+  if (isEmptyFounder && contacts.hasMetOtherCluster())
+    standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+  mayStand_ = !(isEmptyFounder || hasAlwaysBeenAlone(roster_)) ||
+              (contacts.hasTriedAll() && host_.now() >= standNotBefore_);
+  std::string sentence = contacts.alarm();
+  whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
+  if (isEmptyFounder && !sentence.empty()) {
+    sentence += words(" To join it, start this member with an empty data directory and ",
+                      settings_.names.bootstrap, ".");
+  }
+  if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
+    sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
+                     "founded with an empty folder. Stop the members of that one.");
+  }
+  alarms_.set(Error::Code::OtherCluster, std::move(sentence));
+}
+
+// The alarm lasts through a silence, so that it is logged once.
+void Bootstrapper::watchOwnAddress() {
+  const std::optional<ServerId> holder =
+      roster_.self.id == ServerId{0} ? links_.holderOfOwnAddress() : ServerId{0};
+  if (!holder) return;
+  if (*holder == ServerId{0}) return alarms_.set(Error::Code::AddressTaken, {});
+  const OptionNames& names = settings_.names;
+  const std::string taken = words("member ", *holder, " has its address, ", settings_.address,
+                                  ", with another data folder. ");
+  alarms_.set(
+      Error::Code::AddressTaken,
+      settings_.bootstrap.empty()
+          ? words("This member cannot join: ", taken, "If that folder is lost, remove member ",
+                  *holder, " at another member; this one then joins by itself (", names.manual,
+                  ", \"Replace a member\").")
+          : words("This member is empty, and ", taken,
+                  "It replaces that member as soon as the others have a majority. If a majority "
+                  "has lost its data, run ",
+                  names.recover, " at a survivor (", names.manual, ")."));
+}
+
+// Of two folders under one id, that with entries and with other members behind it goes on. So a
+// wiped peer cannot stop it. A founder that is alone may have elected itself before it heard.
+bool Bootstrapper::mustYieldId() const {
+  return !links_.rejectionReason().empty() &&
+         (server_.log.lastIndex() == Index{0} || hasAlwaysBeenAlone(roster_));
+}
+
+}  // namespace raft::node

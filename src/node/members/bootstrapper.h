@@ -1,0 +1,55 @@
+// Decides when an empty member may create a cluster, and keeps a second cluster from serving.
+//
+// With Settings::bootstrap, one member creates it: the first of the list, once all others have
+// answered that they are empty and have the same list. The cluster consists of those very folders,
+// so a folder that is wiped later never has a founder's vote.
+#pragma once
+#include <string>
+
+#include "node/alarms.h"
+#include "node/links/links.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+class Bootstrapper {
+ public:
+  Bootstrapper(Host& host, const Settings& settings, Roster& roster, const Server& server,
+               const Links& links, Alarms& alarms)
+      : host_(host),
+        settings_(settings),
+        roster_(roster),
+        server_(server),
+        links_(links),
+        alarms_(alarms) {}
+
+  // It may give the roster a cluster.
+  void tick();
+  // Whether this member may stand for an election.
+  bool mayStand() const { return mayStand_; }
+  // It has no text while this member may serve clients.
+  const Reason& whyNotServing() const { return whyNotServing_; }
+  // Whether the host must create the cluster now, by Settings::bootstrapsFromBackup.
+  bool isRestoreDue() const { return isRestoreDue_; }
+  // Whether this folder must give way to another one, which its peers know under its id.
+  bool mustYieldId() const;
+
+ private:
+  void watchContacts();
+  void watchOwnAddress();
+  std::string tryToCreate();
+
+  Host& host_;
+  const Settings& settings_;
+  Roster& roster_;
+  const Server& server_;
+  const Links& links_;
+  Alarms& alarms_;
+  std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
+  Time standNotBefore_ = {};
+  bool mayStand_ = false;
+  bool isRestoreDue_ = false;
+  Reason whyNotServing_ = {};
+};
+
+}  // namespace raft::node

@@ -1,0 +1,64 @@
+// Keeps the member file, and finds a member that runs from a stale or a second copy of its folder.
+//
+// Raft assumes that a member never forgets what it has acknowledged. A leader notes that in a
+// watermark for each member, and all members pass the watermarks on. A member gets them before any
+// Raft message, and stops for good if it is below its own. They are kept in memory alone, so all
+// folders can be restored together.
+#pragma once
+#include <map>
+
+#include "node/alarms.h"
+#include "node/links/links.h"
+#include "node/storage/log_queue.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+class Identity {
+ public:
+  Identity(Host& host, const Settings& settings, const Roster& roster, const Server& server,
+           Links& links, LogQueue& log, Alarms& alarms)
+      : host_(host),
+        settings_(settings),
+        roster_(roster),
+        server_(server),
+        links_(links),
+        log_(log),
+        alarms_(alarms),
+        saved_{roster} {}
+
+  // Writes a changed roster, before any later write of the server, and tells the peers.
+  void saveIfChanged();
+  void tick();
+
+  // For Links::Callbacks.
+  Watermarks watermarks();
+  void onDuplicateFound(const MemberRecord& duplicate);
+
+  // These return why this member must stop at once, and have then marked its folder.
+  std::optional<Reason> receive(ServerId from, const Watermarks& watermarks);
+  std::optional<Reason> receive(ServerId from, const DuplicateNotice& notice);
+  std::optional<Reason> receive(ServerId from, const StaleNotice& notice);
+
+ private:
+  void noteProgress();
+  bool raise(const Watermark& mark);
+  bool isPresent(std::uint64_t identity) const;
+  Reason markAsStale(Error::Code code, const std::string& finding);
+  void reportStalePeer();
+
+  Host& host_;
+  const Settings& settings_;
+  const Roster& roster_;
+  const Server& server_;
+  Links& links_;
+  LogQueue& log_;
+  Alarms& alarms_;
+  RosterFile saved_;
+  std::map<std::uint64_t, Watermark> watermarks_ = {};  // by identity
+  bool hasNews_ = false;
+  std::map<ServerId, Time> stalePeers_ = {};  // each with the time of its notice
+  Time duplicateAlarmUntil_ = {};
+};
+
+}  // namespace raft::node

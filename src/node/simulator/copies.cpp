@@ -1,0 +1,98 @@
+#include "node/simulator/copies.h"
+
+#include <algorithm>
+
+namespace raft::node::simulator {
+
+Copies::Copies(Cluster& cluster, Time end) : cluster_(cluster), timeline_(cluster.timeline) {
+  timeline_.after(timeline_.upTo(1s), [this] { rollBackDuringBootstrap(); });
+  timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] { cloneWithOtherPassword(); });
+  timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] {
+    SimulatedMember& member = timeline_.oneOf(cluster_.members);
+    if (!member.isUp()) return;
+    original_ = &member;
+    oldCopy_ = &cluster_.copyOf(member);
+  });
+}
+
+void Copies::cloneWithOtherPassword() {
+  const SimulatedMember& original = timeline_.oneOf(cluster_.members);
+  if (original.password.empty() || !original.isUp()) return;
+  SimulatedMember& clone = cluster_.copyOf(original);
+  clone.settings.address = cluster_.newAddress();
+  clone.password = "staging";
+  if (!clone.start()) return;
+  ++timeline_.counters["clones with another password"];
+  watch(clone, timeline_.now() + 4s);
+}
+
+void Copies::watch(SimulatedMember& clone, Time until) {
+  for (const SimulatedMember& member : cluster_.members) {
+    const std::vector<MemberStatus> listed = member.status().members;
+    if (std::ranges::count(listed, clone.settings.address, &MemberStatus::address) == 0) continue;
+    timeline_.fail(member.name() + " has accepted the clone " + clone.name());
+  }
+  if (timeline_.now() >= until) return clone.crash(Crash::Kill);
+  timeline_.after(200ms, [this, &clone, until] { watch(clone, until); });
+}
+
+// Before its first term, a member has promised nothing, so it must get over that.
+void Copies::rollBackDuringBootstrap() {
+  SimulatedMember& member = timeline_.oneOf(cluster_.members);
+  if (member.settings.bootstrap.size() < 2 || !member.isUp()) return;
+  timeline_.after(timeline_.upTo(1500ms), [this, &member, files = member.folder.files()] {
+    if (!member.isUp() || member.status().term != Term{0}) return;
+    member.crash(Crash::PowerCut);
+    for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+    for (const auto& [name, bytes] : files) member.folder.put(name, bytes);
+    timeline_.note(member.name() + " is rolled back");
+    ++timeline_.counters["rollbacks during a bootstrap"];
+  });
+}
+
+void Copies::check(const std::vector<SimulatedMember*>& members) {
+  const auto isSound = [](const SimulatedMember* each) {
+    return each->isUp() && !each->mayStop && !each->mayDiffer;
+  };
+  if (!timeline_.failure().empty() || members.size() < 2 || !std::ranges::all_of(members, isSound))
+    return;
+  if (timeline_.oneIn(2)) return checkClone(*timeline_.oneOf(members));
+  if (std::ranges::count(members, original_) != 0)
+    checkRollback(members.size() > 2 && timeline_.oneIn(2));
+}
+
+void Copies::checkClone(SimulatedMember& original) {
+  const auto answers = [](const MemberStatus& each) { return each.report.has_value(); };
+  if (!timeline_.runUntil([&] { return std::ranges::all_of(original.status().members, answers); },
+                          5s))
+    return;
+  SimulatedMember& clone = cluster_.copyOf(original);
+  clone.settings.address = cluster_.newAddress();
+  expectStop(clone, Error::Code::Duplicate);
+  ++timeline_.counters["clones stopped"];
+}
+
+// The copy plays the member's machine.
+void Copies::checkRollback(bool losesLeader) {
+  SimulatedMember* leader = cluster_.leader();
+  if (leader == nullptr) return;
+  original_->crash(timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut);
+  if (losesLeader) leader->crash(Crash::Kill);
+  oldCopy_->settings = original_->settings;
+  oldCopy_->knownVersion = original_->knownVersion;
+  expectStop(*oldCopy_, Error::Code::Stale);
+  ++timeline_.counters["stale copies stopped"];
+  for (SimulatedMember* member : {original_, leader}) {
+    if (!member->isUp() && !member->start()) timeline_.fail(member->name() + " does not return");
+  }
+}
+
+void Copies::expectStop(SimulatedMember& copy, Error::Code code) {
+  if (!copy.start()) return timeline_.fail(copy.name() + " does not start");
+  timeline_.runUntil([&] { return !copy.isUp(); }, 15s);
+  if (copy.status().problemCode != code)
+    return timeline_.fail("the copy " + copy.name() + " goes unnoticed");
+  if (copy.start()) timeline_.fail("the copy " + copy.name() + " starts again");
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,208 @@
+"""Cloned, stale and empty volumes, and one configuration for a cluster's whole life."""
+
+import concurrent.futures
+import contextlib
+import itertools
+import json
+import shutil
+import subprocess
+import threading
+
+from server.support.servers import PATIENT, PROGRAM, Cluster, ServerTest, paused
+from support.marks import mark
+from support.process import PATIENCE, until
+
+MARK = mark(sanitizers=False)
+
+
+def log_of(member):
+    return member.run.log.read_text("utf-8")
+
+
+class VolumeTest(ServerTest):
+    def run_program(self, *words):
+        return subprocess.run([PROGRAM, *map(str, words)], cwd=self.folder, capture_output=True,
+                              text=True, timeout=PATIENCE, check=False)
+
+    def copy(self, member, to):
+        with paused(member):
+            shutil.copytree(member.data, to)
+
+    def expect_refusal(self, member, words):
+        member.launch()
+        member.run.asked_to_end = True
+        self.assertEqual(member.run.child.wait(PATIENCE), 2)
+        self.assertIn(words, log_of(member))
+
+    def wipe(self, member):
+        member.kill()
+        shutil.rmtree(member.data)
+
+    def machines(self, count, *flags):
+        """Members that have not started, and that take their list from intend()."""
+        return Cluster(self.member("--settings", "list.conf", *flags, peer=peer, alone=False)
+                       for peer in sorted(self.address() for _ in range(count)))
+
+    def intend(self, members):
+        listed = ",".join(each.peer for each in members)
+        (self.folder / "list.conf").write_text(f"bootstrap = {listed}\n", "utf-8")
+
+    def start_all(self, members):
+        for member in members:
+            member.start()
+        self.await_voters(members)
+
+    def await_voters(self, members):
+        def all_vote():
+            infos = [each.info() for each in members]
+            return all(info["raft_members"] == str(len(members)) and info["raft_leader"] != "0" and
+                       "voter=1" in info.get(f"raft_member{other['raft_id']}", "")
+                       for info in infos for other in infos)
+        until(all_vote, f"{len(members)} voters")
+
+
+class Copies(VolumeTest):
+    def test_clones_are_refused_and_a_recovered_one_is_a_cluster_of_its_own(self):
+        members = self.cluster(*PATIENT, password="production")
+        self.assertEqual([each.call("INCR", "n") for each in members], [1, 2, 3])
+        (self.folder / "staging").write_text("staging\n", "utf-8")
+        for original in members:
+            clone = self.member("--password-file", "staging", *PATIENT)
+            self.copy(original, clone.data)
+            self.expect_refusal(clone, "another process is running as member")
+            self.assertRegex("".join(map(log_of, members)), f"{clone.peer}.*another process")
+        self.assertEqual(self.run_program("recover", "--yes", "--data", clone.data).returncode, 0)
+        clone.password = "staging"
+        self.assertEqual([clone.start().call("GET", "n"), clone.call("FLUSHALL")], ["3", "OK"])
+        self.assertEqual([each.call("GET", "n") for each in members], ["3"] * 3)
+
+    def test_a_stale_copy_stops_and_all_copies_together_start(self):
+        members = self.cluster(*PATIENT)
+        for number, member in enumerate(members, 1):
+            self.assertEqual(member.call("INCR", "n"), number)
+            self.copy(member, f"{member.data}.old")
+
+        def roll_back(member):
+            shutil.rmtree(member.data)
+            shutil.copytree(f"{member.data}.old", member.data)
+
+        stale = members.followers()[0]
+        for _ in range(50):
+            stale.call("INCR", "n")
+        stale.stop()
+        roll_back(stale)
+        self.expect_refusal(stale, "Replace a member")
+        until(lambda: any("stale copy" in each.info()["raft_problem"]
+                          for each in members.running()), "an alarm")
+        self.assertEqual(json.loads(self.run_program("inspect", "--json", stale.data).stdout)
+                         ["verdict"], "stale")
+        for member in members.running():
+            member.kill()
+        self.expect_refusal(stale, "stale copy")
+        for member in members:
+            roll_back(member)
+        self.start_all(members)
+        self.assertIn({each.call("GET", "n") for each in members}, ({"2"}, {"3"}))
+
+
+class EmptyMembers(VolumeTest):
+    def test_a_majority_of_founders_does_not_grant_the_lock_of_a_listed_member(self):
+        real = self.single(*PATIENT)
+        self.assertEqual(real.call("SET", "lock", 1, "NX"), "OK")
+        peers = [self.address(), self.address()]
+        empty = [self.member("--cluster", ",".join([real.peer, *peers]), "--timeout", "2s",
+                             peer=peer).start() for peer in peers]
+        self.assertRegex(empty[0].call("SET", "lock", 2, "NX"), "^-CLUSTERDOWN .*another cluster")
+
+    def test_two_lost_volumes_wait_until_the_survivor_is_recovered(self):
+        first, second, survivor = members = self.machines(3, *PATIENT)
+        self.intend(members)
+        self.start_all(members)
+        self.assertEqual(survivor.call("SET", "lock", 1), "OK")
+        survivor.stop()
+        for member in (first, second):
+            self.wipe(member)
+        for member in (first, second):
+            member.start()
+        until(lambda: f"{survivor.peer} does not answer" in first.info()["raft_problem"], "a wait")
+        survivor.start()
+        until(lambda: "raftlab recover" in first.info()["raft_problem"], "the remedy")
+        survivor.stop()
+        self.run_program("recover", "--yes", "--data", survivor.data).check_returncode()
+        survivor.start()
+        self.await_voters(members)
+        self.assertEqual(first.call("GET", "lock"), "1")
+
+    def test_a_restore_happens_once(self):
+        source = self.single(*PATIENT)
+        for name in ("one", "two"):
+            source.call("INCR", "n")
+            self.run_program("admin", "--server", f"127.0.0.1:{source.port}", "backup",
+                             name).check_returncode()
+        alone = self.member("--restore", "one", *PATIENT, alone=False).start()
+        self.assertEqual(alone.call("INCR", "n"), 2)
+        alone.stop()
+        self.assertEqual(alone.start().call("INCR", "n"), 3)
+        alone.stop()
+
+        members = self.machines(3, "--restore", "one", *PATIENT)
+        self.intend(members)
+        for member in members:
+            member.start()
+        self.assertEqual(members[1].call("INCR", "n"), 2)
+        self.await_voters(members)
+        self.wipe(members[0])
+        self.assertEqual(members[0].start().call("INCR", "n"), 3)
+        members[0].stop()
+        self.assertEqual(members[0].start().call("INCR", "n"), 4)
+
+        shutil.copy(self.folder / "two", self.folder / "one")
+        self.expect_refusal(alone, "is not empty")
+
+
+class WholeLife(VolumeTest):
+    @contextlib.contextmanager
+    def writing(self, members):
+        """Gives the numbers that were acknowledged as added to the set `numbers`."""
+        acknowledged, done = [], threading.Event()
+
+        def write():
+            for number, member in zip(range(100_000), itertools.cycle(members)):
+                if done.wait(0.005):
+                    return
+                with contextlib.suppress(OSError):
+                    if member.call("SADD", "numbers", number) == 1:
+                        acknowledged.append(str(number))
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            writer = pool.submit(write)
+            try:
+                yield acknowledged
+            finally:
+                done.set()
+        writer.result()
+
+    def test_only_the_list_changes_and_no_write_is_lost(self):
+        members = self.machines(5)
+
+        def settle(count):
+            self.await_voters(members[:count])
+            before = len(acknowledged)
+            until(lambda: len(acknowledged) >= before + 10, "further writes")
+
+        with self.writing(members) as acknowledged:
+            for before, count in ((0, 1), (1, 3), (3, 5)):
+                self.intend(members[:count])
+                for member in members[before:count]:
+                    member.start()
+                settle(count)
+            for member in members:
+                self.wipe(member)
+                member.start()
+                settle(5)
+            for member in members:
+                member.kill()
+            self.start_all(members)
+            settle(5)
+        for member in members:
+            self.assertEqual(set(acknowledged) - set(member.call("SMEMBERS", "numbers")), set())
