@@ -67,7 +67,7 @@ void Bootstrapper::watchContacts() {
               (contacts.hasTriedAll() && host_.now() >= standNotBefore_);
   std::string sentence = contacts.alarm();
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
-  if (isEmptyFounder && !sentence.empty()) {
+  if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {
     sentence += words(" To join it, start this member with an empty data directory and ",
                       settings_.names.bootstrap, ".");
   }

@@ -11,6 +11,7 @@ Copies::Copies(Cluster& cluster, Time end) : cluster_(cluster), timeline_(cluste
     SimulatedMember& member = timeline_.oneOf(cluster_.members);
     if (!member.isUp()) return;
     original_ = &member;
+    clusterOfCopy_ = member.status().cluster;
     oldCopy_ = &cluster_.copyOf(member);
   });
 }
@@ -76,6 +77,7 @@ void Copies::checkClone(SimulatedMember& original) {
 void Copies::checkRollback(bool losesLeader) {
   SimulatedMember* leader = cluster_.leader();
   if (leader == nullptr) return;
+  if (clusterOfCopy_ != 0 && clusterOfCopy_ != leader->status().cluster) return;  // an undone one
   original_->crash(timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut);
   if (losesLeader) leader->crash(Crash::Kill);
   oldCopy_->settings = original_->settings;

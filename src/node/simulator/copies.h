@@ -30,6 +30,7 @@ class Copies {
   Timeline& timeline_;
   SimulatedMember* original_ = nullptr;
   SimulatedMember* oldCopy_ = nullptr;
+  std::uint64_t clusterOfCopy_ = 0;
 };
 
 }  // namespace raft::node::simulator

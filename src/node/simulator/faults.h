@@ -66,6 +66,7 @@ class Faults {
   // faults_of_members.cpp
   void wipeDisk();
   void wipeDuringBootstrap();
+  void emptyStrandedFounders();
   void restartEmpty(SimulatedMember& old);
   void addVanishingSpares();
   void addVanishingSpare(std::uint32_t left);

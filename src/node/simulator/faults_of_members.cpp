@@ -78,6 +78,18 @@ void Faults::wipeDuringBootstrap() {
   timeline_.note(old.name() + " loses its disk");
   ++timeline_.counters["disks wiped during a bootstrap"];
   restartEmpty(old);
+  timeline_.at(end_ + 5s, [this] { emptyStrandedFounders(); });
+}
+
+// The last Hello of a wiped member can cross the bootstrap of its successor. Only one of the two
+// clusters gets a majority, and the operator follows the alarm of the other.
+void Faults::emptyStrandedFounders() {
+  for (std::size_t i = cluster_.members.size(); i-- > 0;) {
+    SimulatedMember& member = cluster_.members[i];
+    if (member.isUp() && member.status().term == Term{0} &&
+        member.status().problem.contains("with an empty data directory"))
+      restartEmpty(member);
+  }
 }
 
 // With `bootstrap`, no operator has to act.
@@ -94,6 +106,7 @@ void Faults::restartEmpty(SimulatedMember& old) {
       list.push_back(member.settings.address);
   }
   manage(successor);
+  if (isOver()) endFaultsOf(successor);
 }
 
 // As pods without a volume do. Nobody removes them before the faults end.

@@ -110,16 +110,10 @@ std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
       pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
 }
 
-std::vector<Flag> flagsOf(ServeFlags& out) {
-  using std::chrono::hours;
-  using std::chrono::milliseconds;
-  constexpr std::uint64_t kib = 1024;
-  constexpr std::uint64_t gib = kib << 20;
-  constexpr std::uint64_t tib = kib << 30;
+std::vector<Flag> placeFlagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
-  redis::Limits& limits = all.limits;
-  std::vector<Flag> flags = {
+  return {
       pathFlag("data", "DIR", member.data, "This member's folder"),
       listenFlag("listen", all.listen, "Where clients connect"),
       memberFlag("advertise", all.advertised.clients,
@@ -133,7 +127,19 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       membersFlag("join", member.join, "Join the running cluster of these members"),
       switchFlag("wait-for-add", out.waitsForAdd,
                  "Join the cluster in which `admin add` names this one"),
-      pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup"),
+      pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup")};
+}
+
+std::vector<Flag> flagsOf(ServeFlags& out) {
+  using std::chrono::hours;
+  using std::chrono::milliseconds;
+  constexpr std::uint64_t kib = 1024;
+  constexpr std::uint64_t gib = kib << 20;
+  constexpr std::uint64_t tib = kib << 30;
+  ServerSettings& all = out.settings;
+  Options& member = all.member;
+  redis::Limits& limits = all.limits;
+  std::vector<Flag> flags = {
       listenFlag("http", all.http, "Where to show metrics, probes and a page"),
       logFormatFlag(out.logsJson),
       switchFlag("log-replication", out.logsReplication,
@@ -158,6 +164,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                "Take a snapshot after this much log"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
                 "Let the cluster's version rise no higher")};
+  std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));
   std::ranges::move(clientFlagsOf(all), std::back_inserter(flags));
   std::ranges::move(tlsFlagsOf(out), std::back_inserter(flags));
   return flags;
