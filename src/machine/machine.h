@@ -33,6 +33,8 @@ class Machine {
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
+  // A save has met SnapshotSink::isCorrupt, so the member must stop. Only the loop uses this.
+  mutable bool isCorrupt = false;
 };
 
 template <StateMachine M>

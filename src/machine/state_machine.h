@@ -30,6 +30,9 @@ class SnapshotSink {
 
   // The version in force. A program that knows no higher one must be able to load the bytes.
   MachineVersion version = 1;
+  // save() sets this if the state fails a check of its own, such as a hash that apply() made.
+  // The bytes are then dropped, and the member stops with the code CorruptState.
+  bool isCorrupt = false;
 };
 
 // Gives the bytes that a SnapshotSink took. They have passed their checksums.
@@ -42,6 +45,8 @@ class SnapshotSource {
   virtual std::uint64_t left() const = 0;
 
   MachineVersion version = 1;  // as the sink had it
+  // load() sets this if the state fails a check of its own. The file then counts as damaged.
+  bool isCorrupt = false;
 };
 
 // `std::string save() const`, or `void save(SnapshotSink&) const` for a state that is too large to

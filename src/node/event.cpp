@@ -66,6 +66,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::BootstrapWaits, "bootstrapWaits", "The bootstrap waits for no member now."},
     {Error::Code::Duplicate, "duplicateMember", "No copy of a running member connects now."},
     {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
+    {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

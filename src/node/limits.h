@@ -83,6 +83,7 @@ constexpr Duration maxDiskJobTime = std::chrono::seconds(5);
 constexpr Duration maxSnapshotTime = std::chrono::seconds(30);
 constexpr std::uint64_t minSnapshotBytesPerSecond = std::uint64_t{4} << 20;
 constexpr Duration workerProbeInterval = std::chrono::seconds(1);
+constexpr Duration fileCheckInterval = std::chrono::seconds(1);
 
 // Times, as multiples of the election timeout.
 constexpr int heartbeatsPerTimeout = 6;

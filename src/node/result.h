@@ -58,9 +58,13 @@ struct Error {
     OtherCluster,    // `cluster` or `join` leads to one; a member that is alone then refuses calls
     AddressTaken,    // a new member cannot join, because a present one has its address
     BootstrapWaits,  // an empty member cannot tell yet whether its cluster exists
+    FilesLost,       // the data folder lacks a file that a start needs
     // Of a member that stops for good, and of its peers' alarms.
     Duplicate,  // a second process runs with a copy of a member's data directory
     Stale,      // a member has lost a term or entries that it had stored
+    // Of the member.
+    CorruptState,  // save() has set SnapshotSink::isCorrupt; the data folder is not harmed
+    RestoreDue,    // see node::Settings::bootstrapsFromBackup
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -75,7 +75,7 @@ struct Settings {
   std::string metadata = {};                               // for MemberDetails
   std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
   std::vector<std::string> bootstrap = {};                 // see Options
-  // Where it would create an empty cluster, it stops with Unfinished: its host then restores.
+  // Where it would create an empty cluster, it stops with RestoreDue: its host then restores.
   bool bootstrapsFromBackup = false;
 };
 

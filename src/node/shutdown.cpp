@@ -15,7 +15,7 @@ void RunningNode::closeIfExcluded() {
   if (roster_.self.state == MemberRecord::State::Removed) {
     close({Error::Code::Removed, words("Member ", server_.id, " was removed from its cluster.")});
   } else if (bootstrapper_.isRestoreDue()) {
-    close({Error::Code::Unfinished, "All members are empty, so it restores the backup now."});
+    close({Error::Code::RestoreDue, "All members are empty, so it restores the backup now."});
   } else if (bootstrapper_.mustYieldId()) {
     yieldId();
   } else if (server_.id == ServerId{0} && links_.versionToJoin() > known) {

@@ -76,6 +76,12 @@ inline std::string cannotApply(Index entry, MachineVersion needed, MachineVersio
                "release of the member that wrote it.");
 }
 
+inline wal::Error corruptState() {
+  return {wal::Error::Code::CorruptState,
+          "The state in this member's memory is corrupt: it does not match its own hashes. Check "
+          "the machine's memory."};
+}
+
 // Only a folder that was read and found wrong counts as Damaged: its owner may then delete it.
 inline Error::Code codeOf(const wal::Error& error) {
   switch (error.code) {
@@ -83,6 +89,7 @@ inline Error::Code codeOf(const wal::Error& error) {
     case wal::Error::Code::Damaged: return Error::Code::Damaged;
     case wal::Error::Code::Refused: return Error::Code::SnapshotRefused;
     case wal::Error::Code::TooNew: return Error::Code::NeedsUpgrade;
+    case wal::Error::Code::CorruptState: return Error::Code::CorruptState;
     default: return Error::Code::FolderUnusable;
   }
 }

@@ -42,9 +42,10 @@ class Store {
   // A point-in-time copy for a snapshot, which another thread may save.
   struct Frozen {
     Dataset::Frozen data;
+    std::uint64_t digest = 0;
     void save(SnapshotSink& sink) const;
   };
-  Frozen freeze() const { return {data_.freeze()}; }
+  Frozen freeze() const { return {data_.freeze(), digest()}; }
   void save(SnapshotSink& sink) const { freeze().save(sink); }
   bool load(SnapshotSource& source);
   std::uint64_t digest() const { return data_.digest(); }

@@ -101,7 +101,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       input.starts_with("RLSTORE") ? std::string(input) : editedSnapshot(input);
   InProcessServer member;
   if (!loadBytes(member.store, bytes)) return 0;
-  RAFT_ASSERT(savedBytes(member.store) == bytes, "A state has one snapshot.");
+  RAFT_ASSERT(bytes.ends_with(savedBytes(member.store)),
+              "A state has one snapshot, but for its digest.");
   run(member, useEachType);
   Store loaded;
   RAFT_ASSERT(loadBytes(loaded, savedBytes(member.store)), "The store loads what it saves.");

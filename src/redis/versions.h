@@ -6,7 +6,7 @@
 //       the members' own commands of waiting/parking.h
 //   3   undoes what reaches a limit of passed_limit.h, hashes whole strings in Lua, and sorts small
 //       sets of integers; it has the rows with `.since = 3` and the reports of pubsub/census.h, and
-//       PUBLISH gives a script 1
+//       PUBLISH gives a script 1; its snapshots have their digest
 //
 // Versions 1 and 2 never change: not their commands, options, prices or words. Their recorded logs
 // in tests/released/ guard that. Version 3 is final from release 0.14.0 on.
@@ -20,6 +20,7 @@ namespace raft::redis {
 constexpr MachineVersion latestVersion = 3;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
+constexpr bool savesDigest(MachineVersion version) { return version.value >= 3; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

@@ -32,7 +32,10 @@ Frozen freezeOrCopy(machine::Machine& machine) {
   std::string copy;
   CallbackSink sink([&](std::string_view bytes) { copy += bytes; });
   machine.save(sink);
-  return [copy = std::move(copy)](SnapshotSink& to) { to.write(copy); };
+  return [copy = std::move(copy), isCorrupt = sink.isCorrupt](SnapshotSink& to) {
+    to.write(copy);
+    to.isCorrupt = isCorrupt;
+  };
 }
 
 wal::Result<> verifyBackupFile(wal::Folder& folder, const std::string& name) {
@@ -82,7 +85,8 @@ class Backups::Job {
     end(unknown(Error::Code::Timeout, "The backup may still be saved. " + why));
   }
 
-  // Call it after run().
+  // Call these after run().
+  bool isCorrupt() const { return !result_ && result_.error().code == Error::Code::CorruptState; }
   void finish() { end(result_); }
 
  private:
@@ -125,6 +129,7 @@ class Backups::Job {
       if (written && size <= header_.size && !isDecided_) encoder.write(bytes);
     });
     state_(sink);
+    if (counter.isCorrupt || sink.isCorrupt) return noBackup(node::corruptState());
     if (!written) return noBackup(written.error());
     if (size == header_.size) return {};
     return noBackup(Error::Code::Other,
@@ -166,7 +171,8 @@ void Backups::begin(machine::Machine& machine, std::uint64_t cluster, const std:
   }
   if (const Result<> started = startWorker(); !started) return done(started);
   jobs_.push_back(job);
-  const auto then = [this, job] {
+  const auto then = [this, job, &machine] {
+    if (job->isCorrupt()) machine.isCorrupt = true;
     std::erase(jobs_, job);
     job->finish();
   };

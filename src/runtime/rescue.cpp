@@ -70,8 +70,8 @@ RestoreTarget examineTarget(const std::string& path, const std::string& data) {
   const auto file = folder ? node::readRosterFile(**folder).value_or(std::nullopt) : std::nullopt;
   if (!file || file->roster.self.id == ServerId{0}) return RestoreTarget::NoMember;
   const std::uint64_t cluster = file->roster.cluster;
-  if (file->marker == node::Marker::Restore || !node::isRecoveredCluster(cluster))
-    return RestoreTarget::Other;
+  if (file->marker == node::Marker::Restore) return RestoreTarget::Unfinished;
+  if (!node::isRecoveredCluster(cluster)) return RestoreTarget::Other;
   if (::access(path.c_str(), F_OK) != 0) return RestoreTarget::Restored;
   const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return RestoreTarget::Other;

@@ -18,8 +18,9 @@ struct Restored {
 };
 
 enum class RestoreTarget : std::uint8_t {
-  NoMember,  // of any cluster, as far as it can be read
-  Restored,  // its cluster comes from this backup, or from any if that file is gone
+  NoMember,    // of any cluster, as far as it can be read
+  Restored,    // its cluster comes from this backup, or from any if that file is gone
+  Unfinished,  // a restore has begun there
   Other,
 };
 // What the folder `data` is to the backup at `path`. It changes nothing.

@@ -31,6 +31,7 @@ class BlockReader {
 
   BlockReader(std::unique_ptr<File> file, std::string path, BlockLayout layout, SeedOf seedOf);
 
+  const std::string& path() const { return path_; }
   // The bytes of all blocks together.
   std::uint64_t size() const { return layout_.size; }
   // The number of blocks, at least 1.

@@ -15,9 +15,10 @@ struct Error {
     Other,
     PermissionDenied,
     DiskFull,
-    Damaged,  // the folder was read, and its contents are wrong or incomplete
-    Refused,  // the contents are whole, and their reader does not accept them
-    TooNew,   // the contents are whole, and only a later program can read them
+    Damaged,       // the folder was read, and its contents are wrong or incomplete
+    Refused,       // the contents are whole, and their reader does not accept them
+    TooNew,        // the contents are whole, and only a later program can read them
+    CorruptState,  // the contents were wrong in memory, so the file was not written
   };
 
   // Implicit, so that an error about no particular file is std::unexpected("A sentence.").

@@ -10,6 +10,14 @@
 
 namespace raft::wal {
 
+// A segment that is shorter than its records state may have lost only its zeros, or whole records.
+// Nothing tells which, so only a recovery accepts it.
+enum class ShortSegments : std::uint8_t { Refuse, Accept };
+
+// Checks the names and the headers of the segments that a start would read, and returns the last
+// one's number. While the log is being written, a single failure proves nothing.
+Result<std::uint64_t> findLastSegment(Folder& folder, std::uint64_t identity);
+
 // One thread at a time uses it. The folder must outlive it.
 class Log {
  public:
@@ -17,7 +25,8 @@ class Log {
   // Damage before it, and files of another member or a later format, are refused with file and
   // offset. A folder without a log gives an empty state if `mayBeMissing`, or else is refused.
   static Result<Log> read(Folder& folder, std::uint64_t identity, bool mayBeMissing,
-                          std::uint64_t segmentBytes);
+                          std::uint64_t segmentBytes,
+                          ShortSegments shortSegments = ShortSegments::Refuse);
   Log(Log&&) noexcept;
   Log& operator=(Log&&) noexcept;
   ~Log();

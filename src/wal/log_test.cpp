@@ -204,6 +204,35 @@ TEST(Log, ACheckpointNeverPassesForTorn) {
   EXPECT_THAT(disk.start(), HasSubstr(damagedAt(first, SegmentHeader::bytes)));
 }
 
+TEST(Log, EachFlippedBitOfTheOnlyCheckpointIsRefused) {
+  Disk disk;
+  disk.add(1);
+  const std::uint64_t end = readSegmentHeader(disk.folder, identity, 1)->checkpointEnd;
+  for (std::uint64_t bit = 0; bit < 8 * disk.folder.usedBytes(); ++bit) {
+    disk.folder.flipBit(first, bit);
+    ASSERT_THAT(disk.start(), HasSubstr(bit < 8 * end ? "is damaged" : "whole")) << bit;
+    disk.folder.flipBit(first, bit);
+  }
+}
+
+TEST(Log, ARecoveryAcceptsASegmentThatHasLostOnlyItsZeros) {
+  Disk disk;
+  disk.log = Log::read(disk.folder, identity, true, 1 << 20);
+  disk.add(1);
+  ASSERT_TRUE(disk.append({disk.adding(std::string(10'000, 'x'))}));
+  const std::string bytes = disk.folder.files().at(first);
+  const std::uint64_t record = disk.recordOf(first, "xxx");
+  const std::uint64_t end =
+      record + RecordHeader::bytes + loadLittleEndian(bytes.substr(record + 8));
+  const auto recover = [&](std::uint64_t size) {
+    disk.folder.put(first, bytes.substr(0, size));
+    return Log::read(disk.folder, identity, false, segmentBytes, ShortSegments::Accept);
+  };
+  EXPECT_FALSE(recover(end - 1));
+  EXPECT_TRUE(recover(end).value().state() == disk.acknowledged);
+  EXPECT_THAT(disk.start(), HasSubstr(damagedAt(first, end)));
+}
+
 TEST(Log, TheWipedEndOfAnEarlierSegmentIsRefused) {
   Disk disk;
   disk.add(4);

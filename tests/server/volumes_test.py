@@ -76,6 +76,16 @@ class Copies(VolumeTest):
         self.assertEqual([clone.start().call("GET", "n"), clone.call("FLUSHALL")], ["3", "OK"])
         self.assertEqual([each.call("GET", "n") for each in members], ["3"] * 3)
 
+    def test_a_clone_with_another_password_cannot_use_the_address_of_a_stopped_member(self):
+        members = self.cluster(*PATIENT, password="production")
+        self.assertEqual([each.call("INCR", "n") for each in members], [1, 2, 3])
+        original = members.followers()[0]
+        original.stop()
+        clone = self.member("--peer-listen", self.address(), "--timeout", "2s", peer=original.peer)
+        shutil.copytree(original.data, clone.data)
+        self.assertRegex(clone.start().call("FLUSHALL"), "^-CLUSTERDOWN")
+        self.assertEqual(original.start().call("GET", "n"), "3")
+
     def test_a_stale_copy_stops_and_all_copies_together_start(self):
         members = self.cluster(*PATIENT)
         for number, member in enumerate(members, 1):
@@ -92,7 +102,8 @@ class Copies(VolumeTest):
         stale.stop()
         roll_back(stale)
         self.expect_refusal(stale, "Replace a member")
-        until(lambda: any("stale copy" in each.info()["raft_problem"]
+        until(lambda: any(self.run_program("admin", "--server", f"127.0.0.1:{each.port}", "status")
+                          .returncode == 1 and "stale copy" in each.info()["raft_problem"]
                           for each in members.running()), "an alarm")
         self.assertEqual(json.loads(self.run_program("inspect", "--json", stale.data).stdout)
                          ["verdict"], "stale")
@@ -113,6 +124,7 @@ class EmptyMembers(VolumeTest):
         empty = [self.member("--cluster", ",".join([real.peer, *peers]), "--timeout", "2s",
                              peer=peer).start() for peer in peers]
         self.assertRegex(empty[0].call("SET", "lock", 2, "NX"), "^-CLUSTERDOWN .*another cluster")
+        self.assertEqual(real.call("GET", "lock"), "1")
 
     def test_two_lost_volumes_wait_until_the_survivor_is_recovered(self):
         first, second, survivor = members = self.machines(3, *PATIENT)
@@ -158,6 +170,8 @@ class EmptyMembers(VolumeTest):
 
         shutil.copy(self.folder / "two", self.folder / "one")
         self.expect_refusal(alone, "is not empty")
+        members[0].stop()
+        self.assertEqual(members[0].start().call("INCR", "n"), 5)
 
 
 class WholeLife(VolumeTest):

@@ -34,7 +34,8 @@ class WrongMember(WatchedTest, RescueTest):
         self.assertEqual(member.call("GET", "owner"), "alice")
 
     def test_it_stops_serving_and_the_others_name_it_until_it_is_replaced(self):
-        cluster = wrong, second, third = self.cluster(*PATIENT)
+        # Under version 2, a snapshot has no digest that would show the change at the start.
+        cluster = wrong, second, third = self.cluster(*PATIENT, "--max-version", 2)
         self.assertEqual(wrong.call("SET", "owner", "alice"), "OK")
         self.assertIsInstance(wrong.call("RAFT", "SNAPSHOT"), int)
         # Each member has all entries of that snapshot, so none will fetch it.

@@ -145,6 +145,7 @@ class Links {
   static bool areRivals(const Link& accepted, const Link& claimant, const MemberRecord& claimed);
   LinkId answeringRivalOf(const Link& claimant, const MemberRecord& claimed) const;
   bool hasMoved(const MemberRecord& claimed) const;
+  bool awaitsDial(const Link& claimant, const MemberRecord& claimed) const;
   bool isContested(const Link& claimant, const MemberRecord& claimed) const;
   void onAlive(const Link& first, LinkId second);
   void reviewClaims();

@@ -33,6 +33,9 @@ void Links::decideClaim(LinkId id, Link& link) {
   if (isContested(link, hello.from)) {
     link.kind = Handshake::Kind::Refused;
     const LinkId rival = answeringRivalOf(link, hello.from);
+    if (awaitsDial(link, hello.from))
+      reportOnce(event::PeerRefused{
+          hello.from.address, "its password differs, so it must first answer at that address"});
     if (rival == 0) return;
     if (links_.at(rival).version >= identityProtocol) return send(rival, AliveRequest{id});
     return reportOnce(event::PeerRefused{
@@ -67,9 +70,17 @@ bool Links::hasMoved(const MemberRecord& claimed) const {
   return known != nullptr && known->address != claimed.address;
 }
 
+// Anybody can name the known address. Without the password, only a dial shows who is there.
+bool Links::awaitsDial(const Link& claimant, const MemberRecord& claimed) const {
+  const bool hasOtherPassword =
+      host_.hasPassword() && !claimant.hasProved && claimant.version >= passwordProtocol;
+  return hasOtherPassword && !hasMoved(claimed) && claimant.dialledAddress != claimed.address &&
+         !answering().contains(claimed.id);
+}
+
 // After a start or a broken connection, the member at the known address gets time to answer first.
 bool Links::isContested(const Link& claimant, const MemberRecord& claimed) const {
-  if (answeringRivalOf(claimant, claimed) != 0) return true;
+  if (answeringRivalOf(claimant, claimed) != 0 || awaitsDial(claimant, claimed)) return true;
   const auto heard = lastHeardAt_.find(claimed.id);
   const Duration silence = host_.now() - (heard == lastHeardAt_.end() ? startedAt_ : heard->second);
   return hasMoved(claimed) && silence < timeoutsUntilUnresponsive * settings_.electionTimeout;

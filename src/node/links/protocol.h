@@ -24,12 +24,13 @@ constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
-constexpr std::uint32_t clockProtocol = 4;      // it has brought ClockReport and SetTime
-constexpr std::uint32_t diskProtocol = 4;       // it has brought DiskReport
-constexpr std::uint32_t passwordProtocol = 4;   // it has brought PasswordChallenge
-constexpr std::uint32_t promotionProtocol = 4;  // it has brought PromoteRequest
-constexpr std::uint32_t detailsProtocol = 5;    // it has brought MemberDetails
-constexpr std::uint32_t identityProtocol = 6;   // it has brought ProcessReport and Watermarks
+constexpr std::uint32_t clockProtocol = 4;       // it has brought ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;        // it has brought DiskReport
+constexpr std::uint32_t passwordProtocol = 4;    // it has brought PasswordChallenge
+constexpr std::uint32_t promotionProtocol = 4;   // it has brought PromoteRequest
+constexpr std::uint32_t detailsProtocol = 5;     // it has brought MemberDetails
+constexpr std::uint32_t identityProtocol = 6;    // it has brought ProcessReport and Watermarks
+constexpr std::uint32_t provenanceProtocol = 6;  // it has brought UnconfirmedDigest
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -168,13 +169,16 @@ struct Watermark {
 struct Watermarks {  // precedes the first Rpc of a connection, and is repeated when it changes
   std::vector<Watermark> members = {};
 };
-struct StaleNotice {};  // the sender is below its watermark, and stops
+struct StaleNotice {};      // the sender is below its watermark, and stops
+struct UnconfirmedDigest {  // in place of a Digest (node/state/provenance.h)
+  Digest ofCopy = {};
+};
 
-using Packet =
-    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
-                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
-                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice>;
+using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
+                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
+                            MemberDetails, ProcessReport, AliveRequest, AliveResponse,
+                            DuplicateNotice, Watermarks, StaleNotice, UnconfirmedDigest>;
 
 }  // namespace raft::node

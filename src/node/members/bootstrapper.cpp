@@ -8,6 +8,17 @@
 
 namespace raft::node {
 
+namespace {
+
+// By Settings::cluster, whatever the settings are now.
+bool isFoundedByAddresses(const Roster& roster) {
+  std::vector<std::string> addresses(roster.members.size());
+  std::ranges::transform(roster.members, addresses.begin(), &MemberRecord::address);
+  return roster.cluster == hashOfAddresses(std::move(addresses));
+}
+
+}  // namespace
+
 void Bootstrapper::tick() {
   const bool isWithoutCluster = roster_.self.id == ServerId{0} && !links_.seesCluster();
   ticksWithoutCluster_ = isWithoutCluster ? ticksWithoutCluster_ + 1 : 0;
@@ -60,7 +71,7 @@ std::string Bootstrapper::tryToCreate() {
 void Bootstrapper::watchContacts() {
   const Contacts& contacts = links_.contacts();
   const bool isEmptyFounder =
-      !settings_.cluster.empty() && roster_.founders > 1 && server_.log.lastIndex() == Index{0};
+      roster_.founders > 1 && server_.log.lastIndex() == Index{0} && isFoundedByAddresses(roster_);
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   mayStand_ = !(isEmptyFounder || hasAlwaysBeenAlone(roster_)) ||

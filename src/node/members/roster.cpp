@@ -253,7 +253,11 @@ bool disputesOwnId(const Roster& roster, const Hello& hello) {
 
 bool isFormerCluster(const Roster& roster, const Hello& hello) {
   const bool isSameBackup = backupHashOf(roster.cluster) == backupHashOf(hello.cluster);
-  return isOfOtherCluster(roster, hello) && !mayAdmit(hello, roster.self) &&
+  const auto isFormerSelf = [&](const MemberRecord& each) {
+    return each.address == roster.self.address && !isRemoved(each) &&
+           hasOtherIdentity(each, roster.self);
+  };
+  return isOfOtherCluster(roster, hello) && std::ranges::any_of(hello.members, isFormerSelf) &&
          (hasAlwaysBeenAlone(roster) || isSameBackup);
 }
 

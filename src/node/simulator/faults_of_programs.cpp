@@ -5,6 +5,18 @@
 
 namespace raft::node::simulator {
 
+namespace {
+
+// The member stops at its next save, unless the value is overwritten first, at `end`.
+void flipBitInMemory(Timeline& timeline, SimulatedMember& member, Time end) {
+  if (!member.isAwake() || timeline.now() >= end) return;
+  timeline.note("a bit flips in the memory of " + member.name());
+  member.mayRot = member.contents.isRotten = true;
+  timeline.at(end, [&member] { member.contents.isRotten = false; });
+}
+
+}  // namespace
+
 void Faults::drawProgram(SimulatedMember& member) {
   member.hasDigest = hasDigest_;
   member.mayDiffer = hasCorrupted_;
@@ -50,6 +62,7 @@ void Faults::rollBackOne() {
 // It lasts until the member loads a snapshot that lacks it. No member is removed in the same run:
 // the cluster that is left might need the wrong member to lead.
 void Faults::corruptOne() {
+  if (hasDigest_ && timeline_.oneIn(2)) flipBitInMemory(timeline_, victim(), end_);
   SimulatedMember& member = victim();
   const bool isRemoving = std::ranges::any_of(cluster_.members, &SimulatedMember::mayStop);
   if (!hasDigest_ || hasCorrupted_ || isRemoving || !member.isAwake()) return;

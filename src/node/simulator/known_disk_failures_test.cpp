@@ -82,13 +82,13 @@ TEST_F(KnownFailure, ADamagedSnapshotOfTheLeaderDoesNotSpread) {
   const std::string file = fileOf(old, "snapshot", "precious");
   ASSERT_NE(file, "");
   old.folder.flipBit(file, 8 * old.folder.files().at(file).find("precious"));
-  old.mayStop = true;
+  ASSERT_TRUE(cluster.await(old.call({.key = fillerKey}, 5s)));
 
   ASSERT_TRUE(behind.start());
-  ASSERT_TRUE(stops(old));
-  EXPECT_TRUE(behind.hasReported("Fetches the snapshot"));
-  EXPECT_THAT(old.status().problem, HasSubstr(file + " is damaged"));
-  EXPECT_FALSE(old.start());
+  expectEverywhere("precious");
+  EXPECT_TRUE(old.hasReported(file + " is damaged"));
+  old.crash(Crash::PowerCut);
+  ASSERT_TRUE(old.start());
   expectEverywhere("precious");
 }
 

@@ -82,6 +82,7 @@ class SimulatedMember final : private Host, private Endpoint {
   bool isChecked = true;   // false: it is no part of the cluster that the checks judge
   bool mayStop = false;    // whether it may stop unasked, as after its removal
   bool mayDiffer = false;  // whether its state may diverge
+  bool mayRot = false;     // whether it may stop for a corrupt state
   std::function<void()> onDown = [] {};
   // These see the bytes of its connections. `onSend` gets whole frames, and may change them.
   std::function<void(std::string&)> onSend = [](std::string&) {};

@@ -10,6 +10,7 @@
 
 #include "machine/state_machine.h"
 #include "node/words.h"
+#include "raft/assert.h"
 #include "raft/random.h"
 
 namespace raft::node::simulator {
@@ -55,20 +56,24 @@ struct Applied {
 struct Contents {
   // With fewer, so many calls of one key overlap that the search for an order takes long.
   static constexpr std::uint64_t keys = 16;
+  static constexpr std::string_view rottenMark = "!";
 
   std::uint64_t commands = 0;
   std::array<std::string, keys> values = {};  // empty: the key has none
   // A corruption. It is in the digest and the snapshots, but in no reply, so that the clients'
   // history can still be checked.
   std::uint64_t flaw = 0;
+  // A flipped bit that the digest misses, and that only a save finds.
+  bool isRotten = false;
 
   std::string text(MachineVersion version) const {
-    std::string all = words(version, " ", commands, " ", flaw);
+    std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
     return all;
   }
   void save(SnapshotSink& sink) const {
     const std::string all = text(sink.version);
+    sink.isCorrupt = isRotten;
     sink.write(std::string_view(all).substr(0, all.size() / 2));
     sink.write(std::string_view(all).substr(all.size() / 2));
   }
@@ -102,8 +107,9 @@ class Store {
     observer_(applied);
     return applied.reply;
   }
-  std::string save(MachineVersion version) const { return contents_.text(version); }
+  void save(SnapshotSink& sink) const { contents_.save(sink); }
   bool load(std::string_view bytes, MachineVersion version) {
+    RAFT_ASSERT(!bytes.contains(Contents::rottenMark), "no snapshot holds a rotten state");
     if (takeNumber(bytes) != version.value) return false;
     contents_.commands = takeNumber(bytes);
     contents_.flaw = takeNumber(bytes);
@@ -144,6 +150,7 @@ class StoreWithoutDigest : public Store {
  public:
   using Store::Store;
 
+  std::string save(MachineVersion version) const { return contents().text(version); }
   std::uint64_t digest() const = delete;
 };
 

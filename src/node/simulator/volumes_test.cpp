@@ -119,6 +119,11 @@ TEST_F(Volumes, AMajorityOfFoundersDoesNotStartBesideAListedCluster) {
   one.settings.cluster = two.settings.cluster = {"host1:8000", "host4:8000", "host5:8000"};
   ASSERT_TRUE(one.start() && two.start());
   timeline.run(30s);
+  for (SimulatedMember* member : {&one, &two}) {
+    member->settings.bootstrap = std::exchange(member->settings.cluster, {});
+    restart(*member);
+  }
+  timeline.run(5s);
   EXPECT_EQ(one.status().term, Term{0});
   EXPECT_EQ(one.status().problemCode, Error::Code::OtherCluster);
 }

@@ -47,7 +47,12 @@ class Applier {
 
   // Has a snapshot saved that includes this entry, which is applied. A failure ends the request.
   void requestSnapshot(Index index);
-  bool isSnapshotRequested() const { return requested_ > newestSnapshot_; }
+  bool isSnapshotRequested() const {
+    return requested_ > newestSnapshot_ || (isNewestLost_ && saveProblem_.empty());
+  }
+  // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
+  void onSnapshotLost(Index index) { isNewestLost_ |= index == newestSnapshot_; }
+  bool isReplacing(Index snapshot) const { return isNewestLost_ && snapshot == newestSnapshot_; }
   // Starts a snapshot if one is due or requested, and applies nothing.
   void saveIfDue();
   // The last entry with commands that it has applied since it was given a snapshot, or 0.
@@ -96,6 +101,7 @@ class Applier {
   Index pendingRestore_ = 0;  // the snapshot to load next
   bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
+  bool isNewestLost_ = false;
   std::string saveProblem_ = {};
   Backlog backlog_ = {};
   Backlog threshold_ = {};  // a snapshot is due when either part is passed

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "raft/assert.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -46,6 +47,7 @@ bool Compactor::shouldCompact(Index saved, const ServerSet& connected) {
 
 // The machine's worker removes the files, so that a removal cannot overtake a load.
 void Compactor::removeOldSnapshots(Index durable) {
+  RAFT_ASSERT(durable >= removedBefore_, "the log on the disk names no removed snapshot");
   std::vector<Index> spared;
   if (const Leader* leader = server_.as<Leader>()) {
     for (const SnapshotTransfer& transfer : leader->beyond.transfers) {

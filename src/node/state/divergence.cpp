@@ -21,13 +21,15 @@ ServerSet membersIn(const std::map<ServerId, Index>& found) {
 }  // namespace
 
 DivergenceDetector::DivergenceDetector(Host& host, const Settings& settings, Roster& roster,
-                                       const Server& server, Links& links, const Applier& applier)
+                                       const Server& server, Links& links, const Applier& applier,
+                                       Provenance& provenance)
     : host_(host),
       settings_(settings),
       roster_(roster),
       server_(server),
       links_(links),
       applier_(applier),
+      provenance_(provenance),
       hasDigest_(applier.state().digest().has_value()) {
   if (applier.lastApplied() == Index{0}) replyHash_ = 0;
   if (!hasDigest_) roster.divergedAt = 0;  // no comparison could end it
@@ -51,14 +53,22 @@ void DivergenceDetector::onComparisonApplied(Index index) {
   needsCheck_ = false;
   const std::optional<std::uint64_t> value = hasDigest_ ? applier_.state().digest() : replyHash_;
   replyHash_ = 0;
+  if (!hasDigest_) provenance_.confirm(index);  // replies stop no member
   if (!value) return;
-  record(roster_.self.id, {index, *value});
-  for (const ServerId peer : links_.connected()) send(peer, {index, *value});
+  const Testimony own{*value, hasDigest_ && provenance_.isUnconfirmed()};
+  record(roster_.self.id, {index, own.value}, own.isUnconfirmed);
+  for (const ServerId peer : links_.connected()) send(peer, index, own);
 }
 
-void DivergenceDetector::send(ServerId peer, const Digest& digest) {
-  if (hasDigest_) return links_.send(links_.to(peer), digest);
-  if (links_.speaking(versionedProtocol).contains(peer)) {
+// An earlier release would count an unconfirmed digest as a vote, so it gets none.
+void DivergenceDetector::send(ServerId peer, Index index, const Testimony& own) {
+  const Digest digest{index, own.value};
+  if (own.isUnconfirmed) {
+    if (!links_.speaking(provenanceProtocol).contains(peer)) return;
+    links_.send(links_.to(peer), UnconfirmedDigest{digest});
+  } else if (hasDigest_) {
+    links_.send(links_.to(peer), digest);
+  } else if (links_.speaking(versionedProtocol).contains(peer)) {
     links_.send(links_.to(peer), ReplyHash{digest});
   }
 }
@@ -73,9 +83,13 @@ void DivergenceDetector::receive(ServerId peer, const ReplyHash& hash) {
   if (!hasDigest_) record(peer, hash.ofReplies);
 }
 
-void DivergenceDetector::record(ServerId member, const Digest& digest) {
-  std::map<Index, std::uint64_t>& kept = digests_[member];
-  kept[digest.index] = digest.value;
+void DivergenceDetector::receive(ServerId peer, const UnconfirmedDigest& digest) {
+  if (hasDigest_) record(peer, digest.ofCopy, true);
+}
+
+void DivergenceDetector::record(ServerId member, const Digest& digest, bool isUnconfirmed) {
+  std::map<Index, Testimony>& kept = digests_[member];
+  kept[digest.index] = {digest.value, isUnconfirmed};
   if (kept.size() > maxKeptDigests) kept.erase(kept.begin());
   hasNews_ = true;
 }
@@ -94,7 +108,7 @@ void DivergenceDetector::followConnections() {
   for (const ServerId peer : links_.connected()) {
     if (std::exchange(connections_[peer], links_.to(peer)) == links_.to(peer)) continue;
     needsCheck_ |= hasDigest_;
-    for (const auto& [index, value] : digests_[self]) send(peer, {index, value});
+    for (const auto& [index, own] : digests_[self]) send(peer, index, own);
   }
 }
 
@@ -110,22 +124,26 @@ bool DivergenceDetector::takeDueCheck(Time now) {
 std::optional<std::uint64_t> DivergenceDetector::digestOf(ServerId member, Index index) const {
   const auto kept = digests_.find(member);
   if (kept == digests_.end() || !kept->second.contains(index)) return std::nullopt;
-  return kept->second.at(index);
+  return kept->second.at(index).value;
 }
 
-ServerSet DivergenceDetector::membersWith(const Digest& digest) const {
+bool DivergenceDetector::hasMajority(const Digest& digest) const {
+  ServerSet witnesses;
   ServerSet members;
   for (const auto& [member, kept] : digests_) {
-    if (digestOf(member, digest.index) == digest.value) members.insert(member);
+    if (digestOf(member, digest.index) != digest.value) continue;
+    members.insert(member);
+    if (!kept.at(digest.index).isUnconfirmed) witnesses.insert(member);
   }
-  return members;
+  const bool isUnanimous = (server_.configuration.allVoters() - members).empty();
+  return isMajority(isUnanimous ? members : witnesses, server_.configuration);
 }
 
 // Nothing unless a majority has one digest at that entry.
 std::optional<std::uint64_t> DivergenceDetector::majorityAt(Index index) const {
   for (const auto& [member, kept] : digests_) {
     const std::optional<std::uint64_t> value = digestOf(member, index);
-    if (value && isMajority(membersWith({index, *value}), server_.configuration)) return value;
+    if (value && hasMajority({index, *value})) return value;
   }
   return std::nullopt;
 }
@@ -134,11 +152,11 @@ std::optional<std::uint64_t> DivergenceDetector::majorityAt(Index index) const {
 // since the one before, so there any difference does.
 DivergenceDetector::Comparison DivergenceDetector::compare(ServerId member,
                                                            const Reference& referenceAt) const {
-  const std::map<Index, std::uint64_t>& kept = digests_.at(member);
+  const std::map<Index, Testimony>& kept = digests_.at(member);
   for (auto each = kept.rbegin(); each != kept.rend(); ++each) {
     const std::optional<std::uint64_t> reference = referenceAt(each->first);
     if (!reference) continue;
-    const bool agrees = *reference == each->second;
+    const bool agrees = *reference == each->second.value;
     if (hasDigest_ || !agrees) return {each->first, agrees};
   }
   return {};
@@ -147,6 +165,7 @@ DivergenceDetector::Comparison DivergenceDetector::compare(ServerId member,
 // An agreement before the difference proves nothing.
 void DivergenceDetector::judge(ServerId member) {
   const Comparison last = compare(member, [this](Index index) { return majorityAt(index); });
+  if (last.agrees && member == roster_.self.id) provenance_.confirm(last.index);
   if (!last.agrees) {
     outvoted_.try_emplace(member, last.index);
   } else if (outvoted_.contains(member) && last.index >= outvoted_.at(member)) {

@@ -4,6 +4,7 @@
 // digest as of that entry. A member whose digest differs from that of a majority of the voters has
 // diverged, until a later comparison agrees. A class without digest() has a hash of its replies
 // compared. A difference in those is only reported, and lasts while its member stays connected.
+// An unconfirmed copy (provenance.h) counts towards a majority only if all voters agree.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -15,6 +16,7 @@
 #include "node/event.h"
 #include "node/links/links.h"
 #include "node/state/applier.h"
+#include "node/state/provenance.h"
 
 namespace raft::node {
 
@@ -22,13 +24,16 @@ class DivergenceDetector {
  public:
   // It keeps Roster::divergedAt. The applier must not have begun.
   DivergenceDetector(Host& host, const Settings& settings, Roster& roster, const Server& server,
-                     Links& links, const Applier& applier);
+                     Links& links, const Applier& applier, Provenance& provenance);
 
   void onCommandsApplied(const std::vector<std::string>& replies);
   void onComparisonApplied(Index index);
   void onSnapshotLoaded() { replyHash_.reset(); }
   void receive(ServerId peer, const Digest& digest);
   void receive(ServerId peer, const ReplyHash& hash);
+  void receive(ServerId peer, const UnconfirmedDigest& digest);
+  // A comparison can confirm the copy, even if no command follows.
+  void onSnapshotSent() { needsCheck_ |= hasDigest_; }
   // Forgets the members that are gone, and sends its digests on each new connection.
   void followConnections();
   // Whether a leader should propose a comparison now. If so, the interval starts again.
@@ -46,12 +51,16 @@ class DivergenceDetector {
     Index index = 0;  // 0: there is none
     bool agrees = true;
   };
+  struct Testimony {
+    std::uint64_t value = 0;
+    bool isUnconfirmed = false;
+  };
   using Reference = std::function<std::optional<std::uint64_t>(Index)>;
 
-  void record(ServerId member, const Digest& digest);
-  void send(ServerId peer, const Digest& digest);
+  void record(ServerId member, const Digest& digest, bool isUnconfirmed = false);
+  void send(ServerId peer, Index index, const Testimony& own);
   std::optional<std::uint64_t> digestOf(ServerId member, Index index) const;
-  ServerSet membersWith(const Digest& digest) const;
+  bool hasMajority(const Digest& digest) const;
   std::optional<std::uint64_t> majorityAt(Index index) const;
   Comparison compare(ServerId member, const Reference& referenceAt) const;
   void judge(ServerId member);
@@ -64,6 +73,7 @@ class DivergenceDetector {
   const Server& server_;
   Links& links_;
   const Applier& applier_;
+  Provenance& provenance_;
   const bool hasDigest_;
 
   // Since the last comparison. Nothing if a snapshot has replaced some of those commands.
@@ -71,7 +81,7 @@ class DivergenceDetector {
   bool needsCheck_ = false;
   Time nextCheckAt_ = {};
   std::map<ServerId, LinkId> connections_ = {};
-  std::map<ServerId, std::map<Index, std::uint64_t>> digests_ = {};  // this member's, too
+  std::map<ServerId, std::map<Index, Testimony>> digests_ = {};  // this member's, too
   bool hasNews_ = true;
 
   // Each with the entry at which it was found.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/words.h"
+#include "wal/format.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -68,6 +69,7 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
   if (!writer) return std::unexpected(writer.error());
   FileSink sink(**writer);
   save(sink);
+  if (sink.isCorrupt) return std::unexpected(corruptState());
   if (!sink.result()) return std::unexpected(sink.result().error());
   return (*writer)->finish();
 }
@@ -108,6 +110,7 @@ wal::Result<bool> loadBlocks(wal::BlockReader& reader,
   FileSource source(reader);
   const bool isLoaded = load(source);
   if (!source.result()) return std::unexpected(source.result().error());
+  if (source.isCorrupt) return wal::damage(reader.path(), 0, "its data does not match its digest");
   return isLoaded;
 }
 

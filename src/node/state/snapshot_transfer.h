@@ -7,9 +7,11 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "node/links/links.h"
+#include "node/state/provenance.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -38,9 +40,16 @@ class SnapshotTransfers {
   std::string storeProblem(Index lastApplied) const {
     return hasFailedToStore_ && lastApplied < failedIndex_ ? storeProblem_ : "";
   }
+  Provenance& provenance() { return provenance_; }
 
   // The leader's part.
   void receive(LinkId link, const BlockRequest& request);
+  // That file is saved again, perhaps with other bytes. So its fetches must begin again. Pass no
+  // request for it until it is saved.
+  void onReplacing(Index snapshot) {
+    replaced_ = snapshot;
+    begunAgain_.clear();
+  }
 
  private:
   struct File {  // only the worker touches it
@@ -71,6 +80,9 @@ class SnapshotTransfers {
   std::uint64_t pendingReads_ = 0;  // blocks for followers
   Index failedIndex_ = 0;
   std::string storeProblem_ = {};
+  Provenance provenance_{host_, folder_};
+  Index replaced_ = 0;
+  std::set<LinkId> begunAgain_ = {};
 };
 
 }  // namespace raft::node

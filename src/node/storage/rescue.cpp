@@ -104,7 +104,8 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   const MachineVersion known = machine.knownVersion();
   if (auto fits = checkVersion(folder, stored->roster, known); !fits)
     return std::unexpected(fits.error());
-  wal::Result<wal::Log> read = readLog(folder, stored->roster, Settings().segmentBytes);
+  wal::Result<wal::Log> read =
+      readLog(folder, stored->roster, Settings().segmentBytes, wal::ShortSegments::Accept);
   if (!read) return std::unexpected(read.error());
   Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
   const Log& log = survivor.log.state().log;

@@ -92,10 +92,10 @@ wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, Mach
       wal::Error(wal::Error::Code::TooNew, needsVersion(folder.pathOf(""), roster.version, known)));
 }
 
-wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
-                              std::uint64_t segmentBytes) {
+wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::uint64_t segmentBytes,
+                              wal::ShortSegments shortSegments) {
   wal::Result<wal::Log> log =
-      wal::Log::read(folder, roster.self.identity, roster.starts == 0, segmentBytes);
+      wal::Log::read(folder, roster.self.identity, roster.starts == 0, segmentBytes, shortSegments);
   if (!log) return log;
   const ServerId id = std::max(roster.self.id, ServerId{1});
   const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());

@@ -33,7 +33,7 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file, const 
 wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known);
 
 // Refuses a log with which the member's server cannot start.
-wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster,
-                              std::uint64_t segmentBytes);
+wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::uint64_t segmentBytes,
+                              wal::ShortSegments shortSegments = wal::ShortSegments::Refuse);
 
 }  // namespace raft::node

@@ -30,6 +30,15 @@ bool visitLeaves(const ElementNodePointer& node, std::uint64_t begin, std::uint6
 
 }  // namespace
 
+bool Elements::isIntact() const {
+  ElementTotals found;
+  visit([&](Element element) {
+    found.add(ElementTotals::of(element));
+    return true;
+  });
+  return found.digest == digest();
+}
+
 Element Elements::at(std::uint64_t index) const {
   RAFT_ASSERT(index < size(), "The element exists.");
   const ElementNodePointer* node = &root_;

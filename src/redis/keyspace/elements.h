@@ -27,6 +27,8 @@ class Elements {
   std::uint64_t bytes() const { return root_ ? root_->totals.bytes : 0; }
   // It ignores the order. Two lists that differ only in that show it at a later pop.
   std::uint64_t digest() const { return root_ ? root_->totals.digest : 0; }
+  // Whether the bytes still give digest(), which the writes have summed up. It reads them all.
+  bool isIntact() const;
 
   // By position. Each requires that the positions exist; `end` and that of insert() may be size().
   Element at(std::uint64_t index) const;

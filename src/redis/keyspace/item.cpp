@@ -96,6 +96,11 @@ std::uint64_t Item::digest() const {
   return hashWith(hashWith(contents, static_cast<std::uint64_t>(deadline_)), revision_);
 }
 
+bool Item::isIntact() const {
+  if (type() != ValueType::String) return elements().isIntact();
+  return hashOfBlocks(value(), 0, valueSize_) == valueHash_;
+}
+
 ItemPointer Item::allocate(std::string_view key, std::string_view value, std::uint64_t capacity) {
   RAFT_ASSERT(key.size() <= maxItemBytes && capacity <= maxItemBytes,
               "An item's sizes have 32 bits.");

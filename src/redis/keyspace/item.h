@@ -59,6 +59,8 @@ class Item {
   std::uint64_t revision() const { return revision_; }
   // A hash of the value, the deadline and the revision.
   std::uint64_t digest() const;
+  // Whether the value still has the hash from the time of its write. It reads all of it.
+  bool isIntact() const;
 
  private:
   friend ItemPointer;

@@ -34,6 +34,8 @@ struct Tombstones {
   // Overwrites the bucket that `bucket.hash` maps to.
   void put(const Bucket& bucket);
   bool mayBeWrittenAfter(std::uint64_t hash, std::uint64_t revision) const;
+  // Whether the buckets still give `digest`.
+  bool isIntact() const;
 
   std::vector<Bucket> buckets = {};  // none before the first deletion
   std::uint64_t horizon = 0;         // the revision of the last change to all keys that left none
@@ -133,7 +135,8 @@ class Keyspace {
     Millis now = 0;
     std::uint64_t revision = 0;
     Tombstones tombstones = {};
-    ItemTree items = {};  // an item's rank is the hash of its key
+    ItemTree items = {};            // an item's rank is the hash of its key
+    std::uint64_t itemsDigest = 0;  // save() checks the items against it
   };
   Frozen freeze() const { return state_; }
   // Reads what save() wrote. Requires an empty keyspace. Returns false if the bytes are invalid.
@@ -157,8 +160,8 @@ class Keyspace {
     std::uint64_t revision = 0;
     std::uint64_t tombstoneDigest = 0;
     bool hadTombstones = false;
-    // Before clear() or swap(): `state_` and the three members that are derived from it.
-    std::optional<std::tuple<Frozen, ItemTree, std::uint64_t, std::uint64_t>> contents = {};
+    // Before clear() or swap(): `state_` and the two members that are derived from it.
+    std::optional<std::tuple<Frozen, ItemTree, std::uint64_t>> contents = {};
 
     std::uint64_t copiedBytes = 0;
     std::uint64_t leavesToFree = 0;
@@ -185,7 +188,6 @@ class Keyspace {
   // Derived from the items, so snapshots leave them out.
   ItemTree byDeadline_ = {};  // the items that have a deadline
   std::uint64_t bytes_ = 0;
-  std::uint64_t itemsDigest_ = 0;
 
   Garbage garbage_ = {};
   std::optional<UndoLog> undo_ = {};

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "machine/state_machine.h"
+#include "raft/assert.h"
 
 namespace raft::redis::keyspace_support {
 
@@ -15,6 +16,7 @@ std::string savedBytes(const auto& frozen) {
     std::string all;
   } sink;
   frozen.save(sink);
+  RAFT_ASSERT(!sink.isCorrupt, "Commands keep the hashes right.");
   return std::move(sink.all);
 }
 

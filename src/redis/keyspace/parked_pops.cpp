@@ -46,6 +46,7 @@ void ParkedPops::save(SnapshotSink& sink) const {
     sink.write(pop.value);
     return true;
   });
+  if (!pops_.isIntact()) sink.isCorrupt = true;
 }
 
 bool ParkedPops::load(SnapshotSource& source) {

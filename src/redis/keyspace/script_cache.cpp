@@ -97,6 +97,7 @@ void ScriptCache::save(SnapshotSink& sink) const {
   for (const Node* node : nodes) {
     saveScriptNumber(sink, node->script->text.size());
     sink.write(node->script->text);
+    if (sha1Hex(node->script->text) != node->script->sha) sink.isCorrupt = true;
   }
 }
 

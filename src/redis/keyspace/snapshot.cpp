@@ -196,6 +196,29 @@ void writeItem(KeyspaceWriter& out, const Item& item) {
 
 }  // namespace
 
+void saveStoreHead(SnapshotSink& sink, const StoreHead& head) {
+  std::string bytes;
+  if (head.digest) {
+    bytes = snapshotMagicOfDigest;
+    appendLittleEndian(bytes, *head.digest);
+  }
+  sink.write(bytes.append(head.hasExtras ? snapshotMagicWithExtras : snapshotMagic));
+}
+
+std::optional<StoreHead> loadStoreHead(SnapshotSource& source) {
+  StoreHead head;
+  std::string_view magic = source.read(snapshotMagic.size());
+  if (magic == snapshotMagicOfDigest) {
+    RecordReader digest(source, 8);
+    if (!digest.isComplete()) return std::nullopt;
+    head.digest = digest.number();
+    magic = source.read(snapshotMagic.size());
+  }
+  head.hasExtras = magic == snapshotMagicWithExtras;
+  if (!head.hasExtras && magic != snapshotMagic) return std::nullopt;
+  return head;
+}
+
 void saveKeyspaceHead(SnapshotSink& sink, const Keyspace::Frozen& state, std::uint64_t items) {
   KeyspaceWriter out(sink);
   writeHead(out, state, items);
@@ -238,13 +261,18 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
   return item;
 }
 
+// Each part is checked after it is copied, so that a bit which flips in between is found.
 void Keyspace::Frozen::save(SnapshotSink& sink) const {
   KeyspaceWriter out(sink);
   writeHead(out, *this, items.size());
+  std::uint64_t found = 0;
   items.visitFrom(0, [&](std::uint64_t, const Item& item) {
     writeItem(out, item);
+    found += hashWith(xxh3(item.key(), salt), item.digest());
+    if (!item.isIntact()) sink.isCorrupt = true;
     return true;
   });
+  if (found != itemsDigest || !tombstones.isIntact()) sink.isCorrupt = true;
   out.flush();
 }
 

@@ -14,6 +14,16 @@ namespace raft::redis {
 // with extras, which version 1 of the store never has, is saved in the second.
 constexpr std::string_view snapshotMagic = "RLSTORE1";
 constexpr std::string_view snapshotMagicWithExtras = "RLSTORE2";
+// From version 3 of the store on, this and the 8 bytes of the store's digest may precede them.
+constexpr std::string_view snapshotMagicOfDigest = "RLSTORE3";
+
+struct StoreHead {
+  bool hasExtras = false;
+  std::optional<std::uint64_t> digest = {};
+};
+void saveStoreHead(SnapshotSink& sink, const StoreHead& head);
+// Returns nothing if the bytes are invalid.
+std::optional<StoreHead> loadStoreHead(SnapshotSource& source);
 
 // Writes all of `state` but its items. So many must follow, in the order of their ranks and keys.
 void saveKeyspaceHead(SnapshotSink& sink, const Keyspace::Frozen& state, std::uint64_t items);

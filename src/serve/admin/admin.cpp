@@ -32,7 +32,8 @@ Examples:
   raftlab admin --settings /etc/raftlab/raftlab.conf backup monday.backup
 
 More: docs/operating.md.
-Exit codes: 0 done, 1 refused or no leader, 2 a bad flag or no connection, 3 it may still happen.)";
+Exit codes: 0 done, 1 refused, no leader or a member that has lost data, 2 a bad flag or no
+connection, 3 it may still happen.)";
 
 constexpr int exitUnknown = 3;
 
@@ -43,6 +44,15 @@ Json jsonNumber(const std::string& digits) { return text::parseCount(digits).val
 int printLine(const std::string& line) {
   const bool isWritten = std::puts(line.c_str()) >= 0 && std::fflush(stdout) == 0;
   return isWritten ? exitSuccess : reportBadInput("cannot write the output");
+}
+
+bool reportsLostData(const Json& status) {
+  const Json alarms = status.value("alarms", Json::array());
+  return std::any_of(alarms.begin(), alarms.end(), [](const Json& alarm) {
+    const std::string name = alarm.value("name", "");
+    return name == node::alarmNameOf(Error::Code::Stale) ||
+           name == node::alarmNameOf(Error::Code::FilesLost);
+  });
 }
 
 int statusVerb(const AdminContext& admin) {
@@ -58,7 +68,7 @@ int statusVerb(const AdminContext& admin) {
   const auto status = Json::parse(json->text, nullptr, false);
   const bool hasLeader = status.contains("leader") && !status["leader"].is_null();
   const int code = printLine(lines);
-  return hasLeader ? code : exitFailure;
+  return hasLeader && !reportsLostData(status) ? code : exitFailure;
 }
 
 // A repeated RAFT ADD waits for the same change, and a large state takes many timeouts.

@@ -34,6 +34,7 @@ use, or neither a terminal nor --yes.)";
 constexpr const char* recoveryWarning = R"(
 This makes the folder a new cluster of one, with a new id. It cannot be undone.
 - Writes that only the other members had are lost, even if they were acknowledged.
+- If a log file of this folder is cut short, the writes after the cut are lost, too.
 - All entries of this log take effect, even those that were never acknowledged.
 - The other members can never join with their folders. Stop them first: if a majority of them
   returns, it continues as the old cluster, with other data.
@@ -82,7 +83,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   writeOutput(
       fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
                   "Start it as before. Then start each new member with an empty folder, and with\n"
-                  "--join {} in place of --cluster.\n",
+                  "--bootstrap or --join {} in place of --cluster.\n",
                   self.id.value, clusterIdText(*cluster), self.address));
   return exitSuccess;
 }

@@ -105,8 +105,14 @@ HttpReply Monitor::liveness() const {
 void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
   if (HttpReply live = liveness(); live.status != HTTP_STATUS_OK) return respond(std::move(live));
   // A read would wait for a leader for longer than most probes do.
-  if (const Status status = member_.load()->status(); !status.leader && !status.problem.empty()) {
+  const Status status = member_.load()->status();
+  if (!status.leader && !status.problem.empty()) {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, status.problem + "\n"});
+  }
+  const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);
+  if (isReadyOnlyAsVoter && (own == status.members.end() || !own->isVoter)) {
+    return respond({HTTP_STATUS_SERVICE_UNAVAILABLE,
+                    "This member does not vote yet: it catches up, or another voter is silent.\n"});
   }
   const auto done = [respond](const Result<>& read) {
     respond(read ? HttpReply{HTTP_STATUS_OK, "ok\n"}

@@ -27,6 +27,9 @@ class Monitor {
   // After start(), the member's loop calls it at each tick, which also proves that it is alive.
   void publish(const MetricsSample& sample);
 
+  // An orchestrator takes the next member down once this one is ready. Set it before start().
+  bool isReadyOnlyAsVoter = false;
+
  private:
   using Clock = std::chrono::steady_clock;
 

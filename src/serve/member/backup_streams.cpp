@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "node/words.h"
 #include "redis/protocol/words.h"
 #include "runtime/callback_sink.h"
 #include "runtime/threads.h"
@@ -28,6 +29,7 @@ AdminOperation::Write backupError(const std::string& sentence) {
 struct BackupStreams::FrozenStore {
   std::optional<redis::Store::Frozen> state = {};
   wal::BackupHeader header = {.blockBytes = backupBlockBytes};
+  const machine::Machine* machine = nullptr;  // for the loop
 };
 
 class BackupStreams::Stream {
@@ -65,8 +67,10 @@ class BackupStreams::Stream {
  private:
   void run() {
     AdminOperation::Write finalReply = [](redis::Reply& reply) { reply.null(); };
+    bool isCorrupt = false;
     try {
-      if (frozen_.state) send(*frozen_.state);
+      isCorrupt = frozen_.state && !send(*frozen_.state);
+      if (isCorrupt) finalReply = backupError(node::corruptState().message);
     } catch (const std::exception& exception) {
       finalReply =
           backupError(std::string("The backup has ended early: ") + exception.what() + ".");
@@ -76,10 +80,12 @@ class BackupStreams::Stream {
     hasEnded_ = true;
     finalReply_ = finalReply;
     if (pending_) replyToPending(finalReply);
+    if (isCorrupt) post_([machine = frozen_.machine] { machine->isCorrupt = true; });
   }
 
   // A first pass counts the bytes, since the header has their number.
-  void send(const redis::Store::Frozen& state) {
+  // Returns false if the state is corrupt.
+  bool send(const redis::Store::Frozen& state) {
     wal::BackupHeader& header = frozen_.header;
     CallbackSink counter([&](std::string_view bytes) {
       if (isCancelled_) throw std::runtime_error("it was abandoned");
@@ -87,14 +93,28 @@ class BackupStreams::Stream {
     });
     counter.version = header.version;
     state.save(counter);
+    if (counter.isCorrupt) return false;
     const auto size = static_cast<std::int64_t>(header.fileBytes());
     replyToNextRequest([size](redis::Reply& reply) { reply.integer(size); });
+    return sendPieces(state, header);
+  }
+
+  // The last byte waits for the verdict, so that a corrupt state never makes a whole file.
+  bool sendPieces(const redis::Store::Frozen& state, const wal::BackupHeader& header) {
     wal::BackupEncoder encoder(header, [this](std::string bytes) {
       replyToNextRequest([piece = std::move(bytes)](redis::Reply& reply) { reply.bulk(piece); });
     });
-    CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
+    std::string last;
+    CallbackSink sink([&](std::string_view bytes) {
+      if (bytes.empty()) return;
+      encoder.write(last);
+      encoder.write(bytes.substr(0, bytes.size() - 1));
+      last = bytes.back();
+    });
     sink.version = header.version;
     state.save(sink);
+    if (!sink.isCorrupt) encoder.write(last);
+    return !sink.isCorrupt;
   }
 
   // It throws, since only an exception can end save() early.
@@ -146,6 +166,7 @@ void BackupStreams::begin(const AdminOperation& operation) {
   const auto frozen = std::make_shared<FrozenStore>();
   const auto freeze = [frozen](const machine::Machine& machine) {
     const redis::Store& store = storeOf(machine);
+    frozen->machine = &machine;
     frozen->state = store.freeze();
     frozen->header.keys = store.data().keyCount();
     frozen->header.version = machine.version.value;

@@ -37,6 +37,7 @@ bool CheckedStore::load(SnapshotSource& source) {
   if (!loads_) return true;
   MagicCheckingSource checked(source);
   const bool isLoaded = store_.load(checked);
+  source.isCorrupt = checked.isCorrupt;
   isForeign_ = !checked.hasStoreMagic();
   return isLoaded || isForeign_;
 }

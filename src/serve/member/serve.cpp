@@ -311,7 +311,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {
     if (const Status status = (*server)->status(); status.isStopped) {
-      if (status.problemCode != Error::Code::Unfinished) return exitCodeOf(status);
+      if (status.problemCode != Error::Code::RestoreDue) return exitCodeOf(status);
       server->reset();
       settings.restoreAwaitsBootstrap = false;
       server = StoreServer::open(settings);

@@ -95,6 +95,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
           std::make_unique<Monitor>(std::move(*http), std::vector{settings_.http, settings_.listen,
                                                                   settings_.advertised.clients,
                                                                   options.address, options.listen});
+      monitor_->isReadyOnlyAsVoter = !options.bootstrap.empty();
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
@@ -195,11 +196,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (settings_.restore.empty()) return {};
     const auto target = runtime::examineTarget(settings_.restore, settings_.member.data);
     if (target == runtime::RestoreTarget::NoMember && settings_.restoreAwaitsBootstrap) return {};
-    if (target == runtime::RestoreTarget::Restored) {
-      writeLog(
-          {"other", "restoreSkipped",
-           "This member skips --restore: " + settings_.member.data +
-               " has a restored cluster already. To restore again, use an empty data directory."});
+    if (target == runtime::RestoreTarget::Restored ||
+        (target == runtime::RestoreTarget::Other && !settings_.member.bootstrap.empty())) {
+      writeLog({"other", "restoreSkipped",
+                "This member skips --restore: " + settings_.member.data +
+                    " belongs to a cluster already. A restore needs empty data directories."});
       return {};
     }
     machine::MachineOf<redis::Store> store;

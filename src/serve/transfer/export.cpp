@@ -39,10 +39,9 @@ class Export {
   // Reads the order of redis::Dataset. Returns false if the bytes are not those of a store.
   bool writeStore(SnapshotSource& source, std::uint64_t keys) {
     progress_.begin("Writing", keys);
-    const std::string_view magic = source.read(redis::snapshotMagic.size());
-    const bool hasExtras = magic == redis::snapshotMagicWithExtras;
+    const std::optional<redis::StoreHead> head = redis::loadStoreHead(source);
     redis::Dataset extras;
-    if (hasExtras ? !extras.loadExtras(source) : magic != redis::snapshotMagic) return false;
+    if (!head || (head->hasExtras && !extras.loadExtras(source))) return false;
     if (!writeDatabase(source, 0) || !redis::ScriptCache().load(source)) return false;
     for (redis::DatabaseIndex number = 1; source.left() > 0; ++number) {
       if (number == redis::databaseCount || !writeDatabase(source, number)) return false;

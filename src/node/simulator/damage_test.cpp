@@ -1,0 +1,97 @@
+// Damage to the memory and the files of running members, on the simulator.
+#include <algorithm>
+
+#include "node/simulator/known_failures.h"
+#include "wal/format.h"
+
+namespace raft::node::simulator::damage_test {
+namespace {
+
+class Damage : public KnownFailure {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) {
+      member.settings.reserveBytes = 8192;
+      member.mayDiffer = true;
+    }
+    KnownFailure::SetUp();
+  }
+  static bool hasLostFiles(const SimulatedMember& member) {
+    return std::ranges::count(member.status().alarms, Error::Code::FilesLost, &Alarm::code) != 0;
+  }
+  static void restart(SimulatedMember& member) {
+    member.crash(Crash::PowerCut);
+    ASSERT_TRUE(member.start());
+  }
+};
+
+TEST_F(Damage, ACorruptStateIsNotSavedAndAStartRepairsIt) {
+  SimulatedMember& member = leader();
+  ASSERT_TRUE(write(member, "precious"));
+  member.mayRot = member.contents.isRotten = true;
+  EXPECT_EQ(cluster.await(member.snapshot(5s)).error().code, Error::Code::CorruptState);
+  ASSERT_TRUE(stops(member));
+  EXPECT_EQ(fileOf(member, "snapshot"), "");
+  ASSERT_TRUE(member.start());
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, ACopyDoesNotOutvoteTheRightMemberEvenAfterARestart) {
+  SimulatedMember& copy = follower();
+  SimulatedMember& right = otherFollower();
+  copy.crash(Crash::Kill);
+  leader().contents.flaw = 1;
+  leaveBehind(copy);
+  for (int round = 0; round < 2; ++round) {
+    restart(copy);
+    timeline.run(10s);
+    ASSERT_EQ(copy.contents.flaw, 1U);
+    EXPECT_THAT(right.status().problem, testing::HasSubstr("No majority agrees"));
+    EXPECT_TRUE(write(right));
+  }
+}
+
+TEST_F(Damage, AConfirmedCopyHasAVote) {
+  SimulatedMember& copy = follower();
+  SimulatedMember& wrong = otherFollower();
+  copy.crash(Crash::Kill);
+  leaveBehind(copy);
+  restart(copy);
+  timeline.run(10s);
+  EXPECT_EQ(fileOf(copy, wal::unconfirmedFileName), "");
+  wrong.contents.flaw = 1;
+  ASSERT_TRUE(write(leader()));
+  EXPECT_TRUE(eventually([&] { return wrong.knowsItIsWrong(); }));
+}
+
+TEST_F(Damage, AnIdleMemberReplacesARottedOrDeletedSnapshot) {
+  SimulatedMember& member = follower();
+  timeline.run(10s);
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  const std::string file = fileOf(member, "snapshot");
+  const std::string bytes = member.folder.files().at(file);
+  member.folder.flipBit(file, 8 * bytes.size() - 1);
+  EXPECT_TRUE(eventually([&] { return fileOf(member, file, bytes) == file; }));
+  member.folder.erase(file);
+  EXPECT_TRUE(eventually([&] { return fileOf(member, file, bytes) == file; }));
+  timeline.run(1s);
+  EXPECT_EQ(member.status().problem, "");
+}
+
+TEST_F(Damage, TheLossOfAnyNeededFileRaisesAnAlarm) {
+  SimulatedMember& member = follower();
+  fillUntil([&] { return member.folder.files().contains("log-0000000003"); });
+  timeline.run(10s);
+  for (const auto& [name, bytes] : member.folder.files()) {
+    if (name != "member" && !name.starts_with("log")) continue;
+    member.folder.erase(name);
+    timeline.run(3s);
+    EXPECT_TRUE(hasLostFiles(member)) << name;
+    member.folder.put(name, bytes);
+    timeline.run(2s);
+    EXPECT_FALSE(hasLostFiles(member)) << name;
+  }
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::damage_test

@@ -1,0 +1,31 @@
+// Remembers that this member's state is a copy of another's, until a comparison confirms it.
+//
+// A copy repeats the faults of its source, so it is no second witness in a dispute. The mark is a
+// file of its own, which earlier releases ignore. A mark that stays too long only costs a vote.
+#pragma once
+#include <optional>
+
+#include "node/host.h"
+#include "wal/folder.h"
+
+namespace raft::node {
+
+class Provenance {
+ public:
+  Provenance(Host& host, wal::Folder& folder);
+
+  // Call it before the job that finishes the fetched snapshot is queued.
+  void onFetching(Index snapshot) { copiedAt_ = snapshot; }
+  // Call it in that job. Finishing the snapshot then syncs the folder.
+  static wal::Result<> writeMark(wal::Folder& folder);
+  // The state after that entry is right.
+  void confirm(Index index);
+  bool isUnconfirmed() const { return copiedAt_.has_value(); }
+
+ private:
+  Host& host_;
+  wal::Folder& folder_;
+  std::optional<Index> copiedAt_ = {};  // 0: before this start
+};
+
+}  // namespace raft::node

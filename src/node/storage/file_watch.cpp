@@ -1,0 +1,79 @@
+#include "node/storage/file_watch.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+
+#include "node/limits.h"
+#include "node/words.h"
+#include "wal/format.h"
+#include "wal/snapshot_file.h"
+
+namespace raft::node {
+
+namespace {
+
+struct FoundFiles {
+  wal::Result<std::uint64_t> lastSegment = {};
+  wal::Result<> snapshot = {};
+};
+
+std::unexpected<wal::Error> lostFile(const wal::Folder& folder, const std::string& name) {
+  return wal::missingFile(folder.pathOf(name), "a start needs it");
+}
+
+bool lacksFile(wal::Folder& folder, const std::string& name) {
+  const auto names = folder.list();
+  return names && std::ranges::count(*names, name) == 0;
+}
+
+// A file that cannot be opened may be whole: the process may be out of descriptors.
+wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look) {
+  const std::string name = wal::numberedName(wal::snapshotPrefix, index.value);
+  const auto reader = wal::openSnapshot(folder, index);
+  if (reader) {
+    const wal::Result<std::string> block = (*reader)->block(look % (*reader)->blocks());
+    return block ? wal::Result<>() : std::unexpected(block.error());
+  }
+  if (reader.error().code == wal::Error::Code::Damaged) return std::unexpected(reader.error());
+  return lacksFile(folder, name) ? lostFile(folder, name) : wal::Result<>();
+}
+
+}  // namespace
+
+void FileWatch::tick(std::uint64_t identity) {
+  if (settings_.reserveBytes == 0 || host_.now() < lookAt_) return;
+  lookAt_ = Time::max();
+  const auto found = std::make_shared<FoundFiles>();
+  const Index snapshot = log_.durableSnapshot();
+  const auto work = [this, found, identity, snapshot, look = looks_++] {
+    found->lastSegment = lacksFile(folder_, wal::memberFileName)
+                             ? lostFile(folder_, wal::memberFileName)
+                             : wal::findLastSegment(folder_, identity);
+    if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
+  };
+  host_.run(Worker::Transfer, work, [this, found, snapshot] {
+    lookAt_ = host_.now() + fileCheckInterval;
+    judgeLog(found->lastSegment);
+    if (!found->snapshot) unreadable_(snapshot, found->snapshot.error());
+  });
+}
+
+// The log replaces files during a look, so only the second bad one in a row counts.
+void FileWatch::judgeLog(wal::Result<std::uint64_t> last) {
+  if (!log_.problem().empty()) lastSegment_ = 0;  // a failed write takes its new segment back
+  if (last && *last < lastSegment_) {
+    last = lostFile(folder_, wal::numberedName(wal::segmentPrefix, lastSegment_));
+  }
+  if (last) {
+    lastSegment_ = *last;
+    isSuspect_ = false;
+    return alarms_.set(Error::Code::FilesLost, "");
+  }
+  if (last.error().code != wal::Error::Code::Damaged || !std::exchange(isSuspect_, true)) return;
+  alarms_.set(Error::Code::FilesLost,
+              words(last.error().message, " This member would lose its data at a restart. Take a ",
+                    "backup now, while it runs. ", howToReplace(settings_.names)));
+}
+
+}  // namespace raft::node
