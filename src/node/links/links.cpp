@@ -213,6 +213,11 @@ void Links::broadcastHello() {
                                    member->identity != link.peer.identity);
     const bool isTooOld = link.version < hello.oldestVersion;
     if (link.kind == Kind::Peer && (isGone || isTooOld)) link.kind = Kind::Refused;
+    // It has greeted before this member was admitted, and has no cause to greet again.
+    const bool asks = link.kind == Kind::Waiting && link.peer.identity != 0 &&
+                      link.peer.id == ServerId{0} &&
+                      (link.cluster == 0 || link.cluster == roster_.cluster);
+    if (asks && roster_.self.id != ServerId{0}) link.kind = Kind::Newcomer;
   }
   selectSendLinks();
 }
