@@ -84,6 +84,7 @@ class Progress final : public Checker {
     Term takeover = 0;         // the last term in which a transfer made it a candidate
     bool failed = false;       // it has not led since then, or its disk ended its last leadership
     Repeats repeats = {};
+    std::uint64_t firstGap = 0;  // `gap` of a follower when it began to wait
   };
   enum class Phase : std::uint8_t {
     Disturbed,  // until `calm`
@@ -120,7 +121,7 @@ class Progress final : public Checker {
   void judgeCommit();
   Time dueOf(const Seen& known) const;
   void noteLeader(const trace::Step& step, Seen& known, bool moved);
-  void noteFollower(Time now, ServerId follower, bool moved, std::uint64_t gap);
+  void noteFollower(Time now, ServerId follower, const Server* leader);
   void leadershipChanged(Time now, ServerId server, Term termBefore);
   void report(ServerId first, Violation violation);
 

@@ -104,6 +104,22 @@ TEST(Progress, AFollowerThatDoesNotCommitWhatItsLeaderDidIsFound) {
             "majority, connected and without faults since 1 ms");
 }
 
+TEST(Progress, ASteadyLoadDoesNotHideAStuckFollower) {
+  Progress progress = began(within(ms(1000)));
+  tellStep(progress, ms(900), leader(1, 1));
+  Server s2 = follower(2, 1);
+  for (int time = 1100; time < 2500; ++time) {
+    s2.log.append({1, "x"});
+    s2.commitIndex = s2.log.lastIndex();
+    Server s1 = leader(1, 1, s2.commitIndex, s2.log);
+    s1.as<Leader>()->of(3).matchIndex = 0;
+    tellStep(progress, ms(time), s1);
+    tellStep(progress, ms(time), s2);
+  }
+  ASSERT_NE(progress.violation(), nullptr);
+  EXPECT_EQ(progress.violation()->servers.front(), ServerId{3});
+}
+
 TEST(Progress, AFollowerThatGoesOnCommittingIsGivenTime) {
   Progress progress = began(within(ms(1000)));
   Server s1 = leader(1, 1, 0, {{1, "x"}, {1, "y"}, {1, "z"}});
