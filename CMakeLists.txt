@@ -3,7 +3,7 @@ project(raftlab VERSION 0.14.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM
-       "Build the program raftlab (needs CLI11, fmt, yaml-cpp, nlohmann-json, zlib)"
+       "Build the program raftlab (needs CLI11, fmt, yaml-cpp, nlohmann-json, zlib, libedit)"
        ${PROJECT_IS_TOP_LEVEL})
 set(RAFTLAB_BUILD_RUNTIME AUTO CACHE STRING
     "Build raftlab::runtime (needs Asio, xxHash, OpenSSL): ON, OFF, or AUTO for if these are there")
@@ -107,6 +107,7 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES CLI11 fmt nlohmann_json)
   include(RaftlabCommit)
   include(RaftlabSmall)
+  include(RaftlabLineEditor)
 endif()
 include(RaftlabServer)
 if(RAFTLAB_FUZZERS)

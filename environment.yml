@@ -13,6 +13,7 @@ dependencies:
   - yaml-cpp
   - nlohmann_json
   - zlib
+  - libedit
   - esbuild
   # For ./dev test.
   - gtest

@@ -1,6 +1,6 @@
-# The program raftlab-small, with which ./raftlab serves demo, run, list, show and why until the
-# whole program is built. It is not installed. To be there soon, it is not optimised, and its floors
-# are compiled as a few units.
+# The program raftlab-small, with which ./raftlab serves demo, play, run, list, show and why until
+# the whole program is built. It is not installed. To be there soon, it is not optimised, and its
+# floors are compiled as a few units.
 
 # raftlab_small_unit(<name> [FLOORS <floor>...] [CLI <source of cli/>...] [FILES <path>...])
 function(raftlab_small_unit name)
@@ -26,7 +26,8 @@ raftlab_small_unit(2 FLOORS raft kv text linear spec sim check)
 raftlab_small_unit(3 FLOORS trace CLI small_main command_line flags quantities)
 raftlab_small_unit(
   4 FLOORS explain page FILES history/bytes.cpp
-  CLI catalogue challenge demo endings load play run tell terminal why write_file)
+  CLI catalogue challenge demo endings load play run tell terminal why write_file
+      game/game game/move game/prompt)
 
 target_compile_features(raftlab-small PRIVATE cxx_std_23)
 target_compile_options(

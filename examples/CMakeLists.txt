@@ -15,6 +15,10 @@ if(NOT RAFTLAB_BUILD_TESTS)
   return()
 endif()
 
+add_executable(challenge_example challenge.cpp)
+target_link_libraries(challenge_example PRIVATE raftlab::sim)
+raftlab_test_code(challenge_example -O0)
+
 # Complete hosts, for those who embed Raftlab: what docs/embedding.md explains.
 find_package(Threads REQUIRED)
 add_executable(replicated_kv replicated_kv.cpp)

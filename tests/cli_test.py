@@ -261,8 +261,8 @@ class Flags(Cli):
             self.refused(run("run", ELECTION, *sede),
                          "`raftlab run` has no flag '--sede'; did you mean '--seed'?")
         self.refused(run("run", ELECTION, "-x"), "no flag '-x'; expected one of: --help, --seed,")
-        self.refused(run("demo", "--seed", "3"),
-                     "`raftlab demo` has no flag '--seed'; expected one of: --help, --width,")
+        self.refused(run("demo", "--until", "3"),
+                     "`raftlab demo` has no flag '--until'; expected one of: --help, --width,")
         self.refused(run("demo", "mine.yaml"), "raftlab run mine.yaml")
         self.refused(run("--json", "run", ELECTION),
                      "--json belongs after its subcommand: raftlab run --json")
@@ -273,7 +273,7 @@ class Flags(Cli):
         self.refused(run("dmeo"), "did you mean 'demo'?")
         self.refused(run("x.yaml"), "raftlab run x.yaml")
         self.refused(run("frobnicate"),
-                     "expected one of: demo, lab, list, show, run, why, grade, hunt, report, "
+                     "expected one of: demo, play, lab, list, show, run, why, grade, hunt, report, "
                      "explore, check, measure, torment, cluster, serve, admin, inspect, recover, "
                      "import, export or help")
 

@@ -101,7 +101,8 @@ class Contents(Package):
             self.assertRegex(line, r"^(d|-)rw[x-]r-[x-]r-[x-] root/root ")
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
-        for library in ("libc6 (>=", "libstdc++6 (>=", "zlib1g", "libssl3", "libhttp-parser"):
+        for library in ("libc6 (>=", "libstdc++6 (>=", "zlib1g", "libedit2", "libssl3",
+                        "libhttp-parser"):
             self.assertIn(library, self.field("Depends"))
         self.assertNotRegex(self.field("Depends"), "fmt|yaml", "the next Debian has other ones")
         self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")

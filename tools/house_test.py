@@ -119,7 +119,7 @@ class Raftlab(Checkout):
         first = run(self.raftlab, "demo")
         self.assertEqual(first.stdout, "small one <demo>\n", first.stderr)
         self.assertIn("Meanwhile, read what the demo prints: docs/demo.md\n", first.stderr)
-        for command in ("demo", "run", "list", "show", "why"):
+        for command in ("demo", "play", "run", "list", "show", "why"):
             later = run(self.raftlab, command, "--json")
             self.assertEqual((later.stdout, later.stderr),
                              (f"small one <{command}> <--json>\n", ""))
@@ -166,7 +166,8 @@ class Raftlab(Checkout):
                       "liblua5.1-0-dev lua-cjson-dev "
                       "lua-bitop-dev libhttp-parser-dev\n",
                       run(self.raftlab, "cluster", path=tools).stderr)
-        self.assertIn(f"{both}libyaml-cpp-dev nlohmann-json3-dev zlib1g-dev esbuild\n",
+        self.assertIn(f"{both}libyaml-cpp-dev nlohmann-json3-dev zlib1g-dev libedit-dev "
+                      "esbuild\n",
                       run(self.raftlab, "demo", path=tools).stderr)
 
     def test_first_calls_at_the_same_time_build_once(self):

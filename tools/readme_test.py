@@ -14,6 +14,8 @@ block of another kind is only shown. Right below <!-- file: NAME --> it is also 
 In a table right below <!-- run: the commands of this table -->, each cell that is code alone is a
 command.
 
+`./raftlab play` gets the lines below it that begin with `> ` as its input.
+
 `./raftlab cluster` keeps running while the next commands begin with `redis-cli`, and then gets
 Ctrl-C. These commands run only so: by themselves, they would reach a server of the user.
 """
@@ -111,10 +113,12 @@ def fits(expected, printed):
 
 def run(command, folder):
     """Runs a command; returns what is wrong, or nothing."""
+    source = {"stdin": subprocess.DEVNULL}
+    if begins(command, "./raftlab play"):
+        source = {"input": "".join(f"{line[2:]}\n" for line in command.printed if line[:2] == "> ")}
     try:
         done = subprocess.run(["bash", "-c", command.text], cwd=folder, env=ENVIRONMENT, text=True,
-                              stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS,
-                              check=False)
+                              capture_output=True, timeout=SECONDS, check=False, **source)
     except subprocess.TimeoutExpired:
         return f"{command.line}: `{command.text}` ran for {SECONDS} s; expected: that it ends"
     return judge(command, done)

@@ -31,6 +31,7 @@ base,server libfmt-dev    <fmt/format.h>           {fmt} 9
 base  libyaml-cpp-dev     <yaml-cpp/yaml.h>        yaml-cpp 0.7
 base,server nlohmann-json3-dev <nlohmann/json.hpp>      nlohmann-json 3
 base  zlib1g-dev          <zlib.h>                 zlib 1.2
+base  libedit-dev         <editline/readline.h>    libedit 3.1
 base  esbuild             esbuild                  esbuild 0.17
 runtime,server libasio-dev   <asio.hpp>            standalone Asio 1.22
 runtime,server libxxhash-dev <xxhash.h>            xxHash 0.8

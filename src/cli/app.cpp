@@ -19,7 +19,8 @@ int say(const std::string& text) {
 const Commands commands = {{"run", run},       {"demo", demo},       {"list", list},
                            {"show", show},     {"lab", lab},         {"why", why},
                            {"check", check},   {"measure", measure}, {"hunt", hunt},
-                           {"report", report}, {"grade", grade},     {"explore", explore}};
+                           {"report", report}, {"grade", grade},     {"explore", explore},
+                           {"play", playGame}};
 
 // A message for a wrong subcommand, with a correction. Empty if `word` is a subcommand.
 std::string unknownSubcommand(const CLI::App& app, const std::string& word) {

@@ -8,6 +8,22 @@
 namespace raft::cli {
 namespace {
 
+// For a flag that belongs to another way of doing the same. Empty for any other.
+std::string flagOfAnother(const std::string& subcommand, const std::string& flag) {
+  if (subcommand == "demo" && (flag == "--servers" || flag == "--seed")) {
+    return fmt::format("the demo's stories are fixed; for a cluster of your own: raftlab play {} 4",
+                       flag);
+  }
+  if (flag == "--mutant" &&
+      (subcommand == "hunt" || subcommand == "explore" || subcommand == "run")) {
+    return fmt::format(
+        "--mutant builds a program with a planted mistake, so it needs a checkout of Raftlab's "
+        "sources; there, type: ./raftlab {} --mutant NAME",
+        subcommand);
+  }
+  return {};
+}
+
 // For words that `app` or its subcommand does not accept. `command` is the name of the subcommand.
 std::string leftOver(const CLI::App& app, const std::string& command) {
   const std::vector<std::string> words = app.remaining();
@@ -18,6 +34,7 @@ std::string leftOver(const CLI::App& app, const std::string& command) {
                        scenario::quoted(words[0]), words[0]);
   }
   const std::string flag = found->substr(0, found->find('='));
+  if (std::string advice = flagOfAnother(app.get_name(), flag); !advice.empty()) return advice;
   std::vector<const CLI::App*> others = app.get_subcommands({});
   std::ranges::stable_partition(others, [](const CLI::App* each) { return each->parsed(); });
   for (const CLI::App* other : others) {  // the one that was typed comes first

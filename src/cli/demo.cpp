@@ -37,9 +37,9 @@ std::string tutorial() {
 
 std::string nextSteps(const Options& options) {
   return fmt::format(
-      "Next, break a cluster in your browser, read another story, or ask why:\n"
+      "Next, break a cluster here or in your browser, or ask why:\n"
+      "  {0} play\n"
       "  {0} lab\n"
-      "  {0} run partitions/minority-leader\n"
       "  {0} why 3-leader-failure --at 250ms \"SetX=11 is committed\"\n"
       "Or follow the tutorial: {1}\n",
       forShell({options.invoked}), printable(tutorial()));

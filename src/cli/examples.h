@@ -5,6 +5,7 @@ namespace raft::cli {
 
 inline constexpr const char* examples = R"(
   raftlab demo                              elections, a command, a partition, a crash
+  raftlab play --servers 5                  send commands and stop servers yourself
   raftlab list                              the scenarios that ship
   raftlab run challenge                     play all scenarios of a folder
   raftlab show minority-leader > my.yaml    a file to change
@@ -42,6 +43,30 @@ inline constexpr const char* demoExamples = R"(
   raftlab demo --details                    every message
   raftlab demo --html demo.html             watch it in a browser
   raftlab run challenge                     the same runs in full, with their expectations)";
+
+inline constexpr const char* playExamples = R"(
+  raftlab play                              three servers, and a prompt
+  raftlab play --servers 5 --seed 7         five, with other timeouts
+  echo SetX=10 | raftlab play               from a pipe; exits with 2 if it refuses a line
+)";
+
+// Also the answer to `help` in a game.
+inline constexpr const char* playActions = R"(
+  SetX=10, send TEXT      send a command to the leader, or: SetX=10 to A
+  stop A, stop leader     crash servers; they keep their disks
+  start A, start all      restart servers
+  partition A B | C       split the network
+  heal                    end the partition
+  timeout B               let a server start an election now
+  wait 500ms              let time pass
+  status                  roles, terms, votes, commit indexes and logs
+  why is A not leader?    ask about the cluster, or about what has happened
+  undo                    take back the last move
+  save game.yaml          write the game as a scenario
+  help, quit              this list; the end of the game
+
+Type these actions at the prompt. Those on one line happen together, as in this
+split vote: stop leader; timeout all)";
 
 inline constexpr const char* labExamples = R"(
   raftlab lab                               an election, to begin with

@@ -70,6 +70,14 @@ void addRun(CLI::App& run, Options& options) {
   addTelling(run, options);
 }
 
+void addPlay(CLI::App& play, Options& options) {
+  const auto parseServers = [](const std::string& text) { return parseBound(1, 9, text); };
+  addOption<std::uint32_t>(play, "--servers", "N", options.servers, parseServers,
+                           "The number of servers, 1 to 9 (default: 3)");
+  addOption<std::uint64_t>(play, "--seed", "N", options.run.seed, parseSeed,
+                           "The seed of the random election timeouts (default: 1)");
+}
+
 void addList(CLI::App& list, Options& options) {
   list.add_flag("--json", options.json, "Print one JSON object per scenario: name, title and file");
 }
@@ -131,6 +139,8 @@ void addLearningSubcommands(CLI::App& app, Options& options) {
   app.require_subcommand(0, 1);
   const SubcommandGroup add = {app, options, "Learn Raft"};
   add("demo", "Play four stories that solve the challenge", demoExamples, addTelling, addHtml);
+  add("play", "Send commands to a simulated cluster, and break it",
+      (std::string(playExamples) + playActions).c_str(), addPlay, addTelling);
   add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);
   add("list", "List the scenarios that ship", listExamples, addList);
   add("show", "Print a scenario, to read it or to change a copy", showExamples, addShow);

@@ -71,6 +71,8 @@ struct Options {
   explore::Bounds bounds = {};
   std::string goal = {};  // a condition at which a search ends; empty: none
 
+  std::uint32_t servers = 3;  // of a game
+
   Style style() const { return {colour}; }
   // Escapes characters that could harm a terminal. With `ascii`, also replaces our signs.
   std::string shown(std::string_view text) const {
@@ -84,6 +86,8 @@ struct Options {
 int run(const Options& options);
 // Plays the scenarios of challenge/ for a learner.
 int demo(const Options& options);
+// Reads actions from standard input, and tells what each does to a simulated cluster.
+int playGame(const Options& options);
 // Prints the names and titles of the scenarios that ship.
 int list(const Options& options);
 // Prints a scenario's file, to read it or to begin a new one.

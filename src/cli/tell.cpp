@@ -6,27 +6,6 @@
 namespace raft::cli {
 namespace {
 
-// Passes facts on, except those of an election that change nothing: a request that is repeated or
-// meets a server that is down, and an answer that does not decide.
-class WithoutAsides final : public trace::FactSink {
- public:
-  explicit WithoutAsides(trace::FactSink& sink) : sink_(sink) {}
-  void told(const trace::Fact& fact) override {
-    if (!isAside(fact)) sink_.told(fact);
-  }
-
- private:
-  static bool isAside(const trace::Fact& fact) {
-    if (const auto* asked = fact.as<trace::VotesRequested>()) return asked->again;
-    if (const auto* vote = fact.as<VoteCounted>()) return vote->votes.size() < vote->need;
-    const auto* lost = fact.as<trace::MessageLost>();
-    return lost != nullptr && lost->why == trace::Lost::ReceiverDown &&
-           std::holds_alternative<RequestVote::Request>(lost->envelope.message);
-  }
-
-  trace::FactSink& sink_;
-};
-
 // `explained` are the notions that earlier stories have explained. Adds to them.
 Outcome tellStory(const Loaded& loaded, const Options& options, trace::Notions& explained) {
   const bool sequel = options.abridged && explained != 0;

@@ -76,8 +76,8 @@ class Demo(Cli):
         ending = run("demo").stdout.split("\nNext, ")[1]
         commands = [shlex.split(line) for line in ending.splitlines() if line.startswith("  ")]
         self.assertEqual([each[:2] for each in commands],
-                         [[PROGRAM, "lab"], [PROGRAM, "run"], [PROGRAM, "why"]])
-        for command in commands[1:]:
+                         [[PROGRAM, name] for name in ("play", "lab", "why")])
+        for command in (commands[0], *commands[2:]):
             done = run(*command[1:])
             self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertTrue((ROOT / ending.split(": ")[-1].strip()).samefile(ROOT / "docs/tutorial.md"))

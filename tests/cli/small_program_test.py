@@ -12,14 +12,16 @@ from support.programs import ROOT, program
 MARK = mark(tier=SLOW, needs=("raftlab", "raftlab-small"), sanitizers=False)
 
 POSIX = {"fcntl.h", "sched.h", "signal.h", "sys/ioctl.h", "sys/stat.h", "unistd.h"}
-LIBRARIES = re.compile(r"(fmt|yaml-cpp|nlohmann|CLI)/|zlib\.h|[a-z_]+$")
+LIBRARIES = re.compile(r"(fmt|yaml-cpp|nlohmann|CLI|editline)/|zlib\.h|[a-z_]+$")
+GAME = b"SetX=10\nstop leader\nwhy is SetX=10 committed?\nsave game.yaml\n"
 
 
 def outcome(name, line):
     """Both run under one name, as ./raftlab runs them."""
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run(["./raftlab", *shlex.split(line)], executable=program(name),
-                              cwd=folder, timeout=300, capture_output=True, check=False)
+                              cwd=folder, timeout=300, capture_output=True, check=False,
+                              input=GAME)
         files = {path.name: path.read_bytes() for path in pathlib.Path(folder).iterdir()}
     return done.returncode, done.stdout, done.stderr, files
 
@@ -42,7 +44,7 @@ class SmallProgram(unittest.TestCase):
 
     def test_the_demo_and_what_it_suggests(self):
         demo = outcome("raftlab-small", "demo")[1].decode()
-        suggested = re.findall(r"^  \./raftlab ((?:run|why) .*)", demo, re.M)
+        suggested = re.findall(r"^  \./raftlab ((?:play|why).*)", demo, re.M)
         self.assertEqual(len(suggested), 2)
         self.expect_same(0, "demo", *suggested)
 

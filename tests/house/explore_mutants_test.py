@@ -34,7 +34,7 @@ class Mutants(Cli):
         # The core comes last, so that the linker keeps the optimised copy of an inline function.
         self.call(0, compiler(), "-o", "mutant", *build.glob("CMakeFiles/raftlab.dir/**/*.o"),
                   "-Wl,--start-group", *libraries, "-Wl,--end-group", "core.o", "-lyaml-cpp",
-                  "-lfmt", "-lz")
+                  "-lfmt", "-lz", "-ledit")
 
     def finds(self, name, flags, finding):
         self.build(name)

@@ -214,10 +214,10 @@ class LocalCluster(ClusterProgram):
         for number, port in enumerate(pages, 1):
             member = types.SimpleNamespace(http=int(port))
             self.assertEqual(metrics(member)["raftlab_member_id"], number)
-        self.type_in(run, "kill 2")
+        self.type_in(run, "stop 2")
         self.said(run, "Member 2 .* crashes")
         self.take(first + 101)
-        self.type_in(run, "start 2")
+        self.type_in(run, "restart 2")
         port = int(self.said(run, r"Member 2 has its page at http://127.0.0.1:(\d+)/ now")[1])
         page = types.SimpleNamespace(http=port)
         until(lambda: listens(port) and get(page, "/metrics")[0] == 200, "the page")

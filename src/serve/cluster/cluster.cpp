@@ -29,6 +29,7 @@ Examples:
 
 While it runs, type `kill leader`, `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all
 members, and the data stays. The next start finds it, with its --servers, --port and --peer-port.
+`stop` is the same as `kill`, and `restart` as `start`.
 Without --peer-port, members reach each other 1000 ports above those for clients, or 1000 below if
 there is no room. They take the variables of `serve`. Each shows a page and metrics 100 ports above
 its port for clients, or at a free port if that one is taken. More: docs/server.md.
@@ -223,14 +224,15 @@ class LocalCluster {
     std::getline(words, rest);
     collectEvents();
     show(story_.take());
+    const bool stops = verb == "kill" || verb == "stop";
     if (verb == "quit" || verb == "exit") {
       shouldQuit_ = true;
     } else if (verb == "status") {
       for (const LocalMember& member : members_) show(statusOf(member));
-    } else if (verb == "kill" || verb == "start") {
+    } else if (stops || verb == "start" || verb == "restart") {
       const Result<LocalMember*> member = memberNamed(text::trimmed(rest), verb);
       if (!member) return show(member.error().message + "\n");
-      verb == "kill" ? kill(**member) : restart(**member);
+      stops ? kill(**member) : restart(**member);
     } else {
       show(fmt::format("Type {}. Commands of Redis go to a client, such as redis-cli -p {}.\n",
                        typedCommands, members_[0].planned.port));

@@ -1,0 +1,23 @@
+// Line editing and history from libedit. Only a program's main() includes this.
+#pragma once
+#include <clocale>
+#include <cstdlib>
+#include <memory>
+
+#include <editline/readline.h>
+
+#include "cli/game/prompt.h"
+
+namespace raft::cli::game {
+
+// A value for `lineEditor`.
+inline std::optional<std::string> editLine(const char* prompt) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): a game has one thread
+  (void)std::setlocale(LC_CTYPE, "");  // otherwise libedit drops all but ASCII
+  const std::unique_ptr<char, void (*)(void*)> line(readline(prompt), std::free);
+  if (!line) return std::nullopt;
+  if (*line != '\0') add_history(line.get());
+  return line.get();
+}
+
+}  // namespace raft::cli::game
