@@ -182,7 +182,8 @@ class Why(Cli):
         path = self.file("my.yaml", FAILS)
         for time, head in (("5ms", "At 5 ms, A is not leader:"), ("1s", "At 1 s, A is leader:")):
             done = run("why", path, "--at", time, "Why is A not leader?")
-            self.assertTrue(done.stdout.startswith(head), done.stdout)
+            self.assertEqual(done.stdout.splitlines()[:2], [
+                'Understood as: Does "A is not leader" hold at this moment, and why?', head])
 
     def test_json_has_the_words_of_the_answer(self):
         words = ("why", self.file("my.yaml", FAILS), "--at", "5ms", "Why is A not leader?")
@@ -190,8 +191,8 @@ class Why(Cli):
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         told = json.loads(done.stdout)
         self.assertEqual((told["question"], told["time"]), (words[-1], 5000))
-        self.assertEqual(f"At 5 ms, {told['verdict']}: {' '.join(told['answer'])}".split(),
-                         run(*words).stdout.split())
+        text = f"{told['understood']} At 5 ms, {told['verdict']}: {' '.join(told['answer'])}"
+        self.assertEqual(text.split(), run(*words).stdout.split())
         self.refused(run(*words[:-1], "A is leeder", "--json"), "did you mean")
 
     def test_what_cannot_be_answered_is_refused(self):

@@ -9,6 +9,32 @@
 #include "scenario/run/assertions.h"
 
 namespace raft::cli {
+namespace {
+
+// Returns the exit code.
+int printAnswer(const std::string& asked, const std::string& head, const scenario::Explanation& is,
+                const Options& options) {
+  const int code = is.isAnswered ? exitHolds : exitBadInput;
+  if (options.json) {
+    printJson({{"question", asked},
+               {"time", is.time.count()},
+               {"verdict", head},
+               {"answer", is.answer},
+               {"understood", is.understood},
+               {"offers", is.offers}});
+    return code;
+  }
+  if (!is.understood.empty())
+    print(wrapped(options.shown(is.understood), std::max(options.width, 60u), 0));
+  print(options.style().bold(
+      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(is.time), head))));
+  for (const std::string& sentence : is.answer) {
+    print(wrapped(options.shown(sentence), std::max(options.width, 60u), 2));
+  }
+  return code;
+}
+
+}  // namespace
 
 int why(const Options& options) {
   const std::vector<std::string>& words = options.files;
@@ -40,20 +66,10 @@ int why(const Options& options) {
   const scenario::Explanation is = run.why(*condition.value);
   // "Does not hold" would be a double negation for "Why is A not leader?".
   const std::string head =
-      scenario::isQuestion(asked, cast)
+      scenario::isQuestion(asked, cast) || !is.isAnswered
           ? is.verdict
           : fmt::format("\"{}\" {}", condition.value->text, is.holds ? "holds" : "does not hold");
-  if (options.json) {
-    printJson(
-        {{"question", asked}, {"time", is.time.count()}, {"verdict", head}, {"answer", is.answer}});
-    return exitHolds;
-  }
-  print(options.style().bold(
-      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(is.time), head))));
-  for (const std::string& sentence : is.answer) {
-    print(wrapped(options.shown(sentence), std::max(options.width, 60u), 2));
-  }
-  return exitHolds;
+  return printAnswer(asked, head, is, options);
 }
 
 }  // namespace raft::cli

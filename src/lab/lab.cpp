@@ -103,6 +103,7 @@ std::string Lab::why(std::uint32_t place, std::string_view question) const {
   return textOf({{"condition", condition.value->text},
                  {"time", is.time.count()},
                  {"holds", is.holds},
+                 {"understood", is.understood},
                  {"verdict", is.verdict},
                  {"answer", is.answer}});
 }

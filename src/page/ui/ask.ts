@@ -49,9 +49,10 @@ export function asking(ask: Ask, changed: () => void): Asking {
       answer.replaceChildren(el("p", {}, `${reply.wrong.slice(0, 600)}.`));
       return;
     }
-    const { time, holds, verdict, answer: sentences } = reply;
+    const { time, holds, understood, verdict, answer: sentences } = reply;
     answer.replaceChildren(
       el("h3", { className: "q1" }, headings?.[holds ? "holds" : "fails"] ?? question),
+      ...(understood ? [el("p", { className: "small" }, understood)] : []),
       el("p", {}, `At ${clock(time)}, ${verdict}.`),
       ...sentences.map((each) => el("p", { className: "small" }, ...prose(each))));
   }

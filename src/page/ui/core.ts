@@ -34,7 +34,8 @@ export interface Progress {
 
 /** `wrong` says why the condition is invalid. */
 export type Answer =
-  | { condition: string; time: number; holds: boolean; verdict: string; answer: string[] }
+  | { condition: string; time: number; holds: boolean; verdict: string; answer: string[];
+      understood: string }
   | { wrong: string };
 
 /** The results of one measure (src/lab/measurement.h). */

@@ -341,11 +341,11 @@ Explanation explain(const Condition& condition, const Scene& scene) {
   const bool holds = scenario::holds(condition, scene);
   Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene),
                   scene.world.now()};
-  if (!out.answer.empty()) return out;
-  const std::string state = insteadOf(condition, scene);
+  const std::string state = out.answer.empty() ? insteadOf(condition, scene) : "";
   for (const auto line : std::views::split(state, '\n')) {
     out.answer.push_back(std::string(line.begin(), line.end()) + ".");
   }
+  addReading(condition, scene, out);
   return out;
 }
 

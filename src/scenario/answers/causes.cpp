@@ -8,6 +8,23 @@
 #include "trace/sentence.h"
 
 namespace raft::scenario {
+namespace causes {
+namespace {
+
+using namespace trace;
+
+bool isFault(const trace::Fact& f) {
+  return f.is<Crashed, Paused, Resumed, Partitioned, LinkChanged, Healed, DiskStalled, WritesFail,
+              DiskWorks, BitFlipped, DiskLost, ClockDrifts>();
+}
+// Whether the story's reason tells what follows from the fact, and not what led to it.
+bool tellsEffect(const trace::Fact& f) {
+  return f.is<WriteFailure, PropertyViolated, VoteCounted, PreVoteCounted, ReadTaken, WriteAsked,
+              ChunkAcknowledged, SnapshotTaken>();
+}
+
+}  // namespace
+}  // namespace causes
 
 std::string clauseOf(const trace::Fact& fact, const trace::Names& names) {
   using namespace trace;
@@ -15,6 +32,12 @@ std::string clauseOf(const trace::Fact& fact, const trace::Names& names) {
   const bool beginsWithNoName =
       fact.is<Partitioned, LinkChanged, Healed, ClientAsked, ClientTimedOut, ReadAsked>();
   return beginsWithNoName ? lowered(out.substr(0, 1)) + out.substr(1) : out;
+}
+
+std::string sentenceOf(const trace::Fact& fact, const trace::Names& names) {
+  const bool hasCause = !fact.reason.empty() && !causes::isFault(fact);
+  return trace::Phrase(names)("At %, %%.", fact.time, clauseOf(fact, names),
+                              hasCause ? ": " + fact.reason : "");
 }
 
 // Finds the causes of one fact. Each operator() adds those of one kind.
@@ -41,22 +64,15 @@ struct Causes::Chain {
   }
   // Tells an earlier fact, and then its own causes.
   void add(const Fact* cause) const {
-    if (!cause) return;
-    const bool hasCause = !cause->reason.empty() && !isFault(*cause);
-    const std::string told = say("At %, %%.", cause->time, clauseOf(*cause, all.names_),
-                                 hasCause ? ": " + cause->reason : "");
+    if (!cause || cause->step > fact.step) return;
+    const std::string told = sentenceOf(*cause, all.names_);
     if (std::ranges::count(out, told) == 0) out.push_back(told);
-    if (cause->is<trace::MessageLost, ElectionTimedOut>()) {
+    if (cause->is<trace::MessageLost, ElectionTimedOut, BecameCandidate>()) {
       cause->what.visit(Chain{all, *cause, before, nullptr, out});
     }
   }
   void addSince(Time since, const Fact* cause) const {
     if (cause && cause->time >= since) add(cause);
-  }
-  static bool isFault(const Fact& f) {
-    using namespace trace;
-    return f.is<Crashed, Paused, Resumed, Partitioned, LinkChanged, Healed, DiskStalled, WritesFail,
-                DiskWorks, BitFlipped, DiskLost, ClockDrifts>();
   }
 
   void operator()(const auto&) const {}
@@ -87,6 +103,7 @@ struct Causes::Chain {
   }
   void operator()(const VoteCounted& f) const {
     const Fact* stood = latest<BecameCandidate>(fact.server);
+    if (stood && f.granted) addSince(stood->time, latest<VoteGranted>(f.voter, fact.server));
     if (stood && !f.granted) addRefusals(stood->time);
   }
   void operator()(const BecameCandidate& f) const {
@@ -97,9 +114,14 @@ struct Causes::Chain {
     if (timeout && !latest<HeardToStand>(fact.server)) add(timeout);
   }
   void operator()(const BecameLeader&) const { add(latest<BecameCandidate>(fact.server)); }
+  void operator()(const TermAdopted&) const {
+    const Fact* stood = latest<BecameCandidate>({});
+    if (stood && stood->term == fact.term) add(stood);
+  }
   void operator()(const BecameFollower& f) const {
     const Fact* elected = latest<BecameLeader>({});
-    if (f.newerTerm && elected && elected->term == fact.term) add(elected);
+    if (f.newerTerm && elected && elected->term == fact.term) return add(elected);
+    if (f.newerTerm) operator()(TermAdopted{});
   }
   void operator()(const SteppedDown& f) const {
     if (f.why == StepDownCause::NoMajority) add(latest<trace::MessageLost>(fact.server));
@@ -119,6 +141,21 @@ struct Causes::Chain {
     if (elected && elected->term == fact.term) {
       out.push_back(say("% was elected at % without that entry.", f.leader, elected->time));
     }
+    addWhyUncommitted(f.first);
+  }
+  // What kept the entries of `before` from `first` on from being committed.
+  void addWhyUncommitted(Index first) const {
+    const Fact* lost = nullptr;
+    for (const auto& [key, each] : all.latest_) {
+      const auto* held = each.as<CommitHeldBack>();
+      if (held && held->index >= first && before.matches(held->index, held->term))
+        return add(&each);
+      const auto* loss = each.as<trace::MessageLost>();
+      const auto* sent =
+          loss ? std::get_if<AppendEntries::Request>(&loss->envelope.message) : nullptr;
+      if (sent && sent->term == before.term(first)) lost = &each;
+    }
+    add(lost);
   }
   void operator()(const CommitAdvanced& f) const {
     if (f.byCounting) return;
@@ -206,13 +243,11 @@ std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
                                     const trace::Step* step) const {
   std::vector<std::string> out;
   const auto* started = fact.as<trace::Started>();
-  if (Chain::isFault(fact) || (started && started->again)) {
+  if (causes::isFault(fact) || (started && started->again)) {
     out.emplace_back("A step of the scenario does this, not a rule of Raft.");
   }
-  if (!fact.reason.empty()) {
-    const bool isCause = out.empty() && !fact.is<WriteFailure, trace::PropertyViolated>();
-    out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
-  }
+  const bool isCause = out.empty() && !causes::tellsEffect(fact);
+  if (!fact.reason.empty()) out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
   fact.what.visit(Chain{*this, fact, before, step, out});
   if (out.empty()) out.emplace_back("The story gives no further reason.");
   return out;

@@ -13,6 +13,8 @@ namespace raft::scenario {
 
 // What happens, as a clause that may follow a comma: "A crashes", "the network is partitioned".
 std::string clauseOf(const trace::Fact& fact, const trace::Names& names);
+// The fact with its time, and with its reason if that is its cause.
+std::string sentenceOf(const trace::Fact& fact, const trace::Names& names);
 
 // Remembers the latest fact of each kind between each pair of servers. A value.
 class Causes {

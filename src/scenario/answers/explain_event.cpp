@@ -4,6 +4,8 @@
 #include "scenario/answers/evaluate.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/event_kinds.h"
+#include "scenario/language/parse.h"
+#include "scenario/language/words.h"
 
 namespace raft::scenario {
 namespace explain_event {
@@ -14,6 +16,35 @@ const Evidence& evidenceOf(const Occurred& asked, const Scene& scene) {
   // The static analyzer does not see that RAFT_ASSERT ends the program.
   if (!evidence) assertionBroken({"evidence", "the run follows the question", __FILE__, __LINE__});
   return *evidence;
+}
+
+using Summary = QuestionReading::Summary;
+
+void extend(explain::Answer& answer, const explain::Answer& more) {
+  answer.insert(answer.end(), more.begin(), more.end());
+}
+
+std::string participleOf(const Occurred& asked, const EventKind& kind, const Scene& scene) {
+  return scene.say.of(
+      kind.participle,
+      {trace::Texts{{"other", scene.say.gap(objectOf(asked, kind.voice))},
+                    {"thing", thingText(asked.thing.value_or(EntryPattern()), scene)},
+                    {"message", asked.messages.empty() ? "" : "yes"}}});
+}
+
+// The first entry in the server's log that it does not know as committed.
+std::optional<EntryPattern> waitingAt(std::optional<ServerId> id, const Scene& scene) {
+  if (!id || !scene.world.isUp(*id)) return std::nullopt;
+  const Server& server = scene.world.server(*id);
+  const Index next = server.commitIndex + 1;
+  if (next > server.log.lastIndex()) return std::nullopt;
+  return EntryPattern{.index = next, .term = server.log.term(next)};
+}
+
+void addOffers(const Occurred& asked, const Scene& scene, Explanation& out) {
+  out.offers = offersFor(asked, scene);
+  if (!out.offers.empty()) out.answer.emplace_back("The nearest questions that this run answers:");
+  extend(out.answer, out.offers);
 }
 
 struct Answering {
@@ -31,6 +62,46 @@ struct Answering {
       }
     }
     return eventKinds()[asked.kinds.empty() ? asked.obstacles[0] : asked.kinds[0]];
+  }
+
+  // Nothing if it could only deny an event, and may have looked for the wrong one.
+  std::optional<Explanation> answer(bool denied) const {
+    // Steps act as clients, too, and no fact tells a usual answer to them.
+    const bool isUntold = kind.topics.contains("client") || kind.topics.contains("session");
+    const bool mayDeny = !isUntold && asked.reading.unread.empty() && !kind.participle.empty();
+    const std::optional<Condition> waits =
+        denied && (mayDeny || !evidence.event) ? pending() : std::nullopt;
+    // Whoever has won a term was not kept from it.
+    const bool isWon = asked.reading.summary == Summary::LostElection && evidence.event &&
+                       (asked.term || subjects.empty());
+    Explanation out{};
+    if (waits) {
+      out = explain(*waits, scene);
+    } else if (evidence.obstacle && !isWon) {
+      out = hindered(*evidence.obstacle);
+    } else if (evidence.event) {
+      out = happened(*evidence.event);
+    } else if (mayDeny) {
+      out = absent();
+    } else {
+      return std::nullopt;
+    }
+    out.holds = denied ? waits || (evidence.obstacle && !isWon) || !evidence.event
+                       : evidence.event.has_value();
+    out.understood = echo(denied, out);
+    return out;
+  }
+
+  // The question, in the words of the kind of event that answers it.
+  std::string echo(bool denied, const Explanation& out) const {
+    const bool isOfObstacle =
+        asked.kinds.empty() ||
+        (evidence.obstacle &&
+         std::ranges::count(asked.reading.topics, std::string_view("fail")) != 0);
+    const std::optional<Testimony>& found = isOfObstacle ? evidence.obstacle : evidence.event;
+    const EventKind& its = found && found->kind ? eventKinds()[*found->kind] : kind;
+    if (its.participle.empty()) return scene.say("Why is it that %?", out.verdict);
+    return questionOf(asked, its, denied && !isOfObstacle, scene);
   }
 
   Explanation about(const Testimony& event) const {
@@ -82,14 +153,7 @@ struct Answering {
 
   // "B has not deleted entry 2 so far"
   std::string absence() const {
-    if (kind.participle.empty()) return "nothing of this kind has happened so far";
-    const std::string thing = scene.say.of(
-        "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}",
-        {asked.thing.value_or(EntryPattern())});
-    const std::string done = scene.say.of(
-        kind.participle, {trace::Texts{{"other", scene.say.gap(objectOf(asked, kind.voice))},
-                                       {"thing", thing},
-                                       {"message", asked.messages.empty() ? "" : "yes"}}});
+    const std::string done = participleOf(asked, kind, scene);
     return scene.say.of(
         "{subject?$subject {has|have} not|role?no $role has|no server has} $done"
         "{term? in term $term} so far",
@@ -127,23 +191,15 @@ struct Answering {
     return std::nullopt;
   }
 
-  // The first entry in the subject's log that it does not know as committed.
-  std::optional<EntryPattern> waitingEntry() const {
-    const std::optional<ServerId> id =
-        subjects.empty() ? scene.world.leader() : std::optional(*subjects.begin());
-    if (!id || !scene.world.isUp(*id)) return std::nullopt;
-    const Server& server = scene.world.server(*id);
-    const Index next = server.commitIndex + 1;
-    if (next > server.log.lastIndex()) return std::nullopt;
-    return EntryPattern{.index = next, .term = server.log.term(next)};
-  }
-
   // What the question misses may still come. Then the present state says what it waits for.
   std::optional<Condition> pending() const {
     if (asked.until || asked.term || asked.first) return std::nullopt;
     const bool isOfEntry = kind.matter == Matter::Commit || kind.matter == Matter::Apply;
     const std::optional<EntryPattern> thing =
-        asked.thing || !isOfEntry ? asked.thing : waitingEntry();
+        asked.thing || !isOfEntry
+            ? asked.thing
+            : waitingAt(subjects.empty() ? scene.world.leader() : std::optional(*subjects.begin()),
+                        scene);
     const bool mayCome = isOfEntry                       ? thing && isInALog(*thing)
                          : kind.matter == Matter::Leader ? !scene.world.leader()
                          : kind.matter == Matter::Read   ? isReadOpen()
@@ -164,22 +220,154 @@ struct Answering {
   }
 };
 
+std::optional<Explanation> lostElection(const Evidence& evidence, const Scene& scene) {
+  const Occurred& asked = evidence.question;
+  const ServerSet who = subjectOf(asked, Voice::Does);
+  const auto loss = evidence.elections.lost(who, asked.first, scene.names);
+  if (!loss) return std::nullopt;
+  const char* const no = who.empty() ? "" : " not";
+  Explanation out{
+      true, loss->tally,
+      scene.say("% %% won term %", who, who.size() > 1 ? "have" : "has", no, loss->term),
+      loss->time, scene.say("Why did %% win term %?", who, no, loss->term)};
+  if (evidence.event && !asked.term) {
+    out.answer.push_back(scene.say("At %, %.", evidence.event->time, evidence.event->deed));
+  }
+  if (!asked.term && !asked.until && !scene.world.leader()) {
+    extend(out.answer, explain::whyNoLeader(viewOf(scene)));
+  }
+  return out;
+}
+
+std::optional<Explanation> applications(const Evidence& evidence, const Scene& scene) {
+  const Occurred& asked = evidence.question;
+  const EntryPattern thing = asked.thing.value_or(EntryPattern{.command = evidence.retried});
+  const ServerSet named = subjectOf(asked, Voice::Does);
+  const ServerId id = named.empty() ? explain::authority(viewOf(scene)) : *named.begin();
+  if (!thing.command || !scene.world.isUp(id)) return std::nullopt;
+  const Log log = scene.logOf(id);
+  std::vector<std::string> places;
+  bool hasSession = false;
+  for (Index i : placesCarriedOut(thing, id, scene)) {
+    places.push_back(trace::placeIn(log, i));
+    hasSession |= log[i].command.bytes() != Commands::withoutSession(log[i].command.bytes());
+  }
+  if (places.empty()) return std::nullopt;
+  const std::string times = places.size() == 1   ? "once"
+                            : places.size() == 2 ? "twice"
+                                                 : filled("{} times", places.size());
+  Explanation out{true,
+                  {},
+                  scene.say("%'s state machine has carried out % %, as %", id, *thing.command,
+                            times, trace::joined(places)),
+                  scene.world.now(),
+                  scene.say("How often was % applied, and why?", *thing.command)};
+  if (places.size() > 1 && !hasSession) {
+    out.answer.emplace_back(
+        "The command has no session, so the state machine cannot tell a retry from a new command "
+        "(thesis §6.3).");
+  }
+  if (hasSession)
+    out.answer.emplace_back(
+        "With a session, the state machine recognises a retry and repeats its first answer (thesis "
+        "§6.3).");
+  if (evidence.retry) extend(out.answer, evidence.retry->causes);
+  if (out.answer.empty())
+    out.answer.emplace_back(
+        "Each server applies each committed entry, and builds its state again after a restart "
+        "(§5.3).");
+  return out;
+}
+
+std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const Scene& scene) {
+  const Occurred& asked = evidence.question;
+  switch (asked.reading.summary) {
+    case Summary::None: break;
+    case Summary::Applications: return applications(evidence, scene);
+    case Summary::LostElection:
+      if (std::optional<Explanation> out = lostElection(evidence, scene)) return out;
+      break;
+    case Summary::TwoLeaders: {
+      if (const std::optional<Testimony>& both = evidence.rivalry) {
+        return Explanation{true, both->causes, both->deed, both->time,
+                           "Why were there two leaders?"};
+      }
+      Explanation out = explain({{}, {}, LeaderExists{LeaderExists::Count::Several}}, scene);
+      out.understood = "Are there two leaders now?";
+      return out;
+    }
+    case Summary::Progress: {
+      const std::optional<Condition> awaited = blockage(scene);
+      Explanation out = explain(awaited.value_or(Condition{{}, {}, LeaderExists{}}), scene);
+      out.holds = awaited.has_value();
+      if (!awaited) out.verdict += ", and no entry of its log waits";
+      out.understood = "What does the cluster wait for now?";
+      return out;
+    }
+  }
+  if (asked.kinds.empty() && asked.obstacles.empty()) return std::nullopt;
+  return Answering{asked, scene}.answer(denied);
+}
+
 }  // namespace
 }  // namespace explain_event
+
+std::string thingText(const EntryPattern& thing, const Scene& scene) {
+  return scene.say.of(
+      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
+}
+
+std::string questionOf(const Occurred& asked, const EventKind& kind, bool denied,
+                       const Scene& scene) {
+  const ServerSet subjects = subjectOf(asked, kind.voice);
+  return scene.say.of(
+             "Why $has {subject?$subject|role?$a $role|$a server} $done{term? in term "
+             "$term}{until? "
+             "by $until}",
+             {trace::Texts{{"has", subjects.size() > 1 ? "have" : "has"},
+                           {"subject", scene.say.gap(subjects)},
+                           {"a", denied ? "no" : "a"},
+                           {"done", (denied && !subjects.empty() ? "not " : "") +
+                                        explain_event::participleOf(asked, kind, scene)}},
+              asked}) +
+         "?";
+}
+
+std::optional<Condition> blockage(const Scene& scene) {
+  if (!scene.world.leader()) return Condition{{}, {}, LeaderExists{}};
+  const std::optional<EntryPattern> entry = explain_event::waitingAt(scene.world.leader(), scene);
+  if (!entry) return std::nullopt;
+  return Condition{{}, {}, HasThing{{}, Stage::Committed, *entry}};
+}
+
+void addReading(const Condition& state, const Scene& scene, Explanation& out) {
+  if (!state.wording) return;
+  out.understood = scene.say("Understood as: Does \"%\" hold at this moment, and why?", state.text);
+  if (!out.holds) explain_event::addOffers(*state.wording, scene, out);
+}
 
 bool hasOccurred(const Occurred& asked, const Scene& scene) {
   return explain_event::evidenceOf(asked, scene).event.has_value();
 }
 
 Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene) {
-  const explain_event::Answering answering{asked, scene};
-  const Evidence& evidence = answering.evidence;
-  const std::optional<Condition> pending = denied ? answering.pending() : std::nullopt;
-  Explanation out = pending             ? explain(*pending, scene)
-                    : evidence.obstacle ? answering.hindered(*evidence.obstacle)
-                    : evidence.event    ? answering.happened(*evidence.event)
-                                        : answering.absent();
-  out.holds = denied ? pending || evidence.obstacle || !evidence.event : evidence.event.has_value();
+  using namespace explain_event;
+  Explanation out =
+      answerTo(evidenceOf(asked, scene), denied, scene)
+          .value_or(Explanation{.holds = false,
+                                .answer = {},
+                                .verdict = "the question has no answer in these words",
+                                .time = scene.world.now(),
+                                .isAnswered = false});
+  std::vector<std::string> unread;
+  for (const std::string& words : asked.reading.unread) unread.push_back(quoted(words));
+  if (out.isAnswered) out.understood = "Understood as: " + out.understood;
+  if (!unread.empty())
+    out.understood += filled("{}Not understood: {}.", out.isAnswered ? " " : "", andList(unread));
+  // The latest obstacle need not be the one that was meant.
+  const bool isOneObstacle = denied && asked.reading.summary == Summary::None;
+  if (!out.holds || !unread.empty() || isOneObstacle) addOffers(asked, scene, out);
+  if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
   return out;
 }
 

@@ -4,6 +4,7 @@
 
 #include "scenario/answers/evaluate.h"
 #include "scenario/language/event_kinds.h"
+#include "scenario/language/parse.h"
 
 namespace raft::scenario {
 namespace witness {
@@ -178,11 +179,21 @@ struct Witness::Seen {
     return found == witness.known_.end() ? none : found->second;
   }
 
-  bool isOneOf(const std::vector<std::uint16_t>& kinds, const Occurred& asked) const {
-    return std::ranges::any_of(kinds, [&](std::uint16_t place) {
+  std::optional<std::uint16_t> kindAmong(const std::vector<std::uint16_t>& kinds,
+                                         const Occurred& asked) const {
+    for (const std::uint16_t place : kinds) {
       const EventKind& kind = eventKinds()[place];
-      return kind.fits(fact) && hasParties(asked, kind.voice) && hasDetails(asked);
-    });
+      if (kind.fits(fact) && hasParties(asked, kind.voice) && hasDetails(asked)) return place;
+    }
+    return std::nullopt;
+  }
+  // Whether it is a turn of the story, which people ask about more than about its routine.
+  bool isTurn() const {
+    using namespace trace;
+    return fact.is<BecameLeader, BecameFollower, SteppedDown, VoteRefused, PreVoteRefused,
+                   EntriesTruncated, SnapshotInstalled, ProposalRefused, ReadUnanswered,
+                   ReadAnswered, MembershipChange, TransferBegun, TransferRefused, TransferGivenUp,
+                   StartRefused, PropertyViolated, Replied, BecameCandidate>();
   }
 };
 
@@ -226,28 +237,101 @@ void Witness::told(const trace::Fact& fact) {
   const Seen seen{fact, *this};
   for (Evidence& evidence : evidence_) note(seen, evidence);
   causes_.remember(fact, seen.others);
+  if (fact.is<trace::Crashed>()) known_[fact.server].role = RoleName::Follower;
+}
+
+void Witness::noteForOffers(const Seen& seen, Evidence& evidence) {
+  const Occurred& asked = evidence.question;
+  const trace::Fact& fact = seen.fact;
+  const auto first = [](const ServerSet& all) {
+    return all.empty() ? all : ServerSet{*all.begin()};
+  };
+  const ServerSet named = asked.reading.servers;
+  for (std::uint16_t place = 0; place < eventKinds().size(); ++place) {
+    const EventKind& kind = eventKinds()[place];
+    if (kind.participle.empty() || !kind.fits(fact)) continue;
+    const bool isOthers = kind.voice == Voice::Suffers || seen.actor.empty();
+    const ServerSet other =
+        first((seen.others & named).empty() ? seen.others : seen.others & named);
+    const ServerSet subject = isOthers ? other : seen.actor;
+    if (subject.empty() || !seen.hasParties({.agent = subject}, kind.voice)) continue;
+    const bool hasThing = asked.thing && kind.participle.contains("$thing") &&
+                          seen.hasDetails({.thing = asked.thing});
+    evidence.hasSeenThing |= hasThing;
+    const int nearness = (seen.isTurn() ? 3 : 0) + ((subject & named).empty() ? 0 : 2) +
+                         ((other & named).empty() ? 0 : 1) + (hasThing ? 3 : 0) +
+                         (asked.term == fact.term ? 2 : 0) +
+                         (asked.until && fact.time <= *asked.until ? 1 : 0);
+    Sighting& kept = evidence.sightings[{place, *subject.begin()}];
+    if (nearness < kept.nearness) continue;
+    const bool isOfAll = fact.is<trace::Partitioned, trace::Healed, trace::PropertyViolated>();
+    kept = {{.kinds = {place},
+             .agent = isOfAll ? ServerSet{} : subject,
+             .patient = isOthers ? seen.actor : other,
+             .thing = hasThing ? asked.thing : std::nullopt,
+             .until = fact.time},
+            nearness};
+  }
+}
+
+void Witness::noteForSummaries(const Seen& seen, Evidence& evidence) const {
+  const trace::Fact& fact = seen.fact;
+  const trace::Phrase say(names_);
+  if (!fact.is<BecameCandidate>() || evidence.question.term.value_or(fact.term) == fact.term) {
+    evidence.elections.note(fact, step_, names_);
+  }
+  const auto causes = [&] {
+    std::vector<std::string> out = causes_.of(fact, seen.known().log, step_);
+    out.insert(out.begin(), say("At %, %.", fact.time, clauseOf(fact, names_)));
+    return out;
+  };
+  const auto* sent = fact.as<trace::ClientAsked>();
+  if (sent && sent->attempt == 2 && seen.hasDetails(evidence.question)) {
+    evidence.retry = {fact.time, clauseOf(fact, names_), causes()};
+    evidence.retried = Commands::withoutSession(sent->command.bytes());
+  }
+  if (!fact.is<BecameLeader>()) return;
+  for (const auto& [id, old] : known_) {
+    if (old.role != RoleName::Leader || old.term >= fact.term) continue;
+    Testimony both{
+        fact.time,
+        say("% leads term % while % still leads term %", fact.server, fact.term, id, old.term),
+        causes()};
+    both.causes.insert(
+        both.causes.begin(),
+        say("% has not learned of the newer term, which would make it step down (§5.1).", id));
+    evidence.rivalry = std::move(both);
+  }
 }
 
 void Witness::note(const Seen& seen, Evidence& evidence) const {
   const Occurred& asked = evidence.question;
   const trace::Fact& fact = seen.fact;
+  if (!asked.question.empty()) noteForOffers(seen, evidence);
   if (asked.until && fact.time > *asked.until) return;
-  const auto keep = [&](std::optional<Testimony>& kept) {
+  noteForSummaries(seen, evidence);
+  const auto keep = [&](std::optional<Testimony>& kept, std::optional<std::uint16_t> kind) {
     if (kept && asked.first) return;
-    kept = {fact.time, clauseOf(fact, names_), causes_.of(fact, seen.known().log, step_)};
+    kept = {fact.time, clauseOf(fact, names_), causes_.of(fact, seen.known().log, step_), kind};
   };
   // These are so frequent that they would hide a refusal.
   const bool isRoutine = fact.is<trace::MessageLost, trace::AppendAccepted, VoteGranted>();
-  if (!(isRoutine && evidence.isObstacleRare) && seen.isOneOf(asked.obstacles, asked)) {
-    keep(evidence.obstacle);
+  const std::optional<std::uint16_t> obstacle = seen.kindAmong(asked.obstacles, asked);
+  // A message that a follower misses does not keep it from stepping down.
+  const bool isIdle =
+      fact.is<trace::MessageLost>() &&
+      std::ranges::count(asked.reading.topics, std::string_view("step-down")) != 0 &&
+      seen.hasRole(seen.others, RoleName::Follower);
+  if (obstacle && !isIdle && !(isRoutine && evidence.isObstacleRare)) {
+    keep(evidence.obstacle, obstacle);
     evidence.isObstacleRare = !isRoutine;
   }
-  if (seen.isOneOf(asked.kinds, asked)) {
+  if (const std::optional<std::uint16_t> kind = seen.kindAmong(asked.kinds, asked)) {
     evidence.isObstacleRare = false;  // it is overcome
     if (evidence.count++ == 0) evidence.firstTime = fact.time;
-    keep(evidence.event);
+    keep(evidence.event, kind);
   } else if (!evidence.event && !asked.kinds.empty() && eventKinds()[asked.kinds[0]].fits(fact)) {
-    keep(evidence.similar);
+    keep(evidence.similar, {});
   }
 }
 

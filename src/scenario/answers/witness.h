@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "scenario/answers/causes.h"
+#include "scenario/answers/elections.h"
 #include "scenario/language/condition.h"
 #include "trace/narrator.h"
 
@@ -15,8 +16,15 @@ namespace raft::scenario {
 // An event, as the story tells it.
 struct Testimony {
   Time time;
-  std::string deed;                 // "A steps down from leader to follower"
-  std::vector<std::string> causes;  // sentences, the story's reason first
+  std::string deed;                        // "A steps down from leader to follower"
+  std::vector<std::string> causes;         // sentences, the story's reason first
+  std::optional<std::uint16_t> kind = {};  // its place in eventKinds(), if the question names it
+};
+
+// An event that another question could ask about.
+struct Sighting {
+  Occurred event = {};  // that question
+  int nearness = 0;     // to the servers, the entry, the term and the time that were asked about
 };
 
 // What a run has shown of one question so far.
@@ -28,6 +36,12 @@ struct Evidence {
   std::uint64_t count = 0;                 // of the events that fit
   Time firstTime = {};                     // of these
   bool isObstacleRare = false;             // and later than `event`
+  Elections elections = {};
+  std::optional<Testimony> rivalry = {};  // a server is elected while another one leads
+  std::optional<Testimony> retry = {};    // a client sends a command for the second time
+  std::string retried = {};               // that command
+  bool hasSeenThing = false;              // a log has had the entry of the question
+  std::map<std::pair<std::uint16_t, ServerId>, Sighting> sightings = {};  // by kind and subject
 };
 
 // A value. Its memory does not grow with the length of the run.
@@ -58,6 +72,8 @@ class Witness final : public trace::Observers<Witness>, private trace::FactSink 
   struct Seen;
   void told(const trace::Fact&) override;
   void note(const Seen&, Evidence&) const;
+  void noteForSummaries(const Seen&, Evidence&) const;
+  static void noteForOffers(const Seen&, Evidence&);
 
   trace::Names names_;
   trace::Narrator narrator_;

@@ -189,6 +189,17 @@ struct Happens {
   std::optional<EntryPattern> thing = {};  // Commits, Applies, Appends, Removes, Declines …
 };
 
+// What the reader has made of the words of a question.
+struct QuestionReading {
+  // An answer that takes several events together.
+  enum class Summary : std::uint8_t { None, LostElection, Applications, Progress, TwoLeaders };
+  Summary summary = Summary::None;
+  std::vector<std::string> unread = {};  // the words that have no part in the search
+  // Of all its words, also unread and misspelt ones. They choose the questions to offer.
+  std::vector<std::string_view> topics = {};
+  ServerSet servers = {};
+};
+
 // A question about an event at any time so far: "Why did A step down?" (event_question.h). Only
 // `why` reads it.
 struct Occurred {
@@ -205,6 +216,7 @@ struct Occurred {
   std::vector<std::string_view> messages = {};  // trace::messageName()
   std::optional<Time> until = {};
   bool first = false;  // it asks for the first such event, not for the latest
+  QuestionReading reading = {};
 };
 
 struct AnyCondition {
@@ -222,6 +234,8 @@ struct Condition {
   What what;
   // The sentence has a "not", which applies to each of its servers.
   bool negated = false;
+  // Of a state that a question asks about: its words, to offer other questions.
+  std::optional<Occurred> wording = {};
 
   // By meaning, not by position.
   bool operator==(const Condition& other) const {

@@ -55,10 +55,14 @@ bool stepsDown(const Fact& fact) {
 }
 bool cutsLinks(const Fact& fact) {
   const auto* link = fact.as<LinkChanged>();
-  return fact.is<Partitioned>() || (link && (link->before.up || !link->after.up));
+  return fact.is<Partitioned>() || (link && !link->after.up);
+}
+bool altersLink(const Fact& fact) {
+  const auto* link = fact.as<LinkChanged>();
+  return link && link->before.up && link->after.up;
 }
 bool mendsLinks(const Fact& fact) {
-  return fact.is<Healed>() || (fact.is<LinkChanged>() && !cutsLinks(fact));
+  return fact.is<Healed>() || (fact.is<LinkChanged>() && !cutsLinks(fact) && !altersLink(fact));
 }
 bool losesEntries(const Fact& fact) {
   const auto* crash = fact.as<Crashed>();
@@ -95,7 +99,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     // Elections.
     {"time-out", is<ElectionTimedOut>, Does, "timed out", Matter::Role},
     {"stand|election|term", is<BecameCandidate>, Does, "started an election", Matter::Role},
-    {"term|know term", is<TermAdopted>, Does},
+    {"term|know term", is<TermAdopted>, Does, "advanced its term"},
     {"not time-out|not stand|not election|not term", hearsHeartbeat, Does},
     {"reset|reset time-out", hearsHeartbeat, Does,
      "restarted its election timeout for a heartbeat"},
@@ -116,8 +120,8 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"not win|not win fail|not leader|not receive vote", is<VoteRefused, PreVoteRefused>, Suffers},
     {"not win named|not win fail named|not leader named|not receive vote",
      isLost<RequestVote::Request>, Does},
-    {"not win|not win fail|not leader|not receive vote|lose", countsRefusal, Does,
-     "been refused a vote", Matter::Leader},
+    {"not win|not win fail|not leader|not receive vote|lose", countsRefusal, Does, "",
+     Matter::Leader},
     {"not win named|not leader named", is<VoteGranted>, Does},
     {"not leader", any<leaderCrashes, leaderStepsDown>, Does},
     {"step-down|follower|step-down follower|stop leader", stepsDown, Does, "stepped down",
@@ -187,7 +191,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"not commit", is<CommitHeldBack>, Does},
     {"apply", is<Applied>, Does, "applied $thing", Matter::Apply},
     {"not apply|not apply again|apply again|answer entry", repeats, Does},
-    {"session|answer entry|not apply session", is<Replied>, Does, "answered for a session"},
+    {"session|answer entry|not apply session", is<Replied>, Does, "answered $thing"},
     {"outcome|not outcome|know commit|not know outcome", is<FateTold>, Does,
      "told the outcome of $thing"},
     {"lose entry named", knowsLost, Does},
@@ -297,6 +301,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"pause|stop|not fail|not fail leader|happen", is<Paused>, Does, "been paused"},
     {"resume|restart", is<Resumed>, Does, "been resumed"},
     {"partition|not fail|not fail leader", cutsLinks, TakesPart, "been cut off"},
+    {"link", altersLink, TakesPart},
     {"heal|heal partition|restart", mendsLinks, TakesPart, "been connected again"},
     {"clock", is<ClockDrifts>, Does, "had a clock that drifts"},
     {"violate", is<InvariantBroken, PropertyViolated>, TakesPart, "violated a property"},

@@ -18,7 +18,7 @@ constexpr std::size_t maxWords = 60;
 // What follows them is a second clause, or a comparison. The question is about the first.
 constexpr std::string_view conjunctions =
     "although though when after before while if instead rather but because since despite than "
-    "until";
+    "until during";
 
 bool isDigit(char c) { return '0' <= c && c <= '9'; }
 
@@ -30,6 +30,7 @@ class Reader {
       if (count != 0 && isAtSecondClause()) break;
       if (!takeCommand() && !takeNumbered() && !takeServer()) takeWord();
     }
+    rest = in_.rest();
     const ServerSet subject = subject_;
     event.agent = event.passive ? byAgent_ : subject;
     event.patient = event.passive ? subject | object_ : object_ | byAgent_;
@@ -38,6 +39,7 @@ class Reader {
   Occurred event;
   std::vector<std::string> words;  // in small letters
   std::string stranger;            // a word that stands where a server's name would
+  std::string_view rest;           // the second clause
 
  private:
   bool isAtSecondClause() const {
@@ -64,6 +66,10 @@ class Reader {
     const bool isOfClient = word.size() > 3 && word[0] == 'c' && isDigit(word[1]);  // c1.1
     if (found != all.end() || !(isOfClient || word.find_first_of("=^") != word.npos)) return false;
     const std::optional<EntryPattern> named = parseThing(in_.take()).value;
+    if (!named || (!isOfClient && named->command &&
+                   std::ranges::count(all, commandCalled(*named->command)) == 0)) {
+      event.reading.unread.emplace_back(word);
+    }
     if (named && named->index) thing() = *named;
     if (named && !named->index) noteCommand(commandCalled(named->command.value_or("")));
     return true;
@@ -88,7 +94,7 @@ class Reader {
   bool takeNumbered() {
     const std::string word = lowered(in_.peek());
     const std::optional<std::uint64_t> number = parseCount(in_.peek(1));
-    if (word == "at") return takeTime();
+    if (isAmong("at by around", word)) return takeTime();
     if (!number || !isAmong("entry index term", word)) return false;
     const bool isOfEntry = event.thing && !words.empty() && words.back() == "of";
     if (word != "term") thing().index = Index(*number);
@@ -164,7 +170,10 @@ class Reader {
     const std::string_view written = in_.take();
     std::string word = lowered(written);
     if (word.size() > 1 && std::string_view(".:;!?").contains(word.back())) word.pop_back();
-    const bool isDenied = word.ends_with("n't") || isAmong("didnt doesnt wasnt isnt cant", word);
+    const bool isDenied =
+        word.ends_with("n't") ||
+        isAmong("didnt doesnt wasnt isnt cant hasnt havent arent werent dont wont couldnt wouldnt",
+                word);
     if (word.ends_with("n't")) word.resize(word.size() - 3);
     if (word.ends_with("'s")) word.resize(word.size() - 2);
     if (isDenied && word.ends_with("nt")) word.resize(word.size() - 2);
@@ -232,7 +241,8 @@ Asked topicsOf(std::span<const std::string> words) {
   while (!words.empty()) {
     const Topics next = topicsAt(words);
     out.topics.insert(next.names.begin(), next.names.end());
-    out.hasUnknownWord |= next.words == 0 && !isFiller(words[0]) && !isDigit(words[0][0]);
+    out.hasUnknownWord |= next.words == 0 && !isFiller(words[0]) && !isDigit(words[0][0]) &&
+                          !isAmong("second third", words[0]);
     words = words.subspan(std::max<std::size_t>(next.words, 1));
   }
   return out;
@@ -255,32 +265,69 @@ int scoreOf(std::string_view set, const Asked& asked) {
 struct Choice {
   std::vector<std::uint16_t> kinds = {};
   int score = 0;
+  std::string topics = {};  // of the sets that fit
 };
 
 // The kinds that fit best, either among the obstacles or among the others.
 Choice bestKinds(const Asked& asked, bool obstacles) {
   Choice best;
   for (std::uint16_t place = 0; place < eventKinds().size(); ++place) {
-    int score = 0;
     for (const auto part : std::views::split(eventKinds()[place].topics, '|')) {
       const std::string_view set(part);
-      if (set.starts_with("not ") == obstacles) score = std::max(score, scoreOf(set, asked));
+      const int score = set.starts_with("not ") == obstacles ? scoreOf(set, asked) : 0;
+      if (score > best.score) best = {.score = score};
+      if (score == 0 || score < best.score) continue;
+      if (best.kinds.empty() || best.kinds.back() != place) best.kinds.push_back(place);
+      best.topics += filled("{} ", set);
     }
-    if (score > best.score) best = {.score = score};
-    if (score != 0 && score == best.score) best.kinds.push_back(place);
   }
   return best;
+}
+
+using Summary = QuestionReading::Summary;
+
+// The summary that the question asks for, and the topics that it accounts for.
+std::pair<Summary, std::string_view> summaryOf(const Asked& asked, const Reader& read) {
+  const auto has = [&](std::string_view set) { return asked.topics.contains(set); };
+  const auto isAll = [&](std::string_view used) { return unreadAmong(read.words, used).empty(); };
+  if (has("several") && !has("not")) return {Summary::TwoLeaders, "several"};
+  if (has("apply") && (has("count") || has("again"))) {
+    return {Summary::Applications, "apply count again client"};
+  }
+  if (!has("named") && !has("entry") && !read.event.until && !read.event.term &&
+      (has("progress") || (has("not") && has("happen"))) && isAll("progress stop")) {
+    return {Summary::Progress, "progress stop"};
+  }
+  const bool isOfElection = has("win") || (has("election") && has("fail")) ||
+                            (has("leader") && read.event.term && isAll(""));
+  const bool loses = has("lose") && isAll("lose") && !has("entry") && !has("leader") &&
+                     !has("message") && !has("heartbeat");
+  if (has("not") ? isOfElection : loses) return {Summary::LostElection, "win stand vote receive"};
+  return {Summary::None, ""};
 }
 
 }  // namespace
 }  // namespace event_question
 
-std::string lowered(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  if (const std::size_t at = out.find("’"); at != std::string::npos) {
-    out.replace(at, std::string_view("’").size(), "'");
+Occurred wordingOf(std::string_view text, const Cast& cast) {
+  using namespace event_question;
+  const Reader first(text, cast);
+  const Reader second(first.rest, cast);
+  Occurred out = first.event;
+  out.question = std::string(text) + "?";
+  std::set<std::string_view> topics;
+  for (const Reader* clause : {&first, &second}) {
+    out.reading.servers = out.reading.servers | clause->event.agent | clause->event.patient;
+    topics.merge(topicsOf(clause->words).topics);
+    std::string known;
+    for (const std::string_view topic : topics) known += filled("{} ", topic);
+    for (const std::string& word : unreadAmong(clause->words, known)) {
+      out.reading.unread.push_back(word);
+      const Topics near = topicsNear(word);
+      topics.insert(near.names.begin(), near.names.end());
+    }
   }
+  out.reading.topics.assign(topics.begin(), topics.end());
   return out;
 }
 
@@ -299,14 +346,23 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   const Choice obstacles = bestKinds(asked, true);
   const int score = std::max(kinds.score, obstacles.score);
   const bool isVague = score < strongWeight;
-  if (score == 0 || (isVague && asked.hasUnknownWord)) return {};
+  const auto [summary, summed] = summaryOf(asked, read);
   // Properties have capitals, too.
-  if (!read.stranger.empty() && !asked.topics.contains("violate")) {
+  if (score != 0 && !read.stranger.empty() && !asked.topics.contains("violate")) {
     return Wrong("{}", parseTarget(read.stranger, cast).wrong);
   }
+  if (summary == Summary::None && (score == 0 || (isVague && asked.hasUnknownWord))) return {};
   if (kinds.score == score) event.kinds = kinds.kinds;
   if (obstacles.score == score) event.obstacles = obstacles.kinds;
   event.question = std::string(text) + "?";
+  const std::string used =
+      filled("{}{}{}{}", kinds.score == score ? kinds.topics : "",
+             obstacles.score == score ? obstacles.topics : "", event.role ? "stand " : "", summed);
+  std::vector<std::string> unread = unreadAmong(read.words, used);
+  unread.insert(unread.end(), event.reading.unread.begin(), event.reading.unread.end());
+  if (!read.rest.empty()) unread.emplace_back(read.rest);
+  const QuestionReading whole = wordingOf(text, cast).reading;
+  event.reading = {summary, unread, whole.topics, whole.servers};
   const Condition condition{
       .at = {}, .text = event.question, .what = event, .negated = asked.topics.contains("not")};
   return {EventQuestion{condition, isVague}};

@@ -19,6 +19,9 @@ struct EventQuestion {
 // names no event; a mistake is a name that no server has.
 Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast);
 
+// The servers, topics and unknown words of any text, as a question without kinds of events.
+Occurred wordingOf(std::string_view text, const Cast& cast);
+
 // The word in small letters, with a plain apostrophe.
 std::string lowered(std::string_view word);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "scenario/language/event_question.h"
 #include "scenario/language/words.h"
 
 namespace raft::scenario {
@@ -34,7 +35,7 @@ constexpr Topic strongTopics[] = {
      "fell back,candidate follower,leader follower,become follower,became follower"},
     {"choose", "elect,choose,chose,pick"},
     {"vote", "vote,votedfor,ballot,requestvote"},
-    {"pre-vote", "pre-vote,prevote,pre vote,would vote,could win"},
+    {"pre-vote", "pre-vote,prevote,pre vote,would vote,whether could win"},
     {"follow", "follow,recognize,recognise,obey"},
     {"transfer", "transfer,hand over,handover,hand off,hand leadership,pass leadership,timeoutnow"},
     // What servers do with messages.
@@ -86,6 +87,7 @@ constexpr Topic strongTopics[] = {
     {"pause", "pause,freeze,froze,frozen,hang,hung"},
     {"resume", "resume,wake,woke,unpause"},
     {"partition", "partition,cut,isolate,disconnect,split,separate,link,lose network,lost network"},
+    {"link", "link"},
     {"heal", "heal,reconnect,repair,work again,partition end"},
     {"write", "write,wrote,written,persist,save,sync,flush"},
     {"durable", "durable"},
@@ -98,7 +100,8 @@ constexpr Topic strongTopics[] = {
 
 constexpr Topic weakTopics[] = {
     {"not",
-     "not,never,no,nobody,none,cannot,unable,fail,failure,stuck,uncommitted,lose election,"
+     "not,never,no,nobody,noone,nothing,neither,none,cannot,unable,fail,failure,stuck,uncommitted,"
+     "lose election,"
      "lost election,election fail,split vote,vote split,tie,behind,lag,lack,hold back,held back"},
     {"fail", "fail,failure,lose election,lost election,election fail,split vote,vote split,tie"},
     {"leader", "leader,lead,led,leadership"},
@@ -112,6 +115,9 @@ constexpr Topic weakTopics[] = {
     {"client", "client,client read"},
     {"disk", "disk"},
     {"again", "again,twice,retry,repeat,resend,resent,retransmit"},
+    {"count", "once,twice,two times,often,many times,double"},
+    {"several", "two leader,2 leader,both leader,multiple leader,several leader,split brain"},
+    {"progress", "stuck,progress,block,unavailable,deadlock,stall,hang,frozen"},
     {"start", "start,begin,began,boot"},
     {"stop", "stop,down"},
     {"know", "know,knew,learn,learnt,find out,found out"},
@@ -127,12 +133,12 @@ constexpr std::string_view fillers =
     "yet already now then ever suddenly really actually finally always keep keeps kept being be "
     "been is are was were do does did has have had can could will should would become becomes "
     "became "
-    "becoming another new newer next second third last latest old older former previous current "
+    "becoming another new newer next last latest old older former previous current "
     "first any anymore some one all of to for from by with on in into at as and or server servers "
     "node nodes decide decides decided get gets got gotten getting take takes took taken make "
     "makes "
     "made give gives gave given up off away why how when who what where which come exactly "
-    "whom about cluster";
+    "whom about cluster system could able manage managed itself please ,";
 
 struct MessageWord {
   std::string_view words;
@@ -169,6 +175,7 @@ bool isFormOf(std::string_view word, std::string_view base) {
 
 // The number of words of the phrase, if `words` begin with it; else 0. Fillers may stand between.
 std::size_t lengthOf(std::string_view phrase, std::span<const std::string> words) {
+  if (words.empty() || !words[0].starts_with(phrase[0])) return 0;  // spares most of the work
   std::size_t at = 0;
   for (const std::string_view base : partsOf(phrase, ' ')) {
     const auto isSkipped = [&] { return isFiller(words[at]) && !isFormOf(words[at], base); };
@@ -189,11 +196,54 @@ void noteLongest(const Topic& topic, std::span<const std::string> words, Topics&
 
 }  // namespace
 
+std::string lowered(std::string_view word) {
+  std::string out(word);
+  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  if (const std::size_t at = out.find("’"); at != std::string::npos) {
+    out.replace(at, std::string_view("’").size(), "'");
+  }
+  return out;
+}
+
 Topics topicsAt(std::span<const std::string> words) {
   Topics best;
   for (const Topic& topic : strongTopics) noteLongest(topic, words, best);
   for (const Topic& topic : weakTopics) noteLongest(topic, words, best);
   return best;
+}
+
+Topics topicsNear(std::string_view word) {
+  std::vector<std::string> known;
+  for (const auto topics :
+       {std::span<const Topic>(strongTopics), std::span<const Topic>(weakTopics)}) {
+    for (const Topic& topic : topics) {
+      for (const std::string_view phrase : partsOf(topic.phrases, ',')) {
+        if (phrase.contains(' ') || !word.starts_with(phrase[0])) continue;
+        known.emplace_back(phrase);
+        known.push_back(std::string(phrase) + (phrase.ends_with('e') ? "d" : "ed"));
+      }
+    }
+  }
+  const std::optional<std::string> near = nearest(word, known);
+  return near ? topicsAt({&*near, 1}) : Topics();
+}
+
+std::vector<std::string> unreadAmong(std::span<const std::string> words, std::string_view used) {
+  // These go with the verb of nearly any event, or the reader has narrowed the search by them.
+  constexpr std::string_view implied =
+      "not change leader follower election term entry message heartbeat happen";
+  const auto counts = [&](std::string_view it) {
+    return isAmong(used, it) || isAmong(implied, it);
+  };
+  std::vector<std::string> out;
+  while (!words.empty()) {
+    const Topics next = topicsAt(words);
+    std::string phrase = words[0];
+    for (std::size_t i = 1; i < next.words; ++i) phrase += " " + words[i];
+    if (!isFiller(phrase) && std::ranges::none_of(next.names, counts)) out.push_back(phrase);
+    words = words.subspan(std::max<std::size_t>(next.words, 1));
+  }
+  return out;
 }
 
 bool isWeakTopic(std::string_view name) {

@@ -16,6 +16,9 @@ struct Topics {
 // The longest known phrase at the beginning of `words`, in any inflection. Requires small letters.
 Topics topicsAt(std::span<const std::string> words);
 
+// The topics of the known word that is most like this unknown one, if there is one.
+Topics topicsNear(std::string_view word);
+
 // A weak topic, such as `leader` or `entry`, occurs in questions about nearly anything. It decides
 // only where the question has no other.
 bool isWeakTopic(std::string_view name);
@@ -24,5 +27,8 @@ bool isTopic(std::string_view name);
 bool isFiller(std::string_view word);
 // The names of the messages that the word means, as trace::messageName() has them. May be empty.
 std::vector<std::string_view> messagesCalled(std::string_view word);
+
+// The phrases of `words` that are unknown, or whose topics matter and are not among `used`.
+std::vector<std::string> unreadAmong(std::span<const std::string> words, std::string_view used);
 
 }  // namespace raft::scenario

@@ -101,8 +101,11 @@ Parsed<Condition> parseCondition(std::string_view text, const Cast& cast);
 // Whether the text is a question in English: "Why is A not leader?", "is there a leader".
 bool isQuestion(std::string_view text, const Cast& cast);
 // A question, as the condition that it asks about: "A is not leader", or an Occurred. Or a
-// condition itself.
+// condition itself. A question that it cannot read is an Occurred without kinds, whose answer
+// offers other questions.
 Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast);
+// The same for a file, where a question that it cannot read is a mistake.
+Parsed<Condition> parseKnownQuestion(std::string_view text, const Cast& cast);
 // The mistake in "A is leader for 5 s", or an empty text: in a file, a time has its own key.
 std::string timeInCondition(std::string_view text, const Cast& cast);
 

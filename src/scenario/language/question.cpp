@@ -47,6 +47,7 @@ constexpr Rewording rewordings[] = {{"yet ?", "?"},
                                     {"there is not a", "there is no"},
                                     {"there is not any", "there is no"},
                                     {"there is any", "there is a"},
+                                    {"it's", "it is"},
                                     {"that it is", "it is"},
                                     {"do think it is", "is"},
                                     {"do believe it is", "is"},
@@ -204,6 +205,9 @@ StateReading bestOf(const std::vector<std::string>& statements, const Cast& cast
 // does A win?", for that is the tense of the story.
 bool asksAboutState(std::string_view text, const StateReading& state, const EventQuestion& event) {
   if (!state.condition || state.condition->what.is<Happens>()) return false;
+  using enum QuestionReading::Summary;
+  const auto summary = event.condition.what.as<Occurred>()->reading.summary;
+  if (summary != None && summary != LostElection) return false;
   Tokens in(text);
   const bool asksWhy = lowered(in.peek()) == "why";
   const std::string verb = lowered(in.peek(asksWhy ? 1 : 0));
@@ -212,6 +216,12 @@ bool asksAboutState(std::string_view text, const StateReading& state, const Even
   if (state.doubt != Doubt::None) return false;
   const bool isAction = asksWhy && isAmong("do don't does doesn't", verb);
   return !isAction || (event.condition.negated && !state.condition->what.is<VotedFor>());
+}
+
+// Whether the condition takes a mere word for a command: "data is committed".
+bool inventsCommand(const Condition& condition, const Cast& cast) {
+  return !condition.what.is<Occurred>() && doubtAbout(condition, cast) == Doubt::NewCommand &&
+         condition.text.find_first_of("=.") == std::string::npos;
 }
 
 }  // namespace
@@ -223,7 +233,7 @@ bool isQuestion(std::string_view text, const Cast& cast) {
   return asks && !isOwnWord(first, cast);
 }
 
-Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
+Parsed<Condition> parseKnownQuestion(std::string_view text, const Cast& cast) {
   if (!isQuestion(text, cast)) return parseCondition(withoutMark(text, cast), cast);
   const bool mayBeRead =
       !isAmong("whom what when where which how can will", lowered(Tokens(text).peek()));
@@ -235,6 +245,21 @@ Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
   if (state.condition) return {state.condition};
   if (!event.wrong.empty()) return Wrong("{}", event.wrong);
   return unreadableQuestion(trimmed(text), statements, cast);
+}
+
+Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
+  Parsed<Condition> read = parseKnownQuestion(text, cast);
+  const bool mayAsk = text.contains('?') || isAmong(lowered(text), "why");
+  if (!isQuestion(text, cast) && (read.value || !mayAsk)) return read;
+  const std::string_view words = withoutMark(text, cast);
+  const Occurred wording = wordingOf(words, cast);
+  if (read.value && !inventsCommand(*read.value, cast)) {
+    if (!read.value->what.is<Occurred>()) read.value->wording = wording;
+    return read;
+  }
+  const std::string stranger = parseEventQuestion(words, cast).wrong;
+  if (!stranger.empty()) return Wrong("{}", stranger);
+  return {Condition{.at = {}, .text = wording.question, .what = wording}};
 }
 
 }  // namespace raft::scenario

@@ -216,7 +216,7 @@ class ConditionReader {
     const auto phrase = in_.scalar(value, "a condition, such as 'A is leader' or {leader: A}");
     if (!phrase) return;
     Parsed<Condition> said =
-        (moment_ == Moment::Asked ? parseQuestion : parseCondition)(*phrase, in_.cast);
+        (moment_ == Moment::Asked ? parseKnownQuestion : parseCondition)(*phrase, in_.cast);
     const std::string time = said.value ? "" : timeInCondition(*phrase, in_.cast);
     if (!time.empty()) said.wrong = time;
     std::optional<Condition> condition = in_.noted(value, said);

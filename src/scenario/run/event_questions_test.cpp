@@ -70,11 +70,11 @@ TEST(EventQuestion, AboutAnElection) {
        {"Who voted for A first?", "12 ms, B votes for A", "B has not voted"}});
   expectAnswers(
       "elections/split-vote",
-      {{"Why did nobody win the election?", "160 ms, there is no leader", "are split", 160},
-       {"Why did nobody win term 1?", "322.833 ms, C's election timeout", "voted for itself"},
+      {{"Why did nobody win the election?", "152 ms, nobody has won term 1", "are split", 160},
+       {"Why did nobody win term 1?", "324.833 ms, nobody has won term 1", "voted for itself"},
        {"Why did B refuse to vote for A?", "152 ms, B refuses to vote for A", "for itself", 160},
        {"Why did A go back to being a follower?", "324.833 ms, A returns", "newer term 2"},
-       {"Why did A lose the election?", "154 ms, A receives a refusal", "voted for itself"},
+       {"Why did A lose the election?", "324.833 ms, A has not won term 1", "voted for itself"},
        {"Why did A vote for A?", "150 ms, A becomes a candidate", "timeout (150 ms) elapses"},
        {"Why did C append a no-op?", "326.833 ms, C appends 1^2 (no-op)", "can commit"}});
 }
@@ -120,8 +120,8 @@ TEST(EventQuestion, AboutACrashAndASplitVote) {
       "challenge/4-crash-and-split-vote",
       {{"Who did E vote for in term 2?", "202 ms, E votes for D in term 2", "has not voted"},
        {"Did B vote in term 2?", "200 ms, B becomes a candidate in term 2", "elapses"},
-       {"Why did B lose the election?", "205 ms, B receives a refusal", "E has already voted"},
-       {"Why didn't D win?", "205 ms, D receives a refusal", "2 of 5 votes and needs 3"},
+       {"Why did B lose the election?", "371.09 ms, B has not won term 2", "E has already voted"},
+       {"Why didn't D win?", "371.09 ms, D has not won term 2", "2 of 5 votes, from D and E"},
        {"Why did A become a follower?", "373.09 ms, A restarts as a follower", "scenario"},
        {"Why did A stop being leader?", "", "A crashes as leader"}});
 }
@@ -195,6 +195,51 @@ TEST(EventQuestion, WithAFalsePremiseIsToldWhatHappenedInstead) {
        {"Why did B vote for C?", "400 ms, B has not granted a vote to C", "C votes for B", 400},
        {"Why didn't A win term 1?", "14 ms, A becomes leader", "a majority", 400},
        {"Why did Zed step down?", "there is no server 'Zed'", ""}});
+}
+
+TEST(EventQuestion, ThatNeedsSeveralEvents) {
+  expectAnswers("clients/retried-without-session",
+                {{"Why was append x 1 applied twice?", "", "has no session"}});
+  expectAnswers("clients/retried-command",
+                {{"Why was append x 1 applied twice?", "", "append x 1 once"}});
+  expectAnswers("course/07-a-minority", {{"Why is the cluster stuck?", "", "2 of 5"}});
+  expectAnswers("paper/figure-8-d", {{"Why was SetX=2 never committed?", "", "§5.4.2"}});
+  expectAnswers(
+      "partitions/minority-leader",
+      {{"Why were there two leaders?", "245.845 ms, E leads term 2 while A", "partitioned"}});
+}
+
+Explanation explained(const std::string& question, const Scenario& scenario) {
+  const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
+  if (!condition.value) return {.holds = false, .answer = {condition.wrong}};
+  scenario::Run run(scenario, {.followed = &*condition.value});
+  run.finish();
+  return run.why(*condition.value);
+}
+
+TEST(EventQuestion, DeniesNothingWhileWordsRemain) {
+  const Scenario scenario = shipped("challenge/3-leader-failure");
+  EXPECT_EQ(explained("why did C die", scenario).understood, "Understood as: Why has C crashed?");
+  for (const std::string rest : {"quietly", "twice", "after B won"}) {
+    const Explanation is = explained("why did C die " + rest, scenario);
+    EXPECT_FALSE(is.isAnswered);
+    EXPECT_EQ(is.understood, "Not understood: '" + rest + "'.");
+  }
+}
+
+TEST(EventQuestion, EachOfferIsAnsweredAsPrinted) {
+  for (const char* name :
+       {"challenge/4-crash-and-split-vote", "paper/figure-8-d", "clients/retried-command"}) {
+    const Scenario scenario = shipped(name);
+    for (const char* question : {"Why is the sky blue?", "why was entry 2 comitted"}) {
+      const std::vector<std::string> offers = explained(question, scenario).offers;
+      EXPECT_FALSE(offers.empty()) << name << ": " << question;
+      for (const std::string& offer : offers) {
+        const Explanation is = explained(offer, scenario);
+        EXPECT_TRUE(is.holds && !is.understood.contains("Not understood")) << name << ": " << offer;
+      }
+    }
+  }
 }
 
 TEST(EventQuestion, AStepMayAskOne) {

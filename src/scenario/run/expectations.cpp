@@ -61,10 +61,14 @@ void Run::answer(const AskWhy& question) {
   settle();
   if (!narrator_) return;
   for (const Condition& condition : question.conditions) {
-    const Explanation is = why(condition);
+    Explanation is = why(condition);
     std::string answer;
     if (condition.what.is<Occurred>())
       answer = filled("At {}, {}.", trace::text(is.time), is.verdict);
+    const auto* asked = condition.what.as<Occurred>();
+    if (asked && !asked->reading.unread.empty()) answer = filled("{} {}", is.understood, answer);
+    // The reader of a story cannot ask: leave out the offers and the line above them.
+    if (!is.offers.empty()) is.answer.resize(is.answer.size() - is.offers.size() - 1);
     for (const std::string& sentence : is.answer) answer += (answer.empty() ? "" : " ") + sentence;
     if (answer.ends_with('.')) answer.pop_back();  // the story adds the full stop
     tell(trace::WhyAsked{condition.text, is.holds}, answer);

@@ -19,7 +19,7 @@ using testing::StartsWith;
 const std::string cluster = three + "steps:\n  - at: 30 ms\n    propose: [SetX=1, put y 2]\n";
 
 std::string meaningOf(const std::string& question) {
-  const Parsed<Condition> condition = parseQuestion(question, castOf(read(cluster)));
+  const Parsed<Condition> condition = parseKnownQuestion(question, castOf(read(cluster)));
   return condition.value ? condition.value->text : condition.wrong;
 }
 

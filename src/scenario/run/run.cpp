@@ -66,6 +66,7 @@ std::vector<Occurred> eventsAskedAbout(const Scenario& scenario, const Condition
   std::vector<Occurred> out;
   const auto add = [&](const Condition& condition) {
     if (std::optional<Occurred> event = eventOf(condition)) out.push_back(std::move(*event));
+    if (condition.wording) out.push_back(*condition.wording);
   };
   if (followed) add(*followed);
   for (const Step& step : scenario.steps) {
