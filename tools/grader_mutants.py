@@ -1,9 +1,10 @@
 """Mutates a reference Raft mechanically, grades each mutant, and lists those that pass.
 
-usage: grader_mutants.py RAFTLAB [--parts] [--level 2|3] [--only NUMBER...]
+usage: grader_mutants.py RAFTLAB [--parts] [--level 2|3] [--quick] [--only NUMBER...]
 
 A mutant lacks a statement, has another comparison, index or condition, or has two lines swapped.
 Read each survivor: it is harmless, or the grader needs a test. It takes about forty minutes.
+With --quick, a mutant gets only the first round. Then run the survivors with --only.
 """
 from __future__ import annotations
 
@@ -25,6 +26,11 @@ COMPARISONS: dict[type[ast.cmpop], tuple[type[ast.cmpop], ...]] = {
     ast.GtE: (ast.Gt, ast.LtE), ast.Eq: (ast.NotEq, ast.LtE, ast.GtE),
     ast.NotEq: (ast.Eq, ast.Lt, ast.Gt), ast.In: (ast.NotIn,)}
 INDEX_NAMES = {"index", "previous", "verified", "match", "copies", "servers", "covered"}
+# The flags of each grading, in two rounds. The first failure ends them, and most come early.
+ROUNDS = (["--seeds 2..2"], ["--seeds 1..12"])
+ROUNDS_OF_PARTS = ([f"--seeds 2..4 --topic {test}" for test in (
+    "retry", "deposed-read", "late-snapshot", "snapshot-restart", "long-conflict", "read")],
+    ["--topic clients", "--topic snapshots", "--topic paper"])
 
 
 def shifted(node: ast.expr) -> Iterator[ast.expr]:
@@ -111,19 +117,23 @@ def mutants_of(source: str) -> Iterator[tuple[str, str]]:
                                        value))
 
 
-def grade(raftlab: Path, source: str) -> tuple[str, str]:
-    """Returns "failed" and the rule, "noted" and the first note, or another verdict."""
+def grade(raftlab: Path, source: str, gradings: list[str]) -> tuple[str, str]:
+    """Returns "failed" and the failure, "noted" and the first note, or another verdict."""
     environment = {**os.environ, "PYTHONPATH": str(KIT), "PYTHONDONTWRITEBYTECODE": "1"}
+    notes: list[str] = []
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "mutant.py").write_text(source, "utf-8")
-        for seeds in ("2..2", "1..12"):  # most fail with any seed
+        for flags in gradings:
             done = subprocess.run(
-                [raftlab, "grade", "--json", "--seeds", seeds, "--", sys.executable, "mutant.py"],
+                [raftlab, "grade", "--json", *flags.split(), "--", sys.executable, "mutant.py"],
                 cwd=folder, env=environment, capture_output=True, check=False)
             report = json.loads(done.stdout)
-            if report["failure"] or report["cannotStart"]:
-                return "failed", (report["failure"] or {}).get("rule", "cannot start")
-    return ("noted", report["notes"][0][:80]) if report["notes"] else (report["verdict"], "")
+            if report["cannotStart"]:
+                return "failed", "cannot start"
+            if report["failure"]:
+                return "failed", "{rule}: {sentence} {advice}".format(**report["failure"])
+            notes += report["notes"]
+    return ("noted", notes[0][:80]) if notes else (report["verdict"], "")
 
 
 def main() -> None:
@@ -131,17 +141,20 @@ def main() -> None:
     parser.add_argument("raftlab", type=lambda path: Path(path).resolve())
     parser.add_argument("--parts", action="store_true", help="mutate reference_parts.py")
     parser.add_argument("--level", type=int, choices=(2, 3), default=2)
+    parser.add_argument("--quick", action="store_true", help="run only the first round")
     parser.add_argument("--only", type=int, nargs="+", metavar="NUMBER")
     arguments = parser.parse_args()
     name = "reference_parts.py" if arguments.parts else "reference.py"
     source = (KIT / name).read_text("utf-8")
     if arguments.level == 2:
         source = source.replace(', messages="paper"', "")
+    first, second = ROUNDS_OF_PARTS if arguments.parts else ROUNDS
+    gradings = first if arguments.quick else first + second
     counts: Counter[str] = Counter()
     for number, (what, mutant) in enumerate(mutants_of(source), 1):
         if arguments.only and number not in arguments.only:
             continue
-        verdict, detail = grade(arguments.raftlab, mutant)
+        verdict, detail = grade(arguments.raftlab, mutant, gradings)
         counts[verdict] += 1
         print(f"{number:4} {verdict:7} line {what}  {detail}", flush=True)
     print(", ".join(f"{count} {verdict}" for verdict, count in counts.most_common()))

@@ -177,6 +177,7 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
   addEvent(now, std::move(step));
   if (processError) failWithProcessError(now, mirror.id, *std::move(processError));
   if (!hasKnownLog) failWithUnknownSnapshot(now, mirror.id);
+  if (!isOver()) checkEndlessExchange(std::get<Step>(record_.events.back().what));
 }
 
 // Returns false if no log has had the entry with which its snapshot ends.

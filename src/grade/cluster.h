@@ -98,6 +98,7 @@ class Cluster final : public sim::Foreign {
   void recordOutput(Time now, Step& step, Effects& out);
   void scheduleWakeUp(Time now, Step& step);
   std::optional<ProcessError> checkFloodLimits(Time now, Step& step);
+  void checkEndlessExchange(const Step& step);
   void failWithProcessError(Time now, ServerId server, ProcessError processError);
   void persistLatestStep(Node& node);
   void release(Node& node);
@@ -123,6 +124,7 @@ class Cluster final : public sim::Foreign {
   std::uint64_t printedBytes_ = 0;  // of debug output
   Time windowStart_ = {};           // of the present window of one timeout
   std::uint64_t messagesInWindow_ = 0;
+  std::uint64_t endlessInWindow_ = 0;  // those of them with endlessHops
 };
 
 }  // namespace raft::grade

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "grade/cluster.h"
+#include "grade/diagnosis.h"
 #include "grade/limits.h"
 #include "grade/words.h"
 
@@ -10,6 +11,13 @@ namespace raft::grade {
 namespace {
 
 constexpr std::uint64_t judgeBytesPerEntry = 240;  // the memory that the judge needs for it
+
+bool changesNothing(const Step& step) {
+  const auto applies = [](const Line& line) { return std::holds_alternative<AppliedLine>(line); };
+  return step.before.term == step.after.term && step.before.log == step.after.log &&
+         step.before.committed == step.after.committed &&
+         std::ranges::none_of(step.answer.lines, applies);
+}
 
 }  // namespace
 
@@ -36,7 +44,7 @@ std::uint64_t Cluster::storedGrowth(ServerId server) const {
 std::optional<ProcessError> Cluster::checkFloodLimits(Time now, Step& step) {
   if (now - windowStart_ > traits_.timeout) {
     windowStart_ = now;
-    messagesInWindow_ = 0;
+    messagesInWindow_ = endlessInWindow_ = 0;
   }
   messagesInWindow_ += step.sent.size();
   recordBytes_ += sizeof(Event) + step.input.size() + 2 * step.answer.text.size();
@@ -56,6 +64,20 @@ std::optional<ProcessError> Cluster::checkFloodLimits(Time now, Step& step) {
   return ProcessError{
       .sentence = fmt::format("floods the grader: the record of one run needs more than {} MB",
                               maxRecordBytes / 1'000'000)};
+}
+
+// A few long exchanges are legal: a leader may search a long log, or poll its followers. But those
+// that never end pile up, since each heartbeat starts another.
+void Cluster::checkEndlessExchange(const Step& step) {
+  if (step.cause != Step::Cause::Message || !changesNothing(step)) return;
+  for (const std::uint64_t id : step.sent) {
+    Message& message = record_.messages[id];
+    if (message.to == message.from) continue;
+    message.idleHops = record_.messages[step.message].idleHops + 1;
+    if (message.idleHops >= endlessHops && ++endlessInWindow_ == stormMessages) {
+      return fail(whyEndless(*this, message));
+    }
+  }
 }
 
 void Cluster::failWithProcessError(Time now, ServerId server, ProcessError processError) {

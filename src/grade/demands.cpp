@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "grade/diagnosis.h"
 #include "grade/limits.h"
 #include "grade/trial.h"
 #include "grade/words.h"
@@ -137,7 +138,8 @@ std::optional<Finding> Trial::awaitLastCommand(const ServerSet& group) {
                      fmt::format("{} applied the last command, {}, but {} did not, in {} on a good "
                                  "network.",
                                  other, command, one, span),
-                     adviceForLastCommand(state(one), state(leader)));
+                     adviceOnSnapshot({cluster_, group, begin, now_}, one, leader)
+                         .value_or(adviceForLastCommand(state(one), state(leader))));
   }
   // A leader may drop a command. But one that the next command brings to light was held back.
   propose(leader);

@@ -278,6 +278,13 @@ std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
   });
   if (refusals.size() < 5) return {};
   const Seen& last = refusals.back();
+  const auto say = [&](const std::string& what, Advice advice) {
+    return findingOf(rule::in("§5.4.1", broken), stall.now, {last.server, last.sender}, what,
+                     std::move(advice));
+  };
+  if (const std::string claim = misstatedLogText(stall.record(), *last.step); !claim.empty()) {
+    return say(claim + " It did not get the vote.", adviceOnMisstatedLog(stall.record()));
+  }
   const Terms& own = *last.after().log;
   const Terms& theirs = *last.sending->after.log;
   const std::string sentence =
@@ -286,8 +293,15 @@ std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
       (own == theirs ? "Their logs are equal."
                      : fmt::format("Its log {}, and that of {} {}.", endText(own), last.sender,
                                    endText(theirs)));
-  return findingOf(
-      rule::in("§5.4.1", broken), stall.now, {last.server, last.sender}, sentence,
+  if (!last.rpc) {  // the mistake may be on either side
+    return say(
+        sentence,
+        adviceOnMisstatedLog(stall.record()).text +
+            " A server that has not voted compares the last terms, and then the lengths. It "
+            "votes for a log that is at least as up to date, and records that in `votedFor`.");
+  }
+  return say(
+      sentence,
       theirs.size() < own.size()
           ? Advice("Compare the last terms first. Length counts only if they are equal.")
           : Advice("A server that has not voted in a term votes for a candidate whose log is at "

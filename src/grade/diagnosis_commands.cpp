@@ -45,6 +45,11 @@ std::optional<Finding> whyNotOffered(const Stall& stall, const ServerSet& behind
                   story::excerpt(offered.back(), 40)));
 }
 
+// Whether the log has the entry before those of the request.
+bool fitsLog(const Rpc& request, const std::shared_ptr<const Terms>& log) {
+  return request.logIndex == 0 || (log && hasEntry(*log, request.logIndex, request.logTerm));
+}
+
 // Only the paper's messages show why a follower lacks entries.
 Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   const Steps steps = stepsOf(stall);
@@ -55,12 +60,21 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   };
   const Steps requests = between(leader, follower, Rpc::Kind::AppendEntries);
   const Steps responses = between(follower, leader, Rpc::Kind::AppendResponse);
-  const auto fits = [](const Seen& each) {
-    const std::shared_ptr<const Terms>& log = each.before().log;
-    const std::uint64_t index = each.rpc->logIndex;
-    return index == 0 || (log && index <= log->size() && (*log)[index - 1] == each.rpc->logTerm);
-  };
+  const Steps wrong = where(
+      requests, [](const Seen& each) { return !fitsLog(*each.rpc, each.sending->after.log); });
+  if (stall.record().paperMessages && !wrong.empty()) {
+    return fmt::format(
+        "{} sent `prevLogIndex` {} with `prevLogTerm` {}, but has no such entry itself. "
+        "A request names the leader's entry before the new ones.",
+        leader, wrong.back().rpc->logIndex, wrong.back().rpc->logTerm);
+  }
+  const auto fits = [](const Seen& each) { return fitsLog(*each.rpc, each.before().log); };
   const bool refuses = !responses.empty() && !responses.back().rpc->accepted;
+  if (refuses && !requests.empty() && std::ranges::all_of(requests, fits)) {
+    return "It refuses requests that fit its log. A follower accepts a request of its leader if "
+           "`prevLogIndex` is 0, or if that entry has the term `prevLogTerm`.";
+  }
+  if (std::optional<Advice> advice = adviceOnSnapshot(stall, follower, leader)) return *advice;
   if (refuses && !requests.empty() && std::ranges::none_of(requests, fits)) {
     return "It refuses, and no request fits its log. After a refusal, send earlier entries "
            "(`nextIndex`).";
@@ -68,10 +82,6 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   const auto hasEntries = [](const Seen& each) { return !each.rpc->entries.empty(); };
   if (!requests.empty() && std::ranges::none_of(requests, hasEntries)) {
     return "It got only requests without entries. A leader sends each follower what it lacks.";
-  }
-  if (refuses && !requests.empty() && std::ranges::all_of(requests, fits)) {
-    return "It refuses requests that fit its log. A follower accepts a request of its leader if "
-           "`prevLogIndex` is 0, or if that entry has the term `prevLogTerm`.";
   }
   return "A leader sends each follower all entries that it lacks, also old ones (`nextIndex`), "
          "and the follower appends them.";
@@ -82,7 +92,8 @@ std::optional<Finding> whyLacking(const Stall& stall, ServerId leader, const Ser
   for (const ServerId id : servers) {
     const std::shared_ptr<const Terms>& own = stall.cluster.state(id).log;
     const std::size_t lacks = own && leaders ? leaders->size() - commonLength(*own, *leaders) : 0;
-    if (lacks <= fewEntries) continue;  // the latest may be in flight
+    // The latest may be in flight.
+    if (lacks <= fewEntries && !adviceOnSnapshot(stall, id, leader)) continue;
     return noProgress(stall, {id, leader},
                       fmt::format("{} is still {} behind after {} on a good network.", id,
                                   entriesOrNone(lacks), spanText(stall.span())),
@@ -179,6 +190,70 @@ bool hasSteadyLeader(const Stall& stall) {
 }
 
 }  // namespace
+
+std::optional<Advice> adviceOnSnapshot(const Stall& stall, ServerId follower, ServerId leader) {
+  const ReportedState& own = stall.cluster.state(follower);
+  const ReportedState& theirs = stall.cluster.state(leader);
+  const std::uint64_t covered = theirs.snapshotIndex.value_or(0);
+  if (covered == 0 || !own.log || !theirs.log) return {};
+  const std::size_t common = commonLength(*own.log, *theirs.log);
+  const Record& record = stall.record();
+  const Steps steps = stepsOf(record, {follower}, stall.now - stall.span() / 2);
+  const bool getsSnapshots = std::ranges::any_of(steps, [&](const Seen& each) {
+    return each.sender == leader &&
+           record.lineOf(record.messages[each.step->message]).isNamedSnapshot;
+  });
+  if (common >= covered) {
+    if (!getsSnapshots || common == theirs.log->size()) return {};
+    return Advice(
+        fmt::format("{} has all that the snapshot of {} covers, and still gets snapshots. A "
+                    "follower answers each one, also a repeated one, and the leader continues with "
+                    "the entries after it.",
+                    follower, leader));
+  }
+  const std::string lacks = fmt::format("{} lacks entry {}, which the snapshot of {} covers. ",
+                                        follower, common + 1, leader);
+  const auto installs = [](const Seen& each) {
+    return each.before().snapshotIndex != each.after().snapshotIndex;
+  };
+  if (getsSnapshots && std::ranges::none_of(steps, installs)) {
+    return Advice(lacks +
+                  "It gets a snapshot, and does not install it. A leader sends its latest "
+                  "snapshot, and a follower installs it unless it has that snapshot's last entry, "
+                  "with the same term.");
+  }
+  return Advice(lacks +
+                "A leader sends such a follower its snapshot, again if that is lost, and the "
+                "follower installs it.");
+}
+
+Finding whyEndless(const Cluster& cluster, const Message& last) {
+  const Record& record = cluster.record();
+  const Stall stall{cluster,
+                    {last.from, last.to},
+                    last.sent - std::min(record.timeout, last.sent.sinceOrigin()),
+                    last.sent};
+  std::string sentence = fmt::format(
+      "{} answer each other without end: {} messages in a row changed nothing, and the servers "
+      "sent "
+      "{} of this kind within {}.",
+      namesOf(stall.group), last.idleHops, stormMessages, spanText(record.timeout));
+  Advice advice =
+      "An exchange ends when it has nothing new to tell. The next heartbeat starts another.";
+  if (const ServerSet leaders = stall.inRole(RoleName::Leader); leaders.size() == 1) {
+    const ServerId follower = (stall.group - leaders).last();
+    const std::shared_ptr<const Terms>& own = cluster.state(follower).log;
+    const Steps led = stepsOf(record, leaders, stall.begin);  // later entries may be in flight
+    const std::shared_ptr<const Terms> theirs = led.empty() ? nullptr : led.front().before().log;
+    if (own && theirs && commonLength(*own, *theirs) < theirs->size()) {
+      sentence += fmt::format(" {} stays behind.", follower);
+      advice = adviceOnLacking(stall, follower, leaders.last());
+    }
+  }
+  Finding finding = noProgress(stall, stall.group, std::move(sentence), std::move(advice));
+  finding.isEndless = true;
+  return finding;
+}
 
 Finding whyNoProgress(const Stall& stall, std::uint64_t earlier) {
   const Cluster& cluster = stall.cluster;

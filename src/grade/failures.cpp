@@ -53,6 +53,7 @@ bool leadsTo(const Finding& finding, const Seen& seen, bool isLastStep) {
 }  // namespace
 
 void Failures::add(TrialResult played) {
+  endlessRuns_ += findingIn(played).isEndless ? 1 : 0;
   for (Group& group : groups_) {
     const bool isAlike = findingIn(group.played).rule == findingIn(played).rule &&
                          rankOf(group.played) == rankOf(played);
@@ -72,6 +73,7 @@ const TrialResult* Failures::first() const {
 }
 
 bool Failures::shouldStopGrading() const {
+  if (endlessRuns_ >= maxEndlessRuns) return true;
   return std::ranges::any_of(groups_, [](const Group& group) {
     return group.played.script.challenge || group.played.hasHung();
   });

@@ -16,7 +16,7 @@ class Failures {
   // The run to show. Null if there is none.
   const TrialResult* first() const;
   // Whether further tests are useless: the paper's tests build on the challenge, and a program that
-  // hangs would hang in each run.
+  // hangs would hang in each run. Endless exchanges take almost as long.
   bool shouldStopGrading() const;
 
  private:
@@ -26,6 +26,7 @@ class Failures {
     std::uint64_t count = 1;
   };
   std::vector<Group> groups_;
+  std::uint64_t endlessRuns_ = 0;
 };
 
 // If heartbeats of a server that does not lead have caused the finding, says so in it.

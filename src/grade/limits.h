@@ -20,6 +20,8 @@ inline constexpr std::int64_t timeoutsToStayLeader = 10;
 inline constexpr std::int64_t timeoutsToApply = 40;  // plus one for each earlier command
 // So many messages in one timeout end the wait for a command after timeoutsToStayLeader.
 inline constexpr std::size_t stormMessages = 3'000;
+// They end any run at once if each follows so many messages in a row that changed nothing.
+inline constexpr std::uint64_t endlessHops = 100;
 
 // Notes about waste. A leader needs 12 messages for each follower in an election timeout.
 inline constexpr std::uint64_t maxCalmMessages = 48;
@@ -73,6 +75,7 @@ inline constexpr std::size_t maxRedeliveredMessages = 60;     // in one action
 // A test goes on after a failure until it has this many runs: another run may break a rule that is
 // closer to the cause.
 inline constexpr std::uint64_t runsOfFailingTest = 3;
+inline constexpr std::uint64_t maxEndlessRuns = 2 * runsOfFailingTest;  // they end the grading
 // The shrinker replays from the start, and stops at whichever of these comes first.
 inline constexpr std::uint64_t maxShrinkRuns = 150;
 inline constexpr std::uint64_t maxShrinkSteps = 100'000;

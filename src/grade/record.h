@@ -21,8 +21,9 @@ struct Message {
   ServerId from;
   ServerId to;
   Time sent;
-  std::uint64_t step = 0;  // the index of the sending step in Record::events
-  std::size_t line = 0;    // the index of its SendLine in that step's Answer::lines
+  std::uint64_t step = 0;      // the index of the sending step in Record::events
+  std::size_t line = 0;        // the index of its SendLine in that step's Answer::lines
+  std::uint64_t idleHops = 0;  // the messages in a row that led to it, and changed nothing
 };
 
 // One input line from the grader, and the program's answer to it.
@@ -86,6 +87,7 @@ struct Finding {
   ServerSet servers = {};                    // those that the sentence is about; empty: all
   std::vector<std::string> stderrTail = {};  // ProcessError::stderrTail
   std::string cause = {};                    // tells the causes of one rule apart; never shown
+  bool isEndless = false;                    // the servers answer each other without end
 };
 
 struct Record {
@@ -105,6 +107,12 @@ struct Record {
   bool isCommand(std::uint64_t id) const { return id >= 1 && id <= commands.size(); }
   bool isRead(std::uint64_t id) const {
     return id >= firstReadId && id - firstReadId < reads.size();
+  }
+  // The command that this line applies or replies to. Empty if there is none.
+  std::string_view confirmedBy(const Line& line) const {
+    if (const auto* applied = std::get_if<AppliedLine>(&line)) return applied->command;
+    const auto* reply = std::get_if<ReplyLine>(&line);
+    return reply && isCommand(reply->id) ? commands[reply->id - 1] : std::string_view();
   }
   const Step& stepOf(const Message& message) const {
     return std::get<Step>(events[message.step].what);

@@ -31,6 +31,24 @@ void retryAtNextLeader(Trial& trial, ServerId leader, const std::string& command
   trial.heal();
 }
 
+// All messages that are on their way are lost. That is too brief for an election.
+void loseMessages(Trial& trial, const ServerSet& group) {
+  trial.partition({});
+  trial.wait(trial.latency());
+  trial.partition({group});
+}
+
+// A leader may number its rounds of confirmation anew after a restart, so that old responses fit.
+ServerId reelectAfterReads(Trial& trial, ServerId leader) {
+  for (int i = 0; i < 4; ++i) {
+    readAt(trial, {leader});
+    trial.wait(trial.ms(12));
+  }
+  reboot(trial, trial.all(), trial.ms(20));
+  elect(trial, leader, trial.all(), 2);
+  return replicate(trial);
+}
+
 }  // namespace
 
 // The followers, and so the next leader, do not yet know that the last write is committed.
@@ -43,6 +61,7 @@ bool testRead(Trial& trial) {
     trial.partition({trial.all() - ServerSet{leader}});
     readAt(trial, trial.all());
     if (const std::optional<ServerId> next = electAny(trial, trial.all() - ServerSet{leader})) {
+      if (i == 1) loseMessages(trial, trial.all() - ServerSet{leader});  // such as its no-op
       readAt(trial, {*next});
       trial.wait(trial.ms(60));
       readAt(trial, {*next});
@@ -50,6 +69,10 @@ bool testRead(Trial& trial) {
     trial.demand(Demand::Answers);
     trial.heal();
   }
+  // A read whose messages are lost must not block later ones.
+  readAt(trial, {trial.demand(Demand::Progress)});
+  loseMessages(trial, trial.all());
+  trial.demand(Demand::Answers);
   // A retry and a read right behind a write that cannot commit.
   const ServerId leader = trial.demand(Demand::Progress);
   isolateLeader(trial, leader, 0);
@@ -62,26 +85,32 @@ bool testRead(Trial& trial) {
   return true;
 }
 
-// The old leader runs on, or is stopped. It gets old responses, and then hears of the new term.
+// The old leader runs on, or is stopped. It gets old responses, copies of those of its minority, and then hears of the new term.
 bool testDeposedRead(Trial& trial) {
   bool isDeposed = false;
   for (const bool stops : {false, true}) {
-    const ServerId old = trial.demand(Demand::Answers);
+    ServerId old = trial.demand(Demand::Answers);
+    if (!stops && trial.record().seed % 2 == 0) old = reelectAfterReads(trial, old);
     write(trial, old);
     readAt(trial, {old});
-    trial.wait(trial.ms(stops ? 2 : 60));
+    trial.wait(stops ? trial.latency() : trial.ms(60));
     const ServerSet others = isolateLeader(trial, old, 0);
     readAt(trial, {old});
     if (stops) trial.stop({old});
     const std::optional<ServerId> next = electAny(trial, others);
-    const std::string command =
-        write(trial, next && trial.reportsRoles() ? *next : replicate(trial));
+    const ServerId leader = next && trial.reportsRoles() ? *next : replicate(trial);
+    // The old leader may then catch up in several steps, while its reads still wait.
+    if (stops) trial.propose(leader, randomBetween(trial, 0, 12));
+    const std::string command = write(trial, leader);
     const Requests& requests = trial.cluster().requests();
     isDeposed |= requests.repliesTo(requests.idOf(command)) != 0;
     trial.resume({old});
     readAt(trial, trial.all() - others);
-    if (!trial.assumesOrder()) trial.redeliver({old});
-    trial.wait(trial.ms(60));
+    // Its minority answers at once, or after the next heartbeat.
+    for (const std::int64_t pause : {60, 12}) {
+      if (!trial.assumesOrder()) trial.redeliver({old});
+      trial.wait(trial.ms(pause));
+    }
     trial.heal();
     readAt(trial, {old});
     trial.wait(trial.ms(120));

@@ -4,6 +4,19 @@
 namespace raft::grade {
 namespace {
 
+// Crashes the leader inside its present step, if that confirms a command before a `store`.
+void crashBeforeLateStore(Trial& trial, ServerId leader) {
+  const Step* step = trial.cluster().stepAt(trial.now(), leader);
+  if (!step) return;
+  bool hasConfirmed = false;
+  for (std::size_t i = 0; i < step->answer.lines.size(); ++i) {
+    const Line& line = step->answer.lines[i];
+    if (hasConfirmed && std::holds_alternative<StoreLine>(line))
+      return trial.crashInStep(leader, i);
+    hasConfirmed |= !trial.record().confirmedBy(line).empty();
+  }
+}
+
 // The leader commits with `holders`, which all crash. `survivor` is the first of them to return, so
 // the others depend on its copy. Returns whether anything was applied.
 bool commitAndCrash(Trial& trial, ServerId leader, const ServerSet& holders, ServerId survivor,
@@ -13,6 +26,7 @@ bool commitAndCrash(Trial& trial, ServerId leader, const ServerSet& holders, Ser
   trial.propose(leader, commands);
   const bool hasApplied = trial.runUntil(
       trial.timeouts(1), [&] { return trial.cluster().newestApplied(leader) > earlier; });
+  crashBeforeLateStore(trial, leader);
   trial.crash(holders);
   trial.wait(trial.ms(10));
   const ServerSet group =

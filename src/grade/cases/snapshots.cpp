@@ -19,6 +19,13 @@ bool hasInstalledSnapshot(const Trial& trial) {
   });
 }
 
+// Returns whether the server applies the latest command within a timeout.
+bool awaitApplied(Trial& trial, ServerId server) {
+  return trial.runUntil(trial.timeouts(1), [&] {
+    return trial.cluster().newestApplied(server) == trial.record().commands.size();
+  });
+}
+
 // Offers commands of at least `bytes`, a few at a time.
 void offerMany(Trial& trial, ServerId leader, std::uint32_t count, std::size_t bytes = 0) {
   for (std::uint32_t offered = 0; offered < count; offered += commandsAtOnce) {
@@ -29,9 +36,7 @@ void offerMany(Trial& trial, ServerId leader, std::uint32_t count, std::size_t b
     }
     leader = trial.leaderOf(trial.running()).value_or(leader);
     trial.offer(leader, std::move(commands));
-    trial.runUntil(trial.timeouts(1), [&] {
-      return trial.cluster().newestApplied(leader) == trial.record().commands.size();
-    });
+    awaitApplied(trial, leader);
   }
 }
 
@@ -80,6 +85,64 @@ void hideAcknowledgement(Trial& trial, bool letsOnePass) {
   trial.resume(others);
   trial.wait(trial.ms(70));
   trial.heal();
+}
+
+// Offers one command after another, each while the follower is stopped, until the leader takes a
+// snapshot. The follower then stays stopped, with the snapshot's last entry in its queue.
+void stopAtSnapshot(Trial& trial, ServerId leader, ServerId follower) {
+  const std::optional<std::uint64_t> index = trial.state(leader).snapshotIndex;
+  for (std::uint32_t i = 0; index && i < maxEntriesBetweenSnapshots; ++i) {
+    trial.stop({follower});
+    trial.propose(leader);
+    if (!awaitApplied(trial, leader) || trial.state(leader).snapshotIndex != index) return;
+    trial.resume({follower});
+    trial.wait(trial.latency());
+  }
+}
+
+// The follower's acknowledgement is late, so the leader sends it a snapshot. Further entries
+// overtake that. The first time, they are several, so that the follower takes its own snapshots later
+// than the leader. The second time, the late snapshot is between its own and its commit index.
+void overtakeSnapshot(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerId follower = followerOf(trial, leader);
+  for (const std::uint32_t further : {4U, 1U}) {
+    stopAtSnapshot(trial, leader, follower);
+    trial.cut(leader, follower);
+    trial.propose(leader, further);
+    trial.wait(trial.ms(60));
+    trial.resume({follower});
+    trial.heal();
+    awaitApplied(trial, follower);
+  }
+  trial.redeliver({follower, leader});
+  trial.wait(trial.ms(20));
+}
+
+// The responses to a snapshot are lost, so it comes again. No further snapshot helps the follower.
+void loseSnapshotResponse(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerId follower = followerOf(trial, leader);
+  trial.cut(follower, leader);
+  awaitSnapshot(trial, leader, trial.state(leader).snapshotIndex);
+  trial.propose(leader);
+  trial.wait(trial.ms(60));
+  trial.heal();
+  trial.demand(Demand::LastCommand);
+}
+
+// The leader has an entry that cannot commit, and gets old responses. The others get its old
+// snapshots, in its term and in the next.
+void repeatSnapshotMessages(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerSet others = isolateLeader(trial, leader, 0);
+  for (const ServerId id : trial.all() - ServerSet{leader}) trial.redeliver({id});
+  trial.wait(trial.ms(20));
+  trial.propose(leader);
+  trial.redeliver({leader});
+  replicate(trial);
+  for (const ServerId id : others) trial.redeliver({id, leader});
+  trial.wait(trial.ms(20));
 }
 
 }  // namespace
@@ -133,23 +196,14 @@ bool testSnapshotRestart(Trial& trial) {
 
 // A follower whose messages are lost stays in its term, so the late snapshots are of that term.
 bool testLateSnapshot(Trial& trial) {
+  if (!trial.assumesOrder()) overtakeSnapshot(trial);
   for (int i = 0; i < 6; ++i) hideAcknowledgement(trial, i % 2 == 0);
   writeLargeValue(trial);
   const ServerId laggard = followerOf(trial, replicate(trial));
   leaveBehindSnapshot(trial, laggard);
   trial.heal();
-  const ServerId leader = trial.demand(Demand::Progress);
-  if (!trial.assumesOrder()) {
-    const ServerId follower = followerOf(trial, leader);
-    trial.cut(follower, leader);
-    awaitSnapshot(trial, leader, trial.state(leader).snapshotIndex);
-    trial.wait(trial.ms(60));
-    trial.heal();
-    trial.demand(Demand::Progress);
-    trial.demand(Demand::Progress);
-    for (const ServerId id : ServerSet{follower, laggard}) trial.redeliver({id});
-    trial.wait(trial.ms(60));
-  }
+  loseSnapshotResponse(trial);
+  if (!trial.assumesOrder()) repeatSnapshotMessages(trial);
   recover(trial);
   return hasInstalledSnapshot(trial);
 }

@@ -122,7 +122,8 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
           fmt::format("{} {} is a deposed leader: it led term {}, and {} was elected in term {}.",
                       sentence, step.server, *asked.term, each->second.leader, each->first),
           "Before a leader answers a read, a majority confirms that it still leads. Only answers "
-          "to messages that it has sent after the read count.");
+          "to messages that it has sent after the read count, only in its term, and each server "
+          "once.");
     }
     const Terms* log = step.after.log.get();
     const std::uint64_t count = step.after.committed.value_or(UINT64_MAX);
@@ -133,6 +134,10 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
           "Until then, a new leader does not know what is committed. Let it append a no-op, and "
           "let reads wait for that.");
     }
+    return reportViolation(
+        rule::freshRead, {}, sentence,
+        "A read sees all that was committed when it began, also in earlier terms. Take its value "
+        "from a state machine that has applied all of that.");
   }
   reportViolation(rule::freshRead, {}, sentence,
                   "A read sees all that was committed when it began. Only a leader knows what that "

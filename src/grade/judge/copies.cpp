@@ -2,6 +2,8 @@
 //
 // The grader cannot see whose copies a leader has counted. But a correct leader has counted a
 // majority of copies that it could know of, and these survive every later crash.
+#include <algorithm>
+
 #include "grade/judge/judge.h"
 #include "grade/words.h"
 
@@ -16,6 +18,22 @@ void Judge::trackLostEntries(const Step& step) {
   if (!isFirstWithLog(step)) return;
   for (auto& [place, entry] : entries_) {
     if (!hasEntry(*step.after.log, place.first, place.second)) entry.keptSince[step.server] = 0;
+  }
+}
+
+// The state of a step that crashed does not count, but a command that it has confirmed is committed.
+// A command that is offered twice may be confirmed for another entry.
+void Judge::trackConfirmedInCrash(const Step& step) {
+  if (!step.after.log) return;
+  for (const Line& line : step.effectiveLines()) {
+    const auto entry = std::ranges::find(appended_, record_.confirmedBy(line), &Appended::command);
+    if (entry == appended_.end() || proposals_[entry->command].steps.size() != 1) continue;
+    if (step.after.committed < entry->index ||
+        !hasEntry(*step.after.log, entry->index, entry->term))
+      continue;
+    while (committed_.size() < entry->index) {
+      committed_.push_back({(*step.after.log)[committed_.size()], step.after.term, judged()});
+    }
   }
 }
 

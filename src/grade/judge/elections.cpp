@@ -82,6 +82,28 @@ bool isRepeated(const Record& record, std::size_t events, const Step& step,
 
 }  // namespace
 
+std::string misstatedLogText(const Record& record, const Step& step) {
+  if (step.cause != Step::Cause::Message) return {};
+  const Message& message = record.messages[step.message];
+  const std::optional<Rpc>& rpc = record.lineOf(message).rpc;
+  const std::shared_ptr<const Terms>& log = record.stepOf(message).after.log;
+  if (!rpc || rpc->kind != Rpc::Kind::RequestVote || !rpc->formatError.empty() || !log ||
+      log->empty())
+    return {};
+  // Free messages may number the entries from 0.
+  const bool isFromZero = !record.paperMessages && rpc->logIndex + 1 == log->size();
+  if (rpc->logTerm == log->back() && (rpc->logIndex == log->size() || isFromZero)) return {};
+  return fmt::format(
+      "{} asked {} for its vote with `lastLogIndex` {} and `lastLogTerm` {}, but its "
+      "own last entry is entry {} of term {}.",
+      message.from, message.to, rpc->logIndex, rpc->logTerm, log->size(), log->back());
+}
+
+Advice adviceOnMisstatedLog(const Record& record) {
+  return fmt::format("A candidate tells the index and the term of its last entry{}.",
+                     record.parts.snapshots ? ", also if a snapshot covers it" : "");
+}
+
 void Judge::trackRoles(const Step& step) {
   const ReportedState& before = step.before;
   const ReportedState& after = step.after;
@@ -214,6 +236,11 @@ void Judge::checkUpToDate(const Step& step, std::uint64_t term, ServerId candida
   if (!isMoreUpToDate(own, other)) return;
   const ServerId voter = step.server;
   const auto say = [&](const std::string& sentence, Advice advice) {
+    if (const std::string claim = misstatedLogText(record_, step); !claim.empty()) {
+      return reportViolation(rule::upToDate, {voter, candidate}, sentence + " " + claim,
+                             adviceOnMisstatedLog(record_));
+    }
+    if (step.after.snapshotIndex > 0U) advice.text += " The entries in a snapshot count, too.";
     advice.text.insert(0, "Vote only for a log that is at least as up to date");
     reportViolation(rule::upToDate, {voter, candidate}, sentence, std::move(advice));
   };

@@ -48,6 +48,7 @@ void Judge::judge(const Step& step) {
   checkResponses(step);
   if (step.linesBeforeCrash) {
     possiblyCommitted_ = std::max(possiblyCommitted_, step.after.committed.value_or(0));
+    trackConfirmedInCrash(step);
   } else {
     checkRestored(step);
     checkLostEntries(step);
@@ -62,8 +63,12 @@ void Judge::judge(const Step& step) {
   }
   trackDurableState(step);
   checkCommands(step);
-  if (step.cause == Step::Cause::Restart && previous != 0)
+  if (step.cause == Step::Cause::Restart && previous != 0) {
     blameTornSnapshot(step, stepAt(previous));
+    blameStoredSnapshot(step, stepAt(previous));
+  } else if (step.after.log && step.before.snapshotIndex != step.after.snapshotIndex) {
+    history.lengthAtSnapshot = step.after.log->size();
+  }
 }
 
 const Message* Judge::received(const Step& step) const {

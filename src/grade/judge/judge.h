@@ -60,6 +60,7 @@ class Judge {
   struct ServerHistory {
     std::size_t latestStep = 0;                       // the number of its latest step
     std::size_t restartStep = 0;                      // the step of its latest restart
+    std::size_t lengthAtSnapshot = 0;                 // of its log, when it last got a snapshot
     std::vector<std::size_t> termOrVoteChanges = {};  // the steps that changed its term or its vote
     std::uint64_t highestTermHeard = 0;               // the highest term of any sender
     Vote vote = {};                                   // its latest
@@ -162,12 +163,14 @@ class Judge {
   // copies.cpp
   void checkLostEntries(const Step& step);
   void trackLostEntries(const Step& step);
+  void trackConfirmedInCrash(const Step& step);
   void checkCopiesKept(std::size_t index);
 
   // snapshots.cpp
   void checkLateSnapshot(const Step& step);
   void reportStaleTail(const Step& step, std::size_t index);
   void blameTornSnapshot(const Step& step, const Step& crashed);
+  void blameStoredSnapshot(const Step& step, const Step& crashed);
   void checkCompaction(const Step& step, std::size_t deleted);
   void reportDiscardedTail(const Step& step, std::size_t deleted, ServerId leader);
   void checkSnapshotIndex(const Step& step);
@@ -217,6 +220,11 @@ class Judge {
 
 // The length of the common prefix of two logs.
 std::size_t commonLength(const Terms& one, const Terms& other);
+
+// A sentence, if the step gets a RequestVote that misstates its sender's log. Otherwise empty.
+std::string misstatedLogText(const Record& record, const Step& step);
+// The advice that goes with it.
+Advice adviceOnMisstatedLog(const Record& record);
 
 inline bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
   return index <= log.size() && log[index - 1] == term;

@@ -20,6 +20,14 @@ std::optional<std::string> differenceOf(const KeyValues& one, const KeyValues& o
   return inOther == other.end() ? inOne->first : std::min(inOne->first, inOther->first);
 }
 
+// Requires state.log.
+std::string snapshotAndLogText(const ReportedState& state) {
+  const std::uint64_t index = state.snapshotIndex.value_or(0);
+  const std::string entries = text::counted(state.log->size() - index, "entry", "entries");
+  return index == 0 ? "no snapshot and " + entries
+                    : fmt::format("a snapshot up to entry {} and {} after it", index, entries);
+}
+
 }  // namespace
 
 // Without `restored`, only the name of a message tells a snapshot from commands that are left out.
@@ -91,6 +99,26 @@ void Judge::blameTornSnapshot(const Step& step, const Step& crashed) {
                   "changed its snapshot.",
                   sentence, step.server),
       "Store a snapshot and the log that follows it in one line, and before you answer.");
+}
+
+// A log that is wrong after a restart shows a mistake in appending only if it lacks just entries
+// that came after the latest snapshot.
+void Judge::blameStoredSnapshot(const Step& step, const Step& crashed) {
+  const ReportedState& earlier = crashed.after;
+  if (!finding_ || finding_->rule == rule::snapshot.name || finding_->rule == rule::stored.name)
+    return;
+  if (!record_.parts.snapshots || !earlier.log || !step.after.log ||
+      earlier.snapshotIndex.value_or(0) == 0)
+    return;
+  if (crashed.linesBeforeCrash && crashed.before.snapshotIndex == step.after.snapshotIndex) return;
+  const std::size_t kept = commonLength(*earlier.log, *step.after.log);
+  if (kept == step.after.log->size() && kept >= historyOf(step.server).lengthAtSnapshot) return;
+  finding_ = findingOf(
+      *std::ranges::find(rule::all, finding_->rule, &Rule::name), finding_->time, finding_->servers,
+      fmt::format("{} Before its crash, {} had {}. Now it has {}.", finding_->sentence, step.server,
+                  snapshotAndLogText(earlier), snapshotAndLogText(step.after)),
+      "A server restarts with its snapshot and exactly the entries after it. Store both whenever "
+      "they change, and read both at a start.");
 }
 
 void Judge::checkSnapshotIndex(const Step& step) {

@@ -16,6 +16,15 @@ GAPS = {
     "leader-log-not-stored": (
         "durable", "counted-copy", "A leader stores its own entries",
         ("        self.store_log()\n        self.waiting[", "        self.waiting[")),
+    "leader-stores-after-it-confirms": (
+        "durable", "counted-copy", "A leader stores its own entries",
+        ("        self.store_log()\n        self.waiting[", "        self.waiting["),
+        ("index\n        self.apply_committed()\n",
+         "index\n        applied = self.last_applied\n        self.apply_committed()\n"
+         "        if self.last_applied > applied:\n            self.store_log()\n")),
+    "each-response-gets-a-request": (
+        "progress", "stable-leader", "answer each other without end",
+        ("if self.next_index[peer] <= len(self.log):", "if True:")),
     "same-length-not-stored": (
         "durable", "counted-copy", "Store each change of the log",
         (MERGE, "        length = len(self.log)\n" + MERGE),

@@ -83,6 +83,60 @@ MISTAKES = {
          f'        if self.role == "leader" and {IS_NEW}:\n            self.writes')),
 }
 
+SEND = "    # The state machine\n"
+IS_AHEAD = "if success and index > self.commit_index:"
+STORE = "self.store(snapshot=snapshot, log=rest)"
+RESPONSE = "self.on_append_response(sender, message)"
+
+
+def sending(condition, change):
+    return SEND, (f"    def send(self, to, message):\n        if {condition}:\n"
+                  f"            message.update({change})\n        super().send(to, message)\n")
+
+
+# These need a late, lost or repeated message, or look like another mistake.
+SUBTLE = {
+    "late-snapshot-behind-commit": (
+        "snapshot", "late-snapshot", "went back to a snapshot",
+        (IS_AHEAD, "if success and index > self.snapshot_index:")),
+    "repeated-snapshot-gets-no-response": (
+        "last command", "late-snapshot", "still gets snapshots",
+        (IS_AHEAD, f"if index == self.snapshot_index:\n            return\n        {IS_AHEAD}")),
+    "snapshot-response-matches-all": (
+        "majority", "late-snapshot", "known to have",
+        (RESPONSE, 'self.on_append_response(sender, {**message, "matchIndex": len(self.log)})')),
+    "longer-log-skips-snapshot": (
+        "progress", "long-conflict", "does not install it",
+        (IS_AHEAD, "if success and index > len(self.log):")),
+    "own-snapshot-not-stored": (
+        "durable", "counted-copy", "Now it has no snapshot", (STORE, "self.store(log=rest)")),
+    "stored-log-is-not-cut": (
+        "matching", "snapshot-restart", "exactly the entries after it",
+        (STORE, "self.store(snapshot=snapshot)")),
+    "candidate-forgets-snapshot-term": (
+        "a leader", "snapshot-restart", "A candidate tells",
+        sending('"lastLogTerm" in message and not self.log.entries', "lastLogTerm=0")),
+    "candidate-tells-its-present-term": (
+        "up to date", "log-check", "A candidate tells",
+        sending('"lastLogTerm" in message', "lastLogTerm=self.current_term")),
+    "read-counts-copies": (
+        "fresh read", "deposed-read", "each server once",
+        (".add(sender)", ".append(sender)"), ("{self.name}", "[self.name]")),
+    "read-numbers-begin-anew": (
+        "fresh read", "deposed-read", "only in its term",
+        ("self.log = Log(0, [])", "self.round = 0"),
+        ('self.reads[request["id"]] =', "self.round += 1\n        self.reads[self.round] ="),
+        ('"read": request["id"]', '"read": self.round')),
+    "lost-read-blocks-the-next": (
+        "answers", "read", "A read of",
+        (CONFIRMED, CONFIRMED.replace("if", "if number == min(self.reads) and"))),
+    "read-overtakes-the-no-op": (
+        "fresh read", "read", "had not yet committed an entry of its term",
+        ("if self.term_at(self.commit_index) != self.current_term:", "if False:")),
+    "reads-outlive-the-leadership": (
+        "fresh read", "deposed-read", "is a deposed leader", ("self.reads.clear()", "pass")),
+}
+
 # No mistakes. Without an announcement, the log must be whole, so this one tells none.
 CORRECT = {
     "none": (),
@@ -96,11 +150,11 @@ CORRECT = {
 
 def main():
     parser = argparse.ArgumentParser(description="reference_parts.py with one known mistake.")
-    parser.add_argument("name", choices=[*MISTAKES, *CORRECT])
+    parser.add_argument("name", choices=[*MISTAKES, *SUBTLE, *CORRECT])
     parser.add_argument("--level", type=int, choices=(1, 2, 3), default=3)
     arguments = parser.parse_args()
     name = arguments.name
-    changes = CORRECT[name] if name in CORRECT else MISTAKES[name][3:]
+    changes = CORRECT[name] if name in CORRECT else {**MISTAKES, **SUBTLE}[name][3:]
     if arguments.level < 3:
         changes += (mistakes.FREE_MESSAGES,)
     if arguments.level < 2:
