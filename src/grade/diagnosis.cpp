@@ -31,6 +31,13 @@ Finding whyDisrupted(const Stall& stall, const Seen& election, ServerId leader) 
   });
   const Duration silence =
       election.time - std::max(stall.begin, heard.empty() ? Time() : heard.back().time);
+  if (const std::optional<Advice> advice = adviceOnSnapshot(stall, server, leader)) {
+    return noLeader(stall, {server, leader},
+                    fmt::format("{} started an election while {} led, although nothing failed.",
+                                server, leader),
+                    {advice->text + " A snapshot restarts the election timer, like a heartbeat.",
+                     advice->place});
+  }
   if (heard.empty() || silence >= stall.record().timeout / 3) {
     return findingOf(rule::in("§5.6", rule::aLeader), stall.now, {server, leader},
                      fmt::format("{} heard nothing from leader {} for {}, although nothing failed.",
@@ -260,11 +267,6 @@ Finding whyNoCandidateWins(const Stall& stall, const Steps& steps) {
 
 std::pair<std::uint64_t, std::size_t> endOf(const Terms& log) {
   return {log.empty() ? 0 : log.back(), log.size()};
-}
-
-std::string endText(const Terms& log) {
-  return log.empty() ? "is empty"
-                     : fmt::format("ends with entry {} of term {}", log.size(), log.back());
 }
 
 }  // namespace

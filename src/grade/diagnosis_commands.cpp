@@ -60,9 +60,14 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   };
   const Steps requests = between(leader, follower, Rpc::Kind::AppendEntries);
   const Steps responses = between(follower, leader, Rpc::Kind::AppendResponse);
-  const Steps wrong = where(
-      requests, [](const Seen& each) { return !fitsLog(*each.rpc, each.sending->after.log); });
-  if (stall.record().paperMessages && !wrong.empty()) {
+  const Steps wrong = where(requests, [&](const Seen& each) {
+    const std::shared_ptr<const Terms>& log = each.sending->after.log;
+    if (!log || fitsLog(*each.rpc, log)) return false;
+    // Free messages may number the entries from 0.
+    return stall.record().paperMessages ||
+           !hasEntry(*log, each.rpc->logIndex + 1, each.rpc->logTerm);
+  });
+  if (!wrong.empty()) {
     return fmt::format(
         "{} sent `prevLogIndex` {} with `prevLogTerm` {}, but has no such entry itself. "
         "A request names the leader's entry before the new ones.",

@@ -244,7 +244,7 @@ class Grader {
       TrialResult& played = std::get<TrialResult>(done);
       countRun(result, played);
       takeNotes(played);
-      hasHung = played.hasHung();
+      hasHung = played.hasHung() || findingIn(played).isEndless;
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
     };

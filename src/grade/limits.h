@@ -75,7 +75,7 @@ inline constexpr std::size_t maxRedeliveredMessages = 60;     // in one action
 // A test goes on after a failure until it has this many runs: another run may break a rule that is
 // closer to the cause.
 inline constexpr std::uint64_t runsOfFailingTest = 3;
-inline constexpr std::uint64_t maxEndlessRuns = 2 * runsOfFailingTest;  // they end the grading
+inline constexpr std::uint64_t maxEndlessRuns = 2;  // each ends its test, and so many the grading
 // The shrinker replays from the start, and stops at whichever of these comes first.
 inline constexpr std::uint64_t maxShrinkRuns = 150;
 inline constexpr std::uint64_t maxShrinkSteps = 100'000;

@@ -90,7 +90,7 @@ Failure shrinkFailure(Program& program, const Traits& traits, const TrialResult&
   const Finding& finding = findingIn(played);
   Failure unshrunk{played.script.test, played.record};
   if (!repeatable) return unshrunk;
-  if (played.hasHung() || (options.stop && options.stop())) {
+  if (played.hasHung() || finding.isEndless || (options.stop && options.stop())) {
     Script script = played.script;
     script.scenario = hunt::without(script.scenario, played.skipped);
     unshrunk.scenario =

@@ -9,8 +9,8 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, ROOT, grade, outcomes
-from support.marks import SLOW, mark
+from grader.support import GRADING, ROOT, add_case, grade, outcomes
+from support.marks import SLOW, THOROUGH, mark
 
 PROGRAMS = ROOT / "tests/grader/programs"
 sys.path.insert(0, str(PROGRAMS))
@@ -121,3 +121,15 @@ grader: {{rules: strict}}
 
     def test_each_mistake_with_clients_fails_by_its_rule(self):
         self.check_mistakes(("fresh read", "once", "answers", "reply"))
+
+
+def add_a_test_for_each_subtle_mistake():
+    quick = ("late-snapshot-behind-commit", "own-snapshot-not-stored", "read-counts-copies",
+             "candidate-tells-its-present-term")
+    for name, (rule, test, words, *_) in parts.SUBTLE.items():
+        case = add_case(Parts, name, Parts.fails, program("parts.py", name), rule, test, words)
+        if name not in quick:
+            mark(tier=THOROUGH)(case)
+
+
+add_a_test_for_each_subtle_mistake()

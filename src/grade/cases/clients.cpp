@@ -49,6 +49,19 @@ ServerId reelectAfterReads(Trial& trial, ServerId leader) {
   return replicate(trial);
 }
 
+// Whether a deposed leader learns of the new term only after a read on the healed network.
+bool hearsLate(const Trial& trial) { return trial.record().seed % 4 == 3; }
+
+// The minority answers at once, or after the next heartbeat. Its copies come first, since those of
+// the others end with the new term.
+void repeatResponses(Trial& trial, ServerId old, const ServerSet& minority) {
+  for (const ServerId id : minority - ServerSet{old}) {
+    trial.wait(trial.ms(60));
+    trial.redeliver({old, id});
+  }
+  if (!hearsLate(trial)) trial.redeliver({old});
+}
+
 }  // namespace
 
 // The followers, and so the next leader, do not yet know that the last write is committed.
@@ -97,22 +110,24 @@ bool testDeposedRead(Trial& trial) {
     const ServerSet others = isolateLeader(trial, old, 0);
     readAt(trial, {old});
     if (stops) trial.stop({old});
-    const std::optional<ServerId> next = electAny(trial, others);
+    const std::optional<ServerId> next =
+        stops ? electAny(trial, others) : trial.demand(Demand::Leader);
     const ServerId leader = next && trial.reportsRoles() ? *next : replicate(trial);
     // The old leader may then catch up in several steps, while its reads still wait.
-    if (stops) trial.propose(leader, randomBetween(trial, 0, 12));
+    if (stops && hearsLate(trial)) {
+      trial.propose(leader, 12);
+      trial.wait(trial.ms(60));
+    }
     const std::string command = write(trial, leader);
     const Requests& requests = trial.cluster().requests();
     isDeposed |= requests.repliesTo(requests.idOf(command)) != 0;
     trial.resume({old});
     readAt(trial, trial.all() - others);
-    // Its minority answers at once, or after the next heartbeat.
-    for (const std::int64_t pause : {60, 12}) {
-      if (!trial.assumesOrder()) trial.redeliver({old});
-      trial.wait(trial.ms(pause));
-    }
+    if (!trial.assumesOrder()) repeatResponses(trial, old, trial.all() - others);
+    trial.wait(trial.ms(60));
     trial.heal();
     readAt(trial, {old});
+    if (stops && hearsLate(trial) && !trial.assumesOrder()) trial.redeliver({old});
     trial.wait(trial.ms(120));
   }
   recover(trial);

@@ -119,6 +119,18 @@ void overtakeSnapshot(Trial& trial) {
   trial.wait(trial.ms(20));
 }
 
+// Requests then overlap each other, and the snapshots of their receivers.
+void offerInDisorder(Trial& trial) {
+  const ServerId leader = replicate(trial);
+  trial.changeLinks(
+      {.latencyMax = trial.ms(40), .lossPerMillion = 100'000, .duplicatePerMillion = 100'000});
+  for (int i = 0; i < 40; ++i) {
+    trial.propose(leader);
+    trial.wait(trial.ms(15));
+  }
+  trial.restoreLinks();
+}
+
 // The responses to a snapshot are lost, so it comes again. No further snapshot helps the follower.
 void loseSnapshotResponse(Trial& trial) {
   const ServerId leader = trial.demand(Demand::Progress);
@@ -163,6 +175,8 @@ bool testSnapshot(Trial& trial) {
   const ServerId second = followerOf(trial, trial.demand(Demand::Progress));
   if (second != first) elect(trial, first, trial.all() - ServerSet{second}, 2);
   leaveBehindSnapshot(trial, second);
+  trial.heal();
+  if (!trial.assumesOrder()) offerInDisorder(trial);
   recover(trial);
   return hasInstalledSnapshot(trial);
 }

@@ -110,7 +110,9 @@ void Judge::checkNoGaps(ServerId server, std::int64_t latest) {
         rule::agreement, {server, other.server},
         fmt::format("{} applied index {}, but not {}, which {} has applied at index {}.", server,
                     *history.highestApplied, other.command, other.server, index),
-        "All servers apply the same commands, and leave none out.");
+        fmt::format(
+            "All servers apply the same commands, and leave none out.{}",
+            record_.parts.snapshots ? " One that gets them in a snapshot writes `restored`." : ""));
   }
 }
 

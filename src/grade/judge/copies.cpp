@@ -57,13 +57,17 @@ void Judge::checkCopiesKept(std::size_t index) {
   if (!isMajority(holders) || isMajority(kept)) return;
   const ServerSet lost = holders - kept;
   const ServerId committer = stepAt(committed.step).server;
+  const auto isStore = [](const Line& line) { return std::holds_alternative<StoreLine>(line); };
+  const bool hasStored =
+      std::ranges::any_of(stepAt(entry.heldSince[lost.last()]).effectiveLines(), isStore);
   reportViolation(
       rule::durable, lost | ServerSet{committer},
       fmt::format("{} committed entry {} of term {} when {} had it, but {} restarted without it.",
                   committer, index, committed.term, namesOf(holders), namesOf(lost)),
-      lost == ServerSet{terms_[committed.term].leader}
+      lost == ServerSet{terms_[committed.term].leader} && !hasStored
           ? Advice("A leader stores its own entries, too, before it counts its copy.")
-          : Advice("Store each change of the log before you acknowledge it, and read the log at "
+          : Advice("Store each change of the log before you acknowledge or count it, and read the "
+                   "log at "
                    "a start."));
 }
 

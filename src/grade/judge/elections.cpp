@@ -82,21 +82,25 @@ bool isRepeated(const Record& record, std::size_t events, const Step& step,
 
 }  // namespace
 
+std::string endText(const Terms& log) {
+  return log.empty() ? "is empty"
+                     : fmt::format("ends with entry {} of term {}", log.size(), log.back());
+}
+
 std::string misstatedLogText(const Record& record, const Step& step) {
   if (step.cause != Step::Cause::Message) return {};
   const Message& message = record.messages[step.message];
   const std::optional<Rpc>& rpc = record.lineOf(message).rpc;
   const std::shared_ptr<const Terms>& log = record.stepOf(message).after.log;
-  if (!rpc || rpc->kind != Rpc::Kind::RequestVote || !rpc->formatError.empty() || !log ||
-      log->empty())
-    return {};
-  // Free messages may number the entries from 0.
-  const bool isFromZero = !record.paperMessages && rpc->logIndex + 1 == log->size();
-  if (rpc->logTerm == log->back() && (rpc->logIndex == log->size() || isFromZero)) return {};
+  if (!rpc || rpc->kind != Rpc::Kind::RequestVote || !rpc->formatError.empty() || !log) return {};
+  // Free messages may number the entries from 0, or count a dummy.
+  const std::uint64_t slack = record.paperMessages ? 0 : 1;
+  const bool fits = rpc->logIndex + slack >= log->size() && rpc->logIndex <= log->size() + slack;
+  if (fits && rpc->logTerm == lastTermOf(*log)) return {};
   return fmt::format(
       "{} asked {} for its vote with `lastLogIndex` {} and `lastLogTerm` {}, but its "
-      "own last entry is entry {} of term {}.",
-      message.from, message.to, rpc->logIndex, rpc->logTerm, log->size(), log->back());
+      "own log {}.",
+      message.from, message.to, rpc->logIndex, rpc->logTerm, endText(*log));
 }
 
 Advice adviceOnMisstatedLog(const Record& record) {

@@ -68,6 +68,7 @@ void Judge::judge(const Step& step) {
     blameStoredSnapshot(step, stepAt(previous));
   } else if (step.after.log && step.before.snapshotIndex != step.after.snapshotIndex) {
     history.lengthAtSnapshot = step.after.log->size();
+    if (step.before.log) mentionNewSnapshot(step);
   }
 }
 

@@ -171,6 +171,7 @@ class Judge {
   void reportStaleTail(const Step& step, std::size_t index);
   void blameTornSnapshot(const Step& step, const Step& crashed);
   void blameStoredSnapshot(const Step& step, const Step& crashed);
+  void mentionNewSnapshot(const Step& step);
   void checkCompaction(const Step& step, std::size_t deleted);
   void reportDiscardedTail(const Step& step, std::size_t deleted, ServerId leader);
   void checkSnapshotIndex(const Step& step);
@@ -221,6 +222,8 @@ class Judge {
 // The length of the common prefix of two logs.
 std::size_t commonLength(const Terms& one, const Terms& other);
 
+// "is empty", or "ends with entry 3 of term 2".
+std::string endText(const Terms& log);
 // A sentence, if the step gets a RequestVote that misstates its sender's log. Otherwise empty.
 std::string misstatedLogText(const Record& record, const Step& step);
 // The advice that goes with it.

@@ -52,7 +52,7 @@ void Judge::checkCompaction(const Step& step, std::size_t deleted) {
   const bool leads = step.before.role == RoleName::Leader && step.after.role == RoleName::Leader;
   const bool isCommitted = deleted <= step.before.committed;
   if (!record_.parts.snapshots || step.restores() || (!leads && !isCommitted)) return;
-  if (!step.after.snapshotIndex && isCommitted) {
+  if (isCommitted && (!step.after.snapshotIndex || (leads && step.after.snapshotIndex == 0U))) {
     return reportViolation(
         rule::snapshot, {step.server},
         fmt::format("{} no longer has its committed entry {}, and tells of no snapshot.",
@@ -119,6 +119,16 @@ void Judge::blameStoredSnapshot(const Step& step, const Step& crashed) {
                   snapshotAndLogText(earlier), snapshotAndLogText(step.after)),
       "A server restarts with its snapshot and exactly the entries after it. Store both whenever "
       "they change, and read both at a start.");
+}
+
+// A step may append entries and then take a snapshot, so either may have spoiled the log.
+void Judge::mentionNewSnapshot(const Step& step) {
+  if (!finding_ || finding_->rule != rule::matching.name || !record_.parts.snapshots) return;
+  finding_->sentence += fmt::format(" In this step, the snapshot of {} changed: it now has {}.",
+                                    step.server, snapshotAndLogText(step.after));
+  finding_->advice =
+      "A log keeps only the entries after its snapshot, and each entry has the index that it has "
+      "in the leader's log.";
 }
 
 void Judge::checkSnapshotIndex(const Step& step) {

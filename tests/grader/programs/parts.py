@@ -109,12 +109,12 @@ SUBTLE = {
         "progress", "long-conflict", "does not install it",
         (IS_AHEAD, "if success and index > len(self.log):")),
     "own-snapshot-not-stored": (
-        "durable", "counted-copy", "Now it has no snapshot", (STORE, "self.store(log=rest)")),
+        "stored first", "counted-copy", "Now it has no snapshot", (STORE, "self.store(log=rest)")),
     "stored-log-is-not-cut": (
         "matching", "snapshot-restart", "exactly the entries after it",
         (STORE, "self.store(snapshot=snapshot)")),
     "candidate-forgets-snapshot-term": (
-        "a leader", "snapshot-restart", "A candidate tells",
+        "progress", "snapshot-restart", "A candidate tells",
         sending('"lastLogTerm" in message and not self.log.entries', "lastLogTerm=0")),
     "candidate-tells-its-present-term": (
         "up to date", "log-check", "A candidate tells",
