@@ -98,7 +98,7 @@ bool testRead(Trial& trial) {
   return true;
 }
 
-// The old leader runs on, or is stopped. It gets old responses, copies of those of its minority, and then hears of the new term.
+// The old leader runs on, or is stopped. It gets old responses, and then hears of the new term.
 bool testDeposedRead(Trial& trial) {
   bool isDeposed = false;
   for (const bool stops : {false, true}) {

@@ -101,7 +101,7 @@ void stopAtSnapshot(Trial& trial, ServerId leader, ServerId follower) {
 }
 
 // The follower's acknowledgement is late, so the leader sends it a snapshot. Further entries
-// overtake that. The first time, they are several, so that the follower takes its own snapshots later
+// overtake that. The first time, they are several, so the follower takes its own snapshots later
 // than the leader. The second time, the late snapshot is between its own and its commit index.
 void overtakeSnapshot(Trial& trial) {
   const ServerId leader = trial.demand(Demand::Progress);

@@ -21,7 +21,7 @@ void Judge::trackLostEntries(const Step& step) {
   }
 }
 
-// The state of a step that crashed does not count, but a command that it has confirmed is committed.
+// The state of a crashed step does not count, but a command that it has confirmed is committed.
 // A command that is offered twice may be confirmed for another entry.
 void Judge::trackConfirmedInCrash(const Step& step) {
   if (!step.after.log) return;

@@ -201,6 +201,9 @@ void Departures::trackMessage(const Step& step, const Message& message, Watch& w
   const bool votes = isFromCandidate && isSameTerm && own.votedFor == message.from &&
                      (step.before.votedFor != own.votedFor || changesRoleOrTerm(step));
   if (votes && !step.sent.empty()) watch.vote = heard;
+  // Times alone do not show that a leader was heard after a vote of the same instant.
+  const bool isFromLeader = isSameTerm && sender.role == RoleName::Leader;
+  if (isFromLeader && watch.vote && watch.vote->time == now_) watch.vote.reset();
   const bool keepsFirst = own.role == RoleName::Candidate && watch.heartbeat;
   if (isSameTerm && isHeartbeat(record_, message) && !keepsFirst) watch.heartbeat = heard;
   const bool hasAsked =

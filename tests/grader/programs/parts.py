@@ -105,6 +105,8 @@ SUBTLE = {
     "snapshot-response-matches-all": (
         "majority", "late-snapshot", "known to have",
         (RESPONSE, 'self.on_append_response(sender, {**message, "matchIndex": len(self.log)})')),
+    "request-across-a-snapshot-is-shifted": (
+        "agreement", "snapshot", "at index", ("[covered:]", "[covered + 1:]")),
     "longer-log-skips-snapshot": (
         "progress", "long-conflict", "does not install it",
         (IS_AHEAD, "if success and index > len(self.log):")),
