@@ -124,8 +124,7 @@ grader: {{rules: strict}}
 
 
 def add_a_test_for_each_subtle_mistake():
-    quick = ("late-snapshot-behind-commit", "own-snapshot-not-stored", "read-counts-copies",
-             "candidate-tells-its-present-term")
+    quick = ("own-snapshot-not-stored", "read-counts-copies")
     for name, (rule, test, words, *_) in parts.SUBTLE.items():
         case = add_case(Parts, name, Parts.fails, program("parts.py", name), rule, test, words)
         if name not in quick:
