@@ -98,6 +98,12 @@ class Play(Cli):
                          play("SetZ=1", "status").stdout.split("> SetZ")[1])
         self.assertEqual((self.folder / "mine").read_text(), "text")
 
+    def test_loose_spelling_means_the_same(self):
+        loose = play("\ufeffSetX=1 to  leader\r", "stop server 2;; SetX=2\r", "status", "who leads")
+        self.assertEqual((loose.returncode, loose.stderr), (0, ""))
+        self.assertEqual(tables(loose.stdout),
+                         tables(play("SetX=1", "stop B; SetX=2", "status").stdout))
+
     def test_undo_returns_to_the_state_before(self):
         before, after, undone = tables(play("SetX=1", "status", "stop 2", "status", "undo").stdout)
         self.assertEqual(after[1][:2], ["B", "stopped"])

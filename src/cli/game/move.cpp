@@ -44,7 +44,7 @@ Parsed<std::string> parseServers(std::string typed, const Words& servers) {
   Words found;
   std::istringstream in(typed);
   for (std::string word, previous; in >> word; previous = word) {
-    if (word == "and" || word == "the") continue;
+    if (word == "and" || word == "the" || word == "server") continue;
     if (previous == "a" && word == "follower") found.pop_back();  // an article, not server A
     Parsed<std::string> server = parseServer(word, servers);
     if (!server.value) return server;
@@ -76,7 +76,8 @@ Parsed<std::string> parsePartition(const std::string& typed, const Words& server
 Parsed<std::string> parseProposal(const std::string& typed, const Words& servers, bool isFree) {
   if (typed.empty()) return Wrong("`send` needs a command, such as: send hello");
   if (const std::size_t to = typed.rfind(" to "); to != std::string::npos) {
-    Parsed<std::string> server = parseServer(typed.substr(to + 4), servers);
+    Parsed<std::string> server =
+        parseServer(std::string(text::trimmed(std::string_view(typed).substr(to + 4))), servers);
     if (server.value) {
       return {fmt::format("propose: {{command: {}, to: {}}}", text::inQuotes(typed.substr(0, to)),
                           *server.value)};
@@ -126,6 +127,7 @@ Parsed<Move> parseMove(std::string_view line, const Words& servers) {
   std::istringstream in{std::string(line)};
   for (std::string part; std::getline(in, part, ';');) {
     const auto [verb, rest] = splitVerb(part);
+    if (verb.empty()) continue;
     if (move.wait) return Wrong("expected `wait` at the end of its line");
     if (verb == "wait") {
       const Parsed<Duration> time = parseTime(rest.empty() ? "500ms" : rest);

@@ -20,6 +20,7 @@ std::optional<std::string> nextLine(const Options& options) {
   if (isTyped) print("> ");
   std::string line;
   if (!std::getline(std::cin, line)) return std::nullopt;
+  if (line.starts_with("\xef\xbb\xbf")) line.erase(0, 3);  // a byte order mark
   if (line.ends_with('\r')) line.pop_back();
   if (!isTyped) print("> " + options.shown(line) + "\n");
   return line;
@@ -51,11 +52,11 @@ class Prompt {
  private:
   bool obey(const std::string& line) {
     const auto [verb, rest] = splitVerb(line);
-    if (verb == "why" && rest.empty()) {
+    if ((verb == "why" || verb == "why?") && rest.empty()) {
       return decline("expected a question, such as: why is A not leader?");
     }
     const bool isCommand = verb == "send" || verb.contains('=');
-    if (verb == "why" || (rest.ends_with('?') && !isCommand)) return ask(line);
+    if (verb == "why" || verb == "who" || (rest.ends_with('?') && !isCommand)) return ask(line);
     if (verb == "save") return save(rest);
     if (verb == "undo" && rest.empty()) {
       if (!game_.undo()) return decline("there is no move to undo");

@@ -89,7 +89,8 @@ struct Causes::Chain {
     const Fact* silenced =
         latest<trace::Crashed, trace::Paused, SteppedDown, BecameFollower>(f.leaderId);
     const Fact* heard = latest<LeaderHeard>(fact.server, f.leaderId);
-    if (silenced && heard && silenced->step > heard->step) return add(silenced);
+    if (silenced && heard && silenced->step > heard->step) add(silenced);
+    // A leader may have been cut off before it fell silent.
     addSince(since, latest<trace::MessageLost>(f.leaderId, fact.server));
   }
   // The answers to the fact's server as a candidate, or their absence.
@@ -243,7 +244,10 @@ std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
                                     const trace::Step* step) const {
   std::vector<std::string> out;
   const auto* started = fact.as<trace::Started>();
-  if (causes::isFault(fact) || (started && started->again)) {
+  if (started && started->again) {
+    out.emplace_back(
+        "A step of the scenario restarts it, and each server starts as a follower (§5.2).");
+  } else if (causes::isFault(fact)) {
     out.emplace_back("A step of the scenario does this, not a rule of Raft.");
   }
   const bool isCause = out.empty() && !causes::tellsEffect(fact);

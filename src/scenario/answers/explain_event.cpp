@@ -20,6 +20,10 @@ const Evidence& evidenceOf(const Occurred& asked, const Scene& scene) {
 
 using Summary = QuestionReading::Summary;
 
+bool mentions(const Occurred& asked, std::string_view topic) {
+  return std::ranges::count(asked.reading.topics, topic) != 0;
+}
+
 void extend(explain::Answer& answer, const explain::Answer& more) {
   answer.insert(answer.end(), more.begin(), more.end());
 }
@@ -94,10 +98,7 @@ struct Answering {
 
   // The question, in the words of the kind of event that answers it.
   std::string echo(bool denied, const Explanation& out) const {
-    const bool isOfObstacle =
-        asked.kinds.empty() ||
-        (evidence.obstacle &&
-         std::ranges::count(asked.reading.topics, std::string_view("fail")) != 0);
+    const bool isOfObstacle = asked.kinds.empty() || (evidence.obstacle && mentions(asked, "fail"));
     const std::optional<Testimony>& found = isOfObstacle ? evidence.obstacle : evidence.event;
     const EventKind& its = found && found->kind ? eventKinds()[*found->kind] : kind;
     if (its.participle.empty()) return scene.say("Why is it that %?", out.verdict);
@@ -131,14 +132,14 @@ struct Answering {
     Explanation out{.holds = false, .answer = {}, .verdict = absence(), .time = scene.world.now()};
     if (asked.until) out.time = std::min(out.time, *asked.until);
     if (const std::optional<Testimony>& similar = evidence.similar) {
-      out.answer.push_back(
-          scene.say("The latest event of this kind is at %: %.", similar->time, similar->deed));
+      out.answer.push_back(scene.say("The % event of this kind is at %: %.",
+                                     asked.first ? "first" : "latest", similar->time,
+                                     similar->deed));
     }
     const std::optional<Condition> state = stateOf(asked.thing);
     if (state && !asked.until) {
       if (cameOtherwise(*state)) return explain(*state, scene);
-      const explain::Answer now = explain(*state, scene).answer;
-      out.answer.insert(out.answer.end(), now.begin(), now.end());
+      extend(out.answer, explain(*state, scene).answer);
     }
     if (out.answer.empty()) out.answer.emplace_back("The story has no such event up to here.");
     return out;
@@ -343,7 +344,9 @@ std::optional<Condition> blockage(const Scene& scene) {
 void addReading(const Condition& state, const Scene& scene, Explanation& out) {
   if (!state.wording) return;
   out.understood = scene.say("Understood as: Does \"%\" hold at this moment, and why?", state.text);
-  if (!out.holds) explain_event::addOffers(*state.wording, scene, out);
+  // The present seldom shows how an election went.
+  const bool isOfElection = explain_event::mentions(*state.wording, "win");
+  if (!out.holds || isOfElection) explain_event::addOffers(*state.wording, scene, out);
 }
 
 bool hasOccurred(const Occurred& asked, const Scene& scene) {
@@ -366,7 +369,8 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
     out.understood += filled("{}Not understood: {}.", out.isAnswered ? " " : "", andList(unread));
   // The latest obstacle need not be the one that was meant.
   const bool isOneObstacle = denied && asked.reading.summary == Summary::None;
-  if (!out.holds || !unread.empty() || isOneObstacle) addOffers(asked, scene, out);
+  const bool isOpenEnded = mentions(asked, "happen");
+  if (!out.holds || !unread.empty() || isOneObstacle || isOpenEnded) addOffers(asked, scene, out);
   if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
   return out;
 }

@@ -48,12 +48,14 @@ void addSummaries(const Evidence& evidence, const Scene& scene, std::vector<Offe
     constexpr int head = 5;  // a summary tells more than one event does
     out.push_back({std::move(question), head + sharedTopics(asked, topics)});
   };
-  const ServerSet named = asked.reading.servers;
-  const ServerSet one = named.empty() ? named : ServerSet{*named.begin()};
-  if (const auto loss = evidence.elections.lost(one, false, scene.names)) {
+  const auto addLoss = [&](const ServerSet& one) {
+    const auto loss = evidence.elections.lost(one, false, scene.names);
+    if (!loss) return;
     add(scene.say("Why did %% win term %?", one, one.empty() ? "" : " not", loss->term),
         "not win vote stand election term leader fail");
-  }
+  };
+  if (asked.reading.servers.empty()) addLoss({});
+  for (ServerId id : asked.reading.servers) addLoss(ServerSet{id});
   if (evidence.rivalry) add("Why were there two leaders?", "leader several know step-down");
   if (evidence.retry) add("How often was the command applied?", "apply again duplicate session");
   if (blockage(scene)) add("Why is the cluster stuck?", "not progress commit client answer");

@@ -193,7 +193,8 @@ struct Witness::Seen {
     return fact.is<BecameLeader, BecameFollower, SteppedDown, VoteRefused, PreVoteRefused,
                    EntriesTruncated, SnapshotInstalled, ProposalRefused, ReadUnanswered,
                    ReadAnswered, MembershipChange, TransferBegun, TransferRefused, TransferGivenUp,
-                   StartRefused, PropertyViolated, Replied, BecameCandidate>();
+                   StartRefused, PropertyViolated, Replied, BecameCandidate, Crashed, Paused,
+                   Partitioned, LinkChanged>();
   }
 };
 
@@ -243,6 +244,7 @@ void Witness::told(const trace::Fact& fact) {
 void Witness::noteForOffers(const Seen& seen, Evidence& evidence) {
   const Occurred& asked = evidence.question;
   const trace::Fact& fact = seen.fact;
+  if (fact.is<trace::MessageDelivered>()) return;  // it has no cause to tell
   const auto first = [](const ServerSet& all) {
     return all.empty() ? all : ServerSet{*all.begin()};
   };
@@ -317,12 +319,17 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
   // These are so frequent that they would hide a refusal.
   const bool isRoutine = fact.is<trace::MessageLost, trace::AppendAccepted, VoteGranted>();
   const std::optional<std::uint16_t> obstacle = seen.kindAmong(asked.obstacles, asked);
+  const auto mentions = [&](std::string_view topic) {
+    return std::ranges::count(asked.reading.topics, topic) != 0;
+  };
+  // Of all that silences a leader, the first is the cause.
+  const bool yields =
+      isRoutine || (mentions("heartbeat") &&
+                    fact.is<BecameFollower, SteppedDown, trace::Crashed, trace::Paused>());
   // A message that a follower misses does not keep it from stepping down.
-  const bool isIdle =
-      fact.is<trace::MessageLost>() &&
-      std::ranges::count(asked.reading.topics, std::string_view("step-down")) != 0 &&
-      seen.hasRole(seen.others, RoleName::Follower);
-  if (obstacle && !isIdle && !(isRoutine && evidence.isObstacleRare)) {
+  const bool isIdle = fact.is<trace::MessageLost>() && mentions("step-down") &&
+                      seen.hasRole(seen.others, RoleName::Follower);
+  if (obstacle && !isIdle && !(yields && evidence.isObstacleRare)) {
     keep(evidence.obstacle, obstacle);
     evidence.isObstacleRare = !isRoutine;
   }

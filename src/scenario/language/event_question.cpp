@@ -337,6 +337,10 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   Occurred& event = read.event;
   Asked asked = topicsOf(read.words);
   if (event.role == RoleName::Candidate && asked.topics.size() > 1) asked.topics.erase("stand");
+  // To remove a server is not to delete an entry.
+  if (asked.topics.contains("leave") && !asked.topics.contains("entry") && !event.patient.empty()) {
+    asked.topics.erase("delete");
+  }
   const bool namesSubject = !event.agent.empty() || (event.passive && !event.patient.empty());
   if (namesSubject || event.role) asked.topics.insert("named");
   if (event.patient.empty()) asked.topics.insert("intransitive");

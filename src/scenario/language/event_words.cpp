@@ -213,6 +213,7 @@ Topics topicsAt(std::span<const std::string> words) {
 }
 
 Topics topicsNear(std::string_view word) {
+  if (word.size() <= 4) return {};  // "same" is no slip for "save"
   std::vector<std::string> known;
   for (const auto topics :
        {std::span<const Topic>(strongTopics), std::span<const Topic>(weakTopics)}) {

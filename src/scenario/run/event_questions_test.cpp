@@ -209,6 +209,32 @@ TEST(EventQuestion, ThatNeedsSeveralEvents) {
       {{"Why were there two leaders?", "245.845 ms, E leads term 2 while A", "partitioned"}});
 }
 
+TEST(EventQuestion, GetsTheCauseAndNotWhatFollowedIt) {
+  expectAnswers("failures/paused-leader",
+                {{"Why did A stop sending heartbeats?", "78.073 ms, A pauses", "scenario"}});
+  expectAnswers("leadership/check-quorum", {{"Why did E time out?", "241.233 ms", "partitioned"}});
+  expectAnswers(
+      "challenge/4-crash-and-split-vote",
+      {{"Why is A a follower after restarting?", "373.09 ms", "each server starts as a follower"}});
+}
+
+TEST(EventQuestion, IsNotTakenForASimilarOne) {
+  expectAnswers("membership/a-learner-is-promoted",
+                {{"Why was D removed?", "", "D has not been removed"},
+                 {"Why didn't D vote in the first election?", "",
+                  "The first event of this kind is at 12.795"}});
+  expectAnswers("leadership/check-quorum",
+                {{"Why did A refuse the client's command?", "", "ms, A refuses"}});
+}
+
+TEST(EventQuestion, ThatOneEventDoesNotSettleGetsAnOffer) {
+  expectAnswers("course/08-the-election-restriction",
+                {{"Why can't C become the leader?", "", "Why did C not win term 4?"},
+                 {"Why did B win although C was first?", "", "Why did C not win term 4?"}});
+  expectAnswers("course/06-a-leader-loses-an-entry",
+                {{"What happened to SetX=11?", "", "Why was SetX=11 not committed?"}});
+}
+
 Explanation explained(const std::string& question, const Scenario& scenario) {
   const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
   if (!condition.value) return {.holds = false, .answer = {condition.wrong}};
