@@ -75,6 +75,13 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   }
   const auto fits = [](const Seen& each) { return fitsLog(*each.rpc, each.before().log); };
   const bool refuses = !responses.empty() && !responses.back().rpc->accepted;
+  const auto isCovered = [](const Seen& each) {
+    return each.rpc->logIndex < each.before().snapshotIndex;
+  };
+  if (refuses && !requests.empty() && std::ranges::all_of(requests, isCovered)) {
+    return "It refuses, and each request begins inside its own snapshot. Those entries are "
+           "committed, so they match. Skip them, or tell the leader where the snapshot ends.";
+  }
   if (refuses && !requests.empty() && std::ranges::all_of(requests, fits)) {
     return "It refuses requests that fit its log. A follower accepts a request of its leader if "
            "`prevLogIndex` is 0, or if that entry has the term `prevLogTerm`.";
@@ -240,8 +247,7 @@ Finding whyEndless(const Cluster& cluster, const Message& last) {
                     last.sent};
   std::string sentence = fmt::format(
       "{} answer each other without end: {} messages in a row changed nothing, and the servers "
-      "sent "
-      "{} of this kind within {}.",
+      "sent {} of this kind within {}.",
       namesOf(stall.group), last.idleHops, stormMessages, spanText(record.timeout));
   Advice advice =
       "An exchange ends when it has nothing new to tell. The next heartbeat starts another.";

@@ -66,8 +66,7 @@ ServerId followerOf(Trial& trial, ServerId leader) {
 // A follower gets a few entries, and its acknowledgement is lost. Then the others commit the first.
 // If the leader now takes a snapshot, it sends the follower one that ends within its log.
 // Some leaders send entries only after the response to a heartbeat, so `letsOnePass`.
-void hideAcknowledgement(Trial& trial, bool letsOnePass) {
-  const ServerId leader = trial.demand(Demand::Progress);
+void hideAcknowledgement(Trial& trial, ServerId leader, bool letsOnePass) {
   const ServerId follower = followerOf(trial, leader);
   const ServerSet others = trial.all() - ServerSet{leader, follower};
   trial.stop(others);
@@ -85,6 +84,53 @@ void hideAcknowledgement(Trial& trial, bool letsOnePass) {
   trial.resume(others);
   trial.wait(trial.ms(70));
   trial.heal();
+}
+
+// Restarts the leader, and lets it stand for the next term first. Returns whether it has won.
+bool reelect(Trial& trial, ServerId leader) {
+  reboot(trial, {leader}, trial.ms(20));
+  return elect(trial, leader, trial.all(), 2);
+}
+
+// Offers one command after another until `isDone`, or until a snapshot is overdue.
+void offerUntil(Trial& trial, ServerId leader, const std::function<bool()>& isDone) {
+  for (std::uint32_t i = 0; i < maxEntriesBetweenSnapshots && !isDone(); ++i) {
+    trial.propose(leader);
+    if (!awaitApplied(trial, leader)) return;
+  }
+}
+
+// The leader's first snapshot tells when its second is due. That one ends with the first entry of
+// a term, and within a follower's log.
+void snapshotAtNewTerm(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const auto covered = [&] { return trial.state(leader).snapshotIndex.value_or(0); };
+  if (!trial.state(leader).log) return;
+  offerUntil(trial, leader, [&] { return covered() != 0; });
+  const std::uint64_t due = 2 * covered();
+  offerUntil(trial, leader, [&] {
+    const std::shared_ptr<const Terms>& log = trial.state(leader).log;
+    return !log || log->size() + 1 >= due;
+  });
+  if (reelect(trial, leader)) hideAcknowledgement(trial, leader, true);
+}
+
+// A follower gets each entry after it is committed, until it takes a snapshot. The acknowledgement
+// is lost, so the leader's next request begins inside that snapshot.
+void hideOwnSnapshot(Trial& trial, ServerId leader, ServerId follower) {
+  const std::optional<std::uint64_t> index = trial.state(follower).snapshotIndex;
+  for (std::uint32_t i = 0; index && i < maxEntriesBetweenSnapshots; ++i) {
+    trial.cut(leader, follower);
+    trial.propose(leader);
+    awaitApplied(trial, leader);
+    trial.heal();
+    if (!awaitApplied(trial, follower) || trial.state(follower).snapshotIndex != index) break;
+  }
+  trial.cut(follower, leader);
+  trial.wait(trial.latency());
+  trial.heal();
+  trial.propose(leader);
+  trial.demand(Demand::LastCommand);
 }
 
 // Offers one command after another, each while the follower is stopped, until the leader takes a
@@ -117,6 +163,7 @@ void overtakeSnapshot(Trial& trial) {
   }
   trial.redeliver({follower, leader});
   trial.wait(trial.ms(20));
+  hideOwnSnapshot(trial, leader, follower);
 }
 
 // Requests then overlap each other, and the snapshots of their receivers.
@@ -155,6 +202,14 @@ void repeatSnapshotMessages(Trial& trial) {
   replicate(trial);
   for (const ServerId id : others) trial.redeliver({id, leader});
   trial.wait(trial.ms(20));
+}
+
+// The first entry of the next term commits all of these, so the servers may skip the index at which
+// a snapshot is due.
+void commitManyAtOnce(Trial& trial) {
+  const ServerId leader = replicate(trial);
+  isolateLeader(trial, leader, 5 * commandsAtOnce);
+  reelect(trial, leader);
 }
 
 }  // namespace
@@ -210,8 +265,10 @@ bool testSnapshotRestart(Trial& trial) {
 
 // A follower whose messages are lost stays in its term, so the late snapshots are of that term.
 bool testLateSnapshot(Trial& trial) {
+  if (trial.record().seed % 3 == 0) snapshotAtNewTerm(trial);
   if (!trial.assumesOrder()) overtakeSnapshot(trial);
-  for (int i = 0; i < 6; ++i) hideAcknowledgement(trial, i % 2 == 0);
+  for (int i = 0; i < 6; ++i)
+    hideAcknowledgement(trial, trial.demand(Demand::Progress), i % 2 == 0);
   writeLargeValue(trial);
   const ServerId laggard = followerOf(trial, replicate(trial));
   leaveBehindSnapshot(trial, laggard);
@@ -241,6 +298,7 @@ bool testLongConflict(Trial& trial) {
 // The size is checked on the way, since a program that keeps all would soon flood the grader.
 bool testLongLog(Trial& trial) {
   constexpr std::size_t commandBytes = 2 * maxStoredGrowth / 1000;
+  if (trial.record().seed % 2 == 0) commitManyAtOnce(trial);
   const ServerId laggard = followerOf(trial, replicate(trial));
   for (int i = 0; i < 4; ++i) {
     if (i == 1) trial.partition({trial.all() - ServerSet{laggard}});

@@ -67,8 +67,7 @@ void Judge::checkCopiesKept(std::size_t index) {
       lost == ServerSet{terms_[committed.term].leader} && !hasStored
           ? Advice("A leader stores its own entries, too, before it counts its copy.")
           : Advice("Store each change of the log before you acknowledge or count it, and read the "
-                   "log at "
-                   "a start."));
+                   "log at a start."));
 }
 
 }  // namespace raft::grade

@@ -107,6 +107,13 @@ SUBTLE = {
         (RESPONSE, 'self.on_append_response(sender, {**message, "matchIndex": len(self.log)})')),
     "request-across-a-snapshot-is-shifted": (
         "agreement", "snapshot", "at index", ("[covered:]", "[covered + 1:]")),
+    "request-inside-a-snapshot-is-refused": (
+        "progress", "late-snapshot", "begins inside", ("if covered > 0:", "if False:")),
+    "snapshot-is-matched-one-entry-early": (
+        "snapshot", "late-snapshot", "and deleted entry",
+        ("matches = self.term_at(index)", "matches = self.term_at(index - 1)")),
+    "skipped-snapshot-is-never-taken": (
+        "size", "long-log", "stores", ("self.last_applied >= self", "self.last_applied <= self")),
     "longer-log-skips-snapshot": (
         "progress", "long-conflict", "does not install it",
         (IS_AHEAD, "if success and index > len(self.log):")),
