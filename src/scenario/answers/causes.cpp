@@ -23,6 +23,31 @@ bool tellsEffect(const trace::Fact& f) {
               ChunkAcknowledged, SnapshotTaken>();
 }
 
+template <class Rpc>
+const Rpc* lostIn(const trace::Fact& f) {
+  const auto* loss = f.as<MessageLost>();
+  return loss ? std::get_if<Rpc>(&loss->envelope.message) : nullptr;
+}
+bool losesEntry(const trace::Fact& f, Index index, Term leaderTerm) {
+  const auto* sent = lostIn<AppendEntries::Request>(f);
+  return sent && sent->term == leaderTerm && sent->prevLogIndex < index &&
+         index <= sent->prevLogIndex + sent->entries.size();
+}
+bool endsLeadership(const trace::Fact& f) {
+  if (const auto* crash = f.as<Crashed>()) return crash->role == RoleName::Leader;
+  if (const auto* down = f.as<SteppedDown>()) return down->was == RoleName::Leader;
+  return f.is<BecameFollower>() && f.as<BecameFollower>()->was == RoleName::Leader;
+}
+// Tells apart facts of one kind that cause different things, so that neither displaces the other.
+std::size_t varietyOf(const trace::Fact& f) {
+  constexpr std::size_t maxRequests = 31;  // a prime, since their indexes are evenly spaced
+  if (const auto* wanted = f.as<SnapshotWanted>())
+    return wanted->lastIncludedIndex.value % maxRequests;
+  if (const auto* sent = lostIn<AppendEntries::Request>(f); sent && sent->entries.empty()) return 0;
+  if (const auto* loss = f.as<MessageLost>()) return 1 + loss->envelope.message.index();
+  return endsLeadership(f) ? 1 : 0;
+}
+
 }  // namespace
 }  // namespace causes
 
@@ -53,14 +78,28 @@ struct Causes::Chain {
   // The latest fact of these kinds, of `server` and with `other`; nothing stands for any.
   template <class... Kinds>
   const Fact* latest(std::optional<ServerId> server, std::optional<ServerId> other = {}) const {
+    return latestIf([](const Fact& it) { return it.is<Kinds...>(); }, server, other);
+  }
+  const Fact* latestIf(const auto& isMeant, std::optional<ServerId> server,
+                       std::optional<ServerId> other = {}) const {
     const Fact* found = nullptr;
     for (const auto& [key, each] : all.latest_) {
       const auto [kind, its, itsOther] = key;
-      const bool fits = each.template is<Kinds...>() && server.value_or(its) == its &&
-                        other.value_or(itsOther) == itsOther;
+      const bool fits =
+          isMeant(each) && server.value_or(its) == its && other.value_or(itsOther) == itsOther;
       if (fits && (!found || found->step < each.step)) found = &each;
     }
     return found;
+  }
+  template <class... Rpcs>
+  const Fact* latestLoss(ServerId from, ServerId to) const {
+    return latestIf([](const Fact& it) { return (causes::lostIn<Rpcs>(it) || ...); }, from, to);
+  }
+  template <class Kind>
+  const Fact* ofSnapshot(Index index, ServerId server, std::optional<ServerId> other = {}) const {
+    return latestIf(
+        [&](const Fact& it) { return it.is<Kind>() && it.as<Kind>()->lastIncludedIndex == index; },
+        server, other);
   }
   // Tells an earlier fact, and then its own causes.
   void add(const Fact* cause) const {
@@ -84,28 +123,44 @@ struct Causes::Chain {
     if (remark && remark->step + 1 == fact.step && remark->time == fact.time) {
       out.push_back(trace::deed(*remark, all.names_) + ".");
     }
-    if (f.role == RoleName::Candidate || f.preVoted) return addRefusals(since);
-    if (!f.leaderId) return;
-    const Fact* silenced =
-        latest<trace::Crashed, trace::Paused, SteppedDown, BecameFollower>(f.leaderId);
-    const Fact* heard = latest<LeaderHeard>(fact.server, f.leaderId);
-    if (silenced && heard && silenced->step > heard->step) add(silenced);
+    if (f.preVoted) return addRefusals<PreVoteRefused, PreVote>(since);
+    if (f.role == RoleName::Candidate) return addRefusals<VoteRefused, RequestVote>(since);
+    if (f.leaderId) addSilence(*f.leaderId, since);
+  }
+  // What has kept a leader's messages from the fact's server.
+  void addSilence(ServerId leader, Time since) const {
+    const Fact* heard = latest<LeaderHeard>(fact.server, leader);
+    const Fact* used = latest<ConfigurationUsed>(leader, fact.server);
+    if (heard && used && used->term == heard->term &&
+        !used->as<ConfigurationUsed>()->after.members().contains(fact.server)) {
+      add(used);
+    }
+    const Fact* ended = latestIf(causes::endsLeadership, leader);
+    if (!ended || !heard || ended->step < heard->step) ended = nullptr;
+    add(ended);
+    const Fact* paused = latest<trace::Paused>(leader);
+    const Fact* resumed = latest<trace::Resumed, trace::Started>(leader);
+    const bool isOver = paused && resumed && paused->step < resumed->step && resumed->time <= since;
+    if (paused && !isOver && (!ended || paused->step < ended->step)) add(paused);
     // A leader may have been cut off before it fell silent.
-    addSince(since, latest<trace::MessageLost>(f.leaderId, fact.server));
+    addSince(since,
+             latestLoss<AppendEntries::Request, InstallSnapshot::Request>(leader, fact.server));
   }
   // The answers to the fact's server as a candidate, or their absence.
+  template <class Refusal, class Rpc>
   void addRefusals(Time since) const {
     for (const auto& [key, each] : all.latest_) {
       const auto [kind, server, other] = key;
-      const bool isRefusal = each.is<VoteRefused, PreVoteRefused>() && other == fact.server;
-      const bool isLoss = each.is<trace::MessageLost>() && server == fact.server;
-      if (isRefusal || isLoss) addSince(since, &each);
+      const bool isAnswer =
+          each.template is<Refusal>() || causes::lostIn<typename Rpc::Response>(each);
+      const bool isLoss = causes::lostIn<typename Rpc::Request>(each) && server == fact.server;
+      if ((isAnswer && other == fact.server) || isLoss) addSince(since, &each);
     }
   }
   void operator()(const VoteCounted& f) const {
     const Fact* stood = latest<BecameCandidate>(fact.server);
     if (stood && f.granted) addSince(stood->time, latest<VoteGranted>(f.voter, fact.server));
-    if (stood && !f.granted) addRefusals(stood->time);
+    if (stood && !f.granted) addSince(stood->time, latest<VoteRefused>(f.voter, fact.server));
   }
   void operator()(const BecameCandidate& f) const {
     if (!f.leadershipTransfer) add(latest<ElectionTimedOut>(fact.server));
@@ -115,17 +170,28 @@ struct Causes::Chain {
     if (timeout && !latest<HeardToStand>(fact.server)) add(timeout);
   }
   void operator()(const BecameLeader&) const { add(latest<BecameCandidate>(fact.server)); }
-  void operator()(const TermAdopted&) const {
-    const Fact* stood = latest<BecameCandidate>({});
-    if (stood && stood->term == fact.term) add(stood);
-  }
+  void operator()(const TermAdopted& f) const { addOriginOfTerm(f.from); }
   void operator()(const BecameFollower& f) const {
-    const Fact* elected = latest<BecameLeader>({});
-    if (f.newerTerm && elected && elected->term == fact.term) return add(elected);
-    if (f.newerTerm) operator()(TermAdopted{});
+    if (f.newerTerm) addOriginOfTerm(f.from);
+  }
+  // Follows the fact's term back to its candidate, since a term may have several.
+  void addOriginOfTerm(ServerId from) const {
+    const Fact* got = latest<BecameCandidate, TermAdopted>(from);
+    if (!got || got->term != fact.term || got->step >= fact.step) return;
+    if (got->is<BecameCandidate>()) return add(got);
+    Chain{all, *got, before, nullptr, out}.addOriginOfTerm(got->as<TermAdopted>()->from);
+  }
+  // The losses between the fact's server and a follower, since that one last accepted a message.
+  void addLossesWith(ServerId follower) const {
+    const Fact* accepted = latest<trace::AppendAccepted>(follower, fact.server);
+    const Time since = accepted ? accepted->time : Time(0);
+    addSince(since, latestLoss<AppendEntries::Request>(fact.server, follower));
+    addSince(since, latestLoss<AppendEntries::Response>(follower, fact.server));
   }
   void operator()(const SteppedDown& f) const {
-    if (f.why == StepDownCause::NoMajority) add(latest<trace::MessageLost>(fact.server));
+    if (f.why == StepDownCause::NoMajority) {
+      for (ServerId id : step->after.configuration.allVoters() - f.heard) addLossesWith(id);
+    }
     if (f.why == StepDownCause::WriteFailed) add(latest<WriteFailure>(fact.server));
   }
 
@@ -146,20 +212,29 @@ struct Causes::Chain {
   }
   // What kept the entries of `before` from `first` on from being committed.
   void addWhyUncommitted(Index first) const {
-    const Fact* lost = nullptr;
     for (const auto& [key, each] : all.latest_) {
       const auto* held = each.as<CommitHeldBack>();
       if (held && held->index >= first && before.matches(held->index, held->term))
         return add(&each);
-      const auto* loss = each.as<trace::MessageLost>();
-      const auto* sent =
-          loss ? std::get_if<AppendEntries::Request>(&loss->envelope.message) : nullptr;
-      if (sent && sent->term == before.term(first)) lost = &each;
     }
-    add(lost);
+    add(lossOf(first, before.term(first), {}));
+  }
+  const Fact* lossOf(Index index, Term term, std::optional<ServerId> to) const {
+    return latestIf([&](const Fact& it) { return causes::losesEntry(it, index, term); }, {}, to);
+  }
+  void addDelays(const CommitAdvanced& f) const {
+    for (ServerId holder : f.holders) {
+      const Fact* lost = lossOf(f.after, fact.term, holder);
+      const Fact* stored = latest<EntriesAppended>(holder);
+      if (!lost || !stored || stored->step < lost->step ||
+          stored->as<EntriesAppended>()->first > f.after)
+        continue;
+      out.push_back(say("% got the entry only at %, after a copy was lost.", holder, stored->time));
+      add(lost);
+    }
   }
   void operator()(const CommitAdvanced& f) const {
-    if (f.byCounting) return;
+    if (f.byCounting) return addDelays(f);
     const auto* message = std::get_if<Envelope>(&step->input);
     const Fact* counted = message ? latest<CommitAdvanced>(message->from) : nullptr;
     if (counted && counted->as<CommitAdvanced>()->after == f.after) add(counted);
@@ -167,17 +242,24 @@ struct Causes::Chain {
   void operator()(const trace::Applied&) const {
     addSince(fact.time, latest<CommitAdvanced>(fact.server));
   }
-  void operator()(const SnapshotTaken&) const { add(latest<SnapshotWanted>(fact.server)); }
-  void operator()(const trace::SnapshotSent&) const { add(latest<SnapshotTaken>(fact.server)); }
+  void operator()(const SnapshotTaken& f) const {
+    add(ofSnapshot<SnapshotWanted>(f.lastIncludedIndex, fact.server));
+  }
+  void operator()(const trace::SnapshotSent& f) const {
+    add(ofSnapshot<SnapshotTaken>(f.lastIncludedIndex, fact.server));
+  }
   void operator()(const SnapshotInstalled& f) const {
-    add(latest<trace::SnapshotSent>(f.leader, fact.server));
+    add(ofSnapshot<trace::SnapshotSent>(f.lastIncludedIndex, f.leader, fact.server));
   }
   void operator()(const ConfigurationUsed& f) const {
-    for (ServerId voter : f.after.voters - f.before.voters) add(latest<CaughtUp>({}, voter));
-    const Fact* change = latest<trace::MembershipChange>({});
-    if (change && change->as<trace::MembershipChange>()->change.outcome == Change::Outcome::Begun) {
-      add(change);
+    // A follower may only now learn of a change that is older than the latest one.
+    const Fact* change = latest<trace::MembershipChange>(fact.server);
+    if (f.back || !change || change->term != fact.term) return;
+    for (ServerId voter : f.after.voters - f.before.voters) {
+      addSince(change->time, latest<CaughtUp>(fact.server, voter));
     }
+    if (change->as<trace::MembershipChange>()->change.outcome == Change::Outcome::Begun)
+      add(change);
   }
 
   // The world.
@@ -203,7 +285,7 @@ struct Causes::Chain {
   void operator()(const trace::StartRefused&) const { add(latest<trace::BitFlipped>(fact.server)); }
   void operator()(const trace::ReadUnanswered& f) const {
     if (f.why == trace::ReadUnanswered::Why::LeadershipLost) {
-      add(latest<BecameFollower, SteppedDown>(fact.server));
+      add(latestIf(causes::endsLeadership, fact.server));
     }
   }
   void operator()(const trace::ClientAsked& f) const {
@@ -229,7 +311,8 @@ struct Causes::Chain {
 };
 
 void Causes::remember(const trace::Fact& fact, const ServerSet& others) {
-  const std::size_t kind = fact.what.place();
+  const std::size_t kind =
+      fact.what.place() + (causes::varietyOf(fact) * std::variant_size_v<trace::AnyKind::Kinds>);
   if (fact.is<trace::MessageDelivered>()) return;  // frequent, and no cause of its own
   if (const auto* link = fact.as<trace::LinkChanged>()) {
     latest_.insert_or_assign({kind, link->from, link->to}, fact);

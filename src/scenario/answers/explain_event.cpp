@@ -47,8 +47,19 @@ std::optional<EntryPattern> waitingAt(std::optional<ServerId> id, const Scene& s
 
 void addOffers(const Occurred& asked, const Scene& scene, Explanation& out) {
   out.offers = offersFor(asked, scene);
+  std::erase_if(out.offers, [&](const auto& it) { return out.understood.contains(it); });
   if (!out.offers.empty()) out.answer.emplace_back("The nearest questions that this run answers:");
   extend(out.answer, out.offers);
+}
+
+void addWhyLeaderStays(const Occurred& asked, const Scene& scene, Explanation& out) {
+  for (ServerId id : asked.agent) {
+    if (!scene.world.isUp(id) || !scene.world.server(id).isLeader()) continue;
+    out.answer.push_back(
+        scene.say("A term has no time limit, and % has seen no newer one (§5.1).", id));
+    if (scene.world.server(id).settings.beyond.checkQuorum) continue;
+    out.answer.emplace_back("Without check quorum, a leader stays even if no majority answers.");
+  }
 }
 
 struct Answering {
@@ -122,8 +133,10 @@ struct Answering {
     Explanation out = about(obstacle);
     const std::optional<Testimony>& event = evidence.event;
     if (event && event->deed != out.verdict) {
-      out.answer.push_back(scene.say("% %, %.", event->time < out.time ? "Earlier, at" : "Then, at",
-                                     event->time, event->deed));
+      const char* const order = event->time == out.time  ? "Also"
+                                : event->time < out.time ? "Earlier,"
+                                                         : "Then,";
+      out.answer.push_back(scene.say("% at %, %.", order, event->time, event->deed));
     }
     return out;
   }
@@ -140,6 +153,7 @@ struct Answering {
     if (state && !asked.until) {
       if (cameOtherwise(*state)) return explain(*state, scene);
       extend(out.answer, explain(*state, scene).answer);
+      if (mentions(asked, "step-down")) addWhyLeaderStays(asked, scene, out);
     }
     if (out.answer.empty()) out.answer.emplace_back("The story has no such event up to here.");
     return out;
@@ -313,11 +327,6 @@ std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const
 }  // namespace
 }  // namespace explain_event
 
-std::string thingText(const EntryPattern& thing, const Scene& scene) {
-  return scene.say.of(
-      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
-}
-
 std::string questionOf(const Occurred& asked, const EventKind& kind, bool denied,
                        const Scene& scene) {
   const ServerSet subjects = subjectOf(asked, kind.voice);
@@ -344,6 +353,10 @@ std::optional<Condition> blockage(const Scene& scene) {
 void addReading(const Condition& state, const Scene& scene, Explanation& out) {
   if (!state.wording) return;
   out.understood = scene.say("Understood as: Does \"%\" hold at this moment, and why?", state.text);
+  if (state.wording->question.contains("still") &&
+      explain_event::mentions(*state.wording, "leader")) {
+    explain_event::addWhyLeaderStays(*state.wording, scene, out);
+  }
   // The present seldom shows how an election went.
   const bool isOfElection = explain_event::mentions(*state.wording, "win");
   if (!out.holds || isOfElection) explain_event::addOffers(*state.wording, scene, out);
@@ -372,14 +385,6 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
   const bool isOpenEnded = mentions(asked, "happen");
   if (!out.holds || !unread.empty() || isOneObstacle || isOpenEnded) addOffers(asked, scene, out);
   if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
-  return out;
-}
-
-explain::Answer whyDeleted(const EntryPattern& thing, const Scene& scene) {
-  const Evidence* evidence = scene.witness ? scene.witness->about(deletionOf(thing)) : nullptr;
-  if (!evidence || !evidence->event) return {};
-  explain::Answer out = evidence->event->causes;
-  out.insert(out.begin(), scene.say("At %, %.", evidence->event->time, evidence->event->deed));
   return out;
 }
 

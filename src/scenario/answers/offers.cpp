@@ -6,6 +6,7 @@
 #include "scenario/answers/evaluate.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/event_kinds.h"
+#include "scenario/language/event_question.h"
 #include "scenario/language/event_words.h"
 #include "scenario/language/parse.h"
 #include "scenario/language/words.h"
@@ -86,6 +87,11 @@ bool isReadAsMeant(const Offer& offer, const Cast& cast) {
 }  // namespace
 }  // namespace offers
 
+std::string thingText(const EntryPattern& thing, const Scene& scene) {
+  return scene.say.of(
+      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
+}
+
 std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene) {
   using namespace offers;
   const Evidence* evidence = scene.witness ? scene.witness->about(asked) : nullptr;
@@ -105,6 +111,7 @@ std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene) {
   for (const auto& [nearness, offer] : ranked) {
     const std::string_view kind =
         offer->event ? eventKinds()[offer->event->kinds[0]].participle : offer->question;
+    if (lowered(offer->question) == lowered(asked.question)) continue;
     if (offered.contains(kind) || !isReadAsMeant(*offer, cast)) continue;
     offered.insert(kind);
     out.push_back(offer->question);

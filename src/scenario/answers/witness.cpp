@@ -187,6 +187,29 @@ struct Witness::Seen {
     }
     return std::nullopt;
   }
+  // The start of an election in which the question misses the vote of a server that has none.
+  std::optional<Testimony> withoutVoter(const Occurred& asked) const {
+    if (!fact.is<BecameCandidate>() || asked.agent.size() != 1 || asked.agent == actor) return {};
+    const auto isOfVote = [](std::uint16_t it) { return eventKinds()[it].topics == "not vote"; };
+    if (std::ranges::none_of(asked.obstacles, isOfVote) || !hasDetails(asked) ||
+        !witness::isAnyOrAmong(asked.patient, actor) ||
+        witness.step_->after.configuration.isVoter(*asked.agent.begin()))
+      return {};
+    const trace::Phrase say(witness.names_);
+    return Testimony{fact.time,
+                     say("% does not ask % for a vote in term %", actor, asked.agent, fact.term),
+                     {say("Because % is no voter in %'s configuration (§6).", asked.agent, actor)}};
+  }
+  // A vote for another server, as the reason why the voter has not won.
+  Testimony asNoCandidate(const VoteGranted& vote) const {
+    const trace::Phrase say(witness.names_);
+    return {
+        fact.time,
+        say("% is no candidate in term %", actor, fact.term),
+        {say("Because % started that election before % did, and only a candidate can win (§5.2).",
+             vote.candidate, actor),
+         sentenceOf(fact, witness.names_)}};
+  }
   // Whether it is a turn of the story, which people ask about more than about its routine.
   bool isTurn() const {
     using namespace trace;
@@ -329,10 +352,15 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
   // A message that a follower misses does not keep it from stepping down.
   const bool isIdle = fact.is<trace::MessageLost>() && mentions("step-down") &&
                       seen.hasRole(seen.others, RoleName::Follower);
+  const bool isOpen = !asked.first || !evidence.obstacle;
   if (obstacle && !isIdle && !(yields && evidence.isObstacleRare)) {
     keep(evidence.obstacle, obstacle);
+    const auto* vote = fact.as<VoteGranted>();
+    if (vote && isOpen) evidence.obstacle = seen.asNoCandidate(*vote);
     evidence.isObstacleRare = !isRoutine;
   }
+  if (auto unasked = seen.withoutVoter(asked); unasked && isOpen)
+    evidence.obstacle = std::move(unasked);
   if (const std::optional<std::uint16_t> kind = seen.kindAmong(asked.kinds, asked)) {
     evidence.isObstacleRare = false;  // it is overcome
     if (evidence.count++ == 0) evidence.firstTime = fact.time;
@@ -340,6 +368,14 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
   } else if (!evidence.event && !asked.kinds.empty() && eventKinds()[asked.kinds[0]].fits(fact)) {
     keep(evidence.similar, {});
   }
+}
+
+explain::Answer whyDeleted(const EntryPattern& thing, const Scene& scene) {
+  const Evidence* evidence = scene.witness ? scene.witness->about(deletionOf(thing)) : nullptr;
+  if (!evidence || !evidence->event) return {};
+  explain::Answer out = evidence->event->causes;
+  out.insert(out.begin(), scene.say("At %, %.", evidence->event->time, evidence->event->deed));
+  return out;
 }
 
 }  // namespace raft::scenario

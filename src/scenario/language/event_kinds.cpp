@@ -256,6 +256,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"join", addsMember, Suffers, "been added", Matter::Members},
     {"promote", addsVoter, Suffers, "been made a voter", Matter::Members},
     {"leave", removesMember, Suffers, "been removed", Matter::Members},
+    {"not receive", removesMember, Suffers},
     {"catch-up", is<CaughtUp>, Suffers, "been found to have caught up", Matter::Log},
 
     // Messages.

@@ -265,7 +265,7 @@ int scoreOf(std::string_view set, const Asked& asked) {
 struct Choice {
   std::vector<std::uint16_t> kinds = {};
   int score = 0;
-  std::string topics = {};  // of the sets that fit
+  std::vector<std::string_view> sets = {};  // of topics, those that fit
 };
 
 // The kinds that fit best, either among the obstacles or among the others.
@@ -278,10 +278,21 @@ Choice bestKinds(const Asked& asked, bool obstacles) {
       if (score > best.score) best = {.score = score};
       if (score == 0 || score < best.score) continue;
       if (best.kinds.empty() || best.kinds.back() != place) best.kinds.push_back(place);
-      best.topics += filled("{} ", set);
+      best.sets.push_back(set);
     }
   }
   return best;
+}
+
+// What the best single set leaves unread. Two sets that each fit a half understand no whole.
+std::vector<std::string> unreadBy(std::span<const std::string_view> sets, std::string_view also,
+                                  const Reader& read) {
+  std::vector<std::string> fewest = unreadAmong(read.words, also);
+  for (const std::string_view set : sets) {
+    std::vector<std::string> left = unreadAmong(read.words, filled("{} {}", set, also));
+    if (left.size() < fewest.size()) fewest = std::move(left);
+  }
+  return fewest;
 }
 
 using Summary = QuestionReading::Summary;
@@ -359,10 +370,12 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   if (kinds.score == score) event.kinds = kinds.kinds;
   if (obstacles.score == score) event.obstacles = obstacles.kinds;
   event.question = std::string(text) + "?";
-  const std::string used =
-      filled("{}{}{}{}", kinds.score == score ? kinds.topics : "",
-             obstacles.score == score ? obstacles.topics : "", event.role ? "stand " : "", summed);
-  std::vector<std::string> unread = unreadAmong(read.words, used);
+  std::vector<std::string_view> sets;
+  for (const Choice* each : {&kinds, &obstacles}) {
+    if (each->score == score) sets.insert(sets.end(), each->sets.begin(), each->sets.end());
+  }
+  std::vector<std::string> unread =
+      unreadBy(sets, filled("{}{}", event.role ? "stand " : "", summed), read);
   unread.insert(unread.end(), event.reading.unread.begin(), event.reading.unread.end());
   if (!read.rest.empty()) unread.emplace_back(read.rest);
   const QuestionReading whole = wordingOf(text, cast).reading;

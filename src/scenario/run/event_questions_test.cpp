@@ -219,10 +219,10 @@ TEST(EventQuestion, GetsTheCauseAndNotWhatFollowedIt) {
 }
 
 TEST(EventQuestion, IsNotTakenForASimilarOne) {
-  expectAnswers("membership/a-learner-is-promoted",
-                {{"Why was D removed?", "", "D has not been removed"},
-                 {"Why didn't D vote in the first election?", "",
-                  "The first event of this kind is at 12.795"}});
+  expectAnswers(
+      "membership/a-learner-is-promoted",
+      {{"Why was D removed?", "", "D has not been removed"},
+       {"Why didn't D vote in the first election?", "", "D is no voter in A's configuration"}});
   expectAnswers("leadership/check-quorum",
                 {{"Why did A refuse the client's command?", "", "ms, A refuses"}});
 }
@@ -241,6 +241,39 @@ Explanation explained(const std::string& question, const Scenario& scenario) {
   scenario::Run run(scenario, {.followed = &*condition.value});
   run.finish();
   return run.why(*condition.value);
+}
+
+TEST(EventQuestion, GetsTheCauseAndNotTheLatestOfItsKind) {
+  expectAnswers("disks/stalled-disk", {{"Why did C time out?", "", "329.057 ms, A steps down"}});
+  expectAnswers("snapshots/leader-lost-midway",
+                {{"Why did A take a snapshot?", "", "for a snapshot up to index 4"}});
+  expectAnswers("failures/paused-leader", {{"Why did A step down?", "", "C becomes a candidate"}});
+  expectAnswers("leadership/transfer-that-times-out",
+                {{"Why didn't C answer A?", "76 ms, C pauses", "Also at 76 ms"}});
+}
+
+TEST(EventQuestion, AboutWhatStaysAsItIs) {
+  expectAnswers("failures/majority-crashed",
+                {{"Why didn't A step down?", "", "Without check quorum"},
+                 {"Why is A still the leader?", "", "no time limit"},
+                 {"Why didn't B become leader?", "24.766 ms, B is no candidate", "before B did"},
+                 {"Why did SetX=2 take so long to commit?", "", "D crashes"}});
+  expectAnswers("membership/removed-server",
+                {{"Why didn't C vote for B?", "545.363 ms", "C is no voter"},
+                 {"Why doesn't C get heartbeats?", "68.973 ms, A uses", "remove C"}});
+}
+
+TEST(EventQuestion, IsNotOfferedAgain) {
+  const std::string question = "Why was SetX=11 not committed?";
+  const auto offers = explained(question, shipped("course/06-a-leader-loses-an-entry")).offers;
+  EXPECT_FALSE(offers.empty());
+  EXPECT_EQ(std::ranges::count(offers, question), 0);
+}
+
+TEST(EventQuestion, IsNotUnderstoodByHalves) {
+  const Scenario scenario = shipped("snapshots/leader-lost-midway");
+  EXPECT_THAT(explained("Why did C throw away A's snapshot?", scenario).understood,
+              HasSubstr("Not understood: 'snapshot'"));
 }
 
 TEST(EventQuestion, DeniesNothingWhileWordsRemain) {
