@@ -20,7 +20,8 @@ bool isFault(const trace::Fact& f) {
 // Whether the story's reason tells what follows from the fact, and not what led to it.
 bool tellsEffect(const trace::Fact& f) {
   return f.is<WriteFailure, PropertyViolated, VoteCounted, PreVoteCounted, ReadTaken, WriteAsked,
-              ChunkAcknowledged, SnapshotTaken>();
+              ChunkAcknowledged, SnapshotTaken>() ||
+         (f.is<Replied>() && f.reason.starts_with("it closes"));
 }
 
 template <class Rpc>

@@ -79,8 +79,15 @@ struct Answering {
     return eventKinds()[asked.kinds.empty() ? asked.obstacles[0] : asked.kinds[0]];
   }
 
-  // Nothing if it could only deny an event, and may have looked for the wrong one.
+  // Whether these unread words may mean another event than the one found. A contrast does not.
+  bool mayMislead(const std::string& words) const {
+    if (isAmong("although though instead rather", words.substr(0, words.find(' ')))) return false;
+    return words == "second" ? evidence.count != 2 : words != "long" || !asked.thing;
+  }
+  // Nothing if it may have looked for the wrong event.
   std::optional<Explanation> answer(bool denied) const {
+    for (const std::string& words : asked.reading.unread)
+      if (mayMislead(words)) return std::nullopt;
     // Steps act as clients, too, and no fact tells a usual answer to them.
     const bool isUntold = kind.topics.contains("client") || kind.topics.contains("session");
     const bool mayDeny = !isUntold && asked.reading.unread.empty() && !kind.participle.empty();
@@ -382,7 +389,7 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
     out.understood += filled("{}Not understood: {}.", out.isAnswered ? " " : "", andList(unread));
   // The latest obstacle need not be the one that was meant.
   const bool isOneObstacle = denied && asked.reading.summary == Summary::None;
-  const bool isOpenEnded = mentions(asked, "happen");
+  const bool isOpenEnded = mentions(asked, "happen") || out.verdict.ends_with("so far");
   if (!out.holds || !unread.empty() || isOneObstacle || isOpenEnded) addOffers(asked, scene, out);
   if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
   return out;

@@ -16,6 +16,7 @@ namespace offers {
 namespace {
 
 constexpr std::size_t maxOffers = 5;
+constexpr std::size_t maxFaults = 3;  // beyond these
 
 struct Offer {
   std::string question;
@@ -84,6 +85,26 @@ bool isReadAsMeant(const Offer& offer, const Cast& cast) {
          (objectOf(*its, voice) - offer.event->patient).empty();
 }
 
+// The question without its unread words, if it has such words and still names an event.
+std::optional<std::string> guessAt(const Occurred& asked, const Cast& cast, const Scene& scene) {
+  if (asked.reading.unread.empty() || asked.kinds.empty()) return std::nullopt;
+  const EventKind& kind = eventKinds()[asked.kinds[0]];
+  if (kind.participle.empty()) return std::nullopt;
+  const std::optional<Condition> whole = parseKnownQuestion(asked.question, cast).value;
+  const std::string guess = questionOf(asked, kind, whole && whole->negated, scene);
+  const std::optional<Condition> read = parseKnownQuestion(guess, cast).value;
+  const Occurred* its = read ? read->what.as<Occurred>() : nullptr;
+  return its && its->reading.unread.empty() ? std::optional(guess) : std::nullopt;
+}
+
+// Faults are behind most that people ask about, though they seldom share a word with the question.
+bool isFault(const Offer& offer) {
+  if (!offer.event) return false;
+  const std::string_view topics = eventKinds()[offer.event->kinds[0]].topics;
+  const std::string_view first = topics.substr(0, topics.find('|'));
+  return first == "lose disk" || isAmong("crash pause partition link disk flip clock", first);
+}
+
 }  // namespace
 }  // namespace offers
 
@@ -107,6 +128,7 @@ std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene) {
                    &offer);
   }
   std::vector<std::string> out;
+  if (const auto guess = guessAt(asked, cast, scene)) out.push_back(*guess);
   std::set<std::string_view> offered;  // one question of a kind leaves room for other kinds
   for (const auto& [nearness, offer] : ranked) {
     const std::string_view kind =
@@ -116,6 +138,12 @@ std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene) {
     offered.insert(kind);
     out.push_back(offer->question);
     if (out.size() == maxOffers) break;
+  }
+  const std::size_t most = out.size() + maxFaults;
+  for (const auto& [nearness, offer] : ranked) {
+    if (out.size() == most) break;
+    const bool isNew = std::ranges::count(out, offer->question) == 0;
+    if (isNew && isFault(*offer) && isReadAsMeant(*offer, cast)) out.push_back(offer->question);
   }
   return out;
 }

@@ -278,7 +278,10 @@ void Witness::noteForOffers(const Seen& seen, Evidence& evidence) {
     const bool isOthers = kind.voice == Voice::Suffers || seen.actor.empty();
     const ServerSet other =
         first((seen.others & named).empty() ? seen.others : seen.others & named);
-    const ServerSet subject = isOthers ? other : seen.actor;
+    const auto* redirect = fact.as<trace::ClientRedirected>();  // it names the leader, too
+    const ServerSet subject = redirect   ? ServerSet{redirect->server}
+                              : isOthers ? other
+                                         : seen.actor;
     if (subject.empty() || !seen.hasParties({.agent = subject}, kind.voice)) continue;
     const bool hasThing = asked.thing && kind.participle.contains("$thing") &&
                           seen.hasDetails({.thing = asked.thing});
@@ -311,7 +314,9 @@ void Witness::noteForSummaries(const Seen& seen, Evidence& evidence) const {
     return out;
   };
   const auto* sent = fact.as<trace::ClientAsked>();
-  if (sent && sent->attempt == 2 && seen.hasDetails(evidence.question)) {
+  // All clients open their sessions with the same command, so its copies are no retries.
+  if (sent && sent->attempt == 2 && sent->command.bytes() != "register" &&
+      seen.hasDetails(evidence.question)) {
     evidence.retry = {fact.time, clauseOf(fact, names_), causes()};
     evidence.retried = Commands::withoutSession(sent->command.bytes());
   }
@@ -345,10 +350,13 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
   const auto mentions = [&](std::string_view topic) {
     return std::ranges::count(asked.reading.topics, topic) != 0;
   };
+  // A crash or a pause holds a server's timer only until it hears from a leader again.
+  const bool isPassing =
+      fact.is<trace::Crashed, trace::Paused>() && (mentions("stand") || mentions("time-out"));
   // Of all that silences a leader, the first is the cause.
-  const bool yields =
-      isRoutine || (mentions("heartbeat") &&
-                    fact.is<BecameFollower, SteppedDown, trace::Crashed, trace::Paused>());
+  const bool yields = isRoutine || isPassing ||
+                      (mentions("heartbeat") &&
+                       fact.is<BecameFollower, SteppedDown, trace::Crashed, trace::Paused>());
   // A message that a follower misses does not keep it from stepping down.
   const bool isIdle = fact.is<trace::MessageLost>() && mentions("step-down") &&
                       seen.hasRole(seen.others, RoleName::Follower);
@@ -357,7 +365,7 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
     keep(evidence.obstacle, obstacle);
     const auto* vote = fact.as<VoteGranted>();
     if (vote && isOpen) evidence.obstacle = seen.asNoCandidate(*vote);
-    evidence.isObstacleRare = !isRoutine;
+    evidence.isObstacleRare = !isRoutine && !isPassing;
   }
   if (auto unasked = seen.withoutVoter(asked); unasked && isOpen)
     evidence.obstacle = std::move(unasked);

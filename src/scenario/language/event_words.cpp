@@ -54,7 +54,7 @@ constexpr Topic strongTopics[] = {
     {"lose", "lose,lost,drop,miss,go missing,went missing"},
     {"duplicate", "duplicate"},
     // The log.
-    {"append", "append,add,store,copy,behind,lag,lack"},
+    {"append", "append,add,store,copy,behind,lag,lack,missing entry"},
     {"delete",
      "delete,remove,truncate,throw,threw,thrown,discard,erase,drop,undo,roll back,wipe,disappear,"
      "vanish,gone,shrink,shrank,shorter"},
@@ -101,7 +101,7 @@ constexpr Topic strongTopics[] = {
 constexpr Topic weakTopics[] = {
     {"not",
      "not,never,no,nobody,noone,nothing,neither,none,cannot,unable,fail,failure,stuck,uncommitted,"
-     "lose election,"
+     "lose election,missing entry,"
      "lost election,election fail,split vote,vote split,tie,behind,lag,lack,hold back,held back"},
     {"fail", "fail,failure,lose election,lost election,election fail,split vote,vote split,tie"},
     {"leader", "leader,lead,led,leadership"},
@@ -124,7 +124,7 @@ constexpr Topic weakTopics[] = {
     {"happen", "happen"},
     {"change",
      "change,increase,go up,went up,rise,rose,raise,advance,bump,increment,update,jump,move,grow,"
-     "grew,higher,switch,adopt,go,went,back,return,turn"},
+     "grew,higher,lower,switch,adopt,go,went,back,return,turn"},
 };
 
 constexpr std::string_view fillers =

@@ -215,7 +215,8 @@ TEST(EventQuestion, GetsTheCauseAndNotWhatFollowedIt) {
   expectAnswers("leadership/check-quorum", {{"Why did E time out?", "241.233 ms", "partitioned"}});
   expectAnswers(
       "challenge/4-crash-and-split-vote",
-      {{"Why is A a follower after restarting?", "373.09 ms", "each server starts as a follower"}});
+      {{"Why is A a follower after restarting?", "", "Why has A restarted by 373.09 ms?"},
+       {"Why has A restarted by 373.09 ms?", "373.09 ms", "each server starts as a follower"}});
 }
 
 TEST(EventQuestion, IsNotTakenForASimilarOne) {
@@ -261,6 +262,26 @@ TEST(EventQuestion, AboutWhatStaysAsItIs) {
   expectAnswers("membership/removed-server",
                 {{"Why didn't C vote for B?", "545.363 ms", "C is no voter"},
                  {"Why doesn't C get heartbeats?", "68.973 ms, A uses", "remove C"}});
+}
+
+TEST(EventQuestion, WithUnreadWordsIsOfferedTheGuessAndTheFaults) {
+  expectAnswers(
+      "membership/leader-removed",
+      {{"Why doesn't A run for election again?", "1730.261 ms, the question has no answer",
+        "answers: Why has A not started an election?"},
+       {"Why has A not started an election?", "322.292 ms, A steps down", "no vote"},
+       {"Why did the config change take so long to commit?", "", "Why has C crashed"}});
+  expectAnswers("leadership/transfer-that-times-out",
+                {{"Why is C missing entries?", "", "Why has C been paused"}});
+  expectAnswers("course/05-catching-up",
+                {{"Why didn't C start an election?", "40 ms, C crashes", "scenario"}});
+}
+
+TEST(EventQuestion, AboutOpeningASession) {
+  expectAnswers("clients/session-expired",
+                {{"Why the odd redirect?", "", "Why has C redirected a client by 200 ms?"},
+                 {"Why has A answered an entry by 366 ms?", "366 ms", "Here, it closes session 4"},
+                 {"How often was the command applied?", "", "has no answer"}});
 }
 
 TEST(EventQuestion, IsNotOfferedAgain) {
