@@ -21,7 +21,7 @@ bool isFault(const trace::Fact& f) {
 bool tellsEffect(const trace::Fact& f) {
   return f.is<WriteFailure, PropertyViolated, VoteCounted, PreVoteCounted, ReadTaken, WriteAsked,
               ChunkAcknowledged, SnapshotTaken>() ||
-         (f.is<Replied>() && f.reason.starts_with("it closes"));
+         (f.is<Replied>() && f.as<Replied>()->expired);
 }
 
 template <class Rpc>

@@ -389,7 +389,8 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
     out.understood += filled("{}Not understood: {}.", out.isAnswered ? " " : "", andList(unread));
   // The latest obstacle need not be the one that was meant.
   const bool isOneObstacle = denied && asked.reading.summary == Summary::None;
-  const bool isOpenEnded = mentions(asked, "happen") || out.verdict.ends_with("so far");
+  const bool isOpenEnded = mentions(asked, "happen") || (!evidenceOf(asked, scene).event &&
+                                                         asked.reading.summary == Summary::None);
   if (!out.holds || !unread.empty() || isOneObstacle || isOpenEnded) addOffers(asked, scene, out);
   if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
   return out;

@@ -234,7 +234,8 @@ std::vector<std::string> unreadAmong(std::span<const std::string> words, std::st
   constexpr std::string_view implied =
       "not change leader follower election term entry message heartbeat happen";
   const auto counts = [&](std::string_view it) {
-    return isAmong(used, it) || isAmong(implied, it);
+    const bool isForeign = it == "entry" && isAmong(used, "read");  // a read has no entry
+    return isAmong(used, it) || (isAmong(implied, it) && !isForeign);
   };
   std::vector<std::string> out;
   while (!words.empty()) {

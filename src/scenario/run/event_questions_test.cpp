@@ -275,6 +275,8 @@ TEST(EventQuestion, WithUnreadWordsIsOfferedTheGuessAndTheFaults) {
                 {{"Why is C missing entries?", "", "Why has C been paused"}});
   expectAnswers("course/05-catching-up",
                 {{"Why didn't C start an election?", "40 ms, C crashes", "scenario"}});
+  expectAnswers("reads/stale-read-refused",
+                {{"Why isn't the read in the log?", "", "has no answer"}});
 }
 
 TEST(EventQuestion, AboutOpeningASession) {
