@@ -163,6 +163,7 @@ void Links::onHello(LinkId id, Link& link, const Hello& hello) {
     }
     backoffs_.erase(link.dialledAddress);
     contacts_.onAnswer(link.peer.address, false);
+    forgetAnswerAt(link.peer);
     sendLinks_[link.peer.id] = id;  // an older one may lead to a process that is gone
     if (link.version >= identityProtocol) append(link, callbacks_.watermarks());
   }

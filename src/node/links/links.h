@@ -132,6 +132,7 @@ class Links {
   void sendHello(Link& link, const Hello& hello);
   void sendVersions(Link& link) const;
   std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
+  void forgetAnswerAt(const MemberRecord& member);
   void dial(const std::string& address);
   void probe(const std::set<std::string>& dialled);
   void close(LinkId id, const std::string& why);

@@ -74,11 +74,23 @@ void Links::probe(const std::set<std::string>& dialled) {
 
 std::optional<Links::Answer> Links::answerAt(const std::string& address) const {
   for (const auto& [id, link] : links_) {
-    const bool isOpen = link.kind == Kind::Waiting || link.kind == Kind::Newcomer;
+    const bool isRecent =
+        host_.now() - link.lastReceivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
+    const bool isOpen = isRecent && (link.kind == Kind::Waiting || link.kind == Kind::Newcomer);
     if (isOpen && link.process && link.dialledAddress == address)
       return Answer{link.peer, *link.process};
   }
   return std::nullopt;
+}
+
+// The connection to an empty member can outlast that member. It must not pass for the successor of
+// the one that has its address now.
+void Links::forgetAnswerAt(const MemberRecord& member) {
+  for (auto& [id, link] : links_) {
+    const bool isEmpty = link.peer.identity != 0 && link.peer.id == ServerId{0};
+    if (isEmpty && link.dialledAddress == member.address && link.peer.identity != member.identity)
+      link.kind = Kind::Refused;
+  }
 }
 
 bool Links::seesCluster() const {

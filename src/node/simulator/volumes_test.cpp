@@ -84,6 +84,25 @@ TEST_F(Volumes, EachLostVolumeIsReplacedInTurn) {
   }
 }
 
+TEST_F(Volumes, AnEmptyMemberThatIsGoneReplacesNobody) {
+  SimulatedMember& member = follower();
+  SimulatedMember& other = cluster.members[member.number() % 3];
+  SimulatedMember& survivor = leader();
+  cluster.network.mayDropDials = false;
+  other.crash(Crash::Kill);
+  SimulatedMember& empty = wiped(member);
+  timeline.run(2s);
+  cluster.isolate(empty, 10s);  // so that its connections stay open
+  empty.crash(Crash::PowerCut);
+  ASSERT_TRUE(member.start() && other.start());
+  ASSERT_TRUE(write(member));
+  member.crash(Crash::Kill);
+  ASSERT_TRUE(write(survivor));
+  timeline.run(5s);
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(write(member));
+}
+
 TEST_F(Volumes, TwoEmptyMembersWaitForTheThirdAndThenNameTheRemedy) {
   cluster.members[2].crash(Crash::Kill);
   SimulatedMember& first = wiped(cluster.members[0]);
