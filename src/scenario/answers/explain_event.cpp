@@ -383,6 +383,7 @@ Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene)
                                 .time = scene.world.now(),
                                 .isAnswered = false});
   std::vector<std::string> unread;
+  unread.reserve(asked.reading.unread.size());
   for (const std::string& words : asked.reading.unread) unread.push_back(quoted(words));
   if (out.isAnswered) out.understood = "Understood as: " + out.understood;
   if (!unread.empty())
