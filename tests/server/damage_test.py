@@ -1,5 +1,6 @@
 """Damage to the memory and the files of members, and a file system that forgets sizes."""
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -120,9 +121,12 @@ class Damage(RescueTest):
     def test_deleted_files_raise_an_alarm_while_a_backup_is_possible(self):
         cluster = self.cluster(*QUICK)
         self.assertEqual(cluster[0].call("SET", "owner", "alice"), "OK")
-        shutil.rmtree(cluster[0].data)
-        for file in (*cluster[1].data.iterdir(), *cluster[2].data.glob("log-*")):
-            file.unlink()
+        with paused(*cluster):  # a member that has just started may still be creating files
+            for member in cluster:
+                os.waitid(os.P_PID, member.run.child.pid, os.WSTOPPED)
+            shutil.rmtree(cluster[0].data)
+            for file in (*cluster[1].data.iterdir(), *cluster[2].data.glob("log-*")):
+                file.unlink()
         for member in cluster:
             until(lambda: "filesLost" in alarms_of(member), "the alarm")
             self.expect(self.back_up(member), 0, "1 key")
