@@ -219,9 +219,9 @@ constexpr Row rows[] = {
         "{lastIncludedIndex=0?the log is empty|applied?it has a snapshot up to index $baseIndex "
         "already|it has applied entries only up to index $lastApplied} <§7>"),
     is<SnapshotSent>("send[s] {isWhole?|bytes $offset to $end{done?, the last, of | of }}its "
-                     "snapshot up to $lastIncludedIndex^$lastIncludedTerm{again? again} to $to",
-                     "{again?$to has not answered <§5.1>|$to needs entry $nextIndex, which "
-                     "$server's log no longer has <§7>}"),
+                     "snapshot up to $lastIncludedIndex^$lastIncludedTerm to $to",
+                     "$to {again?has not answered, and }needs entry $nextIndex, which "
+                     "$server's log no longer has <§7>"),
     is<ChunkReceived>("{fate=stored?[has|have] $stored byte{|s} of|do[es] not use the bytes from "
                       "$offset on of} $leader's snapshot up to index $lastIncludedIndex",
                       "{fate=stored?more will follow <§7>|fate=doubled?it has them already "

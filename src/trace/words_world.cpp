@@ -18,7 +18,7 @@ constexpr auto worldRows = std::to_array<Row>({
     is<Crashed>("crash[es]{role=leader? as leader}",
                 "{losesDisk?the disk fails for good|losesEntries?the "
                 "log{durableIndex? after index $durableIndex} was not yet on "
-                "disk and is lost|writing?a write was in progress and may be lost|term, vote "
+                "disk and may be lost|writing?a write was in progress and may be lost|term, vote "
                 "and log are on disk <thesis §3.8>}"),
     is<Paused>("pause[s]"),
     is<Resumed>("resume[s]", "it handles the messages that arrived meanwhile"),

@@ -107,7 +107,7 @@ struct Causes::Chain {
     if (!cause || cause->step > fact.step) return;
     const std::string told = sentenceOf(*cause, all.names_);
     if (std::ranges::count(out, told) == 0) out.push_back(told);
-    if (cause->is<trace::MessageLost, ElectionTimedOut, BecameCandidate>()) {
+    if (cause->is<trace::MessageLost, ElectionTimedOut, BecameCandidate, trace::ClientTimedOut>()) {
       cause->what.visit(Chain{all, *cause, before, nullptr, out});
     }
   }
@@ -195,8 +195,19 @@ struct Causes::Chain {
     }
     if (f.why == StepDownCause::WriteFailed) add(latest<WriteFailure>(fact.server));
   }
+  void operator()(const TransferGivenUp& f) const {
+    using namespace trace;
+    const Fact* state = latest<Crashed, Started, Paused, Resumed>(f.to);
+    if (state && state->is<Crashed, Paused>()) return add(state);
+    if (const Fact* begun = latest<TransferBegun>(fact.server))
+      addSince(begun->time, latest<MessageLost>(fact.server, f.to));
+  }
 
   // The log.
+  void operator()(const trace::AppendRefused& f) const {
+    if (f.why != trace::AppendRefusal::NoMatch || f.ours) return;
+    add(lossOf(f.prevLogIndex, f.prevLogTerm, fact.server));
+  }
   void operator()(const EntriesTruncated& f) const {
     const Log& after = step->after.log;
     const Index last = std::min(f.last, before.lastIndex());
@@ -284,6 +295,9 @@ struct Causes::Chain {
   }
   void operator()(const WriteFailure&) const { add(latest<trace::WritesFail>(fact.server)); }
   void operator()(const trace::StartRefused&) const { add(latest<trace::BitFlipped>(fact.server)); }
+  void operator()(const trace::ReadAnswered&) const {
+    addSince(fact.time, latest<ReadsConfirmed>(fact.server));
+  }
   void operator()(const trace::ReadUnanswered& f) const {
     if (f.why == trace::ReadUnanswered::Why::LeadershipLost) {
       add(latestIf(causes::endsLeadership, fact.server));

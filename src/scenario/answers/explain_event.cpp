@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "scenario/answers/evaluate.h"
+#include "scenario/answers/summaries.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/event_kinds.h"
 #include "scenario/language/parse.h"
@@ -22,10 +23,6 @@ using Summary = QuestionReading::Summary;
 
 bool mentions(const Occurred& asked, std::string_view topic) {
   return std::ranges::count(asked.reading.topics, topic) != 0;
-}
-
-void extend(explain::Answer& answer, const explain::Answer& more) {
-  answer.insert(answer.end(), more.begin(), more.end());
 }
 
 std::string participleOf(const Occurred& asked, const EventKind& kind, const Scene& scene) {
@@ -81,7 +78,8 @@ struct Answering {
 
   // Whether these unread words may mean another event than the one found. A contrast does not.
   bool mayMislead(const std::string& words) const {
-    if (isAmong("although though instead rather", words.substr(0, words.find(' ')))) return false;
+    if (isAmong("although though instead rather despite", words.substr(0, words.find(' '))))
+      return false;
     return words == "second" ? evidence.count != 2 : words != "long" || !asked.thing;
   }
   // Nothing if it may have looked for the wrong event.
@@ -129,9 +127,13 @@ struct Answering {
 
   Explanation happened(const Testimony& event) const {
     Explanation out = about(event);
-    if (asked.kinds.size() == 1 && evidence.count > 1 && evidence.firstTime != out.time) {
-      out.answer.push_back(scene.say("This is the latest of % such events; the first was at %.",
-                                     evidence.count, evidence.firstTime));
+    const Testimony first = evidence.earliest.value_or(event);
+    const bool isAlike = first.time == event.time && first.causes == event.causes;
+    if (first.kind != event.kind || isAlike) return out;
+    out.answer.push_back(
+        scene.say("This is the latest such event. The first was at %: %.", first.time, first.deed));
+    for (const std::string& cause : first.causes) {
+      if (std::ranges::count(out.answer, cause) == 0) out.answer.push_back(cause);
     }
     return out;
   }
@@ -157,7 +159,10 @@ struct Answering {
                                      similar->deed));
     }
     const std::optional<Condition> state = stateOf(asked.thing);
-    if (state && !asked.until) {
+    if (kind.topics == "send snapshot") {
+      out.answer.emplace_back(
+          "A leader sends its snapshot only for entries that it has discarded (§7).");
+    } else if (state && !asked.until && !asked.term) {  // the present is no cause of the past
       if (cameOtherwise(*state)) return explain(*state, scene);
       extend(out.answer, explain(*state, scene).answer);
       if (mentions(asked, "step-down")) addWhyLeaderStays(asked, scene, out);
@@ -170,7 +175,7 @@ struct Answering {
   bool cameOtherwise(const Condition& state) const {
     const bool isGain =
         kind.matter == Matter::Log || kind.matter == Matter::Commit || kind.matter == Matter::Apply;
-    return isGain && asked.thing && !asked.term && kind.voice == Voice::Does && holds(state, scene);
+    return isGain && asked.thing && kind.voice == Voice::Does && holds(state, scene);
   }
 
   // "B has not deleted entry 2 so far"
@@ -241,65 +246,6 @@ struct Answering {
     return last && std::holds_alternative<trace::ReadAsked>(*last);
   }
 };
-
-std::optional<Explanation> lostElection(const Evidence& evidence, const Scene& scene) {
-  const Occurred& asked = evidence.question;
-  const ServerSet who = subjectOf(asked, Voice::Does);
-  const auto loss = evidence.elections.lost(who, asked.first, scene.names);
-  if (!loss) return std::nullopt;
-  const char* const no = who.empty() ? "" : " not";
-  Explanation out{
-      true, loss->tally,
-      scene.say("% %% won term %", who, who.size() > 1 ? "have" : "has", no, loss->term),
-      loss->time, scene.say("Why did %% win term %?", who, no, loss->term)};
-  if (evidence.event && !asked.term) {
-    out.answer.push_back(scene.say("At %, %.", evidence.event->time, evidence.event->deed));
-  }
-  if (!asked.term && !asked.until && !scene.world.leader()) {
-    extend(out.answer, explain::whyNoLeader(viewOf(scene)));
-  }
-  return out;
-}
-
-std::optional<Explanation> applications(const Evidence& evidence, const Scene& scene) {
-  const Occurred& asked = evidence.question;
-  const EntryPattern thing = asked.thing.value_or(EntryPattern{.command = evidence.retried});
-  const ServerSet named = subjectOf(asked, Voice::Does);
-  const ServerId id = named.empty() ? explain::authority(viewOf(scene)) : *named.begin();
-  if (!thing.command || !scene.world.isUp(id)) return std::nullopt;
-  const Log log = scene.logOf(id);
-  std::vector<std::string> places;
-  bool hasSession = false;
-  for (Index i : placesCarriedOut(thing, id, scene)) {
-    places.push_back(trace::placeIn(log, i));
-    hasSession |= log[i].command.bytes() != Commands::withoutSession(log[i].command.bytes());
-  }
-  if (places.empty()) return std::nullopt;
-  const std::string times = places.size() == 1   ? "once"
-                            : places.size() == 2 ? "twice"
-                                                 : filled("{} times", places.size());
-  Explanation out{true,
-                  {},
-                  scene.say("%'s state machine has carried out % %, as %", id, *thing.command,
-                            times, trace::joined(places)),
-                  scene.world.now(),
-                  scene.say("How often was % applied, and why?", *thing.command)};
-  if (places.size() > 1 && !hasSession) {
-    out.answer.emplace_back(
-        "The command has no session, so the state machine cannot tell a retry from a new command "
-        "(thesis §6.3).");
-  }
-  if (hasSession)
-    out.answer.emplace_back(
-        "With a session, the state machine recognises a retry and repeats its first answer (thesis "
-        "§6.3).");
-  if (evidence.retry) extend(out.answer, evidence.retry->causes);
-  if (out.answer.empty())
-    out.answer.emplace_back(
-        "Each server applies each committed entry, and builds its state again after a restart "
-        "(§5.3).");
-  return out;
-}
 
 std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const Scene& scene) {
   const Occurred& asked = evidence.question;

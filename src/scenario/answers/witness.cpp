@@ -119,6 +119,7 @@ struct EntriesOf {
   Result operator()(const Crashed& f) const {
     return spanOf(before, f.durableIndex + 1, f.lastIndex);
   }
+  Result operator()(const DiskLost&) const { return spanOf(before, 1, before.lastIndex()); }
   Result operator()(const TornTailDropped& f) const { return spanOf(before, f.entry, f.entry); }
 };
 
@@ -288,6 +289,7 @@ void Witness::noteForOffers(const Seen& seen, Evidence& evidence) {
     evidence.hasSeenThing |= hasThing;
     const int nearness = (seen.isTurn() ? 3 : 0) + ((subject & named).empty() ? 0 : 2) +
                          ((other & named).empty() ? 0 : 1) + (hasThing ? 3 : 0) +
+                         ((subject & subjectOf(asked, Voice::Does)).empty() ? 0 : 2) +
                          (asked.term == fact.term ? 2 : 0) +
                          (asked.until && fact.time <= *asked.until ? 1 : 0);
     Sighting& kept = evidence.sightings[{place, *subject.begin()}];
@@ -320,6 +322,10 @@ void Witness::noteForSummaries(const Seen& seen, Evidence& evidence) const {
     evidence.retry = {fact.time, clauseOf(fact, names_), causes()};
     evidence.retried = Commands::withoutSession(sent->command.bytes());
   }
+  if (fact.is<trace::Applied>() && evidence.question.thing && seen.hasDetails(evidence.question))
+    evidence.firstApplied.emplace(fact.server, fact.time);
+  if (fact.is<trace::Started>() && evidence.firstApplied.contains(fact.server))
+    evidence.restarted[fact.server] = fact.time;
   if (!fact.is<BecameLeader>()) return;
   for (const auto& [id, old] : known_) {
     if (old.role != RoleName::Leader || old.term >= fact.term) continue;
@@ -371,8 +377,8 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
     evidence.obstacle = std::move(unasked);
   if (const std::optional<std::uint16_t> kind = seen.kindAmong(asked.kinds, asked)) {
     evidence.isObstacleRare = false;  // it is overcome
-    if (evidence.count++ == 0) evidence.firstTime = fact.time;
     keep(evidence.event, kind);
+    if (evidence.count++ == 0) evidence.earliest = evidence.event;
   } else if (!evidence.event && !asked.kinds.empty() && eventKinds()[asked.kinds[0]].fits(fact)) {
     keep(evidence.similar, {});
   }

@@ -34,13 +34,15 @@ struct Evidence {
   std::optional<Testimony> obstacle = {};  // likewise
   std::optional<Testimony> similar = {};   // the latest of that kind, whoever took part in it
   std::uint64_t count = 0;                 // of the events that fit
-  Time firstTime = {};                     // of these
+  std::optional<Testimony> earliest = {};  // of these
   bool isObstacleRare = false;             // and later than `event`
   Elections elections = {};
-  std::optional<Testimony> rivalry = {};  // a server is elected while another one leads
-  std::optional<Testimony> retry = {};    // a client sends a command for the second time
-  std::string retried = {};               // that command
-  bool hasSeenThing = false;              // a log has had the entry of the question
+  std::optional<Testimony> rivalry = {};       // a server is elected while another one leads
+  std::optional<Testimony> retry = {};         // a client sends a command for the second time
+  std::string retried = {};                    // that command
+  std::map<ServerId, Time> firstApplied = {};  // the entry of the question
+  std::map<ServerId, Time> restarted = {};     // after that
+  bool hasSeenThing = false;                   // a log has had the entry of the question
   std::map<std::pair<std::uint16_t, ServerId>, Sighting> sightings = {};  // by kind and subject
 };
 

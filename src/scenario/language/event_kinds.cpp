@@ -66,7 +66,7 @@ bool mendsLinks(const Fact& fact) {
 }
 bool losesEntries(const Fact& fact) {
   const auto* crash = fact.as<Crashed>();
-  return crash && crash->durableIndex < crash->lastIndex;
+  return fact.is<DiskLost>() || (crash && crash->durableIndex < crash->lastIndex);
 }
 bool replacesLog(const Fact& fact) {
   const auto* installed = fact.as<SnapshotInstalled>();

@@ -18,7 +18,7 @@ constexpr std::size_t maxWords = 60;
 // What follows them is a second clause, or a comparison. The question is about the first.
 constexpr std::string_view conjunctions =
     "although though when after before while if instead rather but because since despite than "
-    "until during";
+    "until during without";
 
 bool isDigit(char c) { return '0' <= c && c <= '9'; }
 
@@ -96,14 +96,21 @@ class Reader {
     const std::optional<std::uint64_t> number = parseCount(in_.peek(1));
     if (isAmong("at by around", word)) return takeTime();
     if (!number || !isAmong("entry index term", word)) return false;
-    const bool isOfEntry = event.thing && !words.empty() && words.back() == "of";
+    const bool isOfEntry = isTermOfEntry();
     if (word != "term") thing().index = Index(*number);
-    if (word == "term") (isOfEntry ? event.thing->term : event.term) = Term(*number);
+    if (word == "term") (isOfEntry ? thing().term : event.term) = Term(*number);
     // "Advance to term 2" is about the term; "win in term 2" only says when.
     const bool saysWhen = !words.empty() && isAmong("in of for", words.back()) && !hasOnlyFillers();
-    if (word == "term" && !saysWhen) words.emplace_back("term");
+    if (word == "term" && !saysWhen && !isOfEntry) words.emplace_back("term");
     in_.backTo(in_.position() + 2);
     return true;
+  }
+  // "an entry from term 1" and "the term 1 entry" name the entry's term, not that of the event.
+  bool isTermOfEntry() const {
+    constexpr std::string_view nouns = "entry entries command commands no-op noop";
+    if (isAmong(nouns, lowered(in_.peek(2)))) return true;
+    return words.size() > 1 && isAmong("of from with", words.back()) &&
+           isAmong(nouns, words[words.size() - 2]);
   }
   bool takeTime() {
     for (const std::size_t length : {2U, 1U}) {

@@ -95,7 +95,9 @@ constexpr Topic strongTopics[] = {
     {"torn", "torn,tear,part entry"},
     {"flip", "flip,corrupt,damage,checksum"},
     {"clock", "clock,drift"},
-    {"violate", "violate,violation,invariant,safety,alarm"},
+    {"violate",
+     "leader completeness,election safety,log matching,state machine safety,"
+     "violate,violation,invariant,safety,alarm"},
 };
 
 constexpr Topic weakTopics[] = {

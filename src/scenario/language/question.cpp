@@ -214,14 +214,20 @@ bool asksAboutState(std::string_view text, const StateReading& state, const Even
   if (isAmong("did didn't was wasn't were weren't", verb)) return false;
   if (event.isVague) return true;
   if (state.doubt != Doubt::None) return false;
-  const bool isAction = asksWhy && isAmong("do don't does doesn't", verb);
+  const bool isAction = asksWhy && isAmong("do don't does doesn't won't", verb);
   return !isAction || (event.condition.negated && !state.condition->what.is<VotedFor>());
 }
 
-// Whether the condition takes a mere word for a command: "data is committed".
+// Whether the condition takes mere words for a command: "data", or "SetX=2 after the crash".
 bool inventsCommand(const Condition& condition, const Cast& cast) {
-  return !condition.what.is<Occurred>() && doubtAbout(condition, cast) == Doubt::NewCommand &&
-         condition.text.find_first_of("=.") == std::string::npos;
+  return condition.what.visit([&](const auto& c) {
+    if constexpr (requires { c.thing.command; }) {
+      const std::string command = c.thing.command.value_or("");
+      return doubtAbout(condition, cast) == Doubt::NewCommand &&
+             (command.contains(' ') || command.find_first_of("=.") == std::string::npos);
+    }
+    return false;
+  });
 }
 
 }  // namespace

@@ -14,50 +14,14 @@
 #include "scenario/language/parse.h"
 #include "scenario/language/phrase.h"
 #include "scenario/language/print.h"
-#include "scenario/run/run_test_support.h"
+#include "scenario/run/questions_test_support.h"
 #include "trace/fact_list_test_support.h"
 #include "trace/sentence.h"
 
 namespace raft::scenario::event_questions_test {
 namespace {
 
-using testing::HasSubstr;
-using testing::StartsWith;
-
-Scenario shipped(const std::filesystem::path& name) {
-  std::ifstream in(RAFTLAB_SCENARIOS_DIR / std::filesystem::path(name).replace_extension(".yaml"));
-  return read({std::istreambuf_iterator<char>(in), {}});
-}
-
-// "318 ms, A steps down …: Because …", or the mistake.
-std::string answerTo(const std::string& question, const Scenario& scenario,
-                     std::optional<Time> at = {}) {
-  const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
-  if (!condition.value) return condition.wrong;
-  scenario::Run run(scenario, {.until = at, .followed = &*condition.value});
-  run.finish();
-  const Explanation is = run.why(*condition.value);
-  std::string out = trace::text(is.time) + ", " + is.verdict + ":";
-  for (const std::string& sentence : is.answer) out += " " + sentence;
-  return out;
-}
-
-struct Case {
-  const char* question;
-  const char* begins;
-  const char* cause;
-  int atMs = 0;  // 0: at the end
-};
-
-void expectAnswers(const char* name, std::initializer_list<Case> cases) {
-  const Scenario scenario = shipped(name);
-  for (const auto& [question, begins, cause, atMs] : cases) {
-    const std::optional<Time> at = Time(0) + std::chrono::milliseconds(atMs);
-    const std::string answer = answerTo(question, scenario, atMs == 0 ? std::nullopt : at);
-    EXPECT_THAT(answer, StartsWith(begins)) << question;
-    EXPECT_THAT(answer, HasSubstr(cause)) << question;
-  }
-}
+using namespace questions_test_support;
 
 TEST(EventQuestion, AboutAnElection) {
   expectAnswers(
@@ -224,6 +188,10 @@ TEST(EventQuestion, IsNotTakenForASimilarOne) {
       "membership/a-learner-is-promoted",
       {{"Why was D removed?", "", "D has not been removed"},
        {"Why didn't D vote in the first election?", "", "D is no voter in A's configuration"}});
+  expectAnswers("clients/retried-without-session",
+                {{"Why can B commit an entry from term 1?", "", "B commits"},
+                 {"Why did the client retry?", "", "The first was at"}});
+  expectAnswers("disks/lost-disk", {{"Why was SetX=1 lost?", "131.532 ms", "disk"}});
   expectAnswers("leadership/check-quorum",
                 {{"Why did A refuse the client's command?", "", "ms, A refuses"}});
 }
@@ -284,6 +252,18 @@ TEST(EventQuestion, AboutOpeningASession) {
                 {{"Why the odd redirect?", "", "Why has C redirected a client by 200 ms?"},
                  {"Why has A answered an entry by 366 ms?", "366 ms", "Here, it closes session 4"},
                  {"How often was the command applied?", "", "has no answer"}});
+}
+
+TEST(EventQuestion, AboutARestartDeniesNothing) {
+  expectAnswers("disks/torn-tail",
+                {{"Why does B still have SetX=2 after the crash?", "", "has no answer"},
+                 {"Why does B apply SetX=1 twice?", "", "B had also applied it at 178 ms"}});
+}
+
+TEST(EventQuestion, NamesWhatTheServerWaitedFor) {
+  expectAnswers("leadership/transfer-that-times-out",
+                {{"Why did the transfer to C fail?", "424 ms", "At 76 ms, C pauses"}});
+  expectAnswers("reads/stale-read-refused", {{"Why can C answer the read?", "", "majority"}});
 }
 
 TEST(EventQuestion, IsNotOfferedAgain) {
