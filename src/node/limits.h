@@ -73,6 +73,9 @@ constexpr std::uint64_t maxCushionFactor = 16;
 constexpr std::uint64_t cushionDiskDivisor = 8;
 // The log's records may take this part of the cushion. A start copies them, which takes as much.
 constexpr std::uint64_t allowanceDivisor = 3;
+// Status::logRoom leaves this part of the cushion to elections and to the members' own entries.
+constexpr std::uint64_t ownEntriesDivisor = 16;
+constexpr std::uint64_t entryOverheadBytes = 256;  // in the log, with the header of its record
 constexpr std::uint64_t reserveStepDivisor = 256;  // of Settings::reserveBytes
 // A disk is nearly full if it cannot spare the less of these, or half of what the member needs.
 constexpr std::uint64_t lowDiskDivisor = 10;

@@ -77,6 +77,9 @@ struct Settings {
   std::vector<std::string> bootstrap = {};                 // see Options
   // Where it would create an empty cluster, it stops with RestoreDue: its host then restores.
   bool bootstrapsFromBackup = false;
+  // The reserve has room for so much of the entries that are on their way when the disk fills up,
+  // unless the disk is small.
+  std::uint64_t reservedEntryBytes = 0;
 };
 
 }  // namespace raft::node

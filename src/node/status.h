@@ -94,6 +94,9 @@ struct Status {
   MachineVersion version = 1;                    // in force, as far as this member has learnt
   MachineVersion knownVersion = 1;               // the highest that this program knows
   std::vector<Alarm> alarms = {};                // the oldest is first
+  // How many bytes of entries the full disks can still take, until their next snapshots. During the
+  // alarm NoRoom, all members together must propose less.
+  std::uint64_t logRoom = UINT64_MAX;
 };
 
 namespace node {

@@ -153,6 +153,7 @@ constexpr std::int64_t maxUnauthenticatedWordBytes = 16384;
 
 // One call of RespSession::processInput() stops when its request or its replies reach these sizes.
 constexpr std::size_t batchBudgetBytes = std::size_t{128} << 10;
+constexpr std::size_t batchBytesOnFullDisks = 4096;
 constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
 
 // A read whose request is larger, or that visits more data, is a long read. Either takes a few

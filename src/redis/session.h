@@ -90,8 +90,7 @@ struct Transaction {
   std::uint64_t bytes = 0;                    // counted against Limits::requestBytes
   bool hasFailed = false;                     // a command was rejected, so EXEC aborts
   bool writes = false;
-  bool visitsData = false;  // a command has CommandSpec::visitedBytes
-  bool mayAddData = false;
+  bool visitsData = false;                      // a command has CommandSpec::visitedBytes
   std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
   PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
 };
@@ -143,6 +142,8 @@ class RespSession {
   // Whether processInput() has anything to do. One call does a bounded amount of work.
   bool canProcessInput() const { return !isClosed_ && !isWaiting() && !needsInput_; }
   bool isWaiting() const { return !pending_.empty(); }
+  // Whether the pending request can do nothing but delete keys.
+  bool onlyDeletes() const;
   // The size of the received commands that have no reply yet.
   std::size_t unansweredBytes() const { return input_.size() - answered_; }
   // The memory for its input and for the commands of its transaction.
@@ -182,6 +183,11 @@ class RespSession {
   std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);
   void completeExec(std::string_view answer, std::string& out);
   void markAnswered(std::size_t end);
+
+  // session_full_disks.cpp
+  bool tellsOfFullDisks() const;
+  bool mayAddData(const CommandSpec& command) const;
+  bool mayShareRefusal(const CommandSpec& command, const PendingRequest& request) const;
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void countAnswer(std::string_view answer, Duration time);

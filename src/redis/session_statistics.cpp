@@ -20,7 +20,7 @@ void countReply(Statistics& statistics, const CommandSpec& command, std::string_
   if (!hasFailed) return;
   const std::string_view text = reply.substr(1, std::min(reply.size() - 3, fixedErrorBytes));
   if (text.starts_with("OOM ") || (text.starts_with("EXECABORT ") && text.contains(" OOM "))) {
-    statistics.hasRefusedForMemory = true;
+    statistics.hasRefusedForMemory |= !text.contains(disksAreFull);
   }
   if (text.ends_with(nothingHasChanged)) {
     ++statistics.limitErrors;

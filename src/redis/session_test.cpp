@@ -1,5 +1,7 @@
 #include "redis/session.h"
 
+#include <deque>
+
 #include <gmock/gmock.h>
 
 #include "redis/session_test_support.h"
@@ -287,14 +289,51 @@ TEST_F(Sessions, RefuseWhatMayAddDataWhileTheDisksAreFull) {
   const std::uint64_t entries = member.entries;
   const std::string refusal = "OOM command not allowed while the disks are full. Why.\r\n";
   EXPECT_THAT(talk("exec\r\n"), testing::AllOf(StartsWith("-EXECABORT"), EndsWith(refusal)));
-  for (const std::string line : {"incr a", "eval x 0", "evalsha x 0", "script load x"}) {
-    EXPECT_EQ(talk(line + "\r\n"), "-" + refusal);
-  }
+  EXPECT_EQ(talk("incr a\r\n"), "-" + refusal);
   EXPECT_THAT(talk("multi\r\nset c 3\r\nexec\r\n"), HasSubstr(refusal + "-EXECABORT"));
   EXPECT_EQ(member.entries, entries);
   EXPECT_EQ(talk("del a\r\nset c 3\r\nexpire b 9\r\n"), ":1\r\n-" + refusal + ":1\r\n");
   EXPECT_THAT(talk("multi\r\ndel b\r\nexec\r\n"), EndsWith("*1\r\n:1\r\n"));
   EXPECT_EQ(talk("eval_ro return 0\r\n"), "$-1\r\n");
+}
+
+// A search of all ids for each client would outlast the test's timeout.
+TEST_F(Sessions, ListAFewOfVeryManyClientsByVeryManyIds) {
+  constexpr std::uint64_t count = 100'000;
+  std::deque<RespSession> others;
+  for (std::uint64_t id = 100; id < count; ++id) others.emplace_back(member.service, id, "");
+  std::string command;
+  Reply words(command, Protocol::Resp2);
+  words.array(3 + (5 * count));
+  for (const std::string_view word : {"client", "list", "id"}) words.bulk(word);
+  for (std::uint64_t id = count; id < 6 * count; ++id) words.bulk(std::to_string(id - 2));
+  EXPECT_EQ(std::ranges::count(talk(command), '\n'), 4);
+}
+
+TEST_F(Sessions, RunScriptsOnFullDisksAsInFullMemory) {
+  talk("mset lock 1 job 2\r\n");
+  member.service.whyNoRoom = "Why.";
+  const auto eval = [](std::string_view script) { return inResp({"eval", script, "0"}); };
+  const std::string add = "redis.call('set', 'new', 1)";
+  const std::string refusal = "-OOM command not allowed while the disks are full.";
+  EXPECT_EQ(talk(eval("return redis.call('del', 'lock')")), ":1\r\n");
+  EXPECT_THAT(talk(eval(add)), StartsWith(refusal));
+  EXPECT_THAT(talk(eval("#!lua\nreturn 1")), StartsWith(refusal));
+  EXPECT_THAT(talk("multi\r\n" + eval(add) + "exec\r\n"), HasSubstr(refusal));
+  EXPECT_EQ(talk("exists new\r\n"), ":0\r\n");
+  talk(eval("redis.call('del', 'job') " + add));
+  EXPECT_EQ(talk("exists new\r\n"), ":1\r\n");
+  EXPECT_THAT(talk("script load return\r\n"), StartsWith("$40"));
+  EXPECT_FALSE(member.service.statistics.hasRefusedForMemory);
+}
+
+TEST_F(Sessions, RefuseScriptsOnFullDisksBeforeVersion3) {
+  member.version = 2;
+  member.service.whyNoRoom = "Why.";
+  for (const std::string line : {"eval x 0", "evalsha x 0", "script load x"}) {
+    EXPECT_THAT(talk(line + "\r\n"), StartsWith("-OOM"));
+  }
+  EXPECT_EQ(talk("del a\r\n"), ":0\r\n");
 }
 
 TEST(Requests, ThatAreCutOrOfNoFormatChangeNothing) {

@@ -52,9 +52,9 @@ TEST_F(StoreVersions, AReadGoesByTheVersionInForce) {
 }
 
 TEST_F(StoreVersions, ARequestOfALaterFormatStopsTheMember) {
-  EXPECT_THAT([&] { store.apply(context, '\3' + beginRequest({}).substr(1)); },
+  EXPECT_THAT([&] { store.apply(context, '\4' + beginRequest({}).substr(1)); },
               testing::ThrowsMessage<std::runtime_error>(
-                  HasSubstr("has format 3, which needs a later release")));
+                  HasSubstr("has format 4, which needs a later release")));
 }
 
 TEST(CommandTable, HasNoRowOfALaterVersionThanTheStoreNames) {

@@ -16,6 +16,7 @@
 #include <asio/ssl/context.hpp>
 #include <asio/ssl/stream.hpp>
 #include <linux/sockios.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -23,6 +24,7 @@
 
 #include "runtime/limits.h"
 #include "runtime/network.h"
+#include "runtime/stream.h"
 #include "runtime/tls.h"
 
 namespace raft::runtime {
@@ -49,19 +51,21 @@ inline std::error_code openSocket(auto& socket, const tcp& protocol) {
                           ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
 }
 
-// Pending operations keep the connection alive.
-class Connection : public std::enable_shared_from_this<Connection> {
- public:
-  struct Handlers {
-    std::function<void(std::string_view)> received;
-    std::function<void(const std::string& why)> closed;
-    // Optional: called at end of stream. Without this handler, that closes the connection.
-    std::function<void()> ended = {};
-    // Optional: called when queued bytes were written, and after defer().
-    std::function<void()> wrote = {};
-    // Optional: called after the handshake of TLS, or at once without TLS.
-    std::function<void()> opened = {};
+// After this silence, three probes follow within the same time again.
+inline void enableKeepalive(int socket, int seconds) {
+  const auto set = [socket](int level, int option, int value) {
+    ::setsockopt(socket, level, option, &value, sizeof value);
   };
+  constexpr int probes = 3;
+  set(IPPROTO_TCP, TCP_KEEPIDLE, seconds);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, seconds / probes);
+  set(IPPROTO_TCP, TCP_KEEPCNT, probes);
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+// Pending operations keep the connection alive.
+class Connection final : public Stream, public std::enable_shared_from_this<Connection> {
+ public:
   struct Sizes {
     std::size_t read;         // the size up to which the read buffer grows
     std::uint64_t maxUnsent;  // beyond that, the connection fails
@@ -75,8 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
         handlers_(std::move(handlers)),
         sizes_(sizes) {}
 
-  // Starts a connection whose socket was accepted.
-  void accept() { handshake(nullptr); }
+  void accept() override { handshake(nullptr); }
 
   // Tries the endpoints of that address, the last one first. There must be one.
   void connect(const Address& address, std::vector<tcp::endpoint> endpoints) {
@@ -95,7 +98,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     socket_.async_connect(endpoint, std::move(connected));
   }
 
-  void send(std::string bytes) {
+  void send(std::string bytes) override {
     if (isBroken_ || writeError_ || bytes.empty()) return;
     unsentBytes_ += bytes.size();
     if (unsentBytes_ > sizes_.maxUnsent) {
@@ -110,53 +113,49 @@ class Connection : public std::enable_shared_from_this<Connection> {
     }
   }
 
-  // Begins to write what send() has queued.
-  void flush() {
+  void flush() override {
     if (isOpen_ && !isWriting_ && !isBroken_ && !writeError_) write();
   }
 
-  // Whether it has ever been open, so that the other side may have received bytes.
-  bool hasOpened() const { return isOpen_; }
-  // Whether it is broken, or the other side has closed. It asks the system, so it knows that before
-  // the handlers do, and while reading is paused.
-  bool hasEnded() {
+  bool hasOpened() const override { return isOpen_; }
+  bool hasEnded() override {
     pollfd state = {.fd = socket_.native_handle(), .events = POLLRDHUP, .revents = 0};
     return isBroken_ || ::poll(&state, 1, 0) > 0;
   }
-  std::uint64_t unsentBytes() const { return unsentBytes_; }
-  // With those that are sent but not yet freed.
-  std::uint64_t heldBytes() const { return unsentBytes_ + sentOfFirst_; }
-  // All that send() has queued since the start.
-  std::uint64_t queuedBytes() const { return writtenBytes_ + unsentBytes_; }
-  // How many of those the other side's TCP has acknowledged, at least. The bytes that TLS adds only
-  // lower that number while they are on their way.
-  std::uint64_t acknowledgedBytes() {
+  std::uint64_t unsentBytes() const override { return unsentBytes_; }
+  std::uint64_t heldBytes() const override { return unsentBytes_ + sentOfFirst_; }
+  std::uint64_t queuedBytes() const override { return writtenBytes_ + unsentBytes_; }
+  std::uint64_t acknowledgedBytes() override {
+    if (!socket_.is_open()) return acknowledgedBytes_;
     int inKernel = 0;
-    if (socket_.is_open() && ::ioctl(socket_.native_handle(), SIOCOUTQ, &inKernel) == 0) {
-      acknowledgedBytes_ =
-          writtenBytes_ - std::min(writtenBytes_, static_cast<std::uint64_t>(inKernel));
-    }
+    acknowledgedBytes_ =
+        ::ioctl(socket_.native_handle(), SIOCOUTQ, &inKernel) == 0
+            ? writtenBytes_ - std::min(writtenBytes_, static_cast<std::uint64_t>(inKernel))
+            : writtenAtLastRead_;
     return acknowledgedBytes_;
   }
-  // Whether this side has closed it, so that acknowledgedBytes() is final.
-  bool isClosed() const { return isBroken_; }
+  bool isClosed() const override { return isBroken_; }
 
-  // Stops or resumes reading, for backpressure.
-  void pause(bool isPaused) {
+  void pause(bool isPaused) override {
     isPaused_ = isPaused;
     if (isOpen_) read();
   }
 
-  // Half-closes the connection. Requires that nothing is unsent. Unlike a close, this lets the
-  // other side read everything even if it is still writing.
-  void endSending() {
+  void watchPeer() override {
+    if (std::exchange(isWatched_, true)) return;
+    enableKeepalive(socket_.native_handle(), peerTimeoutSeconds / 2);
+    const int milliseconds = 1000 * peerTimeoutSeconds;
+    ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds,
+                 sizeof milliseconds);
+  }
+
+  void endSending() override {
     if (!isOpen_ || isBroken_) return;
     std::error_code ignored;
     std::ignore = socket_.shutdown(Socket::shutdown_send, ignored);
   }
 
-  // Calls the handler `wrote` after the events that are ready, once for any number of calls.
-  void defer() {
+  void defer() override {
     if (std::exchange(isDeferred_, true)) return;
     asio::post(socket_.get_executor(), [self = shared_from_this()] {
       self->isDeferred_ = false;
@@ -164,8 +163,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     });
   }
 
-  // Closes it, and calls the handler later.
-  void fail(const std::string& why) {
+  void fail(const std::string& why) override {
     if (std::exchange(isBroken_, true)) return;
     closeSocket();
     asio::post(socket_.get_executor(), [self = shared_from_this(), why] {
@@ -173,8 +171,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     });
   }
 
-  // Closes it, after one attempt to write. No handler runs any more.
-  void drop() {
+  void drop() override {
     flush();
     isBroken_ = isDropped_ = true;
     closeSocket();
@@ -214,6 +211,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void read() {
     if (isPaused_ || isBroken_ || std::exchange(isReading_, true)) return;
     auto done = [self = shared_from_this()](std::error_code error, std::size_t size) {
+      if (!error || isEnd(error)) self->writtenAtLastRead_ = self->writtenBytes_;
       if (error) return self->stopReading(error);
       if (!self->isBroken_) self->handlers_.received({self->buffer_.data(), size});
       if (size == self->buffer_.size()) self->buffer_.resize(std::min(self->sizes_.read, 2 * size));
@@ -291,9 +289,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t sentOfFirst_ = 0;
   std::uint64_t unsentBytes_ = 0;
   std::uint64_t writtenBytes_ = 0;
+  std::uint64_t writtenAtLastRead_ = 0;
   std::uint64_t acknowledgedBytes_ = 0;
   std::error_code writeError_;
   bool isOpen_ = false;
+  bool isWatched_ = false;
   bool isDeferred_ = false;
   bool isPaused_ = false;
   bool isReading_ = false;  // also after the end

@@ -12,6 +12,8 @@ namespace raft::runtime {
 constexpr std::size_t socketBufferBytes = std::size_t{64} << 10;
 // Reads grow up to this size. A frame that comes in one read is not copied.
 constexpr std::size_t maxSocketReadBytes = std::size_t{512} << 10;
+// For Stream::watchPeer().
+constexpr int peerTimeoutSeconds = 20;
 // A flood of bytes or connections must not keep the node from its turn.
 constexpr int maxEventsPerWait = 64;
 // A longer wait could overflow the clock's arithmetic.

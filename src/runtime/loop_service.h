@@ -28,13 +28,16 @@ class LoopService {
   // Runs next, and may take long. From here until the member has loaded its data, the service's
   // handlers may run on another thread. GetMachine then returns null, and calls wait.
   virtual Result<> prepareFolder() const = 0;
+  // Adds the settings that raft::Options lacks.
+  virtual void adjust(node::Settings& settings) const = 0;
+  // Runs in each turn after Member::stop(). The member takes calls until it returns true.
+  virtual bool prepareStop() = 0;
   // Runs once after attach(), when all calls have ended or the start has failed. The service must
   // release everything that uses the loop. No handler runs afterwards.
   virtual void detach() = 0;
 
   // Those of its own ports, for the member's alarms. After attach(), only the loop uses them.
   Validities certificates;
-  bool hasBackup = false;  // for node::Settings::bootstrapsFromBackup
 };
 
 // As Member::open().

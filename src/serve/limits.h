@@ -38,9 +38,16 @@ constexpr std::uint64_t messageBufferDivisor = 2;
 constexpr std::size_t messageChunkBytes = std::size_t{32} << 10;
 // While those buffers are crowded, a client has this long to work off what it holds.
 constexpr auto maxSlowTime = std::chrono::seconds(2);
-// As in Redis: after this silence, three probes follow within the same time again.
-constexpr int keepaliveSeconds = 300;
-constexpr int keepaliveProbes = 3;
+constexpr int keepaliveSeconds = 300;  // as in Redis
+// The clients' writes that the member has at one time, unless it is a single one. Others wait.
+constexpr std::uint64_t maxOpenWriteBytes = std::uint64_t{8} << 20;
+// What a write takes in the log besides its request, at most.
+constexpr std::uint64_t writeOverheadBytes = 256;
+// While the disks are full: the largest write, and the room that only deletions may take.
+constexpr std::uint64_t maxWriteBytesOnFullDisks = std::uint64_t{512} << 10;
+constexpr std::uint64_t roomForDeletionsBytes = std::uint64_t{32} << 10;
+// A member that is asked to stop waits this long for the fate of the jobs that it has sent.
+constexpr auto maxSettlingTime = std::chrono::seconds(1);
 // The file descriptors that clients cannot use: for the log, other members, HTTP and spare places.
 constexpr std::uint64_t reservedDescriptors = 256;
 // The timer for blocked clients runs at most this long, so that no timeout overflows it.
@@ -49,6 +56,7 @@ constexpr std::int64_t maxBlockedTimerMillis = 3'600'000;
 constexpr auto tickInterval = std::chrono::milliseconds(100);
 
 static_assert(maxRequestBytes < node::maxCommandBytes);
+static_assert(maxOpenWriteBytes + maxRequestBytes < node::maxWaitingBytes);
 static_assert(clientReadBytes <= maxClientBacklogBytes);
 static_assert(tickInterval < minLoginTime && minLoginTime < maxLoginTime);
 static_assert(redis::maxIdleInputBytes < freeBufferBytes,

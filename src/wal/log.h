@@ -42,6 +42,8 @@ class Log {
   // Appends an empty record if the last one holds writes. Damage to that one is then detected, and
   // not mistaken for a torn tail. Call it when the log has been idle for a moment, and at shutdown.
   Result<> seal();
+  // What its last file has allocated beyond the records.
+  std::uint64_t spareBytes() const;
 
  private:
   struct State;

@@ -26,8 +26,9 @@ class ReservedFolder final : public Folder {
   ReservedFolder(Folder& folder, Use use, std::uint64_t stepBytes)
       : folder_(folder), use_(use), stepBytes_(stepBytes) {}
 
-  // These two are for the log. From now on, its records may take so much from the reserve.
+  // These three are for the log. From now on, its records may take so much from the reserve.
   void setAllowance(std::uint64_t bytes) { allowance_ = bytes; }
+  std::uint64_t allowance() const { return allowance_; }
   // Whether the disk was full since the last call.
   bool takeWasFull();
 

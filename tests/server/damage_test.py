@@ -4,14 +4,12 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 
 from server.support.files import change_snapshot
 from server.support.rescue import RescueTest, flip, inspected, logged, run
 from server.support.servers import PATIENT, paused
 from support.marks import mark
 from support.process import PATIENCE, until
-from support.programs import compiler
 
 MARK = mark(sanitizers=False)
 QUICK = (*PATIENT, "--election-timeout", "150ms")
@@ -132,11 +130,8 @@ class Damage(RescueTest):
             self.expect(self.back_up(member), 0, "1 key")
 
     def test_a_start_needs_no_size_that_fallocate_gave(self):
-        library = self.folder / "forgetful.so"
-        subprocess.run([compiler(), "-shared", "-fPIC", "-xc++", "-", "-o", library],
-                       input=FORGETFUL_FALLOCATE, text=True, check=True)
         member = self.member(*QUICK)
-        member.command = ["env", f"LD_PRELOAD={library}", *member.command]
+        self.preload(member, FORGETFUL_FALLOCATE)
         self.assertEqual(member.start().call("SET", "large", LARGE), "OK")
         member.kill()
         self.assertEqual(member.start().call("GET", "large"), LARGE)

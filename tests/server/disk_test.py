@@ -17,7 +17,7 @@ import unittest
 
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import inspected, run
-from server.support.servers import PATIENT
+from server.support.servers import PATIENT, encode
 from support import manual
 from support.process import ROOT, until
 
@@ -138,6 +138,27 @@ class Isolated(WatchedTest):
         self.assertEqual(len(cluster[0].call("GET", 0)), 20_000)
         self.assertEqual(cluster[0].call("FLUSHALL"), "OK")
         self.expect_normal_life(cluster)
+
+    def test_full_disks_refuse_what_does_not_fit_and_stay_available(self):
+        cluster = self.small_cluster()
+        # Too much for a snapshot in the reserve, so that only a deletion brings new room.
+        self.assertEqual(cluster[0].call("SETRANGE", "large", 1_500_000, "x"), 1_500_001)
+        self.assertEqual(cluster[0].call("SET", "lock", 1), "OK")
+        for member in cluster:
+            fill(member.data)
+        self.write_until_refused(cluster, 2000)
+        clients = [member.client() for member in cluster]
+        self.assertRegex(clients[0].call("PUBLISH", "news", "x" * 5_000_000), "^-OOM")
+        self.assertRegex(clients[1].call("DEL", *range(110_000)), "^-OOM")
+        self.assertEqual(clients[2].call("EVAL", "return redis.call('DEL', 'lock')", 0), 1)
+        for _ in range(100):
+            for client in clients:
+                client.send(encode("PUBLISH", "news", "x" * 10_000) + encode("STRLEN", "large"))
+            for client in clients:
+                self.assertRegex(str(client.read().plain()), "^(0$|-OOM)")
+                self.assertEqual(client.read().plain(), 1_500_001)
+        until(lambda: clients[0].call("FLUSHALL") == "OK", "a deletion")
+        until(lambda: clients[0].call("PUBLISH", "news", "x" * 10_000) == 0, "new room")
 
     def test_a_start_whose_trouble_may_pass_has_an_exit_code_that_the_unit_restarts(self):
         disk = self.disk(self.folder / "full")

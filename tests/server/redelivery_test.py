@@ -4,10 +4,12 @@ The classes with twenty kills print how many jobs were lost, and how many ran tw
 """
 
 import base64
+import ctypes
 import itertools
 import json
 import socket
 import ssl
+import struct
 import subprocess
 
 from server import queues_test
@@ -19,6 +21,14 @@ from support.process import PATIENCE, ROOT, until
 
 # More than the receiver's window holds, so its TCP acknowledges all only when it reads.
 LARGE = "x" * (1 << 20)
+# As under gVisor.
+NO_SIOCOUTQ = """
+#include <sys/syscall.h>
+#include <unistd.h>
+extern "C" int ioctl(int file, unsigned long request, void* value) {
+  return request == 0x5411 ? -1 : syscall(SYS_ioctl, file, request, value);
+}
+"""
 
 
 def parked(member):
@@ -29,7 +39,7 @@ def turn_on(member):
     until(lambda: member.call("CONFIG", "SET", "redelivery", "yes") == "OK", "version 2")
 
 
-class OneReply(RescueTest):
+class Replies(RescueTest):
     def stall(self, member):
         """Returns a client whose pop has happened, and whose reply is on its way."""
         client = member.client()
@@ -44,6 +54,22 @@ class OneReply(RescueTest):
         until(lambda: parked(member) == 0, "the release")
         self.assertEqual(member.call("EXISTS", "jobs"), 0)
 
+    def deliver_twenty(self, member):
+        turn_on(member)
+        member.call("RPUSH", "jobs", *range(20))
+        workers = [member.client() for _ in range(20)]
+        for worker in workers:
+            worker.send(encode("BRPOP", "jobs", 0))
+        self.assertCountEqual([int(each.read().plain()[1]) for each in workers], range(20))
+        return workers
+
+    def expect_none_returns(self, member):
+        member.call("EXISTS", "jobs")  # so that it has applied its log
+        until(lambda: parked(member) == 0, "the end of all parked pops")
+        self.assertEqual(member.call("LLEN", "jobs"), 0)
+
+
+class OneReply(Replies):
     def check_connections(self, member):
         turn_on(member)
         client = self.stall(member)
@@ -76,6 +102,13 @@ class OneReply(RescueTest):
             self.await_return(member.start())
             logged(member, "has undone 1 of the blocking pops")
 
+    def test_a_clean_stop_repeats_no_job_that_has_arrived(self):
+        member = self.single(*PATIENT)
+        for _ in range(3):
+            self.deliver_twenty(member)
+            member.stop()
+            self.expect_none_returns(member.start())
+
     def test_a_backup_has_it(self):
         member = self.single(*PATIENT)
         turn_on(member)
@@ -94,6 +127,40 @@ class OneReply(RescueTest):
         # That is the price: the job runs twice.
         self.assertEqual(client.read().plain(), ["jobs", LARGE])
         self.assertEqual(silent.call("EXISTS", "jobs"), 0)
+
+
+@mark(sanitizers=False)
+class WithoutSiocoutq(Replies):
+    def test_the_clients_next_step_is_the_acknowledgement(self):
+        member = self.member(*PATIENT)
+        self.preload(member, NO_SIOCOUTQ)
+        workers = self.deliver_twenty(member.start())
+        self.assertEqual(parked(member), 20)
+        for worker in workers[:10]:
+            worker.close()
+        for worker in workers[10:]:
+            worker.call("PING")
+        self.expect_none_returns(member)
+        self.stall(member).close()
+        self.assertEqual(member.call("BRPOP", "jobs", 0), ["jobs", LARGE])
+
+
+@mark(tier=SLOW, sanitizers=False)
+class VanishedMachine(Replies):
+    def test_its_job_returns(self):
+        member = self.single(*PATIENT)
+        turn_on(member)
+        workers = [member.client() for _ in range(10)]
+        for worker in workers:
+            worker.send(encode("BRPOP", "jobs", 0))
+        until(lambda: member.info("clients")["blocked_clients"] == "10", "the workers")
+        attach_filter = 26
+        drop_all = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))
+        for worker in workers:
+            worker.socket.setsockopt(socket.SOL_SOCKET, attach_filter,
+                                     struct.pack("HP", 1, ctypes.addressof(drop_all)))
+        member.call("RPUSH", "jobs", LARGE)
+        self.await_return(member)
 
 
 class TwentyKills:

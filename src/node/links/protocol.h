@@ -29,6 +29,7 @@ constexpr std::uint32_t diskProtocol = 4;        // it has brought DiskReport
 constexpr std::uint32_t passwordProtocol = 4;    // it has brought PasswordChallenge
 constexpr std::uint32_t promotionProtocol = 4;   // it has brought PromoteRequest
 constexpr std::uint32_t detailsProtocol = 5;     // it has brought MemberDetails
+constexpr std::uint32_t roomProtocol = 6;        // it has brought RoomReport
 constexpr std::uint32_t identityProtocol = 6;    // it has brought ProcessReport and Watermarks
 constexpr std::uint32_t provenanceProtocol = 6;  // it has brought UnconfirmedDigest
 
@@ -169,16 +170,20 @@ struct Watermark {
 struct Watermarks {  // precedes the first Rpc of a connection, and is repeated when it changes
   std::vector<Watermark> members = {};
 };
+struct RoomReport {  // precedes each DiskReport
+  std::uint64_t logRoom = 0;
+};
 struct StaleNotice {};      // the sender is below its watermark, and stops
 struct UnconfirmedDigest {  // in place of a Digest (node/state/provenance.h)
   Digest ofCopy = {};
 };
 
-using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
-                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
-                            MemberDetails, ProcessReport, AliveRequest, AliveResponse,
-                            DuplicateNotice, Watermarks, StaleNotice, UnconfirmedDigest>;
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
+                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
+                 UnconfirmedDigest, RoomReport>;
 
 }  // namespace raft::node

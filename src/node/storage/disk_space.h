@@ -36,6 +36,11 @@ class DiskSpace {
   void turn();
   void tick();
   void onReport(ServerId from, const DiskReport& report);
+  void onReport(ServerId from, const RoomReport& report) { peerRooms_[from] = report.logRoom; }
+  // Call it for each entry that the log gets.
+  void onEntry(const Entry& entry);
+  // For Status::logRoom.
+  std::uint64_t logRoom() const;
 
   // Of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
@@ -46,6 +51,7 @@ class DiskSpace {
     std::uint64_t snapshot = 0;
     std::uint64_t log = 0;
     std::uint64_t cushion = 0;  // the reserve is this, and room for a copy of the log
+    std::uint64_t reserve = 0;
     bool isReserveWhole = true;
   };
 
@@ -55,6 +61,7 @@ class DiskSpace {
   void judgeOwnDisk();
   void judgeCluster();
   void saveEarly();
+  std::uint64_t ownRoom() const;
   std::uint64_t neededBytes() const { return (2 * dataBytes()) + sizes_.cushion; }
 
   Host& host_;
@@ -74,6 +81,9 @@ class DiskSpace {
   bool isFull_ = false;
   bool isNearlyFull_ = false;
   std::map<ServerId, Time> fullPeers_ = {};  // with the end of their report's validity
+  // Each entry since the last measurement or report is subtracted from these.
+  std::uint64_t room_ = 0;
+  std::map<ServerId, std::uint64_t> peerRooms_ = {};
 };
 
 }  // namespace raft::node

@@ -40,6 +40,10 @@ class LogQueue {
   const std::string& problem() const { return problem_; }
   // The last included index of the snapshot that the log on the disk names.
   Index durableSnapshot() const { return durableSnapshot_; }
+  // As wal::Log::spareBytes(). Requires that it is not busy.
+  std::uint64_t spareBytes() const { return log_.spareBytes(); }
+  // About the size of the writes that no job has begun.
+  std::uint64_t queuedBytes() const;
 
  private:
   struct Job {

@@ -1,6 +1,5 @@
 // CLIENT: the connections of this member, and the named ones of the others.
 #include <array>
-#include <set>
 
 #include "redis/commands/client_name.h"
 #include "redis/commands/groups.h"
@@ -120,9 +119,12 @@ void clientList(RespSession& session, Args args, Reply& reply) {
   if (!error.empty()) return reply.error(error);
   const std::string filter = args.size() > 2 ? lowerCase(args[2]) : "";
   const Args values = args.subspan(std::min<std::size_t>(args.size(), 3));
-  const std::set<std::string_view> ids(values.begin(), values.end());
+  std::vector<std::uint64_t> ids;
+  ids.reserve(values.size());
+  for (const std::string_view value : values) ids.push_back(parseInteger(value).value_or(0));
+  std::ranges::sort(ids);
   const auto isListed = [&](std::uint64_t id, bool isSubscriber) {
-    if (filter == "id") return ids.contains(std::to_string(id));
+    if (filter == "id") return std::ranges::binary_search(ids, id);
     return filter.empty() || equalsIgnoreCase(values[0], isSubscriber ? "pubsub" : "normal");
   };
   std::string lines;

@@ -209,7 +209,9 @@ std::expected<DatabaseIndex, std::string_view> parseDatabase(std::string_view wo
 
 void replyOverMemoryLimit(const WriteCall& call) {
   call.request.wasOutOfMemory = true;
-  call.reply.error(errorText({RejectionCode::OutOfMemory}));
+  call.reply.error(call.request.isDiskFull
+                       ? errorText({.code = RejectionCode::NoRoom, .reason = "Free some space."})
+                       : errorText({RejectionCode::OutOfMemory}));
 }
 
 void refuseAtMemoryLimit(const WriteCall& call) {
@@ -223,7 +225,8 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
     return execute(command, call.asRead());
   }
   if (command.has(CommandSpec::DenyOom) &&
-      isOverMemoryLimit(call.data, call.request.limits, mayOverdraw)) {
+      ((call.request.isDiskFull && !mayOverdraw) ||
+       isOverMemoryLimit(call.data, call.request.limits, mayOverdraw))) {
     return mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
   }
   const Lookups before = call.request.lookups;  // as in Redis, only reads count

@@ -48,6 +48,7 @@ struct RequestState {
   PassedLimit passedLimit = PassedLimit::None;  // by this command; the store clears it
   // A transaction of version 3 has begun below the memory limit. That admits its scripts.
   bool mayOverdraw = false;
+  bool isDiskFull = false;  // RequestHeader::isDiskFull
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {

@@ -47,7 +47,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
              "context";
     case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
-    case NoRoom: return "command not allowed while the disks are full. " + rejection.reason;
+    case NoRoom: return std::string(disksAreFull) + rejection.reason;
     case UnknownSetting: return rejection.reason;
     case NotInForce:
       return "'" + std::string(rejection.command) + "' needs version " +

@@ -24,6 +24,9 @@ enum class RejectionCode : std::uint8_t {
   UnknownSetting,
 };
 
+// The words of NoRoom.
+constexpr std::string_view disksAreFull = "command not allowed while the disks are full. ";
+
 struct Rejection {
   RejectionCode code;
   std::string_view command = {};  // if the text has it: the name in the command table

@@ -71,7 +71,7 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
     if (script.isReadOnly) {
       return refuse("ERR Can not execute a script with write flag using *_ro command.");
     }
-    if (!parsed->allowsOom && isMemoryFull(call)) {
+    if (!parsed->allowsOom && (call.request.isDiskFull || isMemoryFull(call))) {
       replyOverMemoryLimit(call);
       return false;
     }

@@ -46,6 +46,7 @@ class Redelivery {
   // call. Leave out the time without a leader, in which no member can settle anything.
   void review(const ParkedPops& parked, const ClusterView& cluster, Millis elapsed);
 
+  bool hasDue() const { return !due_.empty(); }
   // Returns a request to propose. It is empty if none is due, or the last one has no answer yet.
   std::string takeRequest();
   // The answer is empty after any failure. What has no reply is due again.

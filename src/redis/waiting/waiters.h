@@ -99,6 +99,7 @@ class Waiters {
   std::uint64_t groupKeyCount() const { return queues_.keyCount(true); }
   // About the memory for the client's wait.
   std::uint64_t bytesOf(ClientId client) const;
+  bool hasOpenPops() const { return openPops_ != 0; }
 
  private:
   struct Waiter {

@@ -25,6 +25,8 @@ class BlockedClients final : private redis::Waiters::Host {
 
   // Call it every tickInterval.
   void tick() { deliveries_.tick(data()); }
+  // For LoopService::prepareStop(). A job that has arrived must not return at the next start.
+  bool prepareStop();
 
  private:
   using ClientId = redis::Waiters::ClientId;
@@ -55,6 +57,7 @@ class BlockedClients final : private redis::Waiters::Host {
   Deliveries deliveries_;
   asio::steady_timer timer_;
   redis::Millis timerAt_ = redis::never;
+  redis::Millis stopAt_ = redis::never;
   bool isAdvanceRequested_ = false;
 };
 

@@ -3,41 +3,17 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <limits>
-
-#include <netinet/tcp.h>
 
 #include "redis/waiting/waiters.h"
 #include "serve/limits.h"
 #include "serve/member/buffer_budget.h"
 #include "serve/member/long_reads.h"
 #include "serve/member/operations.h"
+#include "serve/member/write_gate.h"
 
 namespace raft::serve {
 
 namespace {
-
-std::string endpointText(const asio::ip::tcp::endpoint& endpoint) {
-  const std::string host = endpoint.address().to_string();
-  return (endpoint.address().is_v6() ? "[" + host + "]" : host) + ":" +
-         std::to_string(endpoint.port());
-}
-
-std::string addressOf(const runtime::Socket& socket) {
-  std::error_code ignored;
-  return endpointText(socket.remote_endpoint(ignored));
-}
-
-// Without keepalive, a client whose machine has vanished would hold its connection for ever.
-void enableKeepalive(int socket) {
-  const auto set = [socket](int level, int option, int value) {
-    ::setsockopt(socket, level, option, &value, sizeof value);
-  };
-  set(IPPROTO_TCP, TCP_KEEPIDLE, keepaliveSeconds);
-  set(IPPROTO_TCP, TCP_KEEPINTVL, keepaliveSeconds / keepaliveProbes);
-  set(IPPROTO_TCP, TCP_KEEPCNT, keepaliveProbes);
-  set(SOL_SOCKET, SO_KEEPALIVE, 1);
-}
 
 redis::Waiters::Failure failureOf(const Error& error, bool isOutOfService) {
   using Failure = redis::Waiters::Failure;
@@ -55,33 +31,26 @@ redis::Millis wallClockMillis() {
   return std::chrono::floor<std::chrono::milliseconds>(now).count();
 }
 
-ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket)
-    : shared_(shared), session_(shared.service, id, addressOf(socket)) {
-  std::error_code ignored;
-  info_ = {endpointText(socket.local_endpoint(ignored)), socket.native_handle()};
-  enableKeepalive(socket.native_handle());
-  const auto ended = [this] {
-    isInputClosed_ = true;
+ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, const Transport& transport)
+    : shared_(shared), session_(shared.service, id, transport.address), info_(transport.info) {
+  const auto reach = [this](Link link) {
+    link_ = std::max(link_, link);
     proceed();
-  };
-  const auto closed = [this, ended](const std::string&) {
-    isConnected_ = false;
-    ended();
   };
   const auto wrote = [this] {
     stalledSeconds_ = 0;
     activeAt_ = Clock::now();
     proceed();
   };
-  connection_ = std::make_shared<runtime::Connection>(
-      std::move(socket), shared.tls,
-      runtime::Connection::Handlers{std::bind_front(&ClientConnection::receive, this), closed,
-                                    ended, wrote, [this] { noteLogin(); }},
-      runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max()});
+  connection_ = transport.open({.received = std::bind_front(&ClientConnection::receive, this),
+                                .closed = [reach](const std::string&) { reach(Link::Broken); },
+                                .ended = [reach] { reach(Link::InputClosed); },
+                                .wrote = wrote,
+                                .opened = [this] { noteLogin(); }});
 }
 
 void ClientConnection::noteLogin() {
-  if (hasLoggedIn_ || isDropped_ || !connection_->hasOpened()) return;
+  if (hasLoggedIn_ || isDropped() || !connection_->hasOpened()) return;
   hasLoggedIn_ = session_.client.isAuthenticated;
   if (hasLoggedIn_) shared_.loggedIn(session_.client.id);
 }
@@ -102,15 +71,15 @@ bool ClientConnection::hasRoomForReplies() const {
 // A stopped member runs each callback at once, which calls this again. It must not recurse, since a
 // client may have pipelined very many commands.
 void ClientConnection::proceed() {
-  if (isDone_ || std::exchange(isProceeding_, true)) return;
+  if (link_ == Link::Done || std::exchange(isProceeding_, true)) return;
   idleSeconds_ = 0;
-  if (loss() && !isDropped_) drop({});
+  if (loss() && !isDropped()) drop({});
   const std::size_t before = replies_.size();
   while (session_.canProcessInput() && hasRoomForReplies() && replies_.size() == before) {
     if (auto request = session_.processInput(replies_)) submit(std::move(*request));
   }
   isProceeding_ = false;
-  if (isInputClosed_ || session_.isClosed()) leaveWaiters();
+  if (isInputClosed() || session_.isClosed()) leaveWaiters();
   noteLogin();
   send();
   updateConnection();
@@ -120,12 +89,12 @@ void ClientConnection::proceed() {
 void ClientConnection::send() {
   redis::pubsub::Outbox& outbox = session_.subscriber.outbox;
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
-  if (session_.isClosed() || !isConnected_ || (isInputClosed_ && !hasWork)) {
+  if (session_.isClosed() || !isConnected() || (isInputClosed() && !hasWork)) {
     session_.subscriber.unsubscribeAll();
   } else if (shared_.service.census.holds(session_.client.id)) {
     return;
   }
-  if (!isConnected_ || isDropped_) outbox.clear();
+  if (!isConnected()) outbox.clear();
   auto bytes = outbox.take(replies_, connection_->unsentBytes() == 0 ? messageChunkBytes : 0);
   shared_.service.statistics.sentBytes += bytes.size();
   connection_->send(std::move(bytes));
@@ -134,24 +103,27 @@ void ClientConnection::send() {
 }
 
 std::uint64_t ClientConnection::unsentBytes() const {
-  return isConnected_ ? connection_->unsentBytes() + session_.subscriber.outbox.bytes() : 0;
+  return isConnected() ? connection_->unsentBytes() + session_.subscriber.outbox.bytes() : 0;
 }
 
 void ClientConnection::updateConnection() {
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
   updateBudget();
   BufferBudget& budget = *shared_.budget;
-  const bool takesInput = !session_.isClosed() && !isInputClosed_;
-  isInputHeld_ = takesInput && budget.isFull() && session_.inputBytes() > freeBufferBytes &&
-                 (hasWork || !budget.mayOverdraw(session_.client.id));
+  const bool takesInput = !session_.isClosed() && !isInputClosed();
+  const bool isInputHeld = takesInput && budget.isFull() &&
+                           session_.inputBytes() > freeBufferBytes &&
+                           (hasWork || !budget.mayOverdraw(session_.client.id));
   const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
-  if (isInputHeld_ || (isBlocked && budget.isCrowded())) waitForRoom();
+  if (isInputHeld || (isBlocked && budget.isCrowded())) waitForRoom();
+  if (pressure_ != Pressure::None)
+    pressure_ = isInputHeld ? Pressure::InputHeld : Pressure::Waiting;
   if (session_.canProcessInput() && !isBlocked) connection_->defer();  // other clients go first
-  connection_->pause(isInputHeld_ ||
+  connection_->pause(isInputHeld ||
                      (hasWork && takesInput && session_.unansweredBytes() > maxClientBacklogBytes));
   if (hasWork || unsentBytes() != 0) return;
-  if (isInputClosed_) {
-    isDone_ = true;
+  if (isInputClosed()) {
+    link_ = Link::Done;
     updateBudget();
     disconnect();
     shared_.done(session_.client.id);
@@ -161,32 +133,35 @@ void ClientConnection::updateConnection() {
 }
 
 std::uint64_t ClientConnection::bufferBytes() const {
-  return session_.inputBytes() + (isConnected_ ? connection_->heldBytes() : 0) +
+  return session_.inputBytes() + (isConnected() ? connection_->heldBytes() : 0) +
          (readResult_ ? readResult_->size() : 0) + session_.subscriber.outbox.replyBytes() +
          (isInBlockingCommand_ ? shared_.service.waiters->bytesOf(session_.client.id) : 0);
 }
 
 void ClientConnection::updateBudget() {
-  shared_.budget->set(session_.client.id, isDone_ || isDropped_ ? 0 : bufferBytes());
+  shared_.budget->set(session_.client.id, isDropped() ? 0 : bufferBytes());
 }
 
 void ClientConnection::waitForRoom() {
-  if (!std::exchange(isWaitingForRoom_, true)) shared_.waitingForRoom.push_back(session_.client.id);
+  if (pressure_ != Pressure::None) return;
+  pressure_ = Pressure::Waiting;
+  shared_.waitingForRoom.push_back(session_.client.id);
 }
 
 void ClientConnection::resume() {
-  isWaitingForRoom_ = false;
-  if (std::exchange(mustRepeatRead_, false)) postponeRead();
+  pressure_ = Pressure::None;
+  if (read_ == Read::Postponed) repeatRead();
   proceed();
 }
 
 bool ClientConnection::waitsForMember() const {
   if (isInBlockingCommand_ && shared_.service.waiters->isBlocked(session_.client.id)) return false;
-  return unsentBytes() == 0 && (session_.isWaiting() || session_.canProcessInput() || isInputHeld_);
+  return unsentBytes() == 0 &&
+         (session_.isWaiting() || session_.canProcessInput() || pressure_ == Pressure::InputHeld);
 }
 
 void ClientConnection::drop(std::string_view lastWords) {
-  isDropped_ = true;
+  link_ = std::max(link_, Link::Dropped);
   session_.close();
   connection_->send(std::string(lastWords));
   connection_->flush();
@@ -195,7 +170,7 @@ void ClientConnection::drop(std::string_view lastWords) {
 }
 
 void ClientConnection::dismiss() {
-  if (session_.isClosed() || isDone_) return;
+  if (session_.isClosed() || link_ == Link::Done) return;
   if (session_.isWaiting() && !shared_.service.waiters->isIdle(session_.client.id)) return;
   session_.close();
   proceed();
@@ -225,27 +200,30 @@ void ClientConnection::submit(redis::PendingRequest request) {
                     *shared_.backups});
   }
   if (request.mayBlock) {
+    // Also while it waits, or a job that returns could go to the vanished machine once more.
+    const redis::ClusterSettings* settings = shared_.service.clusterSettings();
+    if (settings != nullptr && settings->redelivery) connection_->watchPeer();
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }
   submittedAt_ = Clock::now();
-  encodedRequest_ = std::move(request.bytes);
-  mayBeLongRead_ = request.mayBeLongRead;
-  request.isReadOnly ? read() : propose();
+  request_ = std::move(request);
+  request_.isReadOnly ? read() : propose();
 }
 
 void ClientConnection::read() {
   const auto reader = [this](const machine::Machine& machine) {
-    isLongRead_ = false;
-    if (isReadPostponed_ && !hasRoomForRead()) return;
-    isLongRead_ = mayBeLongRead_ && storeOf(machine).isLongRead(encodedRequest_, machine.version);
-    if (isLongRead_) return;
-    takeReadResult(storeOf(machine).read(encodedRequest_, shared_.clusterTime(),
+    if (read_ == Read::TooLarge && !hasRoomForRead()) return;
+    if (request_.mayBeLongRead && storeOf(machine).isLongRead(request_.bytes, machine.version)) {
+      read_ = Read::Long;
+      return;
+    }
+    takeReadResult(storeOf(machine).read(request_.bytes, shared_.clusterTime(),
                                          shared_.random.next(), machine.version));
   };
   const auto done = [this](const Result<>& result) {
     if (!result) return complete(std::unexpected(result.error()));
-    isLongRead_ ? readOnThread() : completeRead();
+    read_ == Read::Long ? readOnThread() : completeRead();
   };
   shared_.member->read(reader, done, {});
 }
@@ -258,43 +236,46 @@ bool ClientConnection::hasRoomForRead() const {
 
 // A read can be repeated, so a large reply that finds no room is thrown away.
 void ClientConnection::takeReadResult(std::optional<std::string> result) {
-  isReadPostponed_ = result && result->size() > freeBufferBytes && !hasRoomForRead();
-  readResult_ = isReadPostponed_ ? std::nullopt : std::move(result);
+  const bool isTooLarge = result && result->size() > freeBufferBytes && !hasRoomForRead();
+  read_ = isTooLarge ? Read::TooLarge : Read::Plain;
+  readResult_ = isTooLarge ? std::nullopt : std::move(result);
   updateBudget();
 }
 
-void ClientConnection::postponeRead() {
-  if (hasRoomForRead()) return read();
-  mustRepeatRead_ = true;
-  waitForRoom();
+void ClientConnection::repeatRead() {
+  read_ = hasRoomForRead() ? Read::TooLarge : Read::Postponed;
+  read_ == Read::Postponed ? waitForRoom() : read();
 }
 
 void ClientConnection::readOnThread() {
   const auto done = [this](Result<LongReads::Answer> answer, std::string request) {
     if (!answer) return complete(std::unexpected(answer.error()));
-    encodedRequest_ = std::move(request);
+    request_.bytes = std::move(request);
     takeReadResult(std::move(*answer));
     completeRead();
   };
   shared_.longReads->add(
-      {std::exchange(encodedRequest_, {}), [this] { return isConnected_; }, done});
+      {std::exchange(request_.bytes, {}), [this] { return isConnected(); }, done});
 }
 
 void ClientConnection::completeRead() {
-  if (isReadPostponed_) return postponeRead();
+  if (read_ == Read::TooLarge) return repeatRead();
   std::optional<std::string> answer = std::exchange(readResult_, std::nullopt);
   if (!answer) return propose();
-  encodedRequest_ = {};
   complete(std::move(*answer));
 }
 
 void ClientConnection::propose() {
-  shared_.member->propose(std::exchange(encodedRequest_, {}),
-                          [this](const Result<std::string>& answer) { complete(answer); }, {});
+  // A read gets here to expire its keys, which is a deletion.
+  shared_.writes->add({.request = std::exchange(request_.bytes, {}),
+                       .onlyDeletes = request_.isReadOnly || session_.onlyDeletes(),
+                       .isTransaction = session_.transaction.has_value(),
+                       .done = [this](const Result<std::string>& answer) { complete(answer); }});
 }
 
 void ClientConnection::complete(const Result<std::string>& answer) {
-  isReadPostponed_ = false;
+  read_ = Read::Plain;
+  std::string().swap(request_.bytes);  // an assignment would keep the memory
   countRequest();
   if (isInBlockingCommand_) return tellWaiters(answer);
   const Duration time = std::exchange(requestTime_, {});
@@ -335,7 +316,7 @@ void ClientConnection::checkForStall() {
   // With so much input, the member may have stopped reading, and would not see its end.
   if (isInBlockingCommand_ && session_.inputBytes() > freeBufferBytes && hasLeft()) leaveWaiters();
   const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
-  const bool isClosing = (session_.isClosed() || isInputClosed_) && !session_.isWaiting();
+  const bool isClosing = (session_.isClosed() || isInputClosed()) && !session_.isWaiting();
   stalledSeconds_ = isBlocked || isClosing ? stalledSeconds_ + 1 : 0;
   if (stalledSeconds_ <= maxStalledSeconds) return;
   stalledSeconds_ = 0;

@@ -10,15 +10,20 @@
 
 #include "redis/session.h"
 #include "redis/store.h"
-#include "runtime/connection.h"
 #include "runtime/member.h"
+#include "runtime/stream.h"
 #include "serve/http/metrics.h"
+
+namespace asio::ssl {
+class context;
+}
 
 namespace raft::serve {
 
 class BackupStreams;
 class BufferBudget;
 class LongReads;
+class WriteGate;
 
 // The wall clock, since the Unix epoch.
 redis::Millis wallClockMillis();
@@ -41,6 +46,7 @@ class ClientConnection {
   struct Shared {
     redis::ServerContext service = {};
     runtime::Member* member = nullptr;
+    WriteGate* writes = nullptr;
     BackupStreams* backups = nullptr;
     LongReads* longReads = nullptr;
     asio::ssl::context* tls = nullptr;                // null: plain TCP
@@ -57,8 +63,13 @@ class ClientConnection {
     // Tells that this connection has ended. Destroy it later, not within the call.
     std::function<void(std::uint64_t id)> done = {};
   };
+  struct Transport {
+    std::string address = {};  // of the client
+    redis::ConnectionInfo info = {};
+    std::function<std::shared_ptr<runtime::Stream>(runtime::Stream::Handlers)> open = {};
+  };
 
-  ClientConnection(Shared& shared, std::uint64_t id, runtime::Socket socket);
+  ClientConnection(Shared& shared, std::uint64_t id, const Transport& transport);
   ClientConnection(const ClientConnection&) = delete;
 
   void start() { connection_->accept(); }
@@ -80,13 +91,13 @@ class ClientConnection {
   // For BlockedClients, which gets the answer to each request until it ends the wait.
   void submit(redis::PendingRequest request);
   void endWait(const Result<std::string>& answer);
-  const std::shared_ptr<runtime::Connection>& connection() const { return connection_; }
+  const std::shared_ptr<runtime::Stream>& connection() const { return connection_; }
   // The most bytes that its connection sends before the next reply.
   std::uint64_t bytesBeforeReply() const {
     return connection_->queuedBytes() + session_.subscriber.outbox.bytes() + replies_.size();
   }
   bool hasLeft() const {
-    return isInputClosed_ || session_.isClosed() || loss() || connection_->hasEnded();
+    return isInputClosed() || session_.isClosed() || loss() || connection_->hasEnded();
   }
 
   std::optional<redis::pubsub::Loss> loss() const { return session_.subscriber.loss(); }
@@ -99,9 +110,33 @@ class ClientConnection {
  private:
   using Clock = std::chrono::steady_clock;
 
+  // It only moves down this list.
+  enum class Link : std::uint8_t {
+    Open,
+    InputClosed,  // the client has closed its side, and still gets its replies
+    Broken,       // the commands that have arrived still run
+    Dropped,      // by the member: only an open request is awaited
+    Done,
+  };
+  enum class Read : std::uint8_t {
+    Plain,      // or there is none
+    Long,       // it is for LongReads
+    TooLarge,   // its reply has found no room, so it runs again if there is room then
+    Postponed,  // until resume()
+  };
+  // Of the budget for all clients' buffers.
+  enum class Pressure : std::uint8_t {
+    None,
+    Waiting,    // for resume()
+    InputHeld,  // likewise, and it does not read from its socket
+  };
+
+  bool isInputClosed() const { return link_ >= Link::InputClosed; }
+  bool isConnected() const { return link_ < Link::Broken; }
+  bool isDropped() const { return link_ >= Link::Dropped; }
   void receive(std::string_view bytes);
   void read();
-  void postponeRead();
+  void repeatRead();
   void readOnThread();
   void takeReadResult(std::optional<std::string> result);
   void completeRead();
@@ -122,30 +157,23 @@ class ClientConnection {
 
   Shared& shared_;
   redis::RespSession session_;
-  std::shared_ptr<runtime::Connection> connection_;
+  std::shared_ptr<runtime::Stream> connection_;
   redis::ConnectionInfo info_ = {};  // the fields that never change
   const Clock::time_point openedAt_ = Clock::now();
   Clock::time_point activeAt_ = openedAt_;
   std::optional<Clock::time_point> submittedAt_ = {};  // of the request that the member has
   Duration requestTime_ = {};                          // of the session's pending request so far
   std::string replies_ = {};
-  std::string encodedRequest_ = {};
+  redis::PendingRequest request_ = {};
   std::optional<std::string> readResult_ = {};
   int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
   int idleSeconds_ = 0;
-  bool mayBeLongRead_ = false;
-  bool isLongRead_ = false;
+  Link link_ = Link::Open;
+  Read read_ = Read::Plain;
+  Pressure pressure_ = Pressure::None;
   bool isInBlockingCommand_ = false;
   bool isProceeding_ = false;
-  bool isInputClosed_ = false;  // the client has closed its side
-  bool isConnected_ = true;
-  bool isDone_ = false;
-  bool isDropped_ = false;
   bool hasLoggedIn_ = false;  // it stays so after RESET
-  bool isWaitingForRoom_ = false;
-  bool isInputHeld_ = false;      // for lack of room
-  bool isReadPostponed_ = false;  // its reply is large, and found no room
-  bool mustRepeatRead_ = false;   // at the next resume()
 };
 
 }  // namespace raft::serve

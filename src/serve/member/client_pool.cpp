@@ -2,6 +2,7 @@
 
 #include "node/words.h"
 #include "serve/member/backup_streams.h"
+#include "serve/member/client_socket.h"
 #include "serve/member/log.h"
 
 namespace raft::serve {
@@ -58,7 +59,7 @@ void ClientPool::accept(runtime::Socket socket) {
   if (isFull()) dropOldestStranger(loginIsLate);
   const std::uint64_t id = idOffset_ + ++stats_.connections;
   strangers_.emplace(id, ticks_);
-  clients_.try_emplace(id, shared_, id, std::move(socket)).first->second.start();
+  clients_.try_emplace(id, shared_, id, transportOf(socket, shared_.tls)).first->second.start();
   updateListener();
 }
 

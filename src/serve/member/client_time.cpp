@@ -16,9 +16,10 @@ void ClientConnection::countRequest() {
 }
 
 void ClientConnection::checkForIdleness(std::chrono::seconds timeout) {
-  const bool isExcused = session_.isWaiting() || session_.canProcessInput() || isInputHeld_ ||
-                         session_.subscriber.count() != 0 || unsentBytes() != 0;
-  if (isExcused || isDropped_ || isDone_ || !hasLoggedIn_) return;
+  const bool isExcused = session_.isWaiting() || session_.canProcessInput() ||
+                         pressure_ == Pressure::InputHeld || session_.subscriber.count() != 0 ||
+                         unsentBytes() != 0;
+  if (isExcused || isDropped() || !hasLoggedIn_) return;
   if (++idleSeconds_ > timeout.count()) drop({});
 }
 

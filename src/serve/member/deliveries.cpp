@@ -50,9 +50,10 @@ redis::Receipt Deliveries::open() {
 }
 
 void Deliveries::track(const redis::Receipt& receipt, std::uint64_t client,
-                       std::shared_ptr<runtime::Connection> connection, std::uint64_t end) {
+                       std::shared_ptr<runtime::Stream> connection, std::uint64_t end) {
   InTransit& replies = inTransit_[client];
   replies.connection = std::move(connection);
+  replies.connection->watchPeer();
   replies.ends.emplace_back(receipt, end);
 }
 
@@ -79,17 +80,22 @@ void Deliveries::check(std::uint64_t client) {
   propose();
 }
 
-void Deliveries::tick(const redis::Dataset* data) {
+bool Deliveries::settleAll() {
   for (auto each = inTransit_.begin(); each != inTransit_.end();) {
     each = settleKnown(each->second) ? inTransit_.erase(each) : std::next(each);
   }
+  propose();
+  return inTransit_.empty() && !redelivery_.hasDue();
+}
+
+void Deliveries::tick(const redis::Dataset* data) {
   if (data != nullptr && data->parked.size() != 0) {
     if (const Status status = member_.status(); status.leader) {
       redelivery_.setMember(status.id.value);
       redelivery_.review(data->parked, clusterViewOf(status), tickInterval.count());
     }
   }
-  propose();
+  settleAll();
 }
 
 void Deliveries::propose() {

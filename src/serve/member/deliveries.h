@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "redis/waiting/redelivery.h"
-#include "runtime/connection.h"
 #include "runtime/member.h"
+#include "runtime/stream.h"
 
 namespace raft::serve {
 
@@ -23,7 +23,7 @@ class Deliveries {
   redis::Receipt open();
   // The pop's reply is among the first `end` bytes that this client's connection sends.
   void track(const redis::Receipt& receipt, std::uint64_t client,
-             std::shared_ptr<runtime::Connection> connection, std::uint64_t end);
+             std::shared_ptr<runtime::Stream> connection, std::uint64_t end);
   // No client gets the pop's reply.
   void abandon(const redis::Receipt& receipt);
 
@@ -31,10 +31,12 @@ class Deliveries {
   void check(std::uint64_t client);
   // Call it every tickInterval. `data` is null while the member loads.
   void tick(const redis::Dataset* data);
+  // Settles all pops whose fate is known. Returns whether the store has the verdict of each.
+  bool settleAll();
 
  private:
   struct InTransit {
-    std::shared_ptr<runtime::Connection> connection = {};
+    std::shared_ptr<runtime::Stream> connection = {};
     std::deque<std::pair<redis::Receipt, std::uint64_t>> ends = {};
   };
 

@@ -21,6 +21,7 @@
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 #include "serve/member/long_reads.h"
+#include "serve/member/write_gate.h"
 
 namespace raft::serve {
 
@@ -72,7 +73,6 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       return peekAtStore() != nullptr ? &peekAtStore()->data().settings : nullptr;
     };
     observeMessages();
-    hasBackup = !settings_.restore.empty();
     shared_.tls = tls_.get();
     if (tls_) certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
     shared_.random.seed = std::random_device()();
@@ -143,6 +143,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek,
                   GetTime time) override {
     shared_.member = &member;
+    shared_.writes = &writes_.emplace(member, shared_.service.whyNoRoom);
     peek_ = std::move(peek);
     shared_.clusterTime = [time = std::move(time)] {
       return std::chrono::floor<std::chrono::milliseconds>(time()).count();
@@ -212,6 +213,13 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     return {};
   }
 
+  void adjust(node::Settings& settings) const override {
+    settings.bootstrapsFromBackup = !settings_.restore.empty();
+    settings.reservedEntryBytes = node::maxCommandBytes;
+  }
+
+  bool prepareStop() override { return blocked_->prepareStop(); }
+
   void detach() override {
     timer_.reset();
     census_.reset();
@@ -256,9 +264,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     isExpiring_ = true;
     const auto done = [this](const Result<std::string>& answer) {
       isExpiring_ = false;
-      if (answer) expireKeys();  // one entry frees a limited number of keys
+      if (answer && answer->empty()) expireKeys();  // one entry frees a limited number of keys
     };
-    shared_.member->propose(redis::beginRequest({}), done, {});
+    shared_.writes->add({.request = redis::beginRequest({}), .done = done});
   }
 
   // While another thread saves or loads the store, the sample keeps its last values.
@@ -310,6 +318,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   ClientConnection::Shared shared_ = {};
   redis::Observer observer_ = {};
   GetMachine peek_ = {};
+  std::optional<WriteGate> writes_ = {};
   std::unique_ptr<asio::steady_timer> timer_ = {};
   std::unique_ptr<BackupStreams> backups_ = {};
   std::unique_ptr<LongReads> longReads_ = {};

@@ -9,7 +9,7 @@ import socket
 import subprocess
 
 from support.process import PATIENCE, ProcessTest, until
-from support.programs import program
+from support.programs import compiler, program
 
 PROGRAM = program("raftlab-server")
 # With these flags, no request runs out of time on a busy machine.
@@ -268,6 +268,13 @@ class ServerTest(ProcessTest):
     def single(self, *flags, password=None):
         """The leader of a new cluster of one."""
         return self.cluster(*flags, size=1, password=password)[0]
+
+    def preload(self, member, source):
+        """The functions of this C++ take the place of the C library's at the member's starts."""
+        library = self.folder / "preloaded.so"
+        subprocess.run([compiler(), "-shared", "-fPIC", "-xc++", "-", "-o", library],
+                       input=source, text=True, check=True)
+        member.command = ["env", f"LD_PRELOAD={library}", *member.command]
 
     def redis(self, *flags):
         """A real Redis that keeps nothing on disk."""
