@@ -107,6 +107,7 @@ std::string say(const SnapshotLoaded& it) {
 }
 std::string say(const DiskFailed& it) {
   switch (it.operation) {
+    // By these words in a report, the other members know of the failure. Keep them.
     case DiskFailed::Operation::WriteLog: return words("This member cannot write: ", it.cause);
     case DiskFailed::Operation::SaveSnapshot:
       return words("This member cannot save a snapshot: ", it.cause);

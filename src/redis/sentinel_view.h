@@ -21,6 +21,9 @@ struct SentinelView {
   std::vector<Instance> otherSentinels = {};
   std::uint64_t quorum = 0;
   std::uint64_t epoch = 0;
+  std::uint64_t usableVoters = 0;
+  std::uint16_t sentinelPort = 0;  // 0: this member has none
+  std::vector<Instance> otherSentinelPorts = {};
 };
 
 }  // namespace raft::redis

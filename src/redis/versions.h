@@ -6,7 +6,8 @@
 //       the members' own commands of waiting/parking.h
 //   3   undoes what reaches a limit of passed_limit.h, hashes whole strings in Lua, and sorts small
 //       sets of integers; it has the rows with `.since = 3` and the reports of pubsub/census.h, and
-//       PUBLISH gives a script 1; its snapshots have their digest; it has isDiskFull of request.h
+//       PUBLISH gives a script 1, or an error on Sentinel's channels; its snapshots have their
+//       digest; it has isDiskFull of request.h
 //
 // Versions 1 and 2 never change: not their commands, options, prices or words. Their recorded logs
 // in tests/released/ guard that. Version 3 is final from release 0.14.0 on.

@@ -67,6 +67,20 @@ class Listener {
     }
   }
 
+  // The system refuses connections, but the ports stay bound. Call resume() only after reopen().
+  void refuse() {
+    suspend();
+    for (Port& port : ports_) ::shutdown(port.acceptor.native_handle(), SHUT_RD);
+  }
+  std::error_code reopen() {
+    std::error_code error;
+    for (Port& port : ports_) {
+      if (port.acceptor.listen(SOMAXCONN, error)) break;
+    }
+    if (error) refuse();
+    return error;
+  }
+
   // No handler of the io_context may run afterwards.
   void close() { ports_.clear(); }
 

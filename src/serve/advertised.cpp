@@ -21,13 +21,15 @@ std::string advertisedAddress(const std::string& metadata, std::string_view name
 }  // namespace
 
 std::string toMetadata(const AdvertisedAddresses& addresses) {
-  return "clients=" + addresses.clients + "\nhttp=" + addresses.http + "\n";
+  return "clients=" + addresses.clients + "\nhttp=" + addresses.http +
+         "\nsentinel=" + addresses.sentinel + "\n";
 }
 
 AdvertisedAddresses advertisedBy(const MemberStatus& member) {
   if (!member.details) return {};
   const std::string& metadata = member.details->metadata;
-  return {advertisedAddress(metadata, "clients"), advertisedAddress(metadata, "http")};
+  return {advertisedAddress(metadata, "clients"), advertisedAddress(metadata, "http"),
+          advertisedAddress(metadata, "sentinel")};
 }
 
 }  // namespace raft::serve

@@ -10,6 +10,7 @@ namespace raft::serve {
 struct AdvertisedAddresses {
   std::string clients = {};
   std::string http = {};
+  std::string sentinel = {};
 };
 
 // For Options::metadata.

@@ -149,6 +149,22 @@ class SentinelWithoutPassword(ClientsTest):
         self.survive(self.cut_off, self.killed)
 
 
+@mark(tier=THOROUGH)
+class SentinelPort(ClientsTest):
+    def start_member(self, member):
+        member.sentinel = self.port()
+        member.command += ["--sentinel-listen", f"127.0.0.1:{member.sentinel}"]
+        member.start()
+
+    def lines(self, client):
+        ports = [each.sentinel for each in (self.home, *self.others(self.home))]
+        until(lambda: all(map(listens, ports)), "open ports")
+        return re.sub(r"\b700([123])\b", lambda at: str(ports[int(at[1]) - 1]), lines_of(client))
+
+    def test_the_clients_go_on_after_a_kill_and_then_a_cut(self):
+        self.survive(self.killed, self.cut_off)
+
+
 class OneAddressTest(ClientsTest):
     """The clients know only `url`, and have their default settings."""
 

@@ -60,11 +60,11 @@ class Answers(ServerTest):
         member = self.single("--sentinel-name", "my-store", password="secret")
         self.assertEqual(master_at(member, "my-store"), address_of(member))
         self.assertIsNone(master_at(member))
-        for word in ("MASTER", "SENTINELS", "REPLICAS"):
+        for word in ("MASTER", "SENTINELS", "REPLICAS", "CKQUORUM", "FAILOVER"):
             self.assertRegex(member.call("SENTINEL", word, "raftlab"),
                              "^-ERR No such master with that name.*'my-store'")
         self.assertRegex(member.call("SENTINEL", "MASTER"), "^-ERR wrong number of arguments")
-        self.assertRegex(member.call("SENTINEL", "FAILOVER", "my-store"), "^-ERR unknown subcomm")
+        self.assertRegex(member.call("SENTINEL", "REMOVE", "my-store"), "^-ERR unknown subcomm")
         self.assertRegex(member.call("EVAL", "return redis.call('SENTINEL', 'MASTERS')", 0), "^-")
         member.password = None
         self.assertRegex(member.call("SENTINEL", "MASTERS"), "^-NOAUTH")

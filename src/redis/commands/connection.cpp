@@ -127,7 +127,8 @@ void hello(RespSession& session, Args args, Reply& reply) {
 
   std::string greeting;
   Reply fields(greeting, session.client.protocol);
-  fields.map(7);
+  const bool isSentinel = session.subscriber.isAtSentinelPort;
+  fields.map(isSentinel ? 6 : 7);
   for (const std::string_view word :
        {{"server"}, {"redis"}, {"version"}, redisVersion, {"proto"}}) {
     fields.bulk(word);
@@ -135,7 +136,11 @@ void hello(RespSession& session, Args args, Reply& reply) {
   fields.integer(*version);
   fields.bulk("id");
   fields.integer(static_cast<std::int64_t>(session.client.id));
-  for (const char* word : {"mode", "standalone", "role", "master", "modules"}) fields.bulk(word);
+  if (isSentinel) {
+    for (const char* word : {"mode", "sentinel", "modules"}) fields.bulk(word);
+  } else {
+    for (const char* word : {"mode", "standalone", "role", "master", "modules"}) fields.bulk(word);
+  }
   fields.array(0);
   reply.raw(greeting);
 }
@@ -181,6 +186,7 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
 }  // namespace
 
 bool isOnlyForAdmin(const CommandSpec& command) {
+  if (command.name == "sentinel|failover") return true;
   return command.name.starts_with("raft|") && command.name != "raft|status";
 }
 

@@ -22,6 +22,7 @@ enum class RejectionCode : std::uint8_t {
   NotInForce,  // the command is of a later version than the one in force
   NoRoom,      // the command may add data, and the disks are full
   UnknownSetting,
+  SentinelRule,
 };
 
 // The words of NoRoom.
@@ -32,7 +33,7 @@ struct Rejection {
   std::string_view command = {};  // if the text has it: the name in the command table
   std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
   std::string reason =
-      {};  // and a sentence that says why it is not in force; also for the last two
+      {};  // and a sentence that says why it is not in force; also for the last three
 };
 
 // Returns the error reply. The two Unknown codes require the command's `args`, which they quote.

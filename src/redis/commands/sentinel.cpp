@@ -1,8 +1,11 @@
 // SENTINEL, by which stock clients find a member that serves. It needs no leader.
+#include "redis/commands/sentinel.h"
+
+#include <algorithm>
 #include <array>
 
 #include "redis/commands/groups.h"
-#include "redis/session.h"
+#include "redis/pubsub/sentinel_channels.h"
 
 namespace raft::redis {
 
@@ -35,18 +38,30 @@ void writeMaster(const SentinelView& view, Reply& reply) {
                 reply);
 }
 
+// A client adds the other Sentinels to its list, so they must be of the kind that it has chosen.
+SentinelView viewFor(RespSession& session) {
+  SentinelView view = session.server().sentinel();
+  if (session.subscriber.isAtSentinelPort) view.otherSentinels = view.otherSentinelPorts;
+  return view;
+}
+
+Rejection noSuchMaster(const SentinelView& view) {
+  return {.code = RejectionCode::SentinelRule,
+          .reason = "No such master with that name: this member knows only '" + view.name +
+                    "' (--sentinel-name)"};
+}
+
 // If it returns nothing, the client has asked for another name, and it has written an error.
 std::optional<SentinelView> viewNamedBy(RespSession& session, Args args, Reply& reply) {
-  SentinelView view = session.server().sentinel();
+  SentinelView view = viewFor(session);
   if (args[2] == view.name) return view;
-  reply.error("ERR No such master with that name: this member knows only '" + view.name +
-              "' (--sentinel-name)");
+  reply.error(errorText(noSuchMaster(view)));
   return std::nullopt;
 }
 
 void sentinelMasters(RespSession& session, Args, Reply& reply) {
   reply.array(1);
-  writeMaster(session.server().sentinel(), reply);
+  writeMaster(viewFor(session), reply);
 }
 
 // npm's redis asks the same Sentinel again and again, unless the connection breaks.
@@ -59,6 +74,8 @@ void sentinelMaster(RespSession& session, Args args, Reply& reply) {
 
 void sentinelMasterAddress(RespSession& session, Args args, Reply& reply) {
   const SentinelView view = session.server().sentinel();
+  // After a nil, Lettuce and Redisson would ask no other Sentinel.
+  if (view.master.isDown && session.subscriber.isAtSentinelPort) return session.close();
   if (args[2] != view.name || view.master.isDown) return reply.nullArray();
   reply.array(2);
   reply.bulk(view.master.host);
@@ -81,6 +98,26 @@ void sentinelReplicas(RespSession& session, Args args, Reply& reply) {
   if (viewNamedBy(session, args, reply)) reply.array(0);
 }
 
+// Operators' scripts compare the words of the success with those of Redis.
+void sentinelCheckQuorum(RespSession& session, Args args, Reply& reply) {
+  const std::optional<SentinelView> view = viewNamedBy(session, args, reply);
+  if (!view) return;
+  const std::string usable = std::to_string(view->usableVoters) + " usable Sentinels. ";
+  if (view->usableVoters >= view->quorum) {
+    return reply.status("OK " + usable + "Quorum and failover authorization can be reached");
+  }
+  reply.error("NOQUORUM " + usable + "A majority is " + std::to_string(view->quorum) +
+              ". `admin status` shows which members are missing.");
+}
+
+bool isOfferedAtSentinelPort(const CommandSpec& command) {
+  constexpr auto names = std::to_array<std::string_view>(
+      {"auth", "client|getname", "client|id", "client|info", "client|setinfo", "client|setname",
+       "hello", "help", "info", "ping", "psubscribe", "punsubscribe", "quit", "reset", "role",
+       "subscribe", "unsubscribe"});
+  return command.name.starts_with("sentinel|") || std::ranges::count(names, command.name) != 0;
+}
+
 constexpr CommandSpec sentinelRow(std::string_view name, int arity,
                                   CommandSpec::SessionHandler handler, std::string_view summary) {
   return {.name = name,
@@ -100,9 +137,60 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
     sentinelRow("sentinel|sentinels", 3, sentinelSentinels, "Lists the other members."),
     sentinelRow("sentinel|replicas", 3, sentinelReplicas, "Lists none, since each takes writes."),
     sentinelRow("sentinel|slaves", 3, sentinelReplicas, "Is the same as REPLICAS."),
+    {.name = "sentinel|ckquorum",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = sentinelCheckQuorum,
+     .summary = "Tells whether enough members answer to elect a leader.",
+     .since = 3},
+    {.name = "sentinel|failover",
+     .arity = 3,
+     .flags = CommandSpec::NoScript,
+     .handler = CommandSpec::AdminHandler{},
+     .summary = "Hands the leadership to another member.",
+     .since = 3},
 });
 
 }  // namespace
+
+std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool isAtSentinelPort,
+                                            const CommandSpec& command, Args args) {
+  if (isAtSentinelPort && !isOfferedAtSentinelPort(command)) {
+    return Rejection{.code = RejectionCode::SentinelRule,
+                     .reason = "unknown command '" + std::string(command.name) +
+                               "': this port is only a Sentinel. Use the port of --listen."};
+  }
+  if (command.name == "publish" && pubsub::isSentinelChannel(args[1])) {
+    return Rejection{.code = RejectionCode::SentinelRule,
+                     .reason = std::string(pubsub::sentinelChannelIsReserved)};
+  }
+  if (command.name != "sentinel|failover") return std::nullopt;
+  const SentinelView view = server.sentinel();
+  return args[2] == view.name ? std::nullopt : std::optional(noSuchMaster(view));
+}
+
+// The port for clients must not have the section Sentinel: by it, Ray tells the two kinds apart.
+std::vector<InfoSection> sentinelInfo(RespSession& session) {
+  const SentinelView view = viewFor(session);
+  std::vector<InfoSection> sections = session.server().info();
+  std::erase_if(sections, [](const InfoSection& each) {
+    return each.name != "Server" && each.name != "Clients" && each.name != "Stats" &&
+           each.name != "CPU";
+  });
+  for (InfoSection& section : sections) {
+    for (auto& [field, value] : section.fields) {
+      if (field == "redis_mode") value = "sentinel";
+      if (field == "tcp_port") value = std::to_string(view.sentinelPort);
+    }
+  }
+  const std::string master =
+      "name=" + view.name + ",status=" + (view.master.isDown ? "sdown" : "ok") +
+      ",address=" + view.master.host + ":" + std::to_string(view.master.port) +
+      ",slaves=0,sentinels=" + std::to_string(view.otherSentinels.size() + 1);
+  sections.push_back(
+      {"Sentinel", {{"sentinel_masters", "1"}, {"sentinel_tilt", "0"}, {"master0", master}}});
+  return sections;
+}
 
 std::span<const CommandSpec> sentinelCommands() { return sentinelRows; }
 

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "redis/commands/groups.h"
+#include "redis/commands/sentinel.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -22,7 +23,8 @@ bool selectsCommandStats(std::string_view word) {
 }
 
 void info(RespSession& session, Args args, Reply& reply) {
-  std::vector<InfoSection> sections = session.server().info();
+  std::vector<InfoSection> sections =
+      session.subscriber.isAtSentinelPort ? sentinelInfo(session) : session.server().info();
   if (std::ranges::any_of(args.subspan(1), selectsCommandStats)) {
     sections.push_back({"Commandstats", session.server().statistics.commands.fields()});
   }
@@ -44,7 +46,13 @@ void info(RespSession& session, Args args, Reply& reply) {
 }
 
 // Each member takes writes, so to a client each is a master.
-void role(RespSession&, Args, Reply& reply) {
+void role(RespSession& session, Args, Reply& reply) {
+  if (session.subscriber.isAtSentinelPort) {
+    reply.array(2);
+    reply.bulk("sentinel");
+    reply.array(1);
+    return reply.bulk(session.server().sentinel().name);
+  }
   reply.array(3);
   reply.bulk("master");
   reply.integer(0);

@@ -5,6 +5,7 @@
 
 #include "redis/commands/glob.h"
 #include "redis/pubsub/census.h"
+#include "redis/pubsub/sentinel_channels.h"
 
 namespace raft::redis::pubsub {
 namespace {
@@ -76,15 +77,17 @@ Broker::Topics& Broker::topicsOf(Kind kind, std::string_view name) {
 }
 
 void Broker::add(Kind kind, std::string_view name, Subscriber& subscriber) {
+  subscriptionBytes_ += memoryOf(name);
+  if (subscriber.isAtSentinelPort) return;
   Audience& audience = topicsOf(kind, name)[std::string(name)];
   if (kind == Kind::Pattern && audience.empty()) ++patternCount_;
   audience[subscriber.id_] = &subscriber;
-  subscriptionBytes_ += memoryOf(name);
   census_.setSubscribers(kind, name, audience.size());
 }
 
 void Broker::remove(Kind kind, std::string_view name, const Subscriber& subscriber) {
   subscriptionBytes_ -= memoryOf(name);
+  if (subscriber.isAtSentinelPort) return;
   Topics& topics = topicsOf(kind, name);
   const auto topic = topics.find(name);
   topic->second.erase(subscriber.id_);
@@ -106,6 +109,7 @@ struct Broker::Publication {
 
 void Broker::publish(std::string_view channel, std::string_view message) {
   if (subscriptionBytes_ == 0 && !isInTurn_) return;
+  if (isSentinelChannel(channel)) return;  // version 2 of the store lets it through
   beginTurn();
   Publication publication = {channel, message};
   if (const auto found = channels_.find(channel); found != channels_.end()) {
@@ -149,6 +153,23 @@ void Broker::announce(std::string_view event, std::string_view message) {
       if (pattern.contains(event.substr(1)) && matches(pattern, event).value_or(false)) {
         deliver(publication, audience, &pattern);
       }
+    }
+  }
+  removeCutOff();
+}
+
+// Events are rare, so these subscriptions need no index.
+void Broker::announceAtSentinelPort(std::string_view event, std::string_view message) {
+  beginTurn();
+  Publication publication = {event, message};
+  for (const auto& [id, subscriber] : subscribers_) {
+    if (!subscriber->isAtSentinelPort) continue;
+    const Audience audience = {{id, subscriber}};
+    if (subscriber->names(Kind::Channel).contains(event)) deliver(publication, audience, nullptr);
+    for (const std::string& pattern : subscriber->names(Kind::Pattern)) {
+      const std::optional<bool> isMatch = matches(pattern, event);
+      if (!isMatch) cutOff(*subscriber, Loss::Pattern);
+      if (isMatch.value_or(false)) deliver(publication, audience, &pattern);
     }
   }
   removeCutOff();

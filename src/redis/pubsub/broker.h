@@ -60,6 +60,9 @@ class Subscriber {
   std::optional<Loss> loss() const { return loss_; }
 
   Outbox outbox;
+  // Such a client gets only Sentinel's events, and is in no count of subscribers. Set it before the
+  // first command.
+  bool isAtSentinelPort = false;
 
  private:
   friend class Broker;
@@ -89,11 +92,14 @@ class Broker {
   std::function<void()> onTurnBegun = [] {};             // asks for endTurn(), later
 
   // These two call no session, so the store may call them in the middle of a command.
+  // publish() drops a message on a channel of Sentinel.
   void publish(std::string_view channel, std::string_view message);
   void publishToShard(std::string_view channel, std::string_view message);
   // Publishes an event of Sentinel, such as `+sdown`, which is not in the log. A pattern gets it
   // only if it spells out the name after the sign, so `*` gets the same messages at each member.
   void announce(std::string_view event, std::string_view message);
+  // The same for the clients of the Sentinel port, where any pattern may match.
+  void announceAtSentinelPort(std::string_view event, std::string_view message);
   // Cuts off all that have subscriptions. Call it between a snapshot and the next entry.
   void onSnapshotLoaded();
   // Returns the ids of the subscribers that have new messages or are cut off. Some may have left.

@@ -6,6 +6,7 @@
 #include "redis/commands/collections.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
+#include "redis/pubsub/sentinel_channels.h"
 #include "redis/session.h"
 
 namespace raft::redis::pubsub {
@@ -18,6 +19,9 @@ void publish(const WriteCall& call) {
   const std::string_view channel = call.args[1];
   const std::string_view message = call.args[2];
   if (!call.request.spend(workPerLookup + channel.size() + message.size(), call.reply)) return;
+  if (kind == Kind::Channel && call.request.version.value >= 3 && isSentinelChannel(channel)) {
+    return call.reply.error("ERR " + std::string(sentinelChannelIsReserved));
+  }
   call.request.heldMessageBytes += frameOverheadBytes + channel.size() + message.size();
   if (const Observer* observer = call.request.observer) {
     (kind == Kind::Channel ? observer->onPublish : observer->onShardPublish)(channel, message);

@@ -25,7 +25,10 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
       stats_(stats),
       maxClients_(settings.maxClients),
       idleTimeout_(settings.idleSeconds()),
-      listener_(loop, {std::bind_front(&ClientPool::accept, this), logAcceptFailure}),
+      listener_(loop,
+                {std::bind_front(&ClientPool::accept, this, Port::Clients), logAcceptFailure}),
+      sentinelListener_(
+          loop, {std::bind_front(&ClientPool::accept, this, Port::Sentinel), logAcceptFailure}),
       budget_(shared.service.limits, [this] { resumeWaiting(); }) {
   shared_.budget = &budget_;
   shared_.loggedIn = std::bind_front(&ClientPool::admit, this);
@@ -49,7 +52,31 @@ void ClientPool::disconnectAll() {
   for (auto& [id, client] : clients_) client.disconnect();
 }
 
-void ClientPool::accept(runtime::Socket socket) {
+std::error_code ClientPool::bindSentinelPort(
+    const std::vector<asio::ip::tcp::endpoint>& endpoints) {
+  const std::error_code error = sentinelListener_.listen(endpoints);
+  sentinelListener_.refuse();
+  return error;
+}
+
+void ClientPool::openSentinelPort() {
+  if (sentinelPort_ == PortState::Open) return;
+  const std::error_code error = sentinelListener_.reopen();
+  if (error && sentinelPort_ == PortState::Closed) {
+    writeLog({"connection", "acceptFailed",
+              "This member cannot open the port of --sentinel-listen: " + error.message() +
+                  ". Stop the program that has this port. The member keeps trying."});
+  }
+  sentinelPort_ = error ? PortState::CannotOpen : PortState::Open;
+  updateListener();
+}
+
+void ClientPool::closeSentinelPort() {
+  if (std::exchange(sentinelPort_, PortState::Closed) == PortState::Open)
+    sentinelListener_.refuse();
+}
+
+void ClientPool::accept(Port port, runtime::Socket socket) {
   if (admitted_ >= maxClients_) {
     ++stats_.refusedConnections;
     std::error_code ignored;
@@ -59,7 +86,9 @@ void ClientPool::accept(runtime::Socket socket) {
   if (isFull()) dropOldestStranger(loginIsLate);
   const std::uint64_t id = idOffset_ + ++stats_.connections;
   strangers_.emplace(id, ticks_);
-  clients_.try_emplace(id, shared_, id, transportOf(socket, shared_.tls)).first->second.start();
+  clients_.try_emplace(id, shared_, id, transportOf(socket, shared_.tls));
+  shared_.service.sessions.at(id)->subscriber.isAtSentinelPort = port == Port::Sentinel;
+  clients_.at(id).start();
   updateListener();
 }
 
@@ -88,7 +117,10 @@ bool ClientPool::hasOldestStrangerHad(Duration time) const {
 }
 
 void ClientPool::updateListener() {
-  isFull() && !hasOldestStrangerHad(minLoginTime) ? listener_.suspend() : listener_.resume();
+  const bool mustWait = isFull() && !hasOldestStrangerHad(minLoginTime);
+  mustWait ? listener_.suspend() : listener_.resume();
+  if (sentinelPort_ != PortState::Open) return;
+  mustWait ? sentinelListener_.suspend() : sentinelListener_.resume();
 }
 
 void ClientPool::tick() {

@@ -27,6 +27,10 @@ class ClientPool {
   std::error_code listen(const std::vector<asio::ip::tcp::endpoint>& endpoints) {
     return listener_.listen(endpoints);
   }
+  // The Sentinel port begins closed. It then refuses new connections; those that it has stay.
+  std::error_code bindSentinelPort(const std::vector<asio::ip::tcp::endpoint>& endpoints);
+  void openSentinelPort();
+  void closeSentinelPort();
   // Call it every tickInterval. Times are counted in ticks, so that a pause of the member's loop
   // does not count against a client.
   void tick();
@@ -34,7 +38,10 @@ class ClientPool {
   std::size_t size() const { return clients_.size(); }
 
  private:
-  void accept(runtime::Socket socket);
+  enum class Port : std::uint8_t { Clients, Sentinel };
+  enum class PortState : std::uint8_t { Closed, Open, CannotOpen };
+
+  void accept(Port port, runtime::Socket socket);
   void admit(std::uint64_t id);
   void remove(std::uint64_t id);
   void dropOldestStranger(std::string_view error);
@@ -54,6 +61,8 @@ class ClientPool {
   const std::uint64_t maxClients_;
   const std::chrono::seconds idleTimeout_;  // 0: none
   runtime::Listener listener_;
+  runtime::Listener sentinelListener_;
+  PortState sentinelPort_ = PortState::Closed;
   BufferBudget budget_;
   std::map<std::uint64_t, ClientConnection> clients_;
   std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival

@@ -22,7 +22,8 @@ class Failover {
  private:
   redis::SentinelView view(const Status& status) const;
   bool hasWaitedTimeout() const;
-  void announceLostMasters(const Status& status);
+  void announceLostMasters(const Status& status, const redis::SentinelView::Instance& master);
+  void announceNewMaster(const redis::SentinelView::Instance& master);
   void dismissClients(const Status& status);
 
   const ServerSettings& settings_;
@@ -30,6 +31,7 @@ class Failover {
   ClientPool& clients_;
   // The leaders so far, at which clients may still be, until their loss is announced.
   std::map<ServerId, redis::SentinelView::Instance> masters_ = {};
+  std::string lastMaster_ = {};  // its host and port, as in an event
 
   // Of the present time out of service.
   std::int64_t ticks_ = 0;

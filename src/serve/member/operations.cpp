@@ -58,6 +58,13 @@ void transferLeadership(const AdminOperation& operation) {
   if (isToAny || to) operation.member.transfer(to, replyWithMember(operation), {});
 }
 
+void failOver(const AdminOperation& operation) {
+  const auto done = [reply = replyWithOk(operation)](const Result<ServerId>& leader) {
+    reply(leader ? Result<>() : std::unexpected(leader.error()));
+  };
+  operation.member.transfer(std::nullopt, done, {});
+}
+
 void saveSnapshot(const AdminOperation& operation) {
   const auto done = [operation](const Result<Index>& index) {
     if (!index) return operation.fail(index.error());
@@ -83,6 +90,7 @@ void execute(const AdminOperation& operation) {
     return operation.member.add(operation.words[2], replyWithMember(operation), {});
   if (verb == "remove") return removeMember(operation);
   if (verb == "transfer") return transferLeadership(operation);
+  if (verb == "failover") return failOver(operation);
   if (verb == "snapshot") return saveSnapshot(operation);
   if (verb == "settime") return operation.member.setTime(replyWithOk(operation), setTimeTimeout);
   if (verb == "backup") return operation.backups.execute(operation);

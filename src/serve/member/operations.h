@@ -1,5 +1,5 @@
-// The subcommands of RAFT. They act on the member, not on the store, and run on its loop.
-// Their rows are in redis/commands/server.cpp.
+// The subcommands of RAFT, and SENTINEL FAILOVER. They act on the member, not on the store, and run
+// on its loop. Their rows are in redis/commands/server.cpp and sentinel.cpp.
 #pragma once
 #include <functional>
 #include <string>

@@ -119,6 +119,7 @@ std::vector<Flag> placeFlagsOf(ServeFlags& out) {
       memberFlag("advertise", all.advertised.clients,
                  "The address that clients are told for this member (default: --listen)"),
       sentinelNameFlag(all.sentinelName),
+      listenFlag("sentinel-listen", all.sentinelListen, "A further port that is only a Sentinel"),
       memberFlag("peer", member.address,
                  "Where members reach it (default: 127.0.0.1, client port + 1000)"),
       membersFlag("bootstrap", member.bootstrap,
@@ -181,9 +182,15 @@ std::string withoutWildcard(const std::string& address, const std::string& known
 }
 
 void resolveAdvertised(ServerSettings& settings) {
-  auto& [clients, http] = settings.advertised;
+  auto& [clients, http, sentinel] = settings.advertised;
   if (clients.empty()) clients = withoutWildcard(settings.listen, settings.member.address);
   http = withoutWildcard(settings.http, clients);
+  sentinel = withoutWildcard(settings.sentinelListen, clients);
+  // Clients may know the host of --listen only by the name in --advertise.
+  if (const std::size_t colon = settings.listen.rfind(':');
+      sentinel.starts_with(settings.listen.substr(0, colon + 1))) {
+    sentinel.replace(0, colon, clients.substr(0, clients.rfind(':')));
+  }
   settings.member.metadata = toMetadata(settings.advertised);
 }
 

@@ -29,22 +29,34 @@ namespace {
 
 using Endpoints = std::vector<asio::ip::tcp::endpoint>;
 
-Result<Endpoints> endpointsForClients(const ServerSettings& settings) {
-  const Result<runtime::Address> address = runtime::parseAddress(settings.listen);
-  if (!address) return notDone("In --listen, " + address.error().message);
+Result<Endpoints> endpointsForClients(const ServerSettings& settings, const std::string& flag,
+                                      const std::string& listen) {
+  if (listen.empty()) return Endpoints();
+  const Result<runtime::Address> address = runtime::parseAddress(listen);
+  if (!address) return notDone("In " + flag + ", " + address.error().message);
   const auto ips =
       address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
   if (!ips) {
-    return runtime::cannotListen("Cannot listen at " + settings.listen + ": " +
-                                 ips.error().message + ". Correct --listen.");
+    return runtime::cannotListen("Cannot listen at " + listen + ": " + ips.error().message +
+                                 ". Correct " + flag + ".");
   }
   Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
   if (runtime::areLoopback(endpoints) || !settings.password.lines.empty() || settings.insecure) {
     return endpoints;
   }
-  return notDone(
-      "Other machines can reach " + settings.listen + ", and any of them could read " +
-      "and change the data. Give --password-file, or --insecure if you trust the network.");
+  const char* harm = flag == "--listen" ? "read and change the data" : "force a failover";
+  return notDone("Other machines can reach " + listen + ", and any of them could " + harm +
+                 ". Give --password-file, or --insecure if you trust the network.");
+}
+
+std::unexpected<Error> cannotListenForClients(const std::string& flag, const std::string& listen,
+                                              std::error_code error) {
+  const std::string advice =
+      error.value() == EADDRINUSE
+          ? "Stop the program that has this port, or give " + flag + " another."
+          : "Give " + flag + " another address.";
+  return runtime::cannotListen(
+      "Cannot listen for clients at " + listen + ": " + error.message() + ". " + advice, error);
 }
 
 // Adds the flag to an error about the port for members.
@@ -58,9 +70,12 @@ Error withPeerFlag(Error error, const Options& member) {
 // Once it has started, all but the destructor, status() and reload() runs on the member's loop.
 class RunningStoreServer final : public StoreServer, private runtime::LoopService {
  public:
-  RunningStoreServer(ServerSettings settings, Endpoints endpoints,
+  RunningStoreServer(ServerSettings settings, Endpoints endpoints, Endpoints sentinelEndpoints,
                      std::unique_ptr<asio::ssl::context> tls)
-      : settings_(std::move(settings)), endpoints_(std::move(endpoints)), tls_(std::move(tls)) {
+      : settings_(std::move(settings)),
+        endpoints_(std::move(endpoints)),
+        sentinelEndpoints_(std::move(sentinelEndpoints)),
+        tls_(std::move(tls)) {
     shared_.service.scripts = settings_.scripts;
     shared_.service.limits = settings_.limits;
     shared_.service.configuration = configParameters(settings_);
@@ -150,12 +165,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     };
     clients_ = std::make_unique<ClientPool>(loop, shared_, stats_, settings_);
     if (const std::error_code error = clients_->listen(endpoints_)) {
-      const char* advice = error.value() == EADDRINUSE
-                               ? "Stop the program that has this port, or give --listen another."
-                               : "Give --listen another address.";
-      return runtime::cannotListen("Cannot listen for clients at " + settings_.listen + ": " +
-                                       error.message() + ". " + advice,
-                                   error);
+      return cannotListenForClients("--listen", settings_.listen, error);
+    }
+    if (const std::error_code error = clients_->bindSentinelPort(sentinelEndpoints_)) {
+      return cannotListenForClients("--sentinel-listen", settings_.sentinelListen, error);
     }
     failover_ = std::make_unique<Failover>(settings_, shared_, *clients_);
     timer_ = std::make_unique<asio::steady_timer>(loop);
@@ -313,6 +326,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   const ServerSettings settings_;
   const Endpoints endpoints_;
+  const Endpoints sentinelEndpoints_;
   const std::unique_ptr<asio::ssl::context> tls_;
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   ClientConnection::Shared shared_ = {};
@@ -339,12 +353,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 }  // namespace
 
 Result<std::unique_ptr<StoreServer>> StoreServer::open(const ServerSettings& settings) {
-  Result<Endpoints> endpoints = endpointsForClients(settings);
+  Result<Endpoints> endpoints = endpointsForClients(settings, "--listen", settings.listen);
   if (!endpoints) return std::unexpected(endpoints.error());
+  auto sentinel = endpointsForClients(settings, "--sentinel-listen", settings.sentinelListen);
+  if (!sentinel) return std::unexpected(sentinel.error());
   auto tls = tlsForClients(settings.tls);
   if (!tls) return std::unexpected(tls.error());
-  auto server =
-      std::make_unique<RunningStoreServer>(settings, std::move(*endpoints), std::move(*tls));
+  auto server = std::make_unique<RunningStoreServer>(settings, std::move(*endpoints),
+                                                     std::move(*sentinel), std::move(*tls));
   const Result<> started = runtime::callWithFullStack([&] { return server->start(); });
   if (!started) return std::unexpected(started.error());
   return server;

@@ -38,6 +38,7 @@ struct ServerSettings {
   bool restoreAwaitsBootstrap = false;  // until all of --bootstrap are known to be empty
   AdvertisedAddresses advertised = {};
   std::string sentinelName = "raftlab";
+  std::string sentinelListen = {};  // a port that is only a Sentinel; empty: none
 
   std::chrono::seconds idleSeconds() const {
     return std::chrono::ceil<std::chrono::seconds>(idleTimeout);

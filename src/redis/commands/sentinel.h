@@ -1,0 +1,17 @@
+// What sessions and other commands need to know of Sentinel.
+#pragma once
+#include <optional>
+#include <vector>
+
+#include "redis/session.h"
+
+namespace raft::redis {
+
+// Rejects what the Sentinel port does not offer, a PUBLISH on a channel of Sentinel, and a FAILOVER
+// of an unknown master.
+std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool isAtSentinelPort,
+                                            const CommandSpec& command, Args args);
+// The sections of INFO at the Sentinel port.
+std::vector<InfoSection> sentinelInfo(RespSession& session);
+
+}  // namespace raft::redis
