@@ -12,7 +12,8 @@ RUN ./raftlab serve --help >/dev/null && tools/stage.sh build/release/raftlab-se
 
 FROM ${BASE} AS server
 COPY --from=server-build /stage/server/packages /tmp/
-RUN apt-get -q update && xargs apt-get -q -y install --no-install-recommends </tmp/packages \
+RUN apt-get -q update \
+    && xargs apt-get -q -y install --no-install-recommends ca-certificates </tmp/packages \
     && apt-get clean && rm -rf /var/lib/apt/lists/* /tmp/packages \
     && useradd --uid 10001 --user-group --home-dir /data --shell /usr/sbin/nologin raftlab \
     && install -d -o raftlab -g raftlab /data

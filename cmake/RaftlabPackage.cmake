@@ -23,6 +23,7 @@ set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 if(TARGET raftlab-server)
+  set(CPACK_DEBIAN_PACKAGE_DEPENDS ca-certificates) # for rediss:// without --tls-ca
   set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA "${PROJECT_SOURCE_DIR}/cmake/systemd/conffiles")
 endif()
 # What find_package(raftlab) needs is the compiler's alone; its component `hunt` needs these,

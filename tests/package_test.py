@@ -102,7 +102,7 @@ class Contents(Package):
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
         for library in ("libc6 (>=", "libstdc++6 (>=", "zlib1g", "libedit2", "libssl3",
-                        "libhttp-parser"):
+                        "libhttp-parser", "ca-certificates"):
             self.assertIn(library, self.field("Depends"))
         self.assertNotRegex(self.field("Depends"), "fmt|yaml", "the next Debian has other ones")
         self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")

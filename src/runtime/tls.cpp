@@ -62,6 +62,15 @@ Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, const std::string& pre
   return {};
 }
 
+// SNI, by which hosted servers choose a certificate. It is the name that requireHostName() has set,
+// so never an IP address.
+void sendServerName(const SSL* connection, int event, int /*value*/) {
+  if (event != SSL_CB_HANDSHAKE_START) return;
+  SSL* const own = const_cast<SSL*>(connection);
+  char* const host = X509_VERIFY_PARAM_get0_host(SSL_get0_param(own), 0);
+  if (host != nullptr) SSL_ctrl(own, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host);
+}
+
 }  // namespace
 
 Result<TlsContext> loadTls(const Tls& files, const Address& own, const std::string& prefix) {
@@ -113,6 +122,7 @@ Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix) 
   if (!context)
     return notDone(Error::Code::BadTls, "OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+  SSL_CTX_set_info_callback(context.get(), sendServerName);
   if (Result<> loaded = loadTlsFiles(context.get(), files, prefix, false); !loaded) {
     return std::unexpected(loaded.error());
   }

@@ -6,6 +6,7 @@ import resource
 import select
 import signal
 import socket
+import ssl
 import subprocess
 import threading
 
@@ -164,6 +165,43 @@ class Import(TransferTest):
         self.expect_only(None)
         old.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
         self.expect(run("import", url(old), self.file), 0)
+
+    def test_an_incomplete_read_leaves_the_older_backup(self):
+        old = self.redis("--user", "narrow", "on", "nopass", "~app:*", "+@all")
+        old.call("SET", "x", 1)
+        self.expect(run("import", url(old), self.file), 0)
+        older, nowhere = self.file.read_bytes(), ("127.0.0.1", self.port())
+
+        def meanwhile(*command):
+            def edit(data):
+                if b"+string" in data:
+                    old.call(*command)
+                return data
+            return url(Relay(self, old, edit=edit))
+
+        def refuses(source, text):
+            with self.subTest(text):
+                self.expect(run("import", source, self.file), 1, text, "No backup was saved")
+                self.expect_only(older)
+
+        loading = Relay(self, old, edit=lambda data: data.replace(b"\nloading:0", b"\nloading:1"))
+        refuses(url(loading), "is loading")
+        refuses(url(self.redis("--replicaof", *nowhere)), "has not synced")
+        refuses(f"redis://narrow:any@127.0.0.1:{old.port}", "name a new file")
+        refuses(meanwhile("SWAPDB", 0, 1), "swapped a database")
+        refuses(meanwhile("REPLICAOF", *nowhere), "its master")
+
+    def test_tls_tells_the_name_of_the_host_but_no_address(self):
+        names, context = [], ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.sni_callback = lambda _, name, __: names.append(name)
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        listener.settimeout(PATIENCE)
+        for host in ("localhost", "127.0.0.1"):
+            words = [PROGRAM, "import", f"rediss://{host}:{listener.getsockname()[1]}", self.file]
+            with subprocess.Popen(words, stderr=subprocess.DEVNULL):
+                with self.assertRaises(ssl.SSLError):  # it has no certificate
+                    context.wrap_socket(listener.accept()[0], server_side=True)
+        self.assertEqual(names, ["localhost", None])
 
     def test_a_writer_harms_no_other_key(self):
         old = self.redis()

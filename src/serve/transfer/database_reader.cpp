@@ -59,7 +59,7 @@ class DatabaseReader {
       const std::vector<Retry> again = std::exchange(retries_, {});
       if (again.empty()) return;
       if (attempt == maxReadAttempts) {
-        return handlers_.leaveOut(key, "the server answers \"" + again[0].error + "\"");
+        return handlers_.giveUp(key, "the server answers \"" + again[0].error + "\"");
       }
     }
   }

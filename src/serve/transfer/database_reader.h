@@ -16,6 +16,8 @@ struct KeyHandlers {
   // It may throw an UnfitKey. The item has its deadline, and revision 1.
   std::function<void(const redis::Item& item)> take;
   std::function<void(std::string_view key, std::string_view reason)> leaveOut;
+  // For a key to which the server keeps answering with an error.
+  std::function<void(std::string_view key, std::string_view reason)> giveUp;
 };
 
 // Requires that the database is selected. Throws a Failure.

@@ -51,12 +51,15 @@ std::uint64_t largestPartOf(const redis::Item& item) {
   return largest;
 }
 
+bool hasBytes(const std::string& path) {
+  std::error_code isMissing;
+  return std::filesystem::file_size(path, isMissing) > 0 && !isMissing;
+}
+
 // A slip such as `import redis://old dump.rdb` must not destroy the old data.
 runtime::BackupPath placeOfBackup(const std::string& path) {
   runtime::BackupPath place = require(runtime::BackupPath::of(path), exitBadInput);
-  std::error_code isMissing;
-  const bool hasBytes = std::filesystem::file_size(path, isMissing) > 0 && !isMissing;
-  if (hasBytes && !require(wal::isBackup(*place.folder, place.name), exitBadInput)) {
+  if (hasBytes(path) && !require(wal::isBackup(*place.folder, place.name), exitBadInput)) {
     throw Failure(path + " exists, and is no backup. Name another file.", exitBadInput);
   }
   return place;
@@ -72,6 +75,42 @@ void refuseServerThatEvicts(const RemoteInfo& info, const std::string& address) 
                 exitBadInput);
 }
 
+// For a link that was never up, Redis gives -1, or in old releases the time since 1970. A sync that
+// has failed can leave a replica empty.
+bool isUnsyncedReplica(const RemoteInfo& info) {
+  constexpr std::uint64_t decades = 1'000'000'000;
+  const auto seconds = text::parseCount(info.field("master_link_down_since_seconds"));
+  return info.field("master_link_status") == "down" &&
+         (seconds.value_or(decades) >= decades || info.keys() == 0);
+}
+
+// INFO answers even while a server lacks its data, and then lists too few databases. A read comes
+// first, since that fails at a member of Raftlab that is behind.
+RemoteInfo infoOfReadyServer(Remote& remote) {
+  remote.send({"SCAN", "0", "COUNT", "1"});
+  const RespReply read = remote.receive();
+  RemoteInfo info = remote.info();
+  for (const char* field : {"loading", "async_loading", "master_sync_in_progress"}) {
+    if (info.field(field) != "1") continue;
+    throw Failure(remote.address() + " is loading its data. Try again when it is done.");
+  }
+  if (isUnsyncedReplica(info)) {
+    throw Failure(remote.address() +
+                  " is a replica that has not synced with its master. Wait for that, or name the "
+                  "master. To take its data as it is, first run `REPLICAOF NO ONE` there.");
+  }
+  if (!read.isError()) return info;
+  throw Failure(fmt::format("{} refuses SCAN: \"{}\".", remote.address(), read.text));
+}
+
+// It changes when whole databases are replaced, which SCAN does not notice. A master also gets a
+// new id with its first replica, so only that of a replica counts.
+Words generationOf(const RemoteInfo& info, const RemoteInfo& stats) {
+  return {info.fields.contains("master_link_status") ? info.field("master_replid") : "",
+          stats.field("cmdstat_flushall"), stats.field("cmdstat_flushdb"),
+          stats.field("cmdstat_swapdb")};
+}
+
 class Import {
  public:
   explicit Import(std::string path)
@@ -80,7 +119,8 @@ class Import {
         items_(*place_.folder, head_.salt, progress_) {}
 
   void read(Remote& remote) {
-    const RemoteInfo info = remote.info();
+    const RemoteInfo stats = remote.commandStats();
+    const RemoteInfo info = infoOfReadyServer(remote);
     refuseServerThatEvicts(info, remote.address());
     progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
                                text::counted(info.keys(), "key"), remote.address()));
@@ -97,6 +137,11 @@ class Import {
                  database.keys);
       }
     }
+    const RemoteInfo after = infoOfReadyServer(remote);
+    if (generationOf(after, remote.commandStats()) == generationOf(info, stats)) return;
+    throw Failure(remote.address() +
+                  " has flushed or swapped a database, or changed its master, during the import. "
+                  "Check its data, and try again.");
   }
 
   // Returns the exit code.
@@ -127,9 +172,16 @@ class Import {
     const auto leaveKeyOut = [&](std::string_view key, std::string_view reason) {
       leaveOut(describeKey(number, key), reason, 1);
     };
+    // Unlike a key that no backup can hold, this one may be in the older backup.
+    const auto giveUp = [&](std::string_view key, std::string_view reason) {
+      if (!hasBytes(path_)) return leaveKeyOut(key, reason);
+      throw Failure(
+          fmt::format("Cannot read {}: {}. To continue without it, name a new file in place of {}.",
+                      describeKey(number, key), reason, path_));
+    };
     // A connection begins in database 0, and some hosted servers refuse SELECT.
     if (number != 0) remote.call({"SELECT", std::to_string(number)});
-    readDatabase(remote, database, progress_, {take, leaveKeyOut});
+    readDatabase(remote, database, progress_, {take, leaveKeyOut, giveUp});
   }
 
   void leaveOut(const std::string& what, std::string_view reason, std::uint64_t keys) {

@@ -196,6 +196,11 @@ void Remote::logIn(const std::string& user, const std::string& password) {
 
 RemoteInfo Remote::info() { return parseInfo(call({"INFO"}).text); }
 
+RemoteInfo Remote::commandStats() {
+  send({"INFO", "commandstats"});
+  return parseInfo(receive().text);
+}
+
 RespReply Remote::receive() { return require(client_->receive(replyTimeout)); }
 
 RespReply Remote::call(const Words& command) {

@@ -50,6 +50,8 @@ class Remote {
 
   const std::string& address() const { return address_; }
   RemoteInfo info();
+  // The section `commandstats` of INFO. It has no such fields if the server refuses that.
+  RemoteInfo commandStats();
 
   // Queues a command, which the next receive() sends.
   void send(const Words& command) { client_->send(command); }
