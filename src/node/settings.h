@@ -80,6 +80,7 @@ struct Settings {
   // The reserve has room for so much of the entries that are on their way when the disk fills up,
   // unless the disk is small.
   std::uint64_t reservedEntryBytes = 0;
+  std::uint64_t fingerprint = 0;  // see Options
 };
 
 }  // namespace raft::node

@@ -68,6 +68,16 @@ TEST(CommandTable, HasNoRowOfALaterVersionThanTheStoreNames) {
 
 TEST(LuaCheck, Passes) { EXPECT_EQ(checkLua().value_or(""), ""); }
 
+// With another fingerprint, a release could not join the members of the one before it.
+TEST(LuaCheck, HasOneFingerprintOnX86) {
+  constexpr std::uint64_t ofX86 = 8673328736634620695U;
+#ifdef __x86_64__
+  EXPECT_EQ(luaFingerprint(), ofX86);
+#else
+  EXPECT_NE(luaFingerprint(), ofX86);
+#endif
+}
+
 // The store's errors for these differ in words and length. The work before the error does not.
 constexpr std::array<std::string_view, 3> wrongOptions = {
     "x", "y", "an option that makes the error more than twice as long"};

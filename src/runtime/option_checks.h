@@ -38,7 +38,8 @@ inline node::Settings settingsOf(const Options& options) {
           .maxVersion = options.maxVersion,
           .metadata = options.metadata,
           .setsTimeFromVersion = options.setsTimeFromVersion,
-          .bootstrap = options.bootstrap};
+          .bootstrap = options.bootstrap,
+          .fingerprint = options.fingerprint};
 }
 
 }  // namespace raft::runtime

@@ -96,6 +96,9 @@ struct Options {
   // for every start. A member with an empty folder creates a cluster only when all of them have
   // answered that they are empty. Otherwise it joins, and replaces a lost member at its address.
   std::vector<std::string> bootstrap = {};
+  // A hash of those results of the class that depend on the platform. Members whose fingerprints
+  // differ refuse each other. 0 matches any.
+  std::uint64_t fingerprint = 0;
 };
 
 // How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.

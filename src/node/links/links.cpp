@@ -48,7 +48,7 @@ Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersio
       random_{.seed = seed},
       callbacks_(std::move(callbacks)),
       process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
-               settings.bootstrapsFromBackup} {}
+               settings.bootstrapsFromBackup, settings.fingerprint} {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 
@@ -103,7 +103,7 @@ const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
 }
 
 bool Links::handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver) {
-  if (const auto* process = std::get_if<ProcessReport>(&packet)) link.process = *process;
+  if (const auto* process = std::get_if<ProcessReport>(&packet)) onProcessReport(link, *process);
   decideClaim(id, link);
   if (const auto* versions = std::get_if<VersionReport>(&packet)) link.versions = *versions;
   if (link.kind != Kind::Peer) return true;

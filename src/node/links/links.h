@@ -127,6 +127,7 @@ class Links {
 
   const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
   bool handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver);
+  void onProcessReport(Link& link, const ProcessReport& process);
   const char* receiveHello(LinkId id, Link& link, const Hello& hello);
   void onHello(LinkId id, Link& link, const Hello& hello);
   void sendHello(Link& link, const Hello& hello);

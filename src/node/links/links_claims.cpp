@@ -27,6 +27,22 @@ void Links::onTrustedHello(LinkId id, Link& link, const Hello& hello) {
   link.hasSentHello ? sendVersions(link) : sendHello(link, helloOf(roster_));
 }
 
+// The report precedes each Rpc and each admission. So no entry passes between two members that
+// would apply it differently, and only a majority of one kind serves.
+void Links::onProcessReport(Link& link, const ProcessReport& process) {
+  link.process = process;
+  const std::uint64_t own = process_.fingerprint;
+  if (own == 0 || process.fingerprint == 0 || process.fingerprint == own) return;
+  const std::string address = link.claim ? link.claim->from.address : link.peer.address;
+  link.claim.reset();
+  link.kind = Handshake::Kind::Refused;
+  selectSendLinks();
+  reportOnce(event::PeerRefused{
+      isPrintableAddress(address) ? address : "",
+      "it computes other results than this member, so their data would diverge. Replace one of "
+      "them, so that all members have the same kind of processor and system"});
+}
+
 void Links::decideClaim(LinkId id, Link& link) {
   if (!link.claim) return;
   const Hello hello = *link.claim;

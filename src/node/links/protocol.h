@@ -150,6 +150,7 @@ struct ProcessReport {              // precedes each VersionReport
   std::uint64_t start = 0;          // Roster::starts
   std::uint64_t bootstrapList = 0;  // a hash of Settings::bootstrap; 0: it has none
   bool bootstrapsFromBackup = false;
+  std::uint64_t fingerprint = 0;  // Settings::fingerprint
 };
 // These three find a second process of one member (links_claims.cpp).
 struct AliveRequest {

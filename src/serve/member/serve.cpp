@@ -250,6 +250,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   member.password = settings.password.line(0);
   member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.setsTimeFromVersion = MachineVersion{2};
+  member.fingerprint = redis::luaFingerprint();
   member.listener = makeElectionLogger();
   if (flags.logsReplication) member.listener = makeReplicationLogger(member.listener);
   settings.scripts = !flags.noScripts;
