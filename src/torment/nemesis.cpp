@@ -49,6 +49,12 @@ void Nemesis::runLane(Schedule schedule, const std::function<Duration()>& truceL
     if (!run_.sleep(fault.pauseBefore)) return;
     const bool disrupts = isDisruptive(fault.kind);
     if (disrupts && !run_.sleep(truceLeft())) return;
+    std::unique_lock alone(turn_, std::defer_lock);
+    std::shared_lock together(turn_, std::defer_lock);
+    {
+      const std::lock_guard waiting(turnstile_);
+      fault.kind == FaultKind::AllFull ? alone.lock() : together.lock();
+    }
     ActiveFault active = chooseVictims(fault);
     if (run_.isOver()) return;
     if (disrupts) judge_.beginFault(run_.now());
@@ -123,6 +129,7 @@ bool Nemesis::inject(ActiveFault& active) {
     case FaultKind::Large: return sendLargeCommand(active);
     case FaultKind::Wipe: return wipe(active);
     case FaultKind::Spare: return loseSpare(active);
+    case FaultKind::AllFull: return fillAllDisks(active);
   }
   return false;
 }

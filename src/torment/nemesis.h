@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <shared_mutex>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,7 @@ class Nemesis {
   bool reset(ActiveFault& active);
   bool cutPower(ActiveFault& active);
   bool fillDisk(ActiveFault& active);
+  bool fillAllDisks(ActiveFault& active);  // nemesis_all_full.cpp
   // nemesis_harmless.cpp has these.
   bool jumpClocks(ActiveFault& active);
   bool slowLinks(ActiveFault& active);
@@ -83,6 +85,8 @@ class Nemesis {
   ElectionJudge& judge_;
   MemberNumbers numbers_;            // only the Membership lane uses it
   std::uint64_t largeCommands_ = 0;  // only the Load lane uses it
+  std::shared_mutex turn_ = {};      // each fault holds it
+  std::mutex turnstile_ = {};  // before turn_, so that a fault that acts alone does not starve
   std::mutex mutex_ = {};
   std::map<FaultKind, Count> counts_ = {};
   std::vector<Chart::Fault> marks_ = {};

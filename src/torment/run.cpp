@@ -100,8 +100,9 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
 
 Result<RunRecord> runPlan(const RunPlan& plan) {
   RunState run(plan.story);
-  const bool hasImages =
-      plan.kinds.contains(FaultKind::PowerCut) || plan.kinds.contains(FaultKind::FullDisk);
+  const bool hasImages = plan.kinds.contains(FaultKind::PowerCut) ||
+                         plan.kinds.contains(FaultKind::FullDisk) ||
+                         plan.kinds.contains(FaultKind::AllFull);
   const auto made = Testbed::make(
       {plan.folder, plan.servers, hasImages, plan.kinds.contains(FaultKind::Clock)}, run);
   if (!made) return std::unexpected(made.error());

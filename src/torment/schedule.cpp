@@ -11,9 +11,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array faultNames = {
-    "kill",     "pause", "partition", "one-way",   "delay",     "reset", "members", "transfer",
-    "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe",    "spare"};
+constexpr std::array faultNames = {"kill",      "pause",     "partition", "one-way",  "delay",
+                                   "reset",     "members",   "transfer",  "bit-flip", "clock",
+                                   "power-cut", "full-disk", "slow-link", "large",    "wipe",
+                                   "spare",     "all-full"};
 
 struct FaultVariant {
   FaultLane lane;
@@ -25,7 +26,7 @@ struct FaultVariant {
 };
 
 // A leader stays away for long enough that the others elect a new one, and write. A round of any
-// lane takes less than half a minute.
+// lane but the last takes less than half a minute.
 constexpr auto faultVariants = std::to_array<FaultVariant>({
     {FaultLane::Processes, FaultKind::Kill, Victims::Leader, 0ms, 2s},
     {FaultLane::Processes, FaultKind::Kill, Victims::Several, 0ms, 1500ms},
@@ -54,6 +55,7 @@ constexpr auto faultVariants = std::to_array<FaultVariant>({
     {FaultLane::Links, FaultKind::SlowLink, Victims::One, 3s, 6s},
     {FaultLane::Load, FaultKind::Large, Victims::Leader, 0ms, 0ms},
     {FaultLane::Load, FaultKind::Large, Victims::One, 0ms, 0ms},
+    {FaultLane::Alone, FaultKind::AllFull, Victims::All, 1s, 3s},
 });
 
 }  // namespace
@@ -106,6 +108,8 @@ Schedule::Schedule(std::uint64_t seed, FaultLane lane, const FaultKinds& kinds)
     const FaultVariant& variant = faultVariants.at(i);
     if (variant.lane == lane && kinds.contains(variant.kind)) variants_.push_back(i);
   }
+  // It stops all other lanes, so it must be rare among them.
+  if (lane == FaultLane::Alone && kinds.size() > 1) extraPause_ = 40s;
 }
 
 Fault Schedule::next() {
@@ -115,12 +119,12 @@ Fault Schedule::next() {
   round_.pop_back();
   // Changes of members take long by themselves.
   const int haste = variant.lane == FaultLane::Membership ? 3 : 1;
-  return {
-      .kind = variant.kind,
-      .victims = variant.victims,
-      .pauseBefore = random_.between(500ms, 4s) / haste + std::exchange(rest_, variant.restAfter),
-      .length = random_.between(variant.shortest, variant.longest),
-      .seed = random_.next()};
+  return {.kind = variant.kind,
+          .victims = variant.victims,
+          .pauseBefore = random_.between(500ms, 4s) / haste + extraPause_ +
+                         std::exchange(rest_, variant.restAfter),
+          .length = random_.between(variant.shortest, variant.longest),
+          .seed = random_.next()};
 }
 
 }  // namespace raft::torment

@@ -28,6 +28,7 @@ enum class FaultKind : std::uint8_t {
   Large,
   Wipe,
   Spare,
+  AllFull,
 };
 using FaultKinds = std::set<FaultKind>;
 
@@ -49,11 +50,12 @@ enum class FaultLane : std::uint8_t {
   Machines,
   Clocks,
   Links,
-  Load
+  Load,
+  Alone,  // its faults overlap with no other
 };
 constexpr std::array faultLanes = {FaultLane::Processes, FaultLane::Network, FaultLane::Membership,
                                    FaultLane::Machines,  FaultLane::Clocks,  FaultLane::Links,
-                                   FaultLane::Load};
+                                   FaultLane::Load,      FaultLane::Alone};
 
 // No disruptive fault begins in a truce, so that harmless ones also act alone. A truce takes the
 // first fifth of a run, or of each two minutes. Returns what is left of it after `passed`.
@@ -84,6 +86,7 @@ class Schedule {
   std::vector<std::size_t> variants_ = {};
   std::vector<std::size_t> round_ = {};  // those that are left
   Duration rest_ = {};                   // that the last fault needs after it
+  Duration extraPause_ = {};
 };
 
 }  // namespace raft::torment

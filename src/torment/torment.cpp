@@ -25,7 +25,7 @@ Examples:
   raftlab torment --servers 5 --faults kill,partition,members
 
 The faults: kill, pause, partition, one-way, delay, reset, slow-link, large, members, transfer,
-bit-flip, wipe and spare; clock, with libfaketime; power-cut and full-disk, as root.
+bit-flip, wipe and spare; clock, with libfaketime; power-cut, full-disk and all-full, as root.
 More: docs/checking.md.
 Exit codes: 0 passed, 1 failed, 2 a bad flag or folder, 3 inconclusive, 130 interrupted.)";
 
@@ -107,7 +107,7 @@ std::vector<std::string> dropUnavailableFaults(RunPlan& plan) {
     sentences.push_back(
         fmt::format("Left out: {}. {}", text::andList(namesOf(kinds)), possible.error().message));
   };
-  require({FaultKind::PowerCut, FaultKind::FullDisk},
+  require({FaultKind::PowerCut, FaultKind::FullDisk, FaultKind::AllFull},
           [&] { return DiskImage::prepare(plan.folder); });
   require({FaultKind::Clock}, WallClock::check);
   return sentences;

@@ -15,7 +15,8 @@ from support.process import PATIENCE, ProcessTest, until
 
 MARK = mark(tier=SLOW, computes=True)
 KINDS = {"kill", "pause", "partition", "one-way", "delay", "reset", "members", "transfer",
-         "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe", "spare"}
+         "bit-flip", "clock", "power-cut", "full-disk", "slow-link", "large", "wipe", "spare",
+         "all-full"}
 
 
 class TormentTest(ProcessTest):
@@ -81,14 +82,25 @@ class HalfAMinute(TormentTest):
         self.assertIn("--seed 7", page.read_text("utf-8"))
         drawn = set(re.findall(r"^  ([a-z-]+) +\d+ +\d+$", self.output(), re.M))
         left_out = " ".join(re.findall(r"^Left out: (.*?)\.", self.output(), re.M))
-        self.assertEqual(drawn | set(left_out.split()) - {"and"}, KINDS)
+        self.assertEqual(drawn | set(left_out.replace(",", "").split()) - {"and"}, KINDS)
         for kinds, reason in re.findall(r"^Left out: (.*?)\.(.*)", self.output(), re.M):
             skips.report(f"the faults {kinds}", reason)
+        missed.discard("all-full")  # among others it comes later, so it has its own test
         # One fault may spoil another, and a busy machine gets through fewer of them.
         if len(missed) > 1:
             missed = self.passes("--faults", ",".join(sorted(missed)), "--time", "8s")
         for kind in sorted(missed):
             until(lambda: not self.passes("--faults", kind, "--time", "8s"), f"a {kind}")
+
+    def test_reads_stay_available_while_all_disks_are_full(self):
+        def takes_effect():
+            code = self.end(self.start("--faults", "all-full", "--time", "4s", "--seed", "8"))
+            if "none is possible here" in self.output():
+                self.skipTest("no disk can be full here")
+            if "Give a longer --time" not in self.output():
+                self.assertEqual(code, 0, self.output())
+            return re.search(r"^  all-full +\d+ +[1-9]", self.output(), re.M)
+        until(takes_effect, "full disks")
 
 
 @mark(threads=True)
