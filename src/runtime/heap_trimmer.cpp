@@ -47,7 +47,8 @@ void HeapTrimmer::onLoaded(Time now) {
   delay_ = minTrimDelay;
 }
 
-void HeapTrimmer::turn(Time now) {
+void HeapTrimmer::turn(Time now, bool hasFreed) {
+  if (hasFreed) onLoaded(now);
   if (!isWatching_ || isTrimming_ || now < checkAt_) return;
   checkAt_ = now + memoryCheckInterval;
   if (now >= trimAt_) {

@@ -1,4 +1,4 @@
-// Returns freed memory to the system, once a member has loaded a snapshot.
+// Returns freed memory to the system, once a member has loaded a snapshot or its state has shrunk.
 //
 // glibc's malloc has an arena for each thread, and keeps freed memory in the arena that it came
 // from. One thread loads a state, and another applies commands to it. So a state that replaces
@@ -25,7 +25,8 @@ class HeapTrimmer {
   void watch() { isWatching_ = true; }
   // It trims now, and a few more times: a backup may hold a frozen copy of the old state.
   void onLoaded(Time now);
-  void turn(Time now);
+  // `hasFreed`: much of the state is gone, as after a load.
+  void turn(Time now, bool hasFreed);
 
  private:
   bool hasGrown();

@@ -38,6 +38,8 @@ class LoopService {
 
   // Those of its own ports, for the member's alarms. After attach(), only the loop uses them.
   Validities certificates;
+  // Set it on the loop, and the member returns the free memory to the system.
+  bool hasFreedMemory = false;
 };
 
 // As Member::open().

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "raft/little_endian.h"
 
@@ -48,6 +49,22 @@ std::uint64_t Dataset::bytes() const {
   return bytes;
 }
 
+void Dataset::settleMemory() {
+  std::uint64_t debt = 0;
+  for (Keyspace& keys : databasesInUse()) debt += keys.takeDebt();
+  freeGarbage(debt);
+  peakBytes_ = std::max(peakBytes_, bytes());
+}
+
+std::uint64_t Dataset::freeGarbage(std::uint64_t bytes) const {
+  for (const Keyspace& keys : databasesInUse()) bytes = keys.freeGarbage(bytes);
+  return bytes;
+}
+
+std::uint64_t Dataset::takePeakBytes() const {
+  return std::max(std::exchange(peakBytes_, 0), bytes());
+}
+
 Dataset::Frozen Dataset::freeze() const {
   Frozen frozen = {.scripts = scripts, .settings = settings, .parked = parked};
   for (const Keyspace& keys : databasesInUse()) frozen.databases.push_back(keys.freeze());
@@ -81,6 +98,7 @@ bool Dataset::load(SnapshotSource& source, bool hasExtras) {
     if (inUse_ == databaseCount) return false;
     if (!databases_[inUse_].load(source) || databases_[inUse_].now() != now()) return false;
   }
+  peakBytes_ = bytes();
   return true;
 }
 

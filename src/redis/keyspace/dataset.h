@@ -59,6 +59,13 @@ class Dataset {
   // The memory usage that counts against Limits::memoryBytes.
   std::uint64_t bytes() const;
 
+  // Call it after each request, so that the writes to one database free the garbage of the others.
+  void settleMemory();
+  // As that of a Keyspace, over all databases.
+  std::uint64_t freeGarbage(std::uint64_t bytes) const;
+  // The most bytes() since the last call. Like the garbage, it is not replicated.
+  std::uint64_t takePeakBytes() const;
+
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
   // scripts, and then the other databases in use, to the end. With extras, these come first:
   // `redelivery` in one byte, `keyspaceEvents` in four little-endian bytes, and the parked pops.
@@ -84,6 +91,7 @@ class Dataset {
  private:
   std::array<Keyspace, databaseCount> databases_ = {};
   DatabaseIndex inUse_ = 1;
+  mutable std::uint64_t peakBytes_ = 0;
 };
 
 }  // namespace raft::redis

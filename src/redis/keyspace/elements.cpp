@@ -142,16 +142,18 @@ bool Elements::remove(std::string_view key) {
   return place.value.has_value();
 }
 
-void Elements::freeSome(std::vector<Elements>& sequences) {
+std::uint64_t Elements::freeSome(std::vector<Elements>& sequences) {
   while (!sequences.empty()) {
     const ElementNodePointer root = std::move(sequences.back().root_);
     sequences.pop_back();
-    if (!root || root->isLeaf || root.isShared()) return;
+    if (!root || root.isShared()) break;
+    if (root->isLeaf) return root->totals.bytes;
     ElementBranch& branch = ElementBranch::of(root);
     for (std::uint32_t slot = 0; slot < branch.size; ++slot) {
       sequences.emplace_back().root_ = std::move(branch.slots[slot].child);
     }
   }
+  return 0;
 }
 
 }  // namespace raft::redis

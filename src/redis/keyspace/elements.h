@@ -52,8 +52,8 @@ class Elements {
   // Whether its destructor may take long.
   bool isLarge() const { return root_ && !root_->isLeaf; }
   // Frees about one leaf of the last sequence, so that a large one can be freed incrementally. It
-  // takes the sequences apart, so they must not be used for anything else.
-  static void freeSome(std::vector<Elements>& sequences);
+  // takes the sequences apart, so they must not be used for anything else. Returns the bytes.
+  static std::uint64_t freeSome(std::vector<Elements>& sequences);
 
  private:
   ElementPlace seek(std::string_view key) const;

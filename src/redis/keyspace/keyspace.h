@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "machine/state_machine.h"
@@ -127,6 +128,12 @@ class Keyspace {
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t digest() const;
 
+  // Each write frees as many bytes of garbage as it adds, so data and garbage together do not grow
+  // while there is garbage. This returns the bytes for which it had none, since the last call.
+  std::uint64_t takeDebt() { return std::exchange(debtBytes_, 0); }
+  // As Garbage::freeBytes(). No result depends on it, but no other thread may use this object.
+  std::uint64_t freeGarbage(std::uint64_t bytes) const { return garbage_.freeBytes(bytes); }
+
   // A point-in-time copy. Another thread may save and destroy it while the keyspace changes.
   struct Frozen {
     void save(SnapshotSink& sink) const;
@@ -164,12 +171,11 @@ class Keyspace {
     std::optional<std::tuple<Frozen, ItemTree, std::uint64_t>> contents = {};
 
     std::uint64_t copiedBytes = 0;
-    std::uint64_t leavesToFree = 0;
+    std::uint64_t delayedBytes = 0;  // of freeGarbageFor()
   };
   bool logOldItem(std::string_view key, const ItemPointer& old);
   void logContents();
   void addTombstone(std::uint64_t rank, std::uint64_t revision);
-  void freeGarbage(std::uint64_t leaves);
 
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
   bool isLive(const Item& item) const { return item.deadline() >= now(); }
@@ -189,7 +195,8 @@ class Keyspace {
   ItemTree byDeadline_ = {};  // the items that have a deadline
   std::uint64_t bytes_ = 0;
 
-  Garbage garbage_ = {};
+  mutable Garbage garbage_ = {};
+  std::uint64_t debtBytes_ = 0;  // written, with no garbage freed for them yet
   std::optional<UndoLog> undo_ = {};
   const Observer* observer_ = nullptr;
   EventSource events_ = {};

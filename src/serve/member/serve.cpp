@@ -18,6 +18,7 @@
 #include "serve/member/credentials.h"
 #include "serve/member/election_logger.h"
 #include "serve/member/log.h"
+#include "serve/member/memory_bound.h"
 #include "serve/member/replication_logger.h"
 #include "serve/member/server.h"
 #include "text/text.h"
@@ -305,6 +306,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   catchStopSignals();
   catchReloadSignal();
   settings.maxClients = raiseFileLimit(settings.maxClients);
+  if (const auto low = checkCgroupMemory(settings)) writeLog({"other", "cgroupMemoryLow", *low});
   Options& member = settings.member;
   member.names = flagNames();
   member.onEvent = logNodeEvent;

@@ -21,6 +21,7 @@
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 #include "serve/member/long_reads.h"
+#include "serve/member/reclaimer.h"
 #include "serve/member/write_gate.h"
 
 namespace raft::serve {
@@ -175,6 +176,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     scheduleTick();
     prepareThreads(loop);
     prepareWaiting(loop);
+    reclaimer_ = std::make_unique<Reclaimer>(
+        loop, member, static_cast<LoopService&>(*this), [this] { return peekAtStore(); },
+        settings_.member.snapshotAfterBytes);
     return {};
   }
 
@@ -236,6 +240,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   void detach() override {
     timer_.reset();
     census_.reset();
+    reclaimer_.reset();
     backups_.reset();
     longReads_.reset();
     if (clients_) clients_->disconnectAll();
@@ -340,6 +345,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<Failover> failover_ = {};
   std::unique_ptr<BlockedClients> blocked_ = {};
   std::unique_ptr<CensusReports> census_ = {};
+  std::unique_ptr<Reclaimer> reclaimer_ = {};
   ServerStats stats_ = {};
   bool isExpiring_ = false;
   std::atomic<bool> hasStarted_ = false;

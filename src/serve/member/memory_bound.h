@@ -1,0 +1,27 @@
+// The memory that a member needs, and whether its cgroup allows that much.
+#pragma once
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "serve/member/buffer_budget.h"
+#include "serve/member/settings.h"
+
+namespace raft::serve {
+
+// The resident memory under a --max-memory other than 0. "Memory" in docs/server.md explains each
+// term, and says what comes on top.
+inline std::uint64_t residentBound(const ServerSettings& settings) {
+  constexpr std::uint64_t programBytes = std::uint64_t{64} << 20;
+  const redis::Limits& limits = settings.limits;
+  return (3 * limits.memoryBytes) + (3 * settings.member.snapshotAfterBytes) +
+         (2 * BufferBudget(limits, {}).limit()) + limits.scriptBytes + (2 * node::maxWaitingBytes) +
+         programBytes;
+}
+
+// A warning if this process's cgroup, or one above it, allows less. `root` has proc/ and sys/.
+std::optional<std::string> checkCgroupMemory(const ServerSettings& settings,
+                                             const std::filesystem::path& root = "/");
+
+}  // namespace raft::serve

@@ -1,0 +1,58 @@
+// The formula for the resident memory, and the warning, with the files of cgroups in a folder.
+#include "serve/member/memory_bound.h"
+
+#include <cstdlib>
+#include <fstream>
+
+#include <gmock/gmock.h>
+
+namespace raft::serve::memory_bound_test {
+namespace {
+
+using testing::HasSubstr;
+
+struct MemoryBound : testing::Test {
+  void SetUp() override { ASSERT_NE(::mkdtemp(root.data()), nullptr); }
+  void TearDown() override { std::filesystem::remove_all(root); }
+
+  void write(const char* name, const char* text) const {
+    const std::filesystem::path path = std::filesystem::path(root) / name;
+    std::filesystem::create_directories(path.parent_path());
+    std::ofstream(path) << text << '\n';
+  }
+  std::string warning() const { return checkCgroupMemory(settings, root).value_or(""); }
+
+  std::string root = testing::TempDir() + "cgroup-XXXXXX";
+  ServerSettings settings = {};
+};
+
+TEST_F(MemoryBound, IsThatOfTheManual) {
+  EXPECT_EQ(residentBound(settings) >> 20, 4352U);
+  settings.limits = {.replyBytes = 16U << 20, .memoryBytes = 64U << 20, .scriptBytes = 32U << 20};
+  settings.member.snapshotAfterBytes = 32U << 20;
+  EXPECT_EQ(residentBound(settings) >> 20, 768U);
+}
+
+TEST_F(MemoryBound, TheLowestLimitOfVersion2Counts) {
+  EXPECT_EQ(warning(), "");
+  write("proc/self/cgroup", "0::/pod/a:b");
+  write("sys/fs/cgroup/pod/a:b/memory.max", "max");
+  write("sys/fs/cgroup/pod/memory.max", "4563402752");
+  EXPECT_EQ(warning(), "");
+  write("sys/fs/cgroup/pod/a:b/memory.max", "4563398656");
+  EXPECT_THAT(warning(), HasSubstr("allows 4351 MiB, and it may need 4352 MiB"));
+  write("sys/fs/cgroup/pod/memory.max", "1073741824");
+  EXPECT_THAT(warning(), HasSubstr("allows 1024 MiB"));
+}
+
+TEST_F(MemoryBound, AContainerOfVersion1HasItsGroupAtTheMountPoint) {
+  settings.limits.memoryBytes = 0;
+  write("proc/self/cgroup", "5:cpu,cpuacct:/\n4:memory:/docker/7\n0::/");
+  write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712");
+  EXPECT_EQ(warning(), "");
+  write("sys/fs/cgroup/memory/memory.limit_in_bytes", "8589934592");
+  EXPECT_THAT(warning(), HasSubstr("allows 8192 MiB, and its data has no limit"));
+}
+
+}  // namespace
+}  // namespace raft::serve::memory_bound_test

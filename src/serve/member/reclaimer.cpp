@@ -1,0 +1,65 @@
+#include "serve/member/reclaimer.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "serve/limits.h"
+
+namespace raft::serve {
+namespace {
+
+// About 2000 small keys.
+constexpr std::uint64_t garbageSliceBytes = std::uint64_t{256} << 10;
+constexpr auto garbageSlicePause = std::chrono::milliseconds(2);
+constexpr std::uint64_t minReleasedBytes = std::uint64_t{8} << 20;
+
+// glibc merges small free chunks only at the next large allocation. With millions of them, that one
+// would hold up the loop.
+void mergeFreeChunks() {
+  void* volatile large = std::malloc(4096);
+  std::free(large);
+}
+
+}  // namespace
+
+Reclaimer::Reclaimer(asio::io_context& loop, runtime::Member& member, runtime::LoopService& service,
+                     std::function<const redis::Store*()> peek, std::uint64_t snapshotAfterBytes)
+    : member_(member),
+      service_(service),
+      peek_(std::move(peek)),
+      snapshotAfterBytes_(snapshotAfterBytes),
+      timer_(loop) {
+  schedule(tickInterval);
+}
+
+void Reclaimer::schedule(Duration delay) {
+  timer_.expires_after(delay);
+  timer_.async_wait([this](std::error_code error) {
+    if (!error) schedule(freeSlice() ? garbageSlicePause : tickInterval);
+  });
+}
+
+// Returns whether more garbage may be left.
+bool Reclaimer::freeSlice() {
+  const redis::Store* store = peek_();
+  if (store == nullptr) return false;
+  const redis::Dataset& data = store->data();
+  peakBytes_ = std::max(peakBytes_, data.takePeakBytes());
+  const bool hasMore = data.freeGarbage(garbageSliceBytes) == 0;
+  hasMore ? mergeFreeChunks() : releaseIfShrunk(data.bytes());
+  return hasMore;
+}
+
+void Reclaimer::releaseIfShrunk(std::uint64_t bytes) {
+  const std::uint64_t quarter = peakBytes_ / 4;
+  if (peakBytes_ - bytes < std::max(minReleasedBytes, quarter)) return;
+  // The log in memory may have a quarter of the old size. A snapshot of less than that replaces it.
+  if (quarter > std::max(bytes, snapshotAfterBytes_)) {
+    member_.snapshot([](const Result<Index>&) {}, {});
+  }
+  service_.hasFreedMemory = true;
+  peakBytes_ = bytes;
+}
+
+}  // namespace raft::serve
