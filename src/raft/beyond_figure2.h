@@ -115,6 +115,12 @@ struct BeyondFigure2 : Figure2, Extensions {
   ServerSet heardWithinTimeout(Time now) const;
   Time heardAt(Time now) const { return settings.beyond.checkQuorum ? now : Time{}; }  // of a peer
 
+  // forget_leader.cpp
+  void on(const Timeout& timeout, Time now, Effects& out) {
+    timeout.down.empty() ? Figure2::on(timeout, now, out) : forgetLeader(timeout.down, now, out);
+  }
+  void forgetLeader(const ServerSet& down, Time now, Effects& out);
+
   // pre_vote.cpp
   void canvass(Time now, Effects& out);
   void repeatPreVotes(Time now, Effects& out);
@@ -227,6 +233,9 @@ inline const BeyondFigure2& Figure2::beyond() const {
 }
 
 inline RoleName roleOf(const Figure2& server) { return RoleName(server.role.index()); }
+
+// After a hint, a follower waits this long if so many other voters have their turn before it.
+Duration delayAfterHint(const Settings& settings, std::uint32_t votersBefore);
 
 // The length of a lease by the leader's clock, counted from the beginning of its round.
 Duration leaseDuration(const Settings& settings);

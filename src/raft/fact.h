@@ -22,6 +22,8 @@ enum class RoleName : std::uint8_t { Follower, Candidate, Leader };  // as Role:
 
 struct ElectionTimerSet {  // to a timeout between Settings::electionTimeoutMin and …Max
   Time deadline = {};
+  ServerSet down = {};  // if any: a hint that these are down has made it shorter than that
+  std::optional<ServerId> forgotten = {};  // the leader among them
 };
 struct ElectionTimedOut {
   RoleName role = {};

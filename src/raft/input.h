@@ -12,7 +12,12 @@
 namespace raft {
 
 // The deadline has passed. An early Timeout has no effect.
-struct Timeout {};
+//
+// With `down`, it is a hint instead, which may come at any time: the host believes that these
+// servers have crashed. A follower of one of them soon starts an election (forget_leader.cpp).
+struct Timeout {
+  ServerSet down = {};
+};
 // Commands from clients. The leader appends all of them in this order, or none.
 struct Propose {
   std::vector<Command> commands;

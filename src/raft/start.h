@@ -22,7 +22,8 @@ struct SettingsExtensions {
 
   // Whether a leader answers reads by a lease (thesis §6.4.1). This is safe only if all servers
   // have leaderStickiness and the same electionTimeoutMin, and if no clock is faster or slower than
-  // real time by more than clockDriftBound (in parts per million, below a million).
+  // real time by more than clockDriftBound (in parts per million, below a million). A server that
+  // gets hints (Timeout::down) needs this setting, too, if any leader may have it.
   bool leases = false;
   std::uint32_t clockDriftBound = 10'000;
 
