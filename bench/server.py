@@ -1,23 +1,26 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
 import pathlib
-import random
-import select
 import signal
-import socket
-import statistics
 import time
 
+import server_failover
 import server_latency
+import server_partition
 import server_queues
 import server_rates
+import server_system_calls
 import server_types
 from server_bench import PEERS, Bench, Figures, Scale, ratio
-from server_client import HOST
-from server_contenders import Contender, Etcd, Ours, Process, Redis
+from server_contenders import Contender, Ours, Process, Redis
 from server_rates import KEYS, LOADS
 
-KILLS = 7
+FAULT_ROWS = {
+    "failover": server_failover.with_default_timers,
+    "failover-load": server_failover.under_load,
+    "failover-short": server_failover.with_short_timers,
+    "cut-off": server_partition.cut_off,
+}
 QUEUE_ROWS = {
     "types64": server_types.rates,
     "sizes": server_types.sizes,
@@ -27,50 +30,7 @@ QUEUE_ROWS = {
     "bullmq": server_queues.bullmq,
     "types-memory": server_types.memory,
 }
-ROWS = [*LOADS, "failover", "memory", "peak-memory", *QUEUE_ROWS]
-
-
-def await_write(store: Contender, members: list[Process]) -> None:
-    """Begins a write every 5 ms, for etcd holds one for seconds that has gone to a dead leader."""
-    waiting: list[socket.socket] = []
-    try:
-        for attempt in range(6000):
-            waiting.append(socket.create_connection((HOST, members[attempt % 2].port), 5))
-            waiting[-1].sendall(store.write)
-            if len(waiting) > 100:
-                waiting.pop(0).close()
-            for connection in select.select(waiting, [], [], 0.005)[0]:
-                waiting.remove(connection)
-                with connection:
-                    if connection.recv(4096).startswith(store.success):
-                        return
-        store.fail("no write succeeds after the leader's death")
-    finally:
-        for connection in waiting:
-            connection.close()
-
-
-def failover(store: Contender) -> float:
-    store.leader()
-    time.sleep(0.3 + 0.1 * random.random())  # at any moment between two heartbeats
-    leader = store.leader()
-    begin = time.monotonic()
-    leader.kill()
-    await_write(store, [member for member in store.members if member is not leader])
-    seconds = time.monotonic() - begin
-    leader.start()
-    return seconds
-
-
-def failovers(bench: Bench, kills: int) -> None:
-    print(f"From kill -9 of the leader to the first write, with default settings; {kills} kills:")
-    with bench.running(Ours, Etcd) as stores:
-        rounds = [[failover(store) for store in stores] for _ in range(kills)]
-    times = dict(zip((store.name for store in stores), zip(*rounds)))
-    medians = {name: statistics.median(seconds) for name, seconds in times.items()}
-    for name, seconds in times.items():
-        print(f"  {name:14} median {medians[name]:.2f} s, worst {max(seconds):.2f} s"
-              f"{ratio(name, medians)}", flush=True)
+ROWS = [*LOADS, *FAULT_ROWS, "memory", "peak-memory", *QUEUE_ROWS, "system-calls"]
 
 
 def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
@@ -122,8 +82,9 @@ def peak_memory(bench: Bench, keys: int) -> None:
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("for the part server")
-    group.add_argument("--rows", nargs="+", choices=[*ROWS, "queues"], default=ROWS,
-                       help=f"default: all; queues stands for {', '.join(QUEUE_ROWS)}")
+    group.add_argument("--rows", nargs="+", choices=[*ROWS, "faults", "queues"], default=ROWS,
+                       help=f"default: all; faults stands for {', '.join(FAULT_ROWS)};"
+                            f" queues for {', '.join(QUEUE_ROWS)}")
     group.add_argument("--peers", nargs="*", choices=PEERS, default=PEERS, help="default: all")
     group.add_argument("--servers", nargs="+", type=pathlib.Path, metavar="PROGRAM",
                        help="builds of raftlab-server, in place of the one in the folder")
@@ -139,11 +100,13 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers end, too
     print("Durable stores on loopback. They and their client share this machine and its disk.")
     bench = Bench(folder.resolve(), servers, arguments.peers)
-    scale = Scale(arguments.rounds, *((0.3, 100_000) if arguments.quick else (1.25, 1_000_000)))
+    scale = Scale(arguments.rounds,
+                  *((0.3, 100_000, 1) if arguments.quick else (1.25, 1_000_000, 7)))
     if loads := [load for name, load in LOADS.items() if name in arguments.rows]:
         server_rates.rates(bench, loads, scale)
-    if "failover" in arguments.rows:
-        failovers(bench, 1 if arguments.quick else KILLS)
+    for name, row in FAULT_ROWS.items():
+        if name in arguments.rows or "faults" in arguments.rows:
+            row(bench, scale)
     if "memory" in arguments.rows:
         memory(bench, scale.elements)
     if "peak-memory" in arguments.rows:
@@ -151,3 +114,5 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     for name, row in QUEUE_ROWS.items():
         if name in arguments.rows or "queues" in arguments.rows:
             row(bench, scale)
+    if "system-calls" in arguments.rows:  # last, for a machine may forbid ptrace
+        server_system_calls.system_calls(bench, scale)

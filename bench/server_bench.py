@@ -10,16 +10,18 @@ import subprocess
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from server_contenders import Contender, Etcd, Ours, Redis, RedisWithReplicas
+from server_contenders import Contender, Etcd, Ours, Redis, RedisWithReplicas, RedisWithSentinel
 
 PEERS: dict[str, tuple[type[Contender], str, str]] = {
     # name: its kind, its program, and Debian's package
     "redis": (Redis, "redis-server", "redis-tools"),
     "redis+replicas": (RedisWithReplicas, "redis-server", "redis-tools"),
+    "redis+sentinel": (RedisWithSentinel, "redis-server", "redis-tools"),
     "etcd": (Etcd, "etcd", "etcd-server"),
 }
 Figures = dict[str, float]
 T = TypeVar("T")
+R = TypeVar("R")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,6 +29,7 @@ class Scale:
     rounds: int
     seconds: float  # of a round
     elements: int  # of a large value
+    faults: int  # of each kind, for each store
 
 
 class Bench:
@@ -61,15 +64,25 @@ class Bench:
         version = re.findall(r"\d+\.\d+\.\d+", said)[:1]
         print(f"  {name:14} {' '.join([program, *version])}: {kind.__doc__}", flush=True)
 
+    def start(self, stack: contextlib.ExitStack, *kinds: type[Contender],
+              short_timers: bool = False) -> list[Contender]:
+        return [kind(name, program, self.folder, stack, short_timers)
+                for name, (kind, program) in self.entries.items() if kind in kinds]
+
     @contextlib.contextmanager
-    def running(self, *kinds: type[Contender]) -> Iterator[list[Contender]]:
+    def running(self, *kinds: type[Contender],
+                short_timers: bool = False) -> Iterator[list[Contender]]:
         with contextlib.ExitStack() as stack:
-            yield [kind(name, program, self.folder, stack)
-                   for name, (kind, program) in self.entries.items() if kind in kinds]
+            stores = self.start(stack, *kinds, short_timers=short_timers)
+            for store in stores:
+                store.leader()
+            yield stores
+
+    def command(self, store: Contender, port: int, *work: object) -> list[str]:
+        return [str(word) for word in (self.folder / "server_load", store.protocol, port, *work)]
 
     def call(self, store: Contender, port: int, *work: object) -> str:
-        command = [self.folder / "server_load", store.protocol, port, *work]
-        done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
+        done = subprocess.run(self.command(store, port, *work), capture_output=True, text=True)
         if done.returncode != 0:
             store.fail(f"the load has failed: {done.stderr.strip().rstrip('.')}")
         return done.stdout
@@ -90,16 +103,15 @@ class Bench:
         return figures
 
 
-def ratio(name: str, figures: Figures) -> str:
+def ratio(name: str, figures: Figures, form: str = ".2f") -> str:
     """Ours is the first."""
     ours = next(iter(figures))
-    return "" if name == ours else f"   {ours}/{name} {figures[ours] / figures[name]:.2f}"
+    return "" if name == ours else f"   {ours}/{name} {figures[ours] / figures[name]:{form}}"
 
 
-def in_turns(cases: list[T], rounds: int,
-             measure: Callable[[T], Figures]) -> list[list[Figures]]:
+def in_turns(cases: list[T], rounds: int, measure: Callable[[T], R]) -> list[list[R]]:
     """The rounds of each case. Each round begins with another one."""
-    results: list[list[Figures]] = [[] for _ in cases]
+    results: list[list[R]] = [[] for _ in cases]
     for number in range(rounds):
         for step in range(len(cases)):
             index = (number + step) % len(cases)
@@ -125,6 +137,15 @@ def print_load(title: str, results: dict[str, list[Figures]]) -> None:
               f" processor {medians('processor')[name] * 1e6:5.1f} µs"
               + (f", writes {medians('writes')[name]:,.0f}" if "writes" in rounds[0] else "") +
               f"{ratio(name, medians('rate'))}", flush=True)
+
+
+def print_pauses(title: str, results: dict[str, list[float]]) -> None:
+    medians = {name: statistics.median(seconds) for name, seconds in results.items()}
+    print(f"{title}:")
+    for name, seconds in results.items():
+        print(f"  {name:14} median {medians[name] * 1e3:6,.0f} ms,"
+              f" worst of {len(seconds)} {max(seconds) * 1e3:6,.0f} ms"
+              f"{ratio(name, medians, '#.3g')}", flush=True)
 
 
 def print_sizes(name: str, small: list[Figures], large: list[Figures]) -> None:

@@ -5,6 +5,7 @@ import sys
 from collections.abc import Iterable
 
 HOST = "127.0.0.1"
+MASTER = "raftlab"  # its name at the Sentinels
 
 
 def encode(*words: object) -> bytes:
@@ -16,6 +17,16 @@ def encode(*words: object) -> bytes:
 def integer(value: int) -> bytes:
     """As a reply."""
     return b":%d\r\n" % value
+
+
+def master_port(sentinels: list[int]) -> int | None:
+    """From the first Sentinel that names a master."""
+    for port in sentinels:
+        with contextlib.suppress(ConnectionError), Client(port) as client:
+            client.send("SENTINEL", "get-master-addr-by-name", MASTER)
+            if client.input.readline() == b"*2\r\n":
+                return int([client.line() for _ in range(4)][-1])
+    return None
 
 
 class Client(contextlib.AbstractContextManager["Client"]):

@@ -4,6 +4,7 @@ import http.client
 import json
 import os
 import pathlib
+import random
 import re
 import signal
 import socket
@@ -14,7 +15,7 @@ import time
 from collections.abc import Callable
 from typing import NoReturn, TypeVar
 
-from server_client import HOST, Client
+from server_client import HOST, MASTER, Client, master_port
 
 T = TypeVar("T")
 
@@ -39,6 +40,10 @@ class Process:
         if self.child.poll() is None:
             os.killpg(self.child.pid, signal.SIGKILL)
             self.child.wait()
+
+    def freeze(self) -> None:
+        os.killpg(self.child.pid, signal.SIGSTOP)
+        os.waitid(os.P_PID, self.child.pid, os.WSTOPPED)
 
     def processor_seconds(self) -> float:
         fields = pathlib.Path(f"/proc/{self.child.pid}/stat").read_text().rpartition(")")[2].split()
@@ -65,14 +70,15 @@ class Contender:
     protocol = "resp"  # for server_load
     write = b"SET key value\r\n"
     success = b"+OK"  # how the reply to `write` begins
+    short_timers: tuple[str, ...] = ()  # their settings
 
     def __init__(self, name: str, program: str, parent: pathlib.Path,
-                 stack: contextlib.ExitStack) -> None:
+                 stack: contextlib.ExitStack, short_timers: bool = False) -> None:
+        self.timers = self.short_timers if short_timers else ()
         self.name, self.program, self.stack = name, program, stack
         self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=parent)))
         self.members: list[Process] = []
         self.found()
-        self.leader()
 
     def found(self) -> None:
         raise NotImplementedError
@@ -87,6 +93,10 @@ class Contender:
     def follower(self) -> Process:
         leader = self.leader()
         return next(member for member in self.members if member is not leader)
+
+    def writable_port(self, survivors: list[Process]) -> int | None:
+        """Where a client tries to write when the leader has failed."""
+        return random.choice(survivors).port
 
     def restart(self, member: Process) -> None:
         member.kill()
@@ -130,12 +140,17 @@ class Contender:
 class Ours(Contender):
     """three members; the load goes to the leader"""
 
+    short_timers = ("--election-timeout", "100ms")
+
     def found(self) -> None:
-        peers = [f"{HOST}:{self.reserve()}" for _ in range(3)]
+        peers = [self.reserve() for _ in range(3)]
         for peer in peers:
-            port = self.reserve()
-            self.start(port, "serve", "--data", "data", "--listen", f"{HOST}:{port}",
-                       "--peer", peer, "--cluster", ",".join(peers))
+            self.start_member(peer, peers, *self.timers)
+
+    def start_member(self, peer: int, peers: list[int], *flags: str) -> None:
+        port, cluster = self.reserve(), ",".join(f"{HOST}:{each}" for each in peers)
+        self.start(port, "serve", "--data", "data", "--listen", f"{HOST}:{port}",
+                   "--peer", f"{HOST}:{peer}", "--cluster", cluster, *flags)
 
     def agreed_leader(self) -> Process | None:
         infos = [member.info("raft") for member in self.members]
@@ -183,6 +198,35 @@ class RedisWithReplicas(Redis):
     replicas = 2
 
 
+class RedisWithSentinel(Redis):
+    """two replicas, appendfsync always, and three Sentinels with a quorum of two"""
+
+    replicas = 2
+    short_timers = (f"sentinel down-after-milliseconds {MASTER} 500",
+                    f"sentinel failover-timeout {MASTER} 3000")
+
+    def found(self) -> None:
+        super().found()
+        # A Sentinel asks for the replicas at its start, and then only every ten seconds.
+        master = self.until(super().agreed_leader, "replicas")
+        for _ in range(3):
+            port = self.reserve()
+            settings = self.folder / f"{port}.conf"
+            settings.write_text("\n".join([f"sentinel monitor {MASTER} {HOST} {master.port} 2",
+                                           *self.timers, ""]))
+            self.start(port, settings, "--sentinel", "--bind", HOST, "--port", port)
+        self.sentinels = self.members[-3:]
+
+    def agreed_leader(self) -> Process | None:
+        ready = f"status=ok,address={HOST}:{self.members[0].port},slaves=2,sentinels=3"
+        is_watched = all(ready in each.info("sentinel")["master0"] for each in self.sentinels)
+        return super().agreed_leader() if is_watched else None
+
+    def writable_port(self, survivors: list[Process]) -> int | None:
+        port = master_port([random.choice(self.sentinels).port])
+        return port if any(member.port == port for member in survivors) else None
+
+
 class Etcd(Contender):
     """three members; the load goes to the leader, and reads are linearizable"""
 
@@ -191,13 +235,14 @@ class Etcd(Contender):
     write = (b"POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
              % (len(body), body))
     success = b"HTTP/1.1 200"
+    short_timers = ("--election-timeout", "100", "--heartbeat-interval", "10")
 
     def found(self) -> None:
         peers = {self.reserve(): f"http://{HOST}:{self.reserve()}" for _ in range(3)}
         for port, peer in peers.items():
             clients = f"http://{HOST}:{port}"
             self.start(port, "--name", port, "--data-dir", "data",
-                       "--logger", "zap", "--log-level", "error",
+                       "--logger", "zap", "--log-level", "error", *self.timers,
                        "--listen-client-urls", clients, "--advertise-client-urls", clients,
                        "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                        "--initial-cluster", ",".join(f"{n}={url}" for n, url in peers.items()))
