@@ -49,7 +49,13 @@ constexpr int heartbeatsUntilStall = 2;          // intervals between two turns 
 constexpr int slowestPeerFactor = 2;  // a healthy peer may take so many times as long for an entry
 constexpr int timeoutsToAnnounceCommit = 10;  // then the leader applies it all the same
 
+// The leader looks at so many bytes of newly committed entries, to find that all are quick.
+constexpr std::uint64_t maxQuickBytes = 4096;
+// A read waits for the chosen followers for this part of a heartbeat interval, and then asks all.
+constexpr int readPatienceDivisor = 8;
+
 // Connections.
+constexpr int firstRedialDivisor = 50;          // of a heartbeat interval
 constexpr std::uint64_t maxStrangerLinks = 64;  // accepted, and not from members
 constexpr std::uint64_t maxLinksPerPeer = 4;
 constexpr std::uint64_t maxHelloBytes = std::uint64_t{128} << 10;

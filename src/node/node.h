@@ -77,6 +77,11 @@ class Node {
 
   virtual void turn() = 0;
   virtual Time deadline() const = 0;
+
+  // Precedes closed() if nobody listens at the dialled address.
+  virtual void refused(LinkId /*link*/) {}
+  // Ends at once the proposals and reads whose deadline is `until` or earlier.
+  virtual void expireCalls(Time /*until*/) {}
 };
 
 }  // namespace raft::node

@@ -2,8 +2,10 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "machine/state_machine.h"
@@ -81,6 +83,10 @@ struct Settings {
   // unless the disk is small.
   std::uint64_t reservedEntryBytes = 0;
   std::uint64_t fingerprint = 0;  // see Options
+  // Whether a short command is sure to be applied in far less than a heartbeat interval. Null: none.
+  bool (*isQuick)(std::string_view command) = nullptr;
+  // Whether clients without a call wait for this member to apply entries, as subscribers do.
+  std::function<bool()> hasWatchers = {};
 };
 
 }  // namespace raft::node

@@ -87,6 +87,7 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     endpoints.pop_back();
     auto connected = [self = shared_from_this(), address, endpoints](std::error_code error) {
       if (self->isBroken_) return;
+      self->wasRefused_ = error && (self->wasRefused_ || error == asio::error::connection_refused);
       if (!error) return self->handshake(&address);
       if (endpoints.empty()) return self->fail(error.message());
       self->connect(address, endpoints);
@@ -117,6 +118,8 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     if (isOpen_ && !isWriting_ && !isBroken_ && !writeError_) write();
   }
 
+  // Whether connect() has failed, and has found a port at which nobody listens.
+  bool wasRefused() const { return wasRefused_; }
   bool hasOpened() const override { return isOpen_; }
   bool hasEnded() override {
     pollfd state = {.fd = socket_.native_handle(), .events = POLLRDHUP, .revents = 0};
@@ -293,6 +296,7 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
   std::uint64_t acknowledgedBytes_ = 0;
   std::error_code writeError_;
   bool isOpen_ = false;
+  bool wasRefused_ = false;
   bool isWatched_ = false;
   bool isDeferred_ = false;
   bool isPaused_ = false;

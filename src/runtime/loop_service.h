@@ -30,6 +30,8 @@ class LoopService {
   virtual Result<> prepareFolder() const = 0;
   // Adds the settings that raft::Options lacks.
   virtual void adjust(node::Settings& settings) const = 0;
+  // Runs when Member::status() has another leader, or none.
+  virtual void onLeaderChanged() = 0;
   // Runs in each turn after Member::stop(). The member takes calls until it returns true.
   virtual bool prepareStop() = 0;
   // Runs once after attach(), when all calls have ended or the start has failed. The service must

@@ -55,6 +55,9 @@ class Member {
   }
   // Replaces Options::password for later connections. Call it only on the loop's thread.
   virtual void setPassword(const std::string& /*password*/) {}
+  // Ends the open proposals and reads, unless they have more time than Options::timeout. Call it
+  // only on the loop's thread, after the start.
+  virtual void expireCalls() {}
 };
 
 }  // namespace runtime

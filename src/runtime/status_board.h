@@ -18,6 +18,7 @@ class StatusBoard {
   }
   RoleName role() const { return status_.role; }
   Term term() const { return status_.term; }
+  std::optional<ServerId> leader() const { return status_.leader; }
   // The sentence about the first exception, or empty.
   const std::string& exception() const { return exception_; }
 

@@ -1,6 +1,5 @@
 // Threads that do slow jobs for a member's loop.
 #pragma once
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <exception>
@@ -9,6 +8,8 @@
 #include <mutex>
 #include <utility>
 #include <vector>
+
+#include <semaphore.h>
 
 #include "runtime/threads.h"
 
@@ -36,7 +37,7 @@ class Workers {
       const std::lock_guard lock(mutex_);
       worker.jobs.push_back({std::move(work), std::move(then)});
     }
-    worker.changed.notify_one();
+    ::sem_post(&worker.changes);
   }
 
   // Runs `then` for each finished job, or rethrows the exception of its work.
@@ -59,7 +60,7 @@ class Workers {
       isStopped_ = true;
     }
     for (Worker& worker : workers_) {
-      worker.changed.notify_one();
+      ::sem_post(&worker.changes);
       if (worker.thread.joinable()) worker.thread.join();
       worker.jobs.clear();
     }
@@ -73,8 +74,13 @@ class Workers {
     std::exception_ptr thrown = {};
   };
   struct Worker {
+    Worker() { ::sem_init(&changes, 0, 0); }
+    ~Worker() { ::sem_destroy(&changes); }
+
     std::deque<Job> jobs;
-    std::condition_variable changed;
+    // One for each job, and for the stop. A condition variable takes more system calls, and
+    // std::counting_semaphore spins.
+    sem_t changes = {};
     Thread thread;
   };
 
@@ -96,8 +102,8 @@ class Workers {
   }
 
   bool take(Worker& worker, Job& job) {
-    std::unique_lock lock(mutex_);
-    worker.changed.wait(lock, [&] { return isStopped_ || !worker.jobs.empty(); });
+    while (::sem_wait(&worker.changes) != 0) continue;  // after a signal
+    const std::lock_guard lock(mutex_);
     if (isStopped_) return false;
     job = std::move(worker.jobs.front());
     worker.jobs.pop_front();

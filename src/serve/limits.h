@@ -52,6 +52,8 @@ constexpr auto maxSettlingTime = std::chrono::seconds(1);
 constexpr std::uint64_t reservedDescriptors = 256;
 // The timer for blocked clients runs at most this long, so that no timeout overflows it.
 constexpr std::int64_t maxBlockedTimerMillis = 3'600'000;
+// A member that reaches no majority keeps its clients at least this long: links may only be reset.
+constexpr auto minQuorumGrace = std::chrono::milliseconds(700);
 // At each tick, the member expires keys and publishes its metrics.
 constexpr auto tickInterval = std::chrono::milliseconds(100);
 

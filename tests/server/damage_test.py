@@ -1,6 +1,5 @@
 """Damage to the memory and the files of members, and a file system that forgets sizes."""
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -120,8 +119,6 @@ class Damage(RescueTest):
         cluster = self.cluster(*QUICK)
         self.assertEqual(cluster[0].call("SET", "owner", "alice"), "OK")
         with paused(*cluster):  # a member that has just started may still be creating files
-            for member in cluster:
-                os.waitid(os.P_PID, member.run.child.pid, os.WSTOPPED)
             shutil.rmtree(cluster[0].data)
             for file in (*cluster[1].data.iterdir(), *cluster[2].data.glob("log-*")):
                 file.unlink()

@@ -156,8 +156,29 @@ class WithoutALeader(ServerTest):
         self.assertEqual(subscriber.read().plain(), ["message", "news", "b"])
         self.assertNotIn(DISMISSAL, member.run.log.read_text())
 
+    def test_a_killed_leader_is_replaced_although_no_timeout_elapses(self):
+        cluster = self.cluster(*PATIENT)
+        leader = cluster.leader()
+        for member in cluster.followers():
+            member.stop()
+            member.start("--election-timeout", f"{PATIENCE}s")
+            self.assertEqual(member.call("SET", "x", 1), "OK")
+        followers = [each for each in cluster if each is not leader]
+        until(lambda: len(sentinels_at(followers[0])) == 2, "a link between the followers")
+        leader.kill()
+        self.assertEqual(followers[0].call("INCR", "x"), 2)
+
+    def test_a_member_without_a_majority_does_not_wait_for_the_timeout(self):
+        cluster = self.cluster("--timeout", "1h")
+        member, others = cluster.leader(), cluster.followers()
+        writer, *waiting = self.waiting_clients(member)
+        with paused(*others):
+            writer.send(encode("SET", "x", 1))
+            self.assertRegex(rest_of(writer)[-1], "^-(UNKNOWN|CLUSTERDOWN) .*1 of 3 members")
+            self.assertEqual([rest_of(each) for each in waiting], [[]] * 2)
+
     def test_clients_are_closed_after_their_errors_and_operators_stay(self):
-        cluster = self.cluster("--timeout", "2s")
+        cluster = self.cluster("--timeout", "2s", "--election-timeout", "700ms")
         member, others = cluster.leader(), cluster.followers()
         waiting = self.waiting_clients(member)
         writer, backup = member.client(), member.client()

@@ -19,10 +19,10 @@ class WaitingCalls {
         settings_(settings) {}
 
   bool hasClients() const { return !proposals.empty() || reads.size() != 0; }
-  // Ends all proposals and reads.
-  void failClients(const Reason& why) {
-    if (!proposals.empty()) proposals.expire(Time::max(), why);
-    if (reads.size() != 0) reads.expire(Time::max(), why);
+  // Ends the proposals and reads whose deadline is `until` or earlier.
+  void failClients(const Reason& why, Time until = Time::max()) {
+    if (!proposals.empty()) proposals.expire(until, why);
+    if (reads.size() != 0) reads.expire(until, why);
   }
 
   Time nextExpiry() const {

@@ -334,7 +334,12 @@ void Links::excuseSilence(Duration stall) {
 }
 
 ServerSet Links::speaking(std::uint32_t protocol) const {
-  return those(connected(), [&](ServerId peer) { return links_.at(to(peer)).version >= protocol; });
+  return those(connected(), [&](ServerId peer) { return speaks(peer, protocol); });
+}
+
+bool Links::speaks(ServerId peer, std::uint32_t protocol) const {
+  const auto found = links_.find(to(peer));
+  return found != links_.end() && found->second.version >= protocol;
 }
 
 void Links::broadcast(const Packet& packet, std::uint32_t protocol) {

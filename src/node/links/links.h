@@ -55,6 +55,7 @@ class Links {
   std::optional<ServerId> largeFrameFrom(LinkId id) const;
   // The connected members that speak this version of the protocol.
   ServerSet speaking(std::uint32_t protocol) const;
+  bool speaks(ServerId peer, std::uint32_t protocol) const;
   // What this member, or a connected one, has announced. Nothing for all others.
   std::optional<VersionReport> versionsOf(ServerId member) const;
   VersionReport ownVersions() const;
@@ -95,6 +96,9 @@ class Links {
   // This member has not read its connections for so long, which is not the silence of its peers.
   void excuseSilence(Duration stall);
   void closeAll();
+  // Dials without a backoff, unless a connection to that address is on its way.
+  void dialNow(const std::string& address);
+  bool hasDialled(LinkId id, const std::string& address) const;
 
  private:
   struct Link {

@@ -53,6 +53,19 @@ void Links::dial(const std::string& address) {
   sendHello(link, helloOf(roster_));
 }
 
+void Links::dialNow(const std::string& address) {
+  for (const auto& [id, link] : links_) {
+    if (link.dialledAddress == address && !link.isProbe) return;
+  }
+  backoffs_.erase(address);
+  if (addressesToDial({}).contains(address)) dial(address);
+}
+
+bool Links::hasDialled(LinkId id, const std::string& address) const {
+  const auto found = links_.find(id);
+  return found != links_.end() && found->second.dialledAddress == address;
+}
+
 // A probe is anonymous, so it neither admits nor attracts a new member that waits at that address.
 void Links::probe(const std::set<std::string>& dialled) {
   const Time now = host_.now();

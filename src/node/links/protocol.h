@@ -29,6 +29,7 @@ constexpr std::uint32_t diskProtocol = 4;        // it has brought DiskReport
 constexpr std::uint32_t passwordProtocol = 4;    // it has brought PasswordChallenge
 constexpr std::uint32_t promotionProtocol = 4;   // it has brought PromoteRequest
 constexpr std::uint32_t detailsProtocol = 5;     // it has brought MemberDetails
+constexpr std::uint32_t noticeProtocol = 6;      // it has brought CommitNotice
 constexpr std::uint32_t roomProtocol = 6;        // it has brought RoomReport
 constexpr std::uint32_t identityProtocol = 6;    // it has brought ProcessReport and Watermarks
 constexpr std::uint32_t provenanceProtocol = 6;  // it has brought UnconfirmedDigest
@@ -178,6 +179,20 @@ struct StaleNotice {};      // the sender is below its watermark, and stops
 struct UnconfirmedDigest {  // in place of a Digest (node/state/provenance.h)
   Digest ofCopy = {};
 };
+struct CommitNotice {  // from the leader of `term`; it gets no answer (commit_announcer.h)
+  Term term = 0;
+  Index index = 0;
+  Term termOfEntry = 0;
+
+  AppendEntries::Request asHeartbeatOf(ServerId leader) const {
+    return {.term = term,
+            .leaderId = leader,
+            .prevLogIndex = index,
+            .prevLogTerm = termOfEntry,
+            .leaderCommit = index};
+  }
+};
+struct NoticeRequest {};  // is repeated while clients wait at the sender
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -185,6 +200,6 @@ using Packet =
                  VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
                  PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
-                 UnconfirmedDigest, RoomReport>;
+                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest>;
 
 }  // namespace raft::node

@@ -87,6 +87,7 @@ class Faults {
   // faults_of_load.cpp
   void slowLinks();
   void applyLong();
+  void feignCrash();
 
   // Picks a member, with a bias towards the leader.
   SimulatedMember& victim();

@@ -1,4 +1,4 @@
-// Healthy members that are slow: links with a low rate, large commands, and long applies.
+// Healthy members that seem dead: links with a low rate, large commands, long applies, refusals.
 #include "node/simulator/faults.h"
 
 namespace raft::node::simulator {
@@ -17,6 +17,15 @@ void Faults::slowLinks() {
                   .expected = std::string(1 + timeline_.random.below(rate), '#')},
                  timeline_.upTo(4s));
   }
+}
+
+// The others get a false hint, as from a firewall that rejects their packets.
+void Faults::feignCrash() {
+  const SimulatedMember* member = cluster_.leader();
+  if (member == nullptr) return;
+  const Duration duration = drawDuration(member->name() + " seems to have crashed");
+  cluster_.network.reset(member->number(), duration);
+  if (timeline_.oneIn(2)) cluster_.network.holdAllFrom(member->number(), duration);
 }
 
 void Faults::applyLong() {

@@ -141,6 +141,7 @@ class SimulatedMember final : private Host, private Endpoint {
   Time pausedUntil() const override { return pausedUntil_; }
   LinkId accepted() override;
   void received(LinkId link, std::string_view bytes) override;
+  void refused(LinkId link) override { process_->node->refused(link); }
   void closed(LinkId link, const std::string& why) override;
 
   std::unique_ptr<machine::Machine> newMachine();

@@ -33,7 +33,8 @@ void Network::connect(Connection& connection) {
   Side& dialler = connection.sides[0];
   if (!dialler.endpoint || dialler.closeNotice != CloseNotice::None) return;
   const auto listener = listeners_.find(connection.address);
-  if (listener == listeners_.end()) {
+  if (listener == listeners_.end() ||
+      timeline_.now() < refusingUntil_[listener->second->number()]) {
     const bool isDropped = mayDropDials && timeline_.oneIn(8);
     return end({&connection, 0}, isDropped ? CloseNotice::Never : CloseNotice::Immediate);
   }
@@ -103,6 +104,15 @@ void Network::breakOne() {
   ++timeline_.counters["connections broken"];
 }
 
+void Network::reset(std::uint32_t member, Duration refusing) {
+  refusingUntil_[member] = timeline_.now() + refusing;
+  for (const auto& [name, each] : open_) {
+    if (name.first != member || !each.connection->address.empty()) continue;
+    end(each, CloseNotice::Immediate);
+    end(each.other(), CloseNotice::Immediate);
+  }
+}
+
 void Network::end(End to, CloseNotice closeNotice) {
   Side& side = to.own();
   side.closeNotice = closeNotice;
@@ -155,6 +165,7 @@ void Network::deliver(End to) {
     if (side.closeNotice != CloseNotice::Immediate) return;
     forget(to);
     const bool wasOpen = to.connection->address.empty();
+    if (!wasOpen) endpoint->refused(side.link);
     return endpoint->closed(side.link, wasOpen ? "Connection reset by peer" : "Connection refused");
   }
   const std::uint64_t all = side.incoming.size();

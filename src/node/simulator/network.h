@@ -22,6 +22,7 @@ class Endpoint {
   virtual Time pausedUntil() const = 0;
   virtual LinkId accepted() = 0;
   virtual void received(LinkId link, std::string_view bytes) = 0;
+  virtual void refused(LinkId /*link*/) {}
   virtual void closed(LinkId link, const std::string& why) = 0;
 };
 
@@ -45,6 +46,8 @@ class Network {
   void holdAllFrom(std::uint32_t from, Duration duration);
   // Breaks a random connection. Either side may fail to notice.
   void breakOne();
+  // Resets all connections of that member. For a while, dials to it are refused although it runs.
+  void reset(std::uint32_t member, Duration refusing = {});
 
   bool mayDropDials = true;  // to an address at which nobody listens, in place of a refusal
   Duration latency = 1ms;    // at most
@@ -87,6 +90,7 @@ class Network {
 
   Timeline& timeline_;
   std::map<std::string, Endpoint*> listeners_ = {};
+  std::map<std::uint32_t, Time> refusingUntil_ = {};
   std::deque<Connection> connections_ = {};
   std::map<std::pair<std::uint32_t, LinkId>, End> open_ = {};  // by member and link
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> held_ = {};

@@ -111,6 +111,7 @@ class Broker {
   const Topics& channels(Kind kind = Kind::Channel) const {
     return kind == Kind::Channel ? channels_ : shardChannels_;
   }
+  bool hasSubscriptions() const { return subscriptionBytes_ != 0; }
   std::uint64_t patternCount() const { return patternCount_; }
   std::uint64_t heldBytes() const { return heldBytes_; }
 

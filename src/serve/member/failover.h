@@ -18,13 +18,19 @@ class Failover {
 
   // Call it every tickInterval. A pause of the member's loop does not count as time.
   void tick();
+  // Tells clients of the present master. tick() does that, too.
+  void announce();
 
  private:
+  // It is Serving from its first master until it gives up.
+  enum class Phase : std::uint8_t { Starting, Serving, GivenUp };
+
   redis::SentinelView view(const Status& status) const;
-  bool hasWaitedTimeout() const;
+  bool shouldGiveUp(const Status& status) const;
+  void giveUp(const Status& status);
   void announceLostMasters(const Status& status, const redis::SentinelView::Instance& master);
   void announceNewMaster(const redis::SentinelView::Instance& master);
-  void dismissClients(const Status& status);
+  void dismissClients();
 
   const ServerSettings& settings_;
   ClientConnection::Shared& shared_;
@@ -32,11 +38,11 @@ class Failover {
   // The leaders so far, at which clients may still be, until their loss is announced.
   std::map<ServerId, redis::SentinelView::Instance> masters_ = {};
   std::string lastMaster_ = {};  // its host and port, as in an event
+  Phase phase_ = Phase::Starting;
 
   // Of the present time out of service.
   std::int64_t ticks_ = 0;
   std::uint64_t lastOldClient_ = 0;  // the connections up to this id were open at its beginning
-  bool hasLogged_ = false;
 };
 
 }  // namespace raft::serve

@@ -233,8 +233,13 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   void adjust(node::Settings& settings) const override {
     settings.bootstrapsFromBackup = !settings_.restore.empty();
     settings.reservedEntryBytes = node::maxCommandBytes;
+    settings.isQuick = redis::isQuickRequest;
+    settings.hasWatchers = [&service = shared_.service] {
+      return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0;
+    };
   }
 
+  void onLeaderChanged() override { failover_->announce(); }
   bool prepareStop() override { return blocked_->prepareStop(); }
 
   void detach() override {

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import os
 import pathlib
 import shutil
 import signal
@@ -294,6 +295,7 @@ def paused(*members):
     """Their processes stand still within this block."""
     for each in members:
         each.run.child.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, each.run.child.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
     try:
         yield
     finally:
