@@ -83,7 +83,7 @@ struct Settings {
   // unless the disk is small.
   std::uint64_t reservedEntryBytes = 0;
   std::uint64_t fingerprint = 0;  // see Options
-  // Whether a short command is sure to be applied in far less than a heartbeat interval. Null: none.
+  // Whether a short command surely takes far less than a heartbeat interval. Null: none does.
   bool (*isQuick)(std::string_view command) = nullptr;
   // Whether clients without a call wait for this member to apply entries, as subscribers do.
   std::function<bool()> hasWatchers = {};

@@ -142,8 +142,8 @@ class RespSession {
   // Whether processInput() has anything to do. One call does a bounded amount of work.
   bool canProcessInput() const { return !isClosed_ && !isWaiting() && !needsInput_; }
   bool isWaiting() const { return !pending_.empty(); }
-  // Whether the pending request can do nothing but delete keys.
-  bool onlyDeletes() const;
+  // The lowest among the commands of the pending request.
+  WritePriority priority() const;
   // The size of the received commands that have no reply yet.
   std::size_t unansweredBytes() const { return input_.size() - answered_; }
   // The memory for its input and for the commands of its transaction.
@@ -185,9 +185,9 @@ class RespSession {
   void markAnswered(std::size_t end);
 
   // session_full_disks.cpp
-  bool tellsOfFullDisks() const;
+  bool setsDiskFullFlag() const;
   bool mayAddData(const CommandSpec& command) const;
-  bool mayShareRefusal(const CommandSpec& command, const PendingRequest& request) const;
+  bool fitsBatchOnFullDisks(const CommandSpec& command, const PendingRequest& request) const;
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void countAnswer(std::string_view answer, Duration time);

@@ -5,7 +5,7 @@
 
 namespace raft::redis {
 
-bool RespSession::tellsOfFullDisks() const {
+bool RespSession::setsDiskFullFlag() const {
   return !server_.whyNoRoom.empty() && !server_.checkInForce(3, "");
 }
 
@@ -17,23 +17,31 @@ bool RespSession::mayAddData(const CommandSpec& command) const {
                                [&](const auto* row) { return mayAddData(*row); });
   }
   const bool isScript = name == "eval" || name == "evalsha" || name == "script|load";
-  return isScript ? !tellsOfFullDisks() : command.has(CommandSpec::DenyOom);
+  return isScript ? !setsDiskFullFlag() : command.has(CommandSpec::DenyOom);
 }
 
 // The server refuses a request that is too large for the disks. No command gets that error because
 // of its neighbours in a pipeline.
-bool RespSession::mayShareRefusal(const CommandSpec& command, const PendingRequest& request) const {
+bool RespSession::fitsBatchOnFullDisks(const CommandSpec& command,
+                                       const PendingRequest& request) const {
   const bool writes = std::holds_alternative<CommandSpec::WriteHandler>(command.handler);
   if (!isWaiting() || (request.isReadOnly && !writes)) return true;
   return pending_.back().command == &command &&
          request.bytes.size() + parser_.length() <= batchBytesOnFullDisks;
 }
 
-bool RespSession::onlyDeletes() const {
-  return std::ranges::all_of(pending_, [](const PendingCommand& pending) {
-    const std::string_view name = pending.command->name;
-    return name == "del" || name == "unlink" || name == "delex" || name.starts_with("flush");
-  });
+// A read goes through the log to expire its keys, which is a deletion.
+WritePriority RespSession::priority() const {
+  using enum WritePriority;
+  if (server_.whyNoRoom.empty() || (transaction && transaction->rows.empty())) return Other;
+  const auto of = [](const CommandSpec* command) {
+    const std::string_view name = command->name;
+    if (name.starts_with("flush")) return Flush;
+    const bool writes = std::holds_alternative<CommandSpec::WriteHandler>(command->handler);
+    return !writes || name == "del" || name == "unlink" || name == "delex" ? Deletion : Other;
+  };
+  // The commands of a batch are alike then.
+  return of(transaction ? std::ranges::min(transaction->rows, {}, of) : pending_.front().command);
 }
 
 }  // namespace raft::redis

@@ -16,11 +16,14 @@ constexpr std::size_t maxSocketReadBytes = std::size_t{512} << 10;
 constexpr int peerTimeoutSeconds = 20;
 // A flood of bytes or connections must not keep the node from its turn.
 constexpr int maxEventsPerWait = 64;
+constexpr int maxEventsOfQuietWait = 3;
+constexpr std::uint64_t quietWaitsUntilSampling = 16;
+constexpr std::uint64_t quietWaitsPerSample = 8;
 // A longer wait could overflow the clock's arithmetic.
 constexpr Duration maxWait = std::chrono::hours(1);
 // After an error such as EMFILE the connection still waits, so an immediate accept would fail too.
 constexpr Duration acceptRetryDelay = std::chrono::milliseconds(100);
-constexpr Duration diskUsageInterval = std::chrono::seconds(1);
+constexpr Duration diskUsageInterval = std::chrono::milliseconds(250);
 constexpr Duration certificateCheckInterval = std::chrono::seconds(1);
 // An alarm begins this long before a certificate expires.
 constexpr auto certificateNotice = std::chrono::days(30);

@@ -1,5 +1,6 @@
 // The fixed limits of the server. The defaults of flags are in redis/limits.h and raft::Options.
 #pragma once
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -43,9 +44,10 @@ constexpr int keepaliveSeconds = 300;  // as in Redis
 constexpr std::uint64_t maxOpenWriteBytes = std::uint64_t{8} << 20;
 // What a write takes in the log besides its request, at most.
 constexpr std::uint64_t writeOverheadBytes = 256;
-// While the disks are full: the largest write, and the room that only deletions may take.
+// While the disks are full: the largest write, and the room that each WritePriority must leave.
 constexpr std::uint64_t maxWriteBytesOnFullDisks = std::uint64_t{512} << 10;
-constexpr std::uint64_t roomForDeletionsBytes = std::uint64_t{32} << 10;
+constexpr std::array<std::uint64_t, 4> keptRoomBytes = {128'000, 64'000, 16'000, 0};
+constexpr auto maxAlarmDelay = std::chrono::seconds(1);  // after the disks have filled up
 // A member that is asked to stop waits this long for the fate of the jobs that it has sent.
 constexpr auto maxSettlingTime = std::chrono::seconds(1);
 // The file descriptors that clients cannot use: for the log, other members, HTTP and spare places.

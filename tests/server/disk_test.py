@@ -146,7 +146,7 @@ class Isolated(WatchedTest):
         self.assertEqual(cluster[0].call("SET", "lock", 1), "OK")
         for member in cluster:
             fill(member.data)
-        self.write_until_refused(cluster, 2000)
+        until(lambda: all("noRoom" in alarms(each) for each in cluster), "the alarms")
         clients = [member.client() for member in cluster]
         self.assertRegex(clients[0].call("PUBLISH", "news", "x" * 5_000_000), "^-OOM")
         self.assertRegex(clients[1].call("DEL", *range(110_000)), "^-OOM")
@@ -157,6 +157,8 @@ class Isolated(WatchedTest):
             for client in clients:
                 self.assertRegex(str(client.read().plain()), "^(0$|-OOM)")
                 self.assertEqual(client.read().plain(), 1_500_001)
+        for _ in range(200):
+            clients[0].call("DEL", "x" * 1000)
         until(lambda: clients[0].call("FLUSHALL") == "OK", "a deletion")
         until(lambda: clients[0].call("PUBLISH", "news", "x" * 10_000) == 0, "new room")
 

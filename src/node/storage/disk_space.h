@@ -39,6 +39,8 @@ class DiskSpace {
   void onReport(ServerId from, const RoomReport& report) { peerRooms_[from] = report.logRoom; }
   // Call it for each entry that the log gets.
   void onEntry(const Entry& entry);
+  // Whether a checkpoint has room for its copy of the entries after that snapshot.
+  bool canCompact(Index snapshot) const;
   // For Status::logRoom.
   std::uint64_t logRoom() const;
 

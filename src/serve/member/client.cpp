@@ -266,9 +266,8 @@ void ClientConnection::completeRead() {
 }
 
 void ClientConnection::propose() {
-  // A read gets here to expire its keys, which is a deletion.
   shared_.writes->add({.request = std::exchange(request_.bytes, {}),
-                       .onlyDeletes = request_.isReadOnly || session_.onlyDeletes(),
+                       .priority = session_.priority(),
                        .isTransaction = session_.transaction.has_value(),
                        .done = [this](const Result<std::string>& answer) { complete(answer); }});
 }

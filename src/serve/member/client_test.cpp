@@ -42,10 +42,12 @@ TEST_F(Clients, FullDisksRefuseALargeRequestAlone) {
 }
 
 TEST_F(Clients, TheLastRoomIsForDeletionsAndReadsNeedNone) {
-  fillDisks(roomForDeletionsBytes);
+  fillDisks(keptRoomBytes[0]);
   EXPECT_THAT(talk("publish news 1\r\n"), StartsWith("-OOM"));
   EXPECT_EQ(talk("del a\r\nflushall\r\n"), ":0\r\n+OK\r\n");
-  fillDisks(0);
+  EXPECT_THAT(talk("multi\r\ndel a\r\nexec\r\n"), EndsWith("*1\r\n:0\r\n"));
+  fillDisks(keptRoomBytes[2]);
+  EXPECT_EQ(talk("flushall\r\n"), "+OK\r\n");
   EXPECT_THAT(talk("del a\r\nexists a\r\n"),
               testing::AllOf(StartsWith("-OOM"), EndsWith(":0\r\n")));
 }
@@ -64,6 +66,17 @@ TEST_F(Clients, AWriteThatWaitsWhileTheDisksFillIsJudgedAnew) {
   fillDisks(1'000'000);
   run();
   EXPECT_THAT(last.received, StartsWith(":0\r\n-OOM"));
+}
+
+TEST_F(Clients, ALargeWriteWaitsForTheAlarmOfADiskThatHasJustFilled) {
+  writes.freeDiskBytes = [] { return 0; };
+  for (const bool areAllFull : {false, true}) {
+    EXPECT_EQ(talk(inResp({"publish", "news", megabytes(5)})), "");
+    if (areAllFull) fillDisks(1'000'000);
+    for (int i = 0; i < maxAlarmDelay / tickInterval; ++i) writes.tick();
+    run();
+    EXPECT_THAT(streams.back()->received, StartsWith(areAllFull ? "-OOM" : ":0"));
+  }
 }
 
 TEST_F(Clients, AnIdleOneKeepsNoRequest) {

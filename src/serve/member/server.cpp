@@ -1,6 +1,7 @@
 #include "serve/member/server.h"
 
 #include <atomic>
+#include <filesystem>
 #include <optional>
 #include <random>
 
@@ -160,6 +161,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
                   GetTime time) override {
     shared_.member = &member;
     shared_.writes = &writes_.emplace(member, shared_.service.whyNoRoom);
+    shared_.writes->freeDiskBytes = [this] {
+      std::error_code ignored;  // the result is then the maximum
+      return std::filesystem::space(settings_.member.data, ignored).available;
+    };
     peek_ = std::move(peek);
     shared_.clusterTime = [time = std::move(time)] {
       return std::chrono::floor<std::chrono::milliseconds>(time()).count();
@@ -269,6 +274,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       expireKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();
+      shared_.writes->tick();
       failover_->tick();
       blocked_->tick();
       census_->tick();
@@ -289,7 +295,9 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       isExpiring_ = false;
       if (answer && answer->empty()) expireKeys();  // one entry frees a limited number of keys
     };
-    shared_.writes->add({.request = redis::beginRequest({}), .done = done});
+    shared_.writes->add({.request = redis::beginRequest({}),
+                         .priority = redis::WritePriority::Expiry,
+                         .done = done});
   }
 
   // While another thread saves or loads the store, the sample keeps its last values.

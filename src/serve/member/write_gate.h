@@ -3,8 +3,10 @@
 #pragma once
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
 
+#include "redis/request.h"
 #include "runtime/member.h"
 
 namespace raft::serve {
@@ -13,7 +15,7 @@ class WriteGate {
  public:
   struct Write {
     std::string request = {};  // for the store
-    bool onlyDeletes = false;
+    redis::WritePriority priority = redis::WritePriority::Other;
     bool isTransaction = false;
     // It gets an answer as from the store. A write for which the disks have no room gets one error.
     Callback<std::string> done = {};
@@ -27,15 +29,23 @@ class WriteGate {
 
   // Writes are proposed in this order. `done` may run within the call.
   void add(Write write);
+  // The most bytes that such a write may have now.
+  std::uint64_t roomFor(redis::WritePriority priority) const;
+  // Call it every tickInterval.
+  void tick();
+
+  // Measures this member's disk at once.
+  std::function<std::uint64_t()> freeDiskBytes = [] { return UINT64_MAX; };
 
  private:
   struct Waiting {
     Write write;
-    bool wereDisksFull;  // when its session made it
+    bool wereDisksFull;      // when its session made it
+    std::int64_t ticks = 0;  // as the first
   };
 
   void admit();
-  std::uint64_t roomFor(const Write& write) const;
+  bool awaitsAlarm(const Waiting& first) const;
   void propose(Write write, std::uint64_t bytes);
   void refuse(const Write& write) const;
   void failWaiting(Error::Code code);
