@@ -51,6 +51,20 @@ TEST(Generate, DrawsServersThatCannotLeadAndPreferredOnesWithSlowDisks) {
   EXPECT_TRUE(slowFavourite);
 }
 
+TEST(Generate, DrawsHintsWithAndWithoutLeases) {
+  bool withLeases = false;
+  bool withoutLeases = false;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const Scenario scenario = generate(seed);
+    for (const scenario::Step& step : scenario.steps) {
+      if (!step.actions[0].what.is<scenario::Suspect>()) continue;
+      (scenario.world.hosts[0].raft.beyond.leases ? withLeases : withoutLeases) = true;
+    }
+  }
+  EXPECT_TRUE(withLeases);
+  EXPECT_TRUE(withoutLeases);
+}
+
 TEST(Run, IsTheSameEachTime) {
   const RunOutcome one = run(generate(3), true);
   const RunOutcome other = run(generate(3), true);
@@ -76,6 +90,9 @@ TEST(Run, CountsTheFactsThatAStoryHas) {
 // them all again and again: a million events instead of 13,000.
 TEST(Run, OfABusyClusterHasAnEnd) {
   Scenario scenario = generate(29'196);
+  std::erase_if(scenario.steps, [](const scenario::Step& step) {
+    return step.actions[0].what.is<scenario::Suspect>();  // hints lead to another run
+  });
   scenario.until = Time{} + milliseconds(3600);
   EXPECT_LT(run(scenario).events, 50'000U);
 }

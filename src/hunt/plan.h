@@ -153,4 +153,8 @@ struct Plan {
 // The last steps end all faults; a minority may stay down.
 std::vector<scenario::Step> drawFaults(Draws draws, const Cluster& cluster);
 
+// These steps with hints that servers are down, true and false ones (hints.cpp).
+std::vector<scenario::Step> withHints(std::vector<scenario::Step> steps, Draws draws,
+                                      const Cluster& cluster);
+
 }  // namespace raft::hunt

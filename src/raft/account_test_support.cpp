@@ -35,6 +35,12 @@ struct Said {
   constexpr bool heardLeader() const {
     return sent<AppendEntries::Response, InstallSnapshot::Response>() || told<Ignored>();
   }
+  bool tookHint() const {
+    return std::ranges::any_of(effects.facts, [](const Fact& fact) {
+      const auto* timer = fact.as<ElectionTimerSet>();
+      return timer && !timer->down.empty();
+    });
+  }
   constexpr bool isAnswered() const {
     return got<AppendEntries::Response, InstallSnapshot::Response>();
   }
@@ -129,7 +135,9 @@ static_assert(namesAll<Extensions>());
 template <>
 constexpr auto accountsOf<Follower> = std::to_array<Account>({
     {"leaderId",
-     [](auto& s) { return s.template told<LeaderHeard, TermAdopted, ElectionTimedOut>(); }},
+     [](auto& s) {
+       return s.tookHint() || s.template told<LeaderHeard, TermAdopted, ElectionTimedOut>();
+     }},
     {"electionDeadline", [](auto& s) { return s.template told<ElectionTimerSet>(); }},
     {"beyond", never},  // has a table of its own
 });
@@ -138,7 +146,9 @@ static_assert(namesAll<Follower>());
 template <>
 constexpr auto accountsOf<FollowerExtensions> = std::to_array<Account>({
     {"withholdVotesUntil",
-     [](auto& s) { return s.heardLeader() || s.template told<ElectionTimedOut>(); }},
+     [](auto& s) {
+       return s.heardLeader() || s.tookHint() || s.template told<ElectionTimedOut>();
+     }},
     {"canvass",
      [](auto& s) {
        return s.heardLeader() || std::holds_alternative<Timeout>(s.input) ||
@@ -264,6 +274,12 @@ struct Holds {
   const Server& before;
   const Server& after;
 
+  bool operator()(const ElectionTimerSet& f) const {
+    if (f.down.empty()) return !f.forgotten;
+    const Follower* follower = after.as<Follower>();
+    return follower && follower->electionDeadline == f.deadline && !follower->leaderId &&
+           f.forgotten == before.leader();
+  }
   bool operator()(const TermAdopted& f) const {
     return f.termBefore == before.currentTerm && after.currentTerm > f.termBefore;
   }

@@ -24,7 +24,7 @@ TEST(Fields, AreThoseOfTheDefinitionInItsOrder) {
             "term leaderId prevLogIndex prevLogTerm entries leaderCommit round ");
   EXPECT_EQ(namesOf<Write>(), "id currentTerm votedFor from entries snapshot ");
   EXPECT_EQ(namesOf<Envelope>(), "from to message ");
-  EXPECT_EQ(namesOf<Timeout>(), "");
+  EXPECT_EQ(namesOf<Read>(), "");
   EXPECT_EQ(fieldNames<Figure2>.size(), fieldCount<Figure2>);
   EXPECT_EQ(fieldNames<Figure2>.front(), "id");
   EXPECT_EQ(fieldNames<Leader>.back(), "beyond");

@@ -1,4 +1,6 @@
 // The actions on a world.
+#include <algorithm>
+
 #include "raft/assert.h"
 #include "sim/world.h"
 
@@ -69,6 +71,18 @@ void World::timeOut(ServerId id, Observer& observer) {
       clockOf(host);
   observer.intervened(now_, Duration(0));
   timeOut(host, observer);
+}
+
+void World::hint(ServerId id, const ServerSet& down, Observer& observer) {
+  RAFT_ASSERT(!down.empty(), "a hint names a server");
+  if (hostFor(id, observer).state != Host::State::Running || !mayTakeHints(id)) return;
+  observer.intervened(now_, Duration(0));
+  give(id, Timeout{down}, observer);
+}
+
+bool World::mayTakeHints(ServerId id) const {
+  const auto hasLeases = [](const Host& each) { return each.server.settings.beyond.leases; };
+  return hasLeases(host(id)) || std::ranges::none_of(hosts_, hasLeases);
 }
 
 void World::stallDisk(ServerId id, std::optional<Time> until, Observer& observer) {

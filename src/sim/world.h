@@ -112,6 +112,10 @@ class World {
   void resume(ServerId, Observer&);
   // Ends the server's election timeout early. Requires that it runs and does not lead.
   void timeOut(ServerId, Observer&);
+  // Gives the server the hint that these are down (Timeout::down), if it runs and mayTakeHints().
+  void hint(ServerId, const ServerSet& down, Observer&);
+  // False if it lacks the setting `leases` while another server has it: it would break a lease.
+  bool mayTakeHints(ServerId) const;
   // The disk finishes no writes until the given time or until it is repaired. Or writes fail. In
   // both cases, the durable state stays.
   void stallDisk(ServerId, std::optional<Time> until, Observer&);

@@ -188,8 +188,10 @@ struct MessageLost {
 // Replied, for state machines: the narrator tells it for the first server that applies an entry,
 // and only if the result is not the usual one. Facts from the scenario's author:
 
-struct Said {  // a heading or a remark of the scenario
+struct Said {  // a heading or a remark of the scenario, or a hint that Fact::server has taken
   std::string text = {};
+  ServerSet down = {};                     // of a hint (Timeout::down)
+  std::optional<ServerId> forgotten = {};  // its leader, if it had one
 };
 struct Expected {  // Fact::reason: the actual state, or why it holds
   std::string text = {};

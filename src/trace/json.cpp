@@ -134,8 +134,8 @@ struct WhatFields {
                        "heard", "leaves", "pipelined", "committed", "took", "awaited", "digest"})) {
       return;  // `reason` has it, or readers do not need it
     }
-    const bool rare =
-        isAnyOf(name, {"handsOver", "hint", "snapshot", "servers", "reply", "session", "sequence"});
+    const bool rare = isAnyOf(
+        name, {"handsOver", "hint", "snapshot", "servers", "reply", "session", "sequence", "down"});
     if (rare && field == T{}) return;
     if (name == "term") name = "entryTerm";  // "term", "server" and "kind" are the fact's own
     if (name == "kind") name = "outcome";

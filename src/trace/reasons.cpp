@@ -27,6 +27,11 @@ struct ForReason {
   Texts share(const ServerSet& servers) const {
     return {{"share", shareText(servers, configuration)}};
   }
+  Texts operator()(const Said&) const {
+    const Follower* follower = its.as<Follower>();
+    return {{"isBound",
+             yes(follower && step.time + step.clockAhead < follower->beyond.withholdVotesUntil)}};
+  }
   Texts operator()(const BecameCandidate& f) const { return share(f.preVotes); }
   Texts operator()(const VoteCounted& f) const { return share(f.votes); }
   Texts operator()(const PreVoteCounted& f) const { return share(f.granters); }
@@ -92,6 +97,10 @@ struct ForReason {
     const std::string subject = many ? "they have" : say("% has", its.id);
     if (its.leader()) {
       return say("% heard from leader % within the last %", subject, its.leader(), timeout);
+    }
+    if (!at.suspects.empty()) {
+      return say("% a hint that % {is|are} down, but a leader may still hold a lease", subject,
+                 at.suspects);
     }
     return say("% started within the last % and may have heard from a leader before", subject,
                timeout);
@@ -217,7 +226,11 @@ struct ForReason {
 Phrase::Cited reasonFor(const What& what, const Circumstances& at, bool many) {
   const std::string_view words = wordsFor(what).reason;
   if (words.empty()) return {};
-  const Texts texts = what.visit(ForReason{at, many});
+  Texts texts = what.visit(ForReason{at, many});
+  if (!at.suspects.empty()) {
+    texts.push_back({"suspects", Phrase(at.names).gap(at.suspects)});
+    texts.push_back({"isCutShort", yes(at.isCutShort)});
+  }
   const Server& its = at.step.after;
   const Leader* leader = its.as<Leader>();
   Moment moment{.server = its.id,

@@ -159,7 +159,11 @@ struct StepFacts {
   void take(const Kind& kind) {
     tell(kind);
   }
-  void take(const ElectionTimerSet&) { before.timerSet = step.time; }
+  void take(const ElectionTimerSet& f) {
+    before.remember(step.time, f);
+    if (!f.down.empty())
+      tell(Said{Phrase(at.names)("% {is|are} down", f.down), f.down, f.forgotten});
+  }
   void take(ElectionTimedOut f) {
     if (before.timerSet) f.waited = step.time - *before.timerSet;
     tell(f);
@@ -301,7 +305,20 @@ struct StepFacts {
 
 }  // namespace
 
+void Remembered::remember(Time now, const ElectionTimerSet& timer) {
+  if (timer.down.empty()) {
+    timerSet = now;
+    isCutShort = false;
+    return;
+  }
+  suspects = timer.down;
+  isCutShort = isCutShort || timer.deadline < electionDeadline;
+}
+
 void Remembered::remember(const Server& server) {
+  if (server.leader()) suspects = {};
+  if (const Follower* follower = server.as<Follower>())
+    electionDeadline = follower->electionDeadline;
   role = roleOf(server);
   if (role != RoleName::Leader) {
     heldBack = 0;
@@ -319,7 +336,9 @@ std::vector<Fact> factsOf(const Step& step, const Names& names, Remembered& befo
                   .at = {.step = step,
                          .names = names,
                          .term = before.term,
-                         .configuration = before.configuration}};
+                         .configuration = before.configuration,
+                         .suspects = before.suspects,
+                         .isCutShort = before.isCutShort}};
   facts.facts.reserve(8);  // few steps have more
   std::vector<Fact> all = facts.all();
   before.remember(step.after);

@@ -22,7 +22,11 @@ struct Remembered {
   // By peer, if the leader holds back entries that the peer lacks: the nextIndex that it probes, or
   // 0 because too much is in flight.
   std::vector<std::optional<Index>> held = {};
+  ServerSet suspects = {};     // of its last hint, until it has a leader again
+  bool isCutShort = false;     // a hint has shortened its present election timeout
+  Time electionDeadline = {};  // of a follower
 
+  void remember(Time now, const ElectionTimerSet& timer);
   // The state of a server after its start or a step.
   void remember(const Server& server);
 };
@@ -40,6 +44,8 @@ struct Circumstances {
   Term term;
   Configuration configuration;
   std::optional<CatchUpGivenUp> givenUp = {};
+  ServerSet suspects = {};  // these two as in Remembered, before the step
+  bool isCutShort = false;
 };
 
 // The reason: "C has already voted for B in term 2 (§5.2)". Empty if the fact needs none. With

@@ -13,14 +13,16 @@ constexpr Row rows[] = {
     // Elections (§5.2).
     is<ElectionTimedOut>(
         "'s election timeout[|s]{waited? ($waited)} elapse[s]",
-        "{preVoted?no majority would vote for it in term $nextTerm <thesis §9.6>|role=follower?it "
+        "{isCutShort?the hint that $suspects {is|are} down has cut it short <§5.6>|"
+        "preVoted?no majority would vote for it in term $nextTerm <thesis §9.6>|role=follower?it "
         "has not heard from {leaderId?leader $leaderId|a leader}{waited? for $waited} <§5.2>|it "
         "has no majority of the votes in term $currentTerm <§5.2>}"),
     is<BecameCandidate>(
         "become[s] [a candidate|candidates] in term $currentTerm",
         "{leadershipTransfer?leader $from told it to start an election <thesis "
         "§3.10>|preVotes?$preVotes would vote for it: $share, a majority{isJoint? of each} <thesis "
-        "§9.6>|it has not heard from a leader <§5.2>}{standsIn?; it is set not to lead, but has "
+        "§9.6>|isCutShort?it has a hint that $suspects {is|are} down <§5.6>|"
+        "it has not heard from a leader <§5.2>}{standsIn?; it is set not to lead, but has "
         "entries that other candidates lack<>}{isVoter?|; its removal is not committed yet, "
         "so the others may need it <thesis §4.2.2>}"),
     is<VotesRequested>("ask[s] $from{again? again} for {its vote|their votes}",
@@ -69,7 +71,8 @@ constexpr Row rows[] = {
     is<PreVoteGranted>("tell[s] $candidate that [it|they] would vote for it in term $standing",
                        "{leadershipTransfer?the leader wants to transfer leadership to $candidate "
                        "and will complete its log first <thesis §3.10>|[$server has|they have] "
-                       "not heard from a leader lately, and $logs <thesis §9.6>}"),
+                       "{suspects?a hint that $suspects {is|are} down|not heard from a leader "
+                       "lately}, and $logs <thesis §9.6>}"),
     is<PreVoteRefused>(
         "tell[s] $candidate that [it|they] would not vote for it",
         "{why=hearsLeader?$heard <thesis §9.6>|why=oldTerm?term $term {isCurrent?has "

@@ -72,7 +72,10 @@ constexpr auto worldRows = std::to_array<Row>({
                 "longest, to make room <thesis §6.3>}"),
 
     // Texts and expectations of the scenario's author, and findings.
-    is<Said>("$text"),
+    is<Said>("{down?take[s] the hint that }$text{forgotten? and forget[s] [its|their] leader}",
+             "{down?{isBound?a lease may last, so no election starts before its end <thesis "
+             "§6.4.1>|followers then take turns to start an election early, which is safe at any "
+             "time <§5.6>}}"),
     is<Expected>("{holds?As|Not as} expected{watch?, this {holds?|should }"
                  "{watch=never?never|always} hold{holds?s}}: $text"),
     is<WhyAsked>("Why \"$condition\" {holds?holds|does not hold}"),

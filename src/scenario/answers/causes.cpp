@@ -120,9 +120,13 @@ struct Causes::Chain {
   // Elections.
   void operator()(const ElectionTimedOut& f) const {
     const Time since = fact.time - f.waited.value_or(Duration(0));
-    const Fact* remark = latest<trace::Said>({});  // that the scenario cuts the timeout short
+    const Fact* remark = latest<trace::Said>(ServerId{0});  // that a step cuts the timeout short
     if (remark && remark->step + 1 == fact.step && remark->time == fact.time) {
       out.push_back(trace::deed(*remark, all.names_) + ".");
+    }
+    if (const Fact* hint = latest<trace::Said>(fact.server); hint && hint->time >= since) {
+      add(hint);
+      if (const auto leader = hint->as<trace::Said>()->forgotten) addSilence(*leader, since);
     }
     if (f.preVoted) return addRefusals<PreVoteRefused, PreVote>(since);
     if (f.role == RoleName::Candidate) return addRefusals<VoteRefused, RequestVote>(since);

@@ -111,6 +111,13 @@ Form<ServerAction> crash() {
   return out;
 }
 
+// `suspect: A` gives the hint to all others, `suspect: {servers: A, by: B}` to some.
+Form<Suspect> suspicion() {
+  return mappingOf<Suspect>("a suspicion", {{"servers", &Suspect::servers, servers(),
+                                             "`servers`, such as {servers: A, by: B}"},
+                                            {"by", &Suspect::by, servers()}});
+}
+
 Form<std::vector<ChangeDisks::One>> diskFaults() {
   Form<std::vector<Target>> whose = servers();
   whose.print = [](const std::vector<Target>& all, const ServerNames& names) {
@@ -189,6 +196,7 @@ std::vector<ActionField> allActions() {
       verb("resume", Resume),
       verb("snapshot", Snapshot),
       verb("time out", TimeOut),
+      action("suspect", suspicion()),
       action("transfer", transfer()),
       action("partition", partition()),
       action("cut", &Cut::arrows, oneOrMore(link(When::InTheRun)), &Cut::up, false),

@@ -76,6 +76,10 @@ struct TransferLeadership {
   Target from = {.kind = Target::Kind::Leader};
   Target to;
 };
+struct Suspect {  // a hint that servers are down, which may be false
+  std::vector<Target> servers = {};
+  std::vector<Target> by = {{.kind = Target::Kind::Others}};
+};
 struct DiskAction {  // disk: {A: stalls}
   enum class Verb : std::uint8_t { Stall, Fail, Mend, FlipBit, Lose };
   Verb verb = Verb::Stall;
@@ -142,7 +146,7 @@ struct Written : Position {
 struct AnyAction {
   using Kinds = std::variant<Propose, ReadKey, ChangeMembers, ServerAction, ChangeDisks, Partition,
                              Cut, Heal, ChangeNetwork, ArrangeMessages, Note, NameServers, Expect,
-                             AskWhy, Watch, TransferLeadership, DrawAnew>;
+                             AskWhy, Watch, TransferLeadership, DrawAnew, Suspect>;
 };
 
 struct Action {

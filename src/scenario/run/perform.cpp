@@ -122,6 +122,19 @@ struct Run::Doing {
     acted = meant;
   }
 
+  void operator()(const Suspect& action) {
+    const ServerSet down = resolve(action.servers);
+    const ServerSet by = those(resolve(action.by, down) - down,
+                               [&](ServerId id) { return isIn(StateWord::Running, id, world); });
+    if (by.empty()) refuse("the hint goes to no other server that runs");
+    for (ServerId id : by) {
+      if (world.mayTakeHints(id)) continue;
+      refuse("% could break another server's lease after a hint: set `leases` on all servers", id);
+    }
+    if (!cannot.empty()) return;
+    for (ServerId id : by) world.hint(id, down, run);
+  }
+
   void operator()(const Propose& action) {
     const std::optional<ServerId> to = whomToAsk(action.to, "accepts no command");
     if (!to) return;

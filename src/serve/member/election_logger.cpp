@@ -57,12 +57,13 @@ class ElectionLogger final : public StepListener {
   void stepped(Time now, const Input& input, const Effects& effects,
                const raft::Server& after) override {
     if (after.currentTerm != known_.term) reported_.clear();
-    bool setsTimer = false;
+    const ElectionTimerSet* timer = nullptr;
     for (const Fact& fact : effects.facts) {
-      if (isWorthLogging(fact)) return reportStep({now, input, effects, after});
-      setsTimer = setsTimer || fact.is<ElectionTimerSet>();
+      if (const auto* it = fact.as<ElectionTimerSet>()) timer = it;
+      const bool isHint = timer && !timer->down.empty();
+      if (isHint || isWorthLogging(fact)) return reportStep({now, input, effects, after});
     }
-    if (setsTimer) known_.timerSet = now;
+    if (timer) known_.remember(now, *timer);
     known_.remember(after);
   }
 
@@ -70,7 +71,8 @@ class ElectionLogger final : public StepListener {
   void reportStep(const trace::Step& step) {
     for (const trace::Fact& fact : trace::factsOf(step, memberNames(), known_)) {
       if (fact.is<LeaderHeard>()) reported_.clear();
-      if (isWorthLogging(fact) && reported_.insert(deduplicationKey(fact)).second)
+      const bool isHint = fact.is<trace::Said>();
+      if ((isHint || isWorthLogging(fact)) && reported_.insert(deduplicationKey(fact)).second)
         writeLog(logEntryOf(fact));
     }
   }
@@ -98,7 +100,9 @@ LogEntry logEntryOf(const trace::Fact& fact) {
   const bool changesRole =
       fact.is<trace::Started, BecameCandidate, BecameLeader, BecameFollower, SteppedDown>();
   // "started" is the name of the runtime's event.
-  const std::string_view name = fact.is<trace::Started>() ? "becameFollower" : kindName(fact);
+  const std::string_view name = fact.is<trace::Started>() ? "becameFollower"
+                                : fact.is<trace::Said>()  ? "leaderSuspected"
+                                                          : kindName(fact);
   return {.kind = changesRole ? "role" : "election",
           .event = std::string(name),
           .message = capitalized(trace::sentence(fact, memberNames())) + ".",
