@@ -27,6 +27,10 @@ class Liveness {
   void onMessage(const Envelope& envelope);
   // More bytes of a large frame have arrived from that peer.
   void onLargeFrame(ServerId from);
+  // These have crashed, so their silence has no excuse.
+  void forget(const ServerSet& down) {
+    for (const ServerId peer : down) peers_.erase(peer);
+  }
   // This member has applied entries from `began` until now.
   void onApplied(Time began);
   // Call it before anything judges a peer's silence, and at least once in a heartbeat interval.
