@@ -170,7 +170,7 @@ class LocalCluster(ClusterProgram):
                        r"Member (\d) becomes a candidate in term (\d+).*"
                        r"Member \d votes for member \1 in term \2: member \d has not voted.*"
                        r"Member \1 becomes leader of term \2: .* have voted for it: 2 of 3")
-        self.said(run, f"election timeout .* it has not heard from leader member {leader} for ")
+        self.said(run, f"the hint that member {leader} is down has cut it short")
         self.type_in(run, f"status\nstart {leader}\nstart {leader}\nkill 4\nget x")
         self.said(run, rf"(?s)member {leader}  port \d+  down.*runs already.*from 1 to 3.*Type `")
         self.said(run, rf"(?s)Member {leader} restarts as a follower.*Member {leader} accepts")
