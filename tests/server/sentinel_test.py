@@ -155,18 +155,8 @@ class WithoutALeader(ServerTest):
         self.assertEqual(idle.call("PUBLISH", "news", "b"), 1)
         self.assertEqual(subscriber.read().plain(), ["message", "news", "b"])
         self.assertNotIn(DISMISSAL, member.run.log.read_text())
-
-    def test_a_killed_leader_is_replaced_although_no_timeout_elapses(self):
-        cluster = self.cluster(*PATIENT)
-        leader = cluster.leader()
-        for member in cluster.followers():
-            member.stop()
-            member.start("--election-timeout", f"{PATIENCE}s")
-            self.assertEqual(member.call("SET", "x", 1), "OK")
-        followers = [each for each in cluster if each is not leader]
-        until(lambda: len(sentinels_at(followers[0])) == 2, "a link between the followers")
-        leader.kill()
-        self.assertEqual(followers[0].call("INCR", "x"), 2)
+        self.assertIn("is down has cut it short",
+                      "".join(each.run.log.read_text() for each in cluster))
 
     def test_a_member_without_a_majority_does_not_wait_for_the_timeout(self):
         cluster = self.cluster("--timeout", "1h")
