@@ -75,8 +75,8 @@ Result<FlagValues> givenFlags(const Subcommand& command, const CLI::App& app) {
     values[flag.name] = {given[0], name};
   }
   for (const std::string& word : app.remaining()) {
-    if (command.operands == nullptr || word.starts_with('-'))
-      return notDone(unexpectedArgument(command, word));
+    const bool isFlag = word.starts_with('-') && (word != "-" || !command.takesDash);
+    if (command.operands == nullptr || isFlag) return notDone(unexpectedArgument(command, word));
     command.operands->push_back(word);
   }
   return values;

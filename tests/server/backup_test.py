@@ -117,12 +117,13 @@ class Backup(BackupTest):
         self.expect(run(*self.words(cluster[0].port)), 1, "No backup was saved")
         self.expect_only(b"older")
 
-    def fetching(self, size, piece):
+    def fetching(self, size, piece, stdout=None):
         """A backup from a stand-in for a member that sends one piece. Also gives its socket."""
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         listener.settimeout(PATIENCE)
         child = self.enterContext(subprocess.Popen(
-            [PROGRAM, *self.words(listener.getsockname()[1])], stderr=subprocess.PIPE, text=True))
+            [PROGRAM, *self.words(listener.getsockname()[1])], stdout=stdout,
+            stderr=subprocess.PIPE, text=True))
         self.addCleanup(child.kill)
         member = self.enterContext(listener.accept()[0])
         for command, reply in ((["PING"], b"+PONG\r\n"), (["RAFT", "BACKUP"], b":%d\r\n" % size),
@@ -147,6 +148,39 @@ class Backup(BackupTest):
         child, _ = self.fetching(len(whole), whole[:100] + b"wrong" + whole[105:])
         self.assertIn("wrong checksum", child.communicate(timeout=PATIENCE)[1])
         self.expect_only(b"older")
+
+    def test_a_pipe_gets_only_the_backup_and_a_terminal_nothing(self):
+        server = self.single(*PATIENT)
+        fill(server, 25, size=100_000)
+        saved, self.file = self.file, "-"
+
+        def backup(stdout, *flags):
+            return subprocess.run([PROGRAM, *self.words(server.port), *flags], stdout=stdout,
+                                  stderr=subprocess.PIPE, cwd=self.folder, timeout=PATIENCE,
+                                  check=False)
+        done = backup(subprocess.PIPE, "--json")
+        self.assertEqual(done.returncode, 0)
+        self.assertEqual(json.loads(done.stderr)["bytes"], saved.write_bytes(done.stdout))
+        self.assertEqual(contents(self.plain_member().start("--restore", saved)), contents(server))
+        reader, writer = os.pipe()
+        self.addCleanup(os.close, writer)
+        os.close(reader)
+        done = backup(writer)
+        self.assertEqual((done.returncode, b"Broken pipe" in done.stderr), (1, True))
+        with self.subTest("terminal"), terminal() as (_, program):
+            done = backup(program)
+            self.assertEqual((done.returncode, b"is a terminal" in done.stderr), (2, True))
+
+    def test_a_lost_member_and_wrong_bytes_leave_the_output_short(self):
+        whole = (RELEASE / "store.backup").read_bytes()
+        saved, self.file = self.file, "-"
+        for piece in (whole[:100], whole[:-5] + b"wrong"):
+            with saved.open("wb") as output:
+                child, member = self.fetching(len(whole), piece, output)
+            member.shutdown(socket.SHUT_WR)
+            self.assertIn("is incomplete", child.communicate(timeout=PATIENCE)[1])
+            self.assertEqual(child.returncode, 1)
+            self.expect(run("inspect", saved), 1, f"was written with {len(whole)}")
 
 
 class Restore(BackupTest):

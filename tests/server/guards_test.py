@@ -180,6 +180,7 @@ class Hosts(Guards):
     def test_the_page_has_only_the_members_names_and_probes_have_any(self):
         port = self.port()
         member = self.member("--peer-listen", f"127.0.0.1:{port}", "--advertise", "store.test:1",
+                             "--http-hosts", "Page.test,ingress.test",
                              peer=f"db1.test:{port}").start()
 
         def status(path, host):
@@ -188,12 +189,19 @@ class Hosts(Guards):
                 it.request("GET", path, headers={"hOsT": host, "X-Host": "other"})
                 return it.getresponse().status
         for host in ("127.0.0.1:1", "192.0.2.1", "[::1]", "[::1]:80", "LocalHost:9", "DB1.test.",
-                     "store.test"):
+                     "store.test", "page.test", "ingress.test:443"):
             self.assertEqual(status("/page.json", host), 200, host)
         for host in ("other.test", "localhost.other.test:80", "127.0.0.1.other.test", ".", ":80"):
             self.assertEqual([status(path, host) for path in ("/", "/page.json")], [403, 403], host)
         for path in ("/metrics", "/livez", "/readyz"):
             until(lambda: status(path, "service.test") == 200, path)
+
+    def test_a_further_name_has_no_port_and_no_wildcard(self):
+        for hosts in ("a.test,b.test:80", "*.test", "http://a.test", ","):
+            done = subprocess.run(self.member("--http-hosts", hosts).command, text=True,
+                                  capture_output=True, timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertRegex(done.stderr, "--http-hosts.*such as db.example.com")
 
 
 class Hangup(Guards):
@@ -213,11 +221,12 @@ class Hangup(Guards):
         self.shows(member, {'raftlab_alarm{name="certificateExpiring"}': 1, "raftlab_problem": 0})
         until(lambda: "'own.pem' expires at" in member.call("RAFT", "STATUS"), "the alarm")
 
-        password.write_text("new\n", "utf-8")
+        # One file is bad at any time, since the member also reloads without a signal.
         (self.folder / "own.key").write_text("half a key", "utf-8")
+        password.write_text("new\n", "utf-8")
         self.reload(member, "Cannot use 'own.key' as --tls-key")
-        tls = self.certify(365)
         password.write_text("", "utf-8")
+        tls = self.certify(365)
         self.reload(member, "is empty")
         self.assertEqual(member.call("PING"), "PONG")
 

@@ -22,7 +22,7 @@ Verbs:
   add HOST:PORT     admit the member with this --peer, which was started with --wait-for-add
   remove NUMBER     take a member out for good
   transfer [NUMBER] let that member lead, or any other than the leader
-  backup FILE       save all data, for `raftlab serve --restore FILE`
+  backup FILE       save all data, for `raftlab serve --restore FILE`; - is standard output
   snapshot          let this member save its state, so that its next start is short
   set-time          set the cluster's time back to the clocks'; keys keep the time they have left
 
@@ -222,7 +222,8 @@ Subcommand adminSubcommand() {
           .footer = adminFooter,
           .flags = all,
           .run = [flags] { return runAdmin(*flags); },
-          .operands = &flags->words};
+          .operands = &flags->words,
+          .takesDash = true};
 }
 
 }  // namespace raft::serve

@@ -163,6 +163,22 @@ Flag membersFlag(std::string name, std::vector<std::string>& out, std::string he
   return {std::move(name), "HOST:PORT,...", std::move(help), set};
 }
 
+Flag hostsFlag(std::string name, std::vector<std::string>& out, std::string help) {
+  const auto set = [&out](std::string given) -> Result<> {
+    std::ranges::replace(given, ',', ' ');
+    std::istringstream list(given);
+    for (std::string each; list >> each; out.push_back(each)) {
+      if (runtime::parseAddress(each + ":80")) continue;
+      return notDone(
+          text::quoted(each) +
+          " is no host name: expected one such as db.example.com, without a port or '*'");
+    }
+    if (out.empty()) return notDone("the list is empty: expected names such as db.example.com");
+    return {};
+  };
+  return {std::move(name), "HOST,...", std::move(help), set};
+}
+
 node::OptionNames flagNames() {
   return {.prefix = "",
           .address = "--peer",

@@ -42,6 +42,8 @@ Flag listenFlag(std::string name, std::string& out, const std::string& help);
 // The address of a member, and a list of them with commas.
 Flag memberFlag(std::string name, std::string& out, const std::string& help);
 Flag membersFlag(std::string name, std::vector<std::string>& out, std::string help);
+// Host names without ports, with commas.
+Flag hostsFlag(std::string name, std::vector<std::string>& out, std::string help);
 
 // For the runtime's messages: the flags of `serve` that set raft::Options.
 node::OptionNames flagNames();

@@ -24,6 +24,7 @@ struct Subcommand {
   bool hasSettings = false;  // the environment and the file of --settings set its flags, too
   std::function<int()> run;  // after the flags are set; returns the exit code
   std::vector<std::string>* operands = nullptr;  // takes the words that are no flags; null: none
+  bool takesDash = false;                        // "-" is an operand
 };
 
 Subcommand serveSubcommand();

@@ -80,8 +80,8 @@ void Monitor::route(const HttpRequest& request, const HttpServer::Respond& respo
   if (!isOwnHost(request.host, addresses_)) {
     return respond({HTTP_STATUS_FORBIDDEN,
                     "This member does not show its page under this name. Use its IP address, "
-                    "localhost, or the name in its --http, --listen, --advertise or --peer. A "
-                    "proxy must send one of these as the header Host.\n"});
+                    "localhost, or the name in its --http, --listen, --advertise or --peer. To "
+                    "admit another name, add it to --http-hosts.\n"});
   }
   respond(path == "/page.json" ? pageData() : staticFile(path));
 }

@@ -7,7 +7,6 @@
 #include "runtime/system.h"
 #include "runtime/tls.h"
 #include "serve/flags/settings_file.h"
-#include "serve/member/log.h"
 
 namespace raft::serve {
 
@@ -46,11 +45,6 @@ Result<ClientCredentials> readCredentials(const ServerSettings& settings) {
                               runtime::sinceEpochOf<std::chrono::system_clock>());
   if (!invalid.empty()) return notDone(invalid);
   return ClientCredentials{*password, *admin, std::move(*tls)};
-}
-
-void logFailedReload(const Error& error) {
-  writeLog({"other", "reloadFailed",
-            "This member keeps the certificates and the password that it had. " + error.message});
 }
 
 Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword) {

@@ -22,7 +22,6 @@ struct ClientCredentials {
 
 // Reads the files again. It fails if one is bad, or the certificate is not valid at present.
 Result<ClientCredentials> readCredentials(const ServerSettings& settings);
-void logFailedReload(const Error& error);
 
 // It fails if a client's password would make it an admin.
 Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword);

@@ -19,6 +19,7 @@
 #include "serve/member/election_logger.h"
 #include "serve/member/log.h"
 #include "serve/member/memory_bound.h"
+#include "serve/member/reloader.h"
 #include "serve/member/replication_logger.h"
 #include "serve/member/server.h"
 #include "text/text.h"
@@ -35,7 +36,7 @@ Examples:
 
 The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
-1000 bytes, and a KiB 1024. SIGHUP reloads the certificates and the passwords. More: docs/server.md.
+1000 bytes, and a KiB 1024. Changed certificates and passwords are reloaded. More: docs/server.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
 or port, or a release that is too old for its cluster, 75 try again: the disk is full, or the
 machine does not have its name or address yet, 130 ended by a second signal.)";
@@ -143,6 +144,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
   redis::Limits& limits = all.limits;
   std::vector<Flag> flags = {
       listenFlag("http", all.http, "Where to show metrics, probes and a page"),
+      hostsFlag("http-hosts", all.httpHosts, "Further host names under which the page answers"),
       logFormatFlag(out.logsJson),
       switchFlag("log-replication", out.logsReplication,
                  "Log the way of each write, if they are rare"),
@@ -310,6 +312,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   Options& member = settings.member;
   member.names = flagNames();
   member.onEvent = logNodeEvent;
+  Reloader reloader(settings);
   Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(server.error(), logsJson);
   if (!settings.http.empty()) {
@@ -327,7 +330,8 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
       server = StoreServer::open(settings);
       if (!server) return refuseToServe(server.error(), logsJson);
     }
-    if (takeReloadRequest()) (*server)->reload();
+    if (takeReloadRequest()) reloader.reload(**server);
+    reloader.poll(**server);
     ::poll(nullptr, 0, pollMilliseconds);
   }
   writeLog(

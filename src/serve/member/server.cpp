@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <filesystem>
+#include <future>
 #include <optional>
 #include <random>
 
@@ -108,10 +109,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!settings_.http.empty()) {
       Result<std::unique_ptr<HttpServer>> http = HttpServer::open(settings_.http);
       if (!http) return std::unexpected(http.error());
-      monitor_ =
-          std::make_unique<Monitor>(std::move(*http), std::vector{settings_.http, settings_.listen,
-                                                                  settings_.advertised.clients,
-                                                                  options.address, options.listen});
+      std::vector<std::string> hosts = settings_.httpHosts;
+      hosts.insert(hosts.end(), {settings_.http, settings_.listen, settings_.advertised.clients,
+                                 options.address, options.listen});
+      monitor_ = std::make_unique<Monitor>(std::move(*http), std::move(hosts));
       monitor_->isReadyOnlyAsVoter = !options.bootstrap.empty();
       options.listener = meter_ = std::make_shared<StepMeter>(options.listener);
     }
@@ -139,21 +140,20 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   Status status() const override { return member_->status(); }
 
   // The members' files are the last that can fail, so either all changes or nothing does.
-  void reload() override {
-    const Result<ClientCredentials> fresh = readCredentials(settings_);
-    if (!fresh) return logFailedReload(fresh.error());
-    const auto install = [this, fresh = *fresh](const Result<>& reloaded) {
-      if (!reloaded) return logFailedReload(reloaded.error());
+  Result<> reload(const ClientCredentials& fresh) override {
+    const auto outcome = std::make_shared<std::promise<Result<>>>();
+    const auto install = [this, fresh, outcome](const Result<>& reloaded) {
+      if (!reloaded) return outcome->set_value(reloaded);
       setPasswords(shared_.service, fresh.password, fresh.adminPassword);
       shared_.member->setPassword(shared_.service.password);
       if (tls_) {
         *tls_ = std::move(*fresh.tls);
         certificates = runtime::validitiesOf(tls_->native_handle(), settings_.tls);
       }
-      writeLog({"other", "reloaded",
-                "This member has read its certificates and its password again, if it has any."});
+      outcome->set_value({});
     };
     member_->reloadTls(install, {});
+    return outcome->get_future().get();
   }
 
  private:

@@ -8,6 +8,8 @@
 
 namespace raft::serve {
 
+struct ClientCredentials;
+
 // It runs on threads of its own, which block all signals. Any thread may call it.
 class StoreServer {
  public:
@@ -18,9 +20,9 @@ class StoreServer {
   virtual ~StoreServer() = default;
 
   virtual Status status() const = 0;
-  // Reads the password and the files of TLS again, and logs the outcome. Open connections stay. If
-  // one file is bad, nothing changes.
-  virtual void reload() = 0;
+  // Reads the members' files of TLS again, and puts them and `fresh` in force. Open connections
+  // stay. If one file is bad, nothing changes.
+  virtual Result<> reload(const ClientCredentials& fresh) = 0;
 };
 
 }  // namespace raft::serve

@@ -38,7 +38,8 @@ struct ServerSettings {
   bool restoreAwaitsBootstrap = false;  // until all of --bootstrap are known to be empty
   AdvertisedAddresses advertised = {};
   std::string sentinelName = "raftlab";
-  std::string sentinelListen = {};  // a port that is only a Sentinel; empty: none
+  std::string sentinelListen = {};          // a port that is only a Sentinel; empty: none
+  std::vector<std::string> httpHosts = {};  // further names under which the page answers
 
   std::chrono::seconds idleSeconds() const {
     return std::chrono::ceil<std::chrono::seconds>(idleTimeout);
