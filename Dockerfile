@@ -1,5 +1,5 @@
 # Two images: `server` has the store alone, and `grader` adds the program raftlab and Python.
-# docs/containers.md shows their use, and tools/containers.py tests them.
+# `server` is the default. docs/containers.md shows their use, and tools/containers.py tests them.
 ARG BASE=debian:bookworm-slim
 
 FROM ${BASE} AS server-build
@@ -40,3 +40,6 @@ COPY --from=grader-build /stage/grader/share /usr/local/share/raftlab
 USER 10001:10001
 ENTRYPOINT ["raftlab"]
 CMD ["help"]
+
+# A build without --target gives the last stage.
+FROM server

@@ -74,11 +74,11 @@ class Images:
         self.call("add", "--quiet", container, system, "/")
         self.call("commit", "--quiet", "--rm", container, "base")
 
-    def build(self, target: str) -> None:
-        """The second target finds the layers that it shares with the first."""
+    def build(self, target: str | None = None) -> None:
+        """A later build finds the layers that it shares with an earlier one."""
+        flags = ["--target", target, "--tag", target] if target else ["--tag", "default"]
         subprocess.run([*self.buildah, "build", "--isolation", "chroot", "--pull-never", "--layers",
-                        "--build-arg", "BASE=base", "--target", target, "--tag", target, str(ROOT)],
-                       check=True)
+                        "--build-arg", "BASE=base", *flags, str(ROOT)], check=True)
 
 
 class Container:
@@ -222,6 +222,8 @@ def check_all(folder: pathlib.Path, base: pathlib.Path | None) -> None:
     services = yaml.safe_load((ROOT / "compose.yaml").read_bytes())["services"]
     with contextlib.closing(Images(folder)) as images:
         images.import_base(base or bootstrap(folder / "base"))
+        images.build()
+        expect(Container(images, "default").entrypoint, ["raftlab-server"], "the default image")
         images.build("server")
         check_cluster(images, services, folder)
         images.build("grader")
