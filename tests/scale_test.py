@@ -21,6 +21,7 @@ from support import manual
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/hunting.md"
+SBATCH = ROOT / "deploy/slurm/hunt.sbatch"
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 SSHD = shutil.which("sshd", path="/usr/sbin:/usr/local/sbin:" + os.environ["PATH"])
 PARTS = 5
@@ -128,9 +129,7 @@ class Parts(Scale):
     def test_shellcheck_has_nothing_to_say(self):
         if not shutil.which("shellcheck"):
             self.skipTest("shellcheck is not installed")
-        for name in ("hunt-part.sh", "hunt.sbatch"):
-            self.file(f"home/hunt/{name}", block(f"file: {name}"))
-            self.succeeds("shellcheck", name)
+        self.succeeds("shellcheck", "hunt-part.sh", SBATCH)
 
 
 class Parallel(Scale):
@@ -178,7 +177,7 @@ class Parallel(Scale):
 
 class Schedulers(Scale):
     def test_the_batch_script_of_slurm_hunts_the_part_of_its_task(self):
-        script = self.file("home/hunt/hunt.sbatch", block("file: hunt.sbatch"))
+        script = self.file("home/hunt/hunt.sbatch", SBATCH.read_text("utf-8"))
         self.assertIn("\n#SBATCH --array=0-99\n", script.read_text())
         self.succeeds("bash", "-n", script)
         self.succeeds("bash", script, SLURM_ARRAY_TASK_ID="2")

@@ -110,12 +110,14 @@ dev   python3-yaml        module:yaml              the Python module yaml
 "
 # With systemd, installing one of these starts a server that listens on a port. So they are not
 # installed there: the test of hunts on many machines runs without ssh, the benchmark without etcd,
-# and the test of the metrics without promtool. The test with HAProxy is skipped.
+# and the test of the metrics without promtool. The tests with HAProxy and Slurm are skipped.
 if [[ ! -d /run/systemd/system ]]; then
   NEEDS+="dev openssh-server /usr/sbin/sshd OpenSSH's server
 peers etcd-server etcd etcd 3.4
 dev nutcracker /usr/sbin/nutcracker twemproxy 0.5
 dev haproxy /usr/sbin/haproxy HAProxy
+slurm slurmctld /usr/sbin/slurmctld Slurm's controller and commands, and MUNGE
+slurm slurmd /usr/sbin/slurmd Slurm's daemon for nodes
 dev prometheus promtool Prometheus's promtool
 dev systemd systemd-analyze systemd"
 fi
