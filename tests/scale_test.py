@@ -188,7 +188,7 @@ class Schedulers(Scale):
             import yaml
         except ImportError:
             self.skipTest("the Python module yaml is not installed")
-        job = yaml.safe_load(block("file: hunt.yaml"))
+        job = yaml.safe_load((ROOT / "deploy/kubernetes/hunt.yaml").read_text("utf-8"))
         self.assertEqual((job["apiVersion"], job["kind"]), ("batch/v1", "Job"))
         spec = job["spec"]
         self.assertEqual((spec["completionMode"], spec["completions"]), ("Indexed", 100))
@@ -198,9 +198,7 @@ class Schedulers(Scale):
         self.assertEqual([volume["name"] for volume in container["volumeMounts"]],
                          [volume["name"] for volume in spec["template"]["spec"]["volumes"]])
         self.assertEqual(container["workingDir"], container["volumeMounts"][0]["mountPath"])
-        self.assertIn("\nCOPY . /raftlab\n", block("file: hunt.Dockerfile"))
-        self.assertIn("\n!hunt-part.sh\n", (ROOT / ".dockerignore").read_text("utf-8"))
-        command = [word.replace("/raftlab/", f"{self.folder}/") for word in container["command"]]
+        command = [word.replace("/script/", f"{self.folder}/") for word in container["command"]]
         self.succeeds(*command, JOB_COMPLETION_INDEX="2")
         self.expect_parts(2)
 

@@ -4,4 +4,4 @@ if ! command -v shellcheck >/dev/null; then
   echo "shellcheck is not installed"
   exit 77
 fi
-shellcheck -x raftlab dev .ci/run tools/*.sh
+shellcheck -x raftlab dev .ci/run tools/*.sh tests/deploy/support/*.sh

@@ -4,14 +4,10 @@ With the privilege, it runs in namespaces of its own: for small disks, and for a
 only loopback, so that no name reaches a resolver. Without it, those tests are skipped.
 """
 import contextlib
-import ctypes
 import errno
-import fcntl
 import json
 import os
 import re
-import socket
-import struct
 import subprocess
 import unittest
 
@@ -19,19 +15,9 @@ from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import inspected, run
 from server.support.servers import PATIENT, encode
 from support import manual
-from support.process import ROOT, until
+from support.process import ROOT, isolate, until
 
 TRY_AGAIN = 75
-
-
-def isolate():
-    """Moves this process into new namespaces for mounts and the network, if it may."""
-    new_mounts, new_network, set_flags, up = 0x20000, 0x40000000, 0x8914, 1
-    if ctypes.CDLL(None).unshare(new_mounts | new_network) != 0:
-        return False
-    with socket.socket() as handle:
-        fcntl.ioctl(handle, set_flags, struct.pack("16sH22x", b"lo", up))
-    return subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode == 0
 
 
 def fill(disk):

@@ -22,6 +22,7 @@ USUAL = {
 FOLDERS = {
     "cli": ("cli", USUAL | {"needs": ("raftlab",)}),
     "compatibility": ("released", USUAL | {"needs": ("raftlab",), "sanitizers": False}),
+    "deploy": ("deploy", USUAL | {"sanitizers": False}),
     "grader": ("grade", USUAL | {"needs": ("raftlab",)}),
     "house": ("house", USUAL | {"sanitizers": False}),
     "runtime": ("runtime", USUAL | {"needs": ("bank",), "computes": False}),

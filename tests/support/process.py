@@ -1,17 +1,21 @@
 """What the tests share that start processes on loopback."""
 
 import contextlib
+import ctypes
+import fcntl
 import os
 import pathlib
 import pty
 import socket
+import struct
+import subprocess
 import tempfile
 import time
 import unittest
 
 from support.programs import ROOT
 
-__all__ = ["PATIENCE", "ROOT", "ProcessTest", "terminal", "until"]
+__all__ = ["PATIENCE", "ROOT", "ProcessTest", "isolate", "terminal", "until"]
 
 PATIENCE = 90  # seconds; only a test that fails waits so long
 
@@ -24,6 +28,16 @@ def until(condition, what):
             raise AssertionError(f"waited in vain for {what}")
         time.sleep(0.02)
     return result
+
+
+def isolate():
+    """Moves this process into new namespaces for mounts and the network, if it may."""
+    new_mounts, new_network, set_flags, up = 0x20000, 0x40000000, 0x8914, 1
+    if ctypes.CDLL(None).unshare(new_mounts | new_network) != 0:
+        return False
+    with socket.socket() as handle:
+        fcntl.ioctl(handle, set_flags, struct.pack("16sH22x", b"lo", up))
+    return subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode == 0
 
 
 @contextlib.contextmanager

@@ -1,0 +1,38 @@
+# The alerts of docs/monitoring.md, and one for when no member is left to tell of the others.
+# {} stands for the members of the release.
+Down:
+  expr: absent(up{} == 1)
+  severity: critical
+  summary: Prometheus reaches no member.
+NoLeader:
+  expr: raftlab_leader_id{} == 0
+  severity: critical
+  summary: This member serves no command. If all say so, the majority is lost.
+Problem:
+  expr: raftlab_problem{} == 1
+  summary: This member has a problem. Its page and `admin status` tell which.
+MemberDiverged:
+  expr: raftlab_member_diverged{} == 1
+  severity: critical
+  summary: A member's data is wrong. Replace it.
+MemberDown:
+  expr: raftlab_member_up{} == 0
+  summary: A member is down or cut off, so the cluster survives one failure less.
+FrequentElections:
+  expr: increase(raftlab_leader_changes_total{}[15m]) > 3
+  summary: The network or a disk is too slow for the election timeout.
+MemberLags:
+  expr: raftlab_member_lag_entries{} > 10000
+  summary: A member does not keep up.
+SlowDisk:
+  expr: histogram_quantile(0.99, rate(raftlab_sync_duration_seconds_bucket{}[5m])) > 0.1
+  summary: The disk is slow, and each write waits for a majority of disks.
+Alarm:
+  expr: raftlab_alarm{} == 1
+  summary: This member has the alarm {{ $labels.name }}.
+MemoryNearlyFull:
+  expr: raftlab_data_bytes{} > 0.9 * (raftlab_data_limit_bytes{} > 0)
+  summary: Writes will soon get OOM.
+FailedRequests:
+  expr: rate(raftlab_failed_requests_total{}[5m]) > 0
+  summary: Clients get errors.

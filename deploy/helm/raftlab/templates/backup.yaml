@@ -1,0 +1,39 @@
+{{- if .Values.backup.schedule }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ .Release.Name }}-backup
+  {{- include "raftlab.metadata" . | nindent 2 }}
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  # With Forbid, one job that hangs would prevent all later backups.
+  concurrencyPolicy: Replace
+  jobTemplate:
+    spec:
+      template:
+        metadata:
+          labels: {{- include "raftlab.labels" . | nindent 12 }}
+            app.kubernetes.io/component: backup
+        spec:
+          restartPolicy: Never
+          {{- include "raftlab.pod" . | nindent 10 }}
+            - name: backups
+              persistentVolumeClaim: {claimName: {{ quote .Values.backup.claim }}}
+          containers:
+            - name: backup
+              {{- include "raftlab.container" . | nindent 14 }}
+              command:
+                - sh
+                - -ec
+                - |
+                  raftlab-server admin --settings /etc/raftlab/raftlab.conf \
+                    --server {{ include "raftlab.clientHost" . }}:7001 \
+                    backup "{{ .Release.Name }}-$(date -u +%Y%m%dT%H%M%SZ).backup"
+                  ls {{ .Release.Name }}-????????T??????Z.backup |
+                    head -n -{{ int .Values.backup.keep }} | xargs -r rm -v
+              workingDir: /backups
+              resources: {requests: {cpu: 100m}, limits: {memory: 256Mi}}
+              volumeMounts:
+                - {name: backups, mountPath: /backups}
+                - {name: settings, mountPath: /etc/raftlab, readOnly: true}
+{{- end }}

@@ -1,0 +1,27 @@
+{{- /* The rules that values.schema.json cannot state with a clear message. */}}
+{{- $name := .Release.Name }}
+{{- $members := int .Values.members }}
+
+{{- /* It names a service, and with "-backup" a CronJob, whose limit is 52. */}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) }}
+  {{- fail "The release's name must begin with a letter, with no dot and up to 45 characters." }}
+{{- end }}
+
+{{- if and .Values.backup.schedule (not .Values.backup.claim) }}
+  {{- fail "backup.schedule needs a volume for the files. Set backup.claim." }}
+{{- end }}
+
+{{- /* Most volumes attach to one node at a time. */}}
+{{- if and .Values.restore (ne $members 1) }}
+  {{- fail "restore needs members=1. When that member is ready, clear restore and raise members." }}
+{{- end }}
+
+{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- range untilStep $members (dig "spec" "replicas" 0 $present | int) 1 }}
+  {{- $pod := printf "%s-%d" $name . }}
+  {{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
+    {{- if and (eq .type "Ready") (eq .status "True") }}
+      {{- fail (printf "members: %s still votes. First take it out with `admin remove`." $pod) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,59 @@
+# docs/kubernetes.md shows the use of these values.
+
+image:
+  repository: raftlab  # no image is published: build the Dockerfile, and push it to your registry
+  tag: ""  # default: the chart's appVersion
+  pullSecrets: []  # names of secrets
+
+# 1, 3, 5 or 7. Before you lower it, remove the members of the last pods.
+members: 3
+# Holds the version of the store, so that you can roll an upgrade back. 0 lets it rise.
+maxVersion: 0
+
+# Each pod's request and limit, in Mi or Gi; at least 768Mi. max-memory follows from it.
+memory: 2Gi
+# Each pod's request. There is no limit, since a throttled leader misses its heartbeats.
+cpu: 500m
+# Each member's volume. Kubernetes refuses a change of these after the installation.
+storage:
+  size: 8Gi
+  class: ""  # default: the cluster's
+
+# An existing secret with the key `password`. Default: a random one, named as the release.
+passwordSecret: ""
+# An existing secret with tls.crt, tls.key and ca.crt, for TLS between members and for clients.
+tlsSecret: ""
+# Only members reach the members' port.
+networkPolicy: true
+
+# Further flags of `raftlab serve`, such as `election-timeout: 1s`.
+settings: {}
+# Further host names of the members' page, such as that of an ingress.
+httpHosts: []
+clusterDomain: cluster.local
+
+# `required` gives each member a node of its own. `preferred` also runs on fewer nodes.
+spread: required
+nodeSelector:
+  kubernetes.io/arch: amd64  # members on different architectures refuse each other
+tolerations: []
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+backup:
+  claim: ""  # an existing PersistentVolumeClaim for the files
+  schedule: ""  # of the CronJob, such as "0 3 * * *"
+  keep: 7  # files
+# The name of the backup with which a new release begins. It needs `members: 1`.
+restore: ""
+
+# A PodMonitor and alerts, for the Prometheus Operator.
+prometheus:
+  enabled: false
+  labels: {}  # those by which your Prometheus selects them

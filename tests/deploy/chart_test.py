@@ -1,0 +1,111 @@
+"""Lints and renders the Helm chart, without a cluster."""
+
+import importlib.util
+import os
+import re
+import subprocess
+import unittest
+
+from deploy.support.helm import CHART, installed
+from support import manual, programs
+from support.marks import SLOW, mark
+from support.skips import need
+
+MARK = mark(tier=SLOW)  # It installs Helm.
+yaml = programs.module("yaml")
+ALL_OPTIONS = ("tlsSecret=tls,passwordSecret=mine,maxVersion=2,spread=preferred,storage.class=fast,"
+               "backup.claim=files,backup.schedule=@daily,restore=a.backup,members=1,"
+               "prometheus.enabled=true,prometheus.labels.release=ours,podAnnotations.a=b,"
+               "image.pullSecrets={pull},httpHosts={page.example},settings.no-scripts=true")
+
+
+def helm(*words):
+    return subprocess.run([installed("helm") / "helm", *words], env={"KUBECONFIG": os.devnull},
+                          capture_output=True, text=True, check=False)
+
+
+def render(values, flag="--set"):
+    """The objects by their kind."""
+    done = helm("template", "store", CHART, flag, values)
+    assert done.returncode == 0, done.stderr
+    return {each["kind"]: each for each in yaml.safe_load_all(done.stdout) if each}
+
+
+def settings(objects):
+    return dict(re.findall("(.*) = (.*)", objects["ConfigMap"]["data"]["raftlab.conf"]))
+
+
+class Chart(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        need(importlib.util.find_spec("yaml"), "the Python module yaml")
+        installed("helm")
+
+    def test_it_passes_the_lint(self):
+        for values in ("", ALL_OPTIONS):
+            done = helm("lint", "--strict", CHART, "--set", values)
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_it_has_the_version_of_the_project(self):
+        project = (programs.ROOT / "CMakeLists.txt").read_text()
+        version = re.search(r"project\(raftlab VERSION (\S+)", project)[1]
+        chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
+        self.assertEqual((chart["version"], chart["appVersion"]), (version, version))
+        self.assertIn(f"$IMAGE:{version}", manual.page("kubernetes"))
+
+    def test_options_add_their_objects(self):
+        usual, full = render(""), render(ALL_OPTIONS)
+        self.assertEqual(usual.keys() - full.keys(), {"Secret"})
+        self.assertEqual(full.keys() - usual.keys(), {"CronJob", "PodMonitor", "PrometheusRule"})
+        self.assertNotIn("insecure", settings(full))
+        self.assertIn("page.example,", settings(full)["http-hosts"])
+
+    def test_only_members_reach_their_port(self):
+        objects = render("")
+        rules = objects["NetworkPolicy"]["spec"]["ingress"]
+        self.assertEqual([each.get("from") for each in rules if {"port": 8001} in each["ports"]],
+                         [[{"podSelector": objects["StatefulSet"]["spec"]["selector"]}]])
+
+    def test_a_setting_restarts_the_members_and_their_number_does_not(self):
+        usual, five, held = (render(each)["StatefulSet"]["spec"]["template"]
+                             for each in ("", "members=5", "maxVersion=2"))
+        self.assertEqual(five, usual)
+        self.assertNotEqual(held, usual)
+
+    def test_a_large_number_keeps_its_digits(self):
+        objects = render("settings.script-instructions=100000000", "--set-json")
+        self.assertEqual(settings(objects)["script-instructions"], "100000000")
+
+    def test_the_memory_of_the_manual_is_nine_tenths_of_the_limit(self):
+        for memory, limit in (("768Mi", 768), ("2Gi", 2048), ("64Gi", 65536)):
+            mib = {key: int(value[:-3]) for key, value in
+                   settings(render(f"memory={memory}")).items() if value.endswith("MiB")}
+            needed = (3 * mib["max-memory"] + 3 * mib["snapshot-after"]
+                      + 2 * 4 * max(8, mib["max-reply"]) + mib["script-memory"] + 320)
+            self.assertAlmostEqual(needed, 0.9 * limit, delta=3)
+
+    def test_it_has_the_alerts_of_the_manual(self):
+        [group] = render(ALL_OPTIONS)["PrometheusRule"]["spec"]["groups"]
+        table = manual.section(manual.page("monitoring"), "Alerts")
+        self.assertCountEqual(
+            [each["expr"].replace('{job="default/store"}', "") for each in group["rules"]],
+            ["absent(up == 1)", *re.findall(r"^\| `(.*?)` \|", table, re.M)])
+
+    def test_it_refuses_bad_values(self):
+        for values, message in {
+            "members=4": "members.*one of 1, 3, 5, 7",
+            "replicas=3": "'replicas' not allowed",
+            "memory=2GB": r"memory.*Mi\|Gi",
+            "memory=767Mi": "at least 768Mi",
+            "maxVersion=new": "maxVersion.*want integer",
+            "backup.keep=0": "backup/keep.*minimum",
+            "backup.schedule=@daily": "Set backup.claim",
+            "restore=a.backup": "restore needs members=1",
+            "settings.data=/tmp": "settings.data is the chart's",
+            "settings.max-reply=1GiB": "Set settings.max-memory",
+        }.items():
+            with self.subTest(values):
+                done = helm("template", "store", CHART, "--set", values)
+                self.assertEqual(done.returncode, 1)
+                self.assertRegex(done.stderr, message)
+        self.assertIn("45 characters", helm("template", "a" * 46, CHART).stderr)

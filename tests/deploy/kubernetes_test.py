@@ -1,0 +1,158 @@
+"""Follows docs/kubernetes.md, and the Job of docs/hunting.md, on Kubernetes' own control plane."""
+
+import functools
+import json
+import shutil
+import ssl
+
+from deploy.support.control_plane import ControlPlaneTest
+from deploy.support.kubelet import CORE, DOMAIN
+from deploy.support.load import Load, lost, redis
+from support import manual
+from support.marks import THOROUGH, mark
+from support.process import until
+from support.programs import program
+
+MARK = mark(tier=THOROUGH, timeout=1800)
+MEMBERS = [f"store-{number}.store-members" for number in range(3)]
+
+
+@mark(needs=("raftlab-server",))
+class Chart(ControlPlaneTest):
+    def test_the_steps_of_the_page_lose_no_write_and_share_no_lock(self):
+        shutil.copy(program("raftlab-server"), self.folder / "image/raftlab-server")
+        self.env |= {"IMAGE": "raftlab", "NEW_TAG": "next"}
+        self.followed = []
+        self.section("Certificates")
+        self.section("Install")
+        self.password = (self.folder / "password").read_text()
+        self.opener.open(f"http://store.{DOMAIN}:7101/").close()  # A foreign name would get 403.
+        holders = [self.leader, *(functools.partial(self.client, each) for each in MEMBERS[1:])]
+        with Load(self.client, holders) as self.load:
+            self.check(3)
+            for step in (self.restart, self.upgrade, self.scale, self.replace_a_volume,
+                         self.renew_secrets, self.delete_all_pods, self.back_up_and_restore):
+                step()
+                self.check(3)
+        print(f"{len(self.load.written)} writes, {len(self.load.held)} holders of the lock")
+        self.assertEqual(self.followed, manual.blocks(manual.page("kubernetes")))
+
+    def section(self, heading):
+        text = manual.section(manual.page("kubernetes"), heading, subsections=False)
+        self.follow(text)
+        self.followed += manual.blocks(text)
+
+    def client(self, name="store", port=7001, password=None):
+        return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,
+                           socket_timeout=10, socket_connect_timeout=2, decode_responses=True,
+                           ssl=name.startswith("store"), ssl_check_hostname=True,
+                           ssl_ca_certs=str(self.folder / "ca.crt"))
+
+    def leader(self):
+        address = self.client(port=26379).sentinel_get_master_addr_by_name("raftlab")
+        if not address:
+            raise redis.ConnectionError("no leader")
+        return self.client(address[0].removesuffix(f".{DOMAIN}"), address[1])
+
+    def status(self):
+        return json.loads(self.shell("admin --json status"))
+
+    def pods(self):
+        """The node of each member's pod, by its uid."""
+        items = self.api(f"{CORE}/pods?labelSelector=app.kubernetes.io/instance=store,"
+                         "app.kubernetes.io/component=member")["items"]
+        return {each["metadata"]["uid"]: each["spec"]["nodeName"] for each in items}
+
+    def check(self, count):
+        self.load.await_progress()
+        self.assertEqual(self.load.conflicts(), [])
+        self.assertEqual(len(set(self.pods().values())), count)
+        self.assertEqual([each["voter"] for each in self.status()["members"]], [True] * count)
+        for number in range(count):
+            self.assertFalse(lost(self.load.written, self.client(f"store-{number}.store-members")))
+        self.shell("kubectl wait pdb/store --for=jsonpath={.status.disruptionsAllowed}=1")
+
+    def restart(self):
+        before = self.pods()
+        self.section("Restart")
+        self.assertFalse(before.keys() & self.pods().keys())
+
+    def delete_all_pods(self):
+        self.shell("kubectl delete pods --all && kubectl rollout status statefulset store")
+
+    def upgrade(self):
+        self.section("Upgrade")
+        until(lambda: self.status()["version"] == 3, "version 3")
+
+    def scale(self):
+        before = self.pods()
+        self.section("Grow")
+        self.check(5)
+        self.assertIn("store-3 still votes", self.attempt("change --set members=3").stderr)
+        self.section("Shrink")
+        self.assertEqual(self.pods(), before)
+
+    def replace_a_volume(self):
+        self.section("Replace a volume")
+        self.assertIn("This is member 6 ", self.shell("admin status"))
+
+    def accepts(self, member, password):
+        try:
+            return self.client(member, password=password).ping()
+        except (redis.AuthenticationError, redis.ResponseError):
+            return False
+
+    def renew_secrets(self):
+        starts, old = len(self.processes), self.password
+        self.section("Renew secrets")
+        new = (self.folder / "new-password").read_text().strip()
+        for member in MEMBERS:
+            until(lambda: self.accepts(member, new), "the new password")
+            self.assertTrue(self.accepts(member, old))
+            self.assertEqual(ssl.get_server_certificate((f"{member}.{DOMAIN}", 7001)),
+                             (self.folder / "tls.crt").read_text())
+        self.password = new
+        self.section("Drop the old password")
+        until(lambda: not any(self.accepts(each, old) for each in MEMBERS), "the old one's end")
+        self.assertEqual(len(self.processes), starts)
+
+    def back_up_and_restore(self):
+        folder = self.claim("backups", "ReadWriteOnce")
+        earlier = [folder / f"store-2000010{day}T030000Z.backup" for day in range(1, 8)]
+        foreign = folder / "store-2-20000101T030000Z.backup"
+        for each in (foreign, *earlier):
+            each.touch()
+        written = list(self.load.written)
+        self.section("Back up")
+        *kept, newest = sorted(folder.glob("*.backup"))
+        self.assertEqual(kept, [foreign, *earlier[1:]])
+        self.section("Restore")
+        self.shell("helm install nightly deploy/helm/raftlab --wait --set passwordSecret=store,"
+                   f"members=1,backup.claim=backups,restore={newest.name},"
+                   "memory=768Mi,spread=preferred")
+        for member in ("nightly-0.nightly", "copy-0.copy", "copy-1.copy", "copy-2.copy"):
+            self.assertFalse(lost(written, self.client(f"{member}-members")))
+
+
+@mark(needs=("raftlab",))
+class Hunt(ControlPlaneTest):
+    def edit(self, name, old, new):
+        path = self.folder / name
+        self.assertIn(old, path.read_text())
+        path.write_text(path.read_text().replace(old, new))
+
+    def test_the_job_hunts_each_part_and_ends_at_a_bad_flag(self):
+        shutil.copy(program("raftlab"), self.folder / "image/raftlab")
+        blocks = {each.note: each.code for each in manual.blocks(manual.page("hunting"))}
+        (self.folder / "hunt-part.sh").write_text(blocks["file: hunt-part.sh"])
+        self.edit("hunt-part.sh", "size=100000", "size=4")
+        self.edit("deploy/kubernetes/hunt.yaml", "completions: 100", "completions: 3")
+        shared = self.claim("hunt", "ReadWriteMany")
+        commands = blocks["run: kubernetes"]
+        self.shell(commands)
+        self.assertIn("seeds 1..12: 12 runs", self.shell(f"raftlab report {shared}/found/*"))
+
+        self.shell("kubectl delete job/hunt configmap/hunt")
+        self.edit("hunt-part.sh", "--out", "--uot")
+        self.shell(commands.replace("condition=Complete", "condition=Failed"))
+        self.assertIn("reason: PodFailurePolicy", self.shell("kubectl get job hunt -o yaml"))
