@@ -72,7 +72,7 @@ void saveTo(SnapshotSink& sink, const State& state) {
 // Runs `load`, and returns whether its result means success. A refusal that counted as success
 // would lose data: the next snapshot replaces the good one.
 template <class M, class Load>
-bool loadSucceeds(const Load& load) {
+bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr) {
   using Returned = std::remove_cvref_t<decltype(load())>;
   constexpr bool isItself = std::is_reference_v<decltype(load())> && std::derived_from<M, Returned>;
   if constexpr (std::is_void_v<Returned> || isItself) {
@@ -80,10 +80,10 @@ bool loadSucceeds(const Load& load) {
     return true;
   } else if constexpr (std::same_as<Returned, bool>) {
     return load();
-  } else if constexpr (std::signed_integral<Returned>) {
-    return load() >= 0;
-  } else if constexpr (std::unsigned_integral<Returned>) {
-    return load() != static_cast<Returned>(-1);
+  } else if constexpr (std::integral<Returned>) {
+    const Returned result = load();
+    if (isAmbiguous != nullptr) *isAmbiguous = result != 0;
+    return result == 0 || (result > 0 && result != static_cast<Returned>(-1));
   } else if constexpr (std::same_as<Returned, std::errc> ||
                        std::same_as<Returned, std::error_code>) {
     return load() == Returned();
@@ -100,13 +100,16 @@ bool loadSucceeds(const Load& load) {
 template <Loads M>
 bool loadFrom(SnapshotSource& source, M& state) {
   if constexpr (requires { state.load(source); }) {
-    return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(source); });
+    return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(source); },
+                           &source.isAmbiguous);
   } else {
     std::string_view bytes = source.read(source.left());  // load() may consume it
     if constexpr (requires { state.load(bytes, source.version); }) {
-      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes, source.version); });
+      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes, source.version); },
+                             &source.isAmbiguous);
     } else {
-      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes); });
+      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes); },
+                             &source.isAmbiguous);
     }
   }
 }

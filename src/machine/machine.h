@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "machine/forms.h"
+#include "machine/mark.h"
 #include "machine/state_machine.h"
 
 namespace raft::machine {
@@ -30,6 +31,10 @@ class Machine {
   virtual MachineVersion knownVersion() const { return 1; }
   // As in state_machine.h.
   virtual void onTimeSet(Duration /*from*/, Duration /*to*/) {}
+  // As in mark.h. keepsState() never changes.
+  virtual bool keepsState() const { return false; }
+  virtual Mark storedMark() const { return {}; }
+  virtual void commit(const Mark& /*mark*/) {}
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
@@ -74,6 +79,18 @@ class MachineOf final : public Machine {
   MachineVersion knownVersion() const override { return knownVersion_; }
   void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
     if constexpr (requires { state_->onTimeSet(from, to); }) state_->onTimeSet(from, to);
+  }
+  bool keepsState() const override { return KeepsState<M>; }
+  Mark storedMark() const override {
+    if constexpr (KeepsState<M>) return state_->storedMark();
+    return {};
+  }
+  void commit([[maybe_unused]] const Mark& mark) override {
+    if constexpr (KeepsState<M>) {
+      static_assert(std::is_void_v<decltype(state_->commit(mark))>,
+                    "commit() returns void, and reports a failure by an exception");
+      state_->commit(mark);
+    }
   }
 
  private:

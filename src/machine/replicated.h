@@ -69,6 +69,16 @@ class ReplicatedState {
   // for its version, version() is that version.
   Machine::Frozen freeze();
   bool load(SnapshotSource& source);
+  // Whether the machine's load() may have failed all the same. No snapshot may follow then.
+  bool isDoubtful = false;
+
+  // For a machine that keepsState().
+  Mark storedMark() const;
+  void commit(const Mark& mark);
+  // The machine has the entries up to this one, so apply() does not give them to it.
+  void skipUpTo(Index index) { skipped_ = index; }
+  // As load(), and leaves the machine's state as it is.
+  bool loadHeader(SnapshotSource& source);
 
   const Machine& machine() const { return *machine_; }
   const std::vector<MemberRecord>& members() const { return state_.members; }
@@ -89,7 +99,7 @@ class ReplicatedState {
   void applyCommands(Index index, std::uint64_t seed, const CommandBatch& batch,
                      std::vector<std::string>& replies);
   Applied raise(const RaiseVersion& raise);
-  Applied setTime(const SetTime& set);
+  Applied setTime(Index index, const SetTime& set);
   bool acceptIfNext(const CommandBatch& batch);
   void change(const Bootstrap&);
   void change(const UpdateMember&);
@@ -100,6 +110,7 @@ class ReplicatedState {
 
   Machine* machine_;
   State state_ = {};
+  Index skipped_ = 0;
 };
 
 }  // namespace raft::machine

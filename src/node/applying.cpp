@@ -7,6 +7,7 @@ namespace raft::node {
 // An entry may take long, so the peers and the disk first get their work.
 void RunningNode::applyCommitted() {
   applier_.setLimit(announcer_.announce());
+  applier_.setDurable(server_.durableIndex, log_.durableSnapshot());
   if (host_.now() < applyingDueAt()) return applier_.saveIfDue();
   forwardCalls();
   inbox_.proposeQueued();

@@ -40,6 +40,8 @@ constexpr std::uint64_t maxPendingBlockReads = 64;
 // is too slow ever to catch up. The rest is for the snapshot's age, and for delays.
 constexpr std::uint64_t backlogPerSnapshotByte = 2;
 constexpr std::uint64_t backlogPerSnapshotAfterByte = 4;
+// Each member keeps entries behind its snapshot: this part of that, or of snapshotAfterBytes.
+constexpr std::uint64_t tailDivisor = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
 

@@ -65,6 +65,8 @@ struct Error {
     // Of the member.
     CorruptState,  // save() has set SnapshotSink::isCorrupt; the data folder is not harmed
     RestoreDue,    // see node::Settings::bootstrapsFromBackup
+    // Of an alarm.
+    StateNotFresh,  // a new object of the class has another state than at the first start
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

@@ -54,7 +54,7 @@ void RunningNode::close(const Reason& why) {
   const bool saves =
       why.code == Error::Code::Stopped && log_.problem().empty() && !detector_.hasDiverged();
   phase_ = saves ? Phase::Saving : Phase::Closing;
-  if (saves) applier_.requestSnapshot(applier_.lastCommands());
+  if (saves && !applier_.keepsState()) applier_.requestSnapshot(applier_.lastCommands());
   reporter_.onStopped(why);
   calls_.expire(Time::max(), reporter_.whyStopped());
 }

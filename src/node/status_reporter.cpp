@@ -10,10 +10,10 @@ namespace raft::node {
 
 namespace {
 
-// Nothing is wrong yet.
+// Nothing need be wrong yet.
 bool isWarning(const Alarm& alarm) {
   return alarm.code == Error::Code::CertificateExpiring ||
-         alarm.code == Error::Code::DiskNearlyFull;
+         alarm.code == Error::Code::StateNotFresh || alarm.code == Error::Code::DiskNearlyFull;
 }
 
 bool keepsEmptyMemberOut(const Alarm& alarm) {

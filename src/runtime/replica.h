@@ -172,7 +172,8 @@ class Replica {
   }
 
   // Saves a snapshot at this member, so that its next start applies no earlier command again. Gives
-  // the index of the last entry in it, once that is durable.
+  // the index of the last entry in it, once that is durable. If save() gives no bytes, the log is
+  // kept, and the index is that of the older snapshot, or 0.
   Result<Index> snapshot(TimeLimit timeout = {}) {
     return wait<Index>(timeout, [&](auto done) { member_->snapshot(std::move(done), timeout); });
   }

@@ -43,10 +43,10 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
       hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
-Result<> recoverFolder(const std::string& path, machine::Machine& machine) {
+Result<> recoverFolder(const std::string& path, const node::GetMachine& machine) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
-  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, machine);
+  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, machine());
   if (!survivor) return refusedBy(survivor.error().followedBy("Nothing was changed."));
   const auto cluster = node::recoverAlone(**folder, std::move(*survivor), randomSeed());
   if (cluster) return {};
@@ -55,9 +55,12 @@ Result<> recoverFolder(const std::string& path, machine::Machine& machine) {
 
 // Runs a rescue with a new machine, and with the stack that the machine has in a member.
 Result<> withNewMachine(const Member::MakeMachine& make, const std::string& failure,
-                        const std::function<Result<>(machine::Machine&)>& rescue) {
+                        const std::function<Result<>(const node::GetMachine&)>& rescue) {
   try {
-    return callWithFullStack([&] { return rescue(*make()); });
+    return callWithFullStack([&] {
+      std::unique_ptr<machine::Machine> made;  // only when the folder is locked
+      return rescue([&]() -> auto& { return *(made = make()); });
+    });
   } catch (...) {
     return notDone(Error::Code::Exception, failure + " " + exceptionSentence("The state machine"));
   }
@@ -81,7 +84,7 @@ RestoreTarget examineTarget(const std::string& path, const std::string& data) {
 }
 
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
-                               machine::Machine& machine) {
+                               const node::GetMachine& machine) {
   const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return refusedBy(place.error());
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
@@ -126,7 +129,7 @@ Result<> Member::restore(const Options& options, const std::string& path, const 
   Result<> checked = checkOptions(options);
   if (checked) checked = checkAddresses(options.names.address, {options.address}, options.names);
   if (!checked) return checked;
-  const auto rescue = [&](machine::Machine& machine) -> Result<> {
+  const auto rescue = [&](const node::GetMachine& machine) -> Result<> {
     const Result<Restored> restored = restoreBackup(path, options, machine);
     if (!restored) return std::unexpected(restored.error());
     return {};
@@ -135,8 +138,9 @@ Result<> Member::restore(const Options& options, const std::string& path, const 
 }
 
 Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
-  return withNewMachine(make, folder + " was not recovered.",
-                        [&](machine::Machine& machine) { return recoverFolder(folder, machine); });
+  return withNewMachine(make, folder + " was not recovered.", [&](const node::GetMachine& machine) {
+    return recoverFolder(folder, machine);
+  });
 }
 
 }  // namespace raft::runtime

@@ -6,6 +6,7 @@
 
 #include "machine/machine.h"
 #include "node/result.h"
+#include "node/storage/rescue.h"
 #include "runtime/options.h"
 #include "runtime/posix_folder.h"
 #include "wal/backup_file.h"
@@ -27,9 +28,9 @@ enum class RestoreTarget : std::uint8_t {
 RestoreTarget examineTarget(const std::string& path, const std::string& data);
 
 // Founds a cluster of one in the folder of `member`, which is made if it is missing. A refusal
-// leaves no new file or folder. `machine` must be new. It runs on the caller's thread.
+// leaves no new file or folder. It runs on the caller's thread.
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
-                               machine::Machine& machine);
+                               const node::GetMachine& machine);
 
 // Locks the folder of a stopped member for a recovery, and creates none.
 Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);

@@ -28,6 +28,8 @@ class CommitAnnouncer {
   void onClientsAt(ServerId follower);
   // Tells the leader if this member has calls or watchers.
   void tick(bool hasCalls);
+  // As Node::keepAlive().
+  void keepAlive();
 
  private:
   struct Audience {

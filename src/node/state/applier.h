@@ -14,6 +14,7 @@
 #include "node/host.h"
 #include "node/result.h"
 #include "node/settings.h"
+#include "node/state/resume.h"
 #include "wal/folder.h"
 
 namespace raft::node {
@@ -26,21 +27,27 @@ class Applier {
     std::function<void()> loaded;
     std::function<void(const Error&)> loadFailed;
     std::function<void(const wal::Error&)> saveFailed;
+    std::function<void()> discarded;  // a snapshot was empty
   };
 
-  // `state` was loaded from the snapshot up to `index`, whose size is `snapshotBytes`.
+  // `state` was resumed from the snapshot up to that index.
   Applier(Host& host, wal::Folder& folder, const Settings& settings, machine::ReplicatedState state,
-          Index index, std::uint64_t snapshotBytes, std::uint64_t seed, Callbacks callbacks);
+          Index snapshot, const Resumed& resumed, std::uint64_t seed, Callbacks callbacks);
 
   void add(const Apply& entries) { queue_.push_back(entries); }
   // Drops the queued entries, and loads the snapshot file of that index.
-  void restore(Index index);
+  void restore(Index index, Term term);
+  // A machine that keeps its state gets nothing before the log has synced it. So its mark is beyond
+  // the log only in a stale data directory.
+  void setDurable(Index entries, Index snapshot);
+  bool keepsState() const { return keepsState_; }
 
   // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an
   // Unreadable entry, the caller must add no more.
   void turn();
   bool hasWork() const {
-    return isMachineAvailable() && !queue_.empty() && (!limit_ || lastApplied_ < *limit_);
+    return isMachineAvailable() && !queue_.empty() && (!limit_ || lastApplied_ < *limit_) &&
+           (!keepsState_ || lastApplied_ < durableEntries_);
   }
   // Entries after this one wait. Nothing: none waits.
   void setLimit(std::optional<Index> last) { limit_ = last; }
@@ -80,7 +87,10 @@ class Applier {
   void onSaved(Index index, std::uint64_t size, const Backlog& covered);
   void onSaveFailed(const wal::Error& error);
   void save();
+  void onDiscarded();
+  void loadIfDue();
   void load();
+  void noteDoubt();
   void scheduleSnapshot(std::uint64_t lastSize);
 
   Host& host_;
@@ -91,6 +101,10 @@ class Applier {
   Random random_;
   std::deque<Apply> queue_ = {};
   std::vector<std::string> replies_ = {};
+  const bool keepsState_ = state_.machine().keepsState();
+  Mark mark_;  // of lastApplied_, or of pendingRestore_
+  Index durableEntries_ = 0;
+  Index durableSnapshot_ = 0;
   Index lastApplied_;
   std::optional<Index> limit_ = {};
   Index lastSaved_ = 0;

@@ -13,7 +13,10 @@ namespace raft::node {
 // The state may shrink while a follower still fetches a large snapshot.
 void Compactor::noteSnapshot(Index saved, std::uint64_t bytes) {
   const Leader* leader = server_.as<Leader>();
-  const bool hasOlder = leader && (saved > server_.log.baseIndex() || leader->beyond.backlog);
+  const bool hasOlder =
+      leader && (saved > server_.log.baseIndex() ||
+                 (leader->beyond.backlog && leader->beyond.backlog->bytes > tail_.bytes));
+  snapshotBytes_ = bytes;
   largestSnapshotBytes_ = hasOlder ? std::max(largestSnapshotBytes_, bytes) : bytes;
 }
 
@@ -42,7 +45,36 @@ bool Compactor::shouldCompact(Index saved, const ServerSet& connected) {
     if (now < compactAt_ && !those(followers, isBehind).empty()) return false;
   }
   compactAt_ = Time::max();
+  keepTail(saved);
   return true;
+}
+
+// Without the first entry, so that a new member gets the snapshot.
+void Compactor::keepTail(Index saved) {
+  const Log& log = server_.log;
+  const std::uint64_t limit = std::min(snapshotBytes_, settings_.snapshotAfterBytes) / tailDivisor;
+  if (tail_.log.lastIndex() != log.baseIndex())
+    tail_.log = Log(log.baseIndex(), log.baseTerm(), {});
+  const auto logWith = [&](Index index) -> const Log& {
+    return index > log.baseIndex() ? log : tail_.log;
+  };
+  Backlog kept;
+  Index base = saved;
+  for (; base > std::max(tail_.log.baseIndex(), Index{1}); base = base - 1) {
+    const std::uint64_t bytes = sizeof(Entry) + logWith(base)[base].command.bytes().size();
+    if (kept.bytes + bytes > limit) break;
+    kept.bytes += bytes;
+  }
+  kept.log = Log(base, logWith(base).term(base), {});
+  for (Index index = base + 1; index <= saved; ++index) kept.log.append(logWith(index)[index]);
+  tail_ = std::move(kept);
+}
+
+void Compactor::lendTail() {
+  Leader* leader = server_.as<Leader>();
+  if (!leader || tail_.bytes == 0 || tail_.log.lastIndex() != server_.log.baseIndex()) return;
+  Rare<Backlog>& backlog = leader->beyond.backlog;
+  if (!backlog || backlog->log.baseIndex() > tail_.log.baseIndex()) backlog = Backlog(tail_);
 }
 
 // The machine's worker removes the files, so that a removal cannot overtake a load.

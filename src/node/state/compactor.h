@@ -12,7 +12,7 @@ namespace raft::node {
 
 class Compactor {
  public:
-  Compactor(Host& host, wal::Folder& folder, const Settings& settings, const Server& server)
+  Compactor(Host& host, wal::Folder& folder, const Settings& settings, Server& server)
       : host_(host), folder_(folder), settings_(settings), server_(server) {}
 
   // Call it before shouldCompact(). `bytes` is the size of the newest snapshot, saved or loaded.
@@ -21,7 +21,11 @@ class Compactor {
   std::uint64_t maxBacklogBytes() const;
   // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected
   // followers that lag a little, because they would need the whole snapshot.
+  // If it returns true, it has kept the last of those entries, and the caller must compact.
   bool shouldCompact(Index saved, const ServerSet& connected);
+  // Call it after each step. A leader gets the kept entries as its backlog, so that a member that
+  // was down for a moment needs no snapshot.
+  void lendTail();
   // `durable` is the snapshot that the log on the disk names. Removes the older files, except those
   // that a follower is fetching.
   void removeOldSnapshots(Index durable);
@@ -33,13 +37,16 @@ class Compactor {
 
  private:
   bool shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const;
+  void keepTail(Index saved);
 
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
-  const Server& server_;
+  Server& server_;
   Time compactAt_ = Time::max();            // even if followers still lag
   std::uint64_t largestSnapshotBytes_ = 0;  // of those from which a follower may be catching up
+  std::uint64_t snapshotBytes_ = 0;
+  Backlog tail_ = {};  // in each role, since any voter may lead next
   Index removedBefore_ = 0;
   std::vector<Index> spared_ = {};  // by the last removal
   std::uint32_t pendingRemovals_ = 0;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/words.h"
+#include "raft/random.h"
 #include "wal/format.h"
 #include "wal/snapshot_file.h"
 
@@ -16,11 +17,15 @@ class FileSink final : public SnapshotSink {
   explicit FileSink(wal::SnapshotWriter& writer) : writer_(writer) {}
   void write(std::string_view bytes) override {
     if (result_) result_ = writer_.write(bytes);
+    if (!bytes.empty()) ++pieces_;
   }
+  // The first piece is the header of the ReplicatedState.
+  bool hasMachinesBytes() const { return pieces_ > 1; }
   const wal::Result<>& result() const { return result_; }
 
  private:
   wal::SnapshotWriter& writer_;
+  std::uint64_t pieces_ = 0;
   wal::Result<> result_ = {};
 };
 
@@ -61,25 +66,61 @@ class FileSource final : public SnapshotSource {
   wal::Result<> result_ = {};
 };
 
+bool savesSameBytes(const machine::ReplicatedState& state, wal::BlockReader& reader) {
+  ByteSum loaded;
+  for (std::uint64_t i = 0; i < reader.blocks(); ++i) loaded.write(reader.block(i).value_or(""));
+  ByteSum saved;
+  state.save(saved);
+  return saved.value == loaded.value;
+}
+
+wal::Result<bool> loadPart(wal::BlockReader& reader, machine::ReplicatedState& state,
+                           SnapshotPart part) {
+  if (part == SnapshotPart::Header) {
+    FileSource source(reader);
+    const bool isLoaded = state.loadHeader(source);
+    if (!source.result()) return std::unexpected(source.result().error());
+    return isLoaded;
+  }
+  return loadBlocks(reader, [&](SnapshotSource& source) {
+    if (!state.load(source)) return false;
+    // Its next commit would hide the doubt from each later start.
+    if (state.machine().keepsState()) return !source.isAmbiguous;
+    state.isDoubtful = source.isAmbiguous && !savesSameBytes(state, reader);
+    return true;
+  });
+}
+
 }  // namespace
 
+void ByteSum::write(std::string_view bytes) {
+  for (const char byte : bytes) value += hashWith(1, static_cast<std::uint8_t>(byte));
+}
+
+wal::Error doubtfulLoad() {
+  return {wal::Error::Code::Refused,
+          "The state machine's load() has returned a positive number, which may be an error code, "
+          "and save() does not give the loaded bytes. So the last snapshot and the log are kept. "
+          "Let load() return a bool, and start the member again."};
+}
+
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
-                                        const machine::Machine::Frozen& save) {
+                                        const machine::Machine::Frozen& save, IfEmpty ifEmpty) {
   const auto writer = wal::SnapshotWriter::create(folder, index, "saved", blockBytes);
   if (!writer) return std::unexpected(writer.error());
   FileSink sink(**writer);
   save(sink);
   if (sink.isCorrupt) return std::unexpected(corruptState());
   if (!sink.result()) return std::unexpected(sink.result().error());
+  if (ifEmpty == IfEmpty::Discard && !sink.hasMachinesBytes()) return 0;
   return (*writer)->finish();
 }
 
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
-                                        machine::ReplicatedState& state) {
+                                        machine::ReplicatedState& state, SnapshotPart part) {
   const auto reader = wal::openSnapshot(folder, index);
   if (!reader) return std::unexpected(reader.error());
-  const wal::Result<bool> isLoaded =
-      loadBlocks(**reader, [&](SnapshotSource& source) { return state.load(source); });
+  const wal::Result<bool> isLoaded = loadPart(**reader, state, part);
   if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
   if (const MachineVersion known = state.machine().knownVersion(); state.version() > known) {

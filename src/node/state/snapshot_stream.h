@@ -10,12 +10,28 @@
 
 namespace raft::node {
 
-// These three return the size of the snapshot.
+enum class IfEmpty : std::uint8_t { Save, Discard };
+enum class SnapshotPart : std::uint8_t { All, Header };
+
+// A hash of the bytes that ignores their order, which may differ between saves of one state.
+class ByteSum final : public SnapshotSink {
+ public:
+  void write(std::string_view bytes) override;
+  std::uint64_t value = 0;
+};
+
+// Why a ReplicatedState that isDoubtful is not saved.
+wal::Error doubtfulLoad();
+
+// These three return the size of the snapshot. It is 0 if that is discarded, because the machine
+// has saved no bytes.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
-                                        const machine::Machine::Frozen& save);
+                                        const machine::Machine::Frozen& save,
+                                        IfEmpty ifEmpty = IfEmpty::Save);
 // Loads the state. An error has a path, unless the state machine refuses the bytes.
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
-                                        machine::ReplicatedState& state);
+                                        machine::ReplicatedState& state,
+                                        SnapshotPart part = SnapshotPart::All);
 // The same for a member. The error is Damaged, FolderUnusable, SnapshotRefused or NeedsUpgrade.
 Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
                                    machine::ReplicatedState& state);

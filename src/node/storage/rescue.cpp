@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
 #include "node/words.h"
 #include "raft/random.h"
@@ -37,6 +38,12 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   const Index index = survivor.log.state().log.lastIndex() + 1;
   const Term term = survivor.log.state().currentTerm + 1;
   survivor.state.keepOnly(roster.self);
+  if (survivor.state.machine().keepsState()) {
+    // Its store gets entries that may not be committed, so the old member must not start again.
+    if (auto marked = writeRosterFile(folder, {survivor.roster, work}); !marked)
+      return std::unexpected(marked.error());
+    survivor.state.commit(markOf(roster, index - 1, survivor.log.state().log.lastTerm()));
+  }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
   if (auto saved = saveSnapshot(folder, index, Settings().blockBytes, save); !saved) return saved;
 
@@ -49,6 +56,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   if (result) result = writeRosterFile(folder, {roster});
   if (result) result = wal::keepOnlySnapshot(folder, index);
   if (!result) return std::unexpected(result.error());
+  survivor.state.commit(markOf(roster, index, term));
   return roster.cluster;
 }
 
@@ -79,7 +87,7 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
   }
   const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
     machine.version = source.version = restore.version;
-    return machine.load(source);
+    return machine.load(source) && !(source.isAmbiguous && machine.keepsState());
   });
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
@@ -112,19 +120,12 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (log.lastIndex() == Index{0} || survivor.roster.self.id == ServerId{0}) {
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
   }
-  if (log.baseIndex() != Index{0}) {
-    const auto loaded = readSnapshot(folder, log.baseIndex(), survivor.state);
-    if (!loaded) return std::unexpected(loaded.error());
-  }
-  std::vector<std::string> replies;
-  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
-    if (log[index].type != EntryType::Command) continue;
-    const auto applied = survivor.state.apply(index, log[index].command.bytes(), replies);
-    if (applied.effect != machine::ReplicatedState::Effect::Unreadable) continue;
-    return std::unexpected(
-        wal::Error(wal::Error::Code::TooNew,
-                   words(folder.pathOf(""), ": ", cannotApply(index, applied.needs, known))));
-  }
+  const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
+  if (!resumed) return std::unexpected(resumed.error());
+  if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
+  const auto replayed =
+      replay(folder, log, resumed->applied.index, log.lastIndex(), survivor.state);
+  if (!replayed) return std::unexpected(replayed.error());
   return survivor;
 }
 
@@ -135,7 +136,7 @@ wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
 
 // The marker is written before the slow steps, because a start would treat an empty folder as a new
 // member.
-wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
+wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& getMachine,
                                         const Restore& restore) {
   const auto found = memberWithoutData(folder, restore.names);
   if (!found) return std::unexpected(found.error());
@@ -147,7 +148,10 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& m
   if (auto marked = writeRosterFile(folder, {roster, Marker::Restore}); !marked) {
     return std::unexpected(marked.error());
   }
+  machine::Machine& machine = getMachine();
   if (const wal::Result<> loaded = loadBackup(machine, restore); !loaded) {
+    // Its files may be in the folder, which only the marker admits to another restore.
+    if (machine.keepsState()) return std::unexpected(loaded.error());
     const wal::Result<> undone =
         before ? writeRosterFile(folder, *before) : wal::removeMemberFile(folder);
     return std::unexpected(undone ? loaded.error()

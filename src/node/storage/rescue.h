@@ -4,6 +4,7 @@
 // is in one snapshot, which each member that joins fetches.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -42,10 +43,13 @@ struct Restore {
   std::uint32_t backupHash = 0;  // for backupHashOf()
 };
 
+// Makes a new machine, once the folder is known to be empty: that may create its files there.
+using GetMachine = std::function<machine::Machine&()>;
+
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the
 // backup, the folder is as before. After another failure or a crash, the folder has no member yet,
 // or is whole, or no member starts with it until another call has completed it.
-wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, machine::Machine& machine,
+wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& getMachine,
                                         const Restore& restore);
 
 }  // namespace raft::node

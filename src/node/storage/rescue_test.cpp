@@ -165,7 +165,8 @@ wal::Result<std::uint64_t> restore(MemoryFolder& folder, const std::string& byte
   const wal::Result<wal::BackupFile> backup = wal::openBackup(elsewhere, "backup");
   if (!backup) return std::unexpected(backup.error());
   TextMachine machine;
-  return restoreAlone(folder, machine, {*backup->blocks, "backup", "b:1", seed});
+  return restoreAlone(folder, [&]() -> auto& { return machine; },
+                      {*backup->blocks, "backup", "b:1", seed});
 }
 
 TEST(Restore, AfterACrashAtAnyPointNoMemberStartsWithoutTheData) {

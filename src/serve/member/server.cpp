@@ -227,7 +227,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
       return {};
     }
     machine::MachineOf<redis::Store> store;
-    const auto restored = runtime::restoreBackup(settings_.restore, settings_.member, store);
+    const auto restored = runtime::restoreBackup(settings_.restore, settings_.member,
+                                                 [&]() -> auto& { return store; });
     if (!restored) return std::unexpected(restored.error());
     writeLog({"other", "backupRestored",
               "Restored " + backupSummary(restored->backup) + ", as the new cluster " +

@@ -1,0 +1,40 @@
+// For a state machine that keeps its state on disk, such as a database.
+#pragma once
+#include <concepts>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "raft/types.h"
+
+namespace raft {
+
+// Says which commands a state includes. A class stores its bytes, and need not look at its fields.
+struct Mark {
+  Index index = 0;  // of the last entry
+  Term term = 0;
+  std::uint64_t directory = 0;  // a hash of the data directory's identity; 0: a new store
+
+  // Printable, and a stored format.
+  std::string bytes() const;
+  // No bytes give the mark of a new store. Others than those of bytes() give a foreign one.
+  static Mark fromBytes(std::string_view bytes);
+
+  bool operator==(const Mark&) const = default;
+};
+
+// A StateMachine with these two members survives a restart by itself. A start then applies only the
+// commands that it has not stored.
+//
+//   void commit(const Mark&)   stores all changes since the last call and the mark, atomically. It
+//              need not sync: after a crash, the store may be back at any earlier commit.
+//   Mark storedMark() const    returns what the last commit has stored, or Mark() in a new store.
+//
+// Changes without a commit must vanish with the object. load() replaces all of the store,
+// atomically or as a part of the next commit. Both report a failure by an exception.
+template <class T>
+concept KeepsState = requires(T& state) {
+  { state.storedMark() } -> std::same_as<Mark>;
+};
+
+}  // namespace raft
