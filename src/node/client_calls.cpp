@@ -5,6 +5,7 @@
 #include "node/limits.h"
 #include "node/members/versions.h"
 #include "node/running_node.h"
+#include "node/state/snapshot_stream.h"
 
 namespace raft::node {
 
@@ -36,10 +37,19 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
 void RunningNode::read(Time deadline, Callback<> done) {
   const Reason& why = bootstrapper_.whyNotServing();
   if (phase_ == Phase::Running && !why.text.empty()) return done(refuse(why));
-  readForBackup(deadline, std::move(done));
+  addRead(deadline, std::move(done));
 }
 
+// A doubtful state must not replace a good backup, either.
 void RunningNode::readForBackup(Time deadline, Callback<> done) {
+  addRead(deadline, [this, done = std::move(done)](Result<> ready) {
+    if (ready && applier_.state().isDoubtful)
+      ready = notDone(Error::Code::SnapshotRefused, doubtfulLoad().message);
+    done(std::move(ready));
+  });
+}
+
+void RunningNode::addRead(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
   if (calls_.reads.size() >= maxPendingReads) return done(overloaded());
