@@ -28,6 +28,14 @@ std::vector<std::filesystem::path> missingFolders(std::filesystem::path path) {
   return missing;
 }
 
+// Removes those that are still empty, also after an exception.
+struct NewFolders {
+  ~NewFolders() {
+    for (const std::filesystem::path& each : paths) ::rmdir(each.c_str());
+  }
+  std::vector<std::filesystem::path> paths = {};
+};
+
 std::unexpected<Error> refusedBy(const wal::Error& error) {
   return notDone(node::codeOf(error), error.message);
 }
@@ -89,9 +97,10 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   if (!place) return refusedBy(place.error());
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (!backup) return refusedBy(backup.error().followedBy("Nothing was restored."));
-  const std::vector<std::filesystem::path> made = missingFolders(member.data);
+  const std::vector<std::filesystem::path> missing = missingFolders(member.data);
   const auto folder = PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
+  const NewFolders made{missing};
   const bool hadMember = hasFinishedMember(**folder);
   const wal::Result<std::uint64_t> cluster = node::restoreAlone(
       **folder, machine,
@@ -101,7 +110,6 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   if (!hadMember && hasFinishedMember(**folder)) {  // only its last step has failed
     return unknown(node::codeOf(cluster.error()), cluster.error().message);
   }
-  for (const std::filesystem::path& each : made) ::rmdir(each.c_str());  // only if it is empty
   return refusedBy(cluster.error());
 }
 

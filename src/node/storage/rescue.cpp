@@ -1,6 +1,8 @@
 #include "node/storage/rescue.h"
 
 #include <algorithm>
+#include <memory>
+#include <tuple>
 #include <utility>
 
 #include "node/state/resume.h"
@@ -79,6 +81,24 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
       words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
 }
 
+wal::Result<> unmark(wal::Folder& folder, const std::optional<RosterFile>& before) {
+  return before ? writeRosterFile(folder, *before) : wal::removeMemberFile(folder);
+}
+
+// If a constructor throws and leaves files, the next restore needs the marker.
+machine::Machine& makeOrUnmark(wal::Folder& folder, const GetMachine& getMachine,
+                               const std::optional<RosterFile>& before) {
+  const auto names = folder.list();
+  machine::Machine* made = nullptr;
+  const std::shared_ptr<void> onExit(nullptr, [&](void*) {
+    if (made != nullptr || !names) return;
+    const auto left = folder.list();
+    if (left && left->size() == names->size()) std::ignore = unmark(folder, before);
+  });
+  made = &getMachine();
+  return *made;
+}
+
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
   if (restore.version > machine.knownVersion()) {
     return std::unexpected(
@@ -148,12 +168,11 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
   if (auto marked = writeRosterFile(folder, {roster, Marker::Restore}); !marked) {
     return std::unexpected(marked.error());
   }
-  machine::Machine& machine = getMachine();
+  machine::Machine& machine = makeOrUnmark(folder, getMachine, before);
   if (const wal::Result<> loaded = loadBackup(machine, restore); !loaded) {
     // Its files may be in the folder, which only the marker admits to another restore.
     if (machine.keepsState()) return std::unexpected(loaded.error());
-    const wal::Result<> undone =
-        before ? writeRosterFile(folder, *before) : wal::removeMemberFile(folder);
+    const wal::Result<> undone = unmark(folder, before);
     return std::unexpected(undone ? loaded.error()
                                   : loaded.error().followedBy(undone.error().message));
   }
