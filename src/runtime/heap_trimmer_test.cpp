@@ -22,7 +22,7 @@ struct Parts {
     }
     return {};
   }
-  std::string save() const { return {}; }
+  std::string save() const { return "parts"; }
   void load(std::string_view) { std::ranges::fill(parts, std::vector<char>(partBytes, 'x')); }
 
   std::vector<std::vector<char>> parts{stateBytes / partBytes};

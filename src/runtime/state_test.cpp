@@ -1,0 +1,134 @@
+// Classes that could lose their state or their leader unnoticed.
+#include <filesystem>
+#include <thread>
+
+#include <gmock/gmock.h>
+
+#include "runtime/certificates_test_support.h"
+#include "runtime/cluster_test_support.h"
+#include "runtime/posix_folder.h"
+
+namespace raft::runtime::state_test {
+
+using enum Error::Code;
+using testing::HasSubstr;
+
+std::string alarmOf(const auto& replica, Error::Code code) {
+  const Status status = replica.status();
+  const auto found = std::ranges::find(status.alarms, code, &Alarm::code);
+  return found == status.alarms.end() ? "" : found->message;
+}
+
+TEST(NewObject, IsMadeOnlyWhileItsDirectoryIsLocked) {
+  Cluster cluster(1);
+  const std::string backup = cluster.scratch / "backup";
+  ASSERT_TRUE(cluster.start(0).backup(backup));
+  Options options = cluster.options[1];
+  int made = 0;
+  const auto make = [&] {
+    ++made;
+    EXPECT_FALSE(PosixFolder::open(options.data));
+    return Journal();
+  };
+  EXPECT_EQ(shown(Replica<Journal>::restore(options, backup, make)), "ok");
+  EXPECT_EQ(shown(Replica<Journal>::recover(options.data, make)), "ok");
+  EXPECT_EQ(shown(Replica<Journal>::open(options, make)), "ok");
+  EXPECT_GE(std::exchange(made, 0), 3);
+  options.data = cluster.options[0].data;
+  EXPECT_FALSE(Replica<Journal>::restore(options, backup, make));
+  EXPECT_FALSE(Replica<Journal>::recover(options.data, make));
+  EXPECT_FALSE(Replica<Journal>::open(options, make));
+  EXPECT_EQ(made, 0);
+}
+
+struct Leftover : Journal {
+  Leftover() { *text = file; }
+  static inline std::string file;
+};
+
+TEST(NewObject, IsReportedIfItIsNotFresh) {
+  Cluster<Leftover> cluster(1);
+  Leftover::file = "first";
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  EXPECT_EQ(alarmOf(cluster.start(0), StateNotFresh), "");
+  Leftover::file = "firsta";
+  std::string log;
+  cluster.options[0].log = [&](const std::string& sentence) { log += sentence; };
+  EXPECT_TRUE(cluster.start(0).propose("b"));
+  const std::string alarm = alarmOf(cluster[0], StateNotFresh);
+  cluster[0].stop();
+  cluster.options[0].log = nullptr;
+  EXPECT_THAT(log, HasSubstr("storedMark()"));
+  ASSERT_THAT(alarm, HasSubstr(cluster.options[0].data));
+  const std::size_t path = alarm.find(cluster.options[0].data);
+  EXPECT_TRUE(std::filesystem::remove(alarm.substr(path, alarm.size() - path - 1)));
+  EXPECT_EQ(alarmOf(cluster.start(0), StateNotFresh), "");
+}
+
+struct Counting : Journal {
+  int load(std::string_view bytes) {
+    return fails ? 13 : static_cast<int>(text->assign(bytes).size());
+  }
+  static inline bool fails = false;
+};
+
+TEST(PositiveLoad, KeepsTheLastSnapshotUnlessItIsACount) {
+  Cluster<Counting> cluster(1);
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  Counting::fails = true;
+  EXPECT_TRUE(cluster.start(0).propose("b"));
+  Counting::fails = false;
+  EXPECT_THAT(alarmOf(cluster[0], SnapshotFails), HasSubstr("positive number"));
+  EXPECT_THAT(shown(cluster[0].snapshot()), HasSubstr("positive number"));
+  EXPECT_THAT(shown(cluster[0].backup(cluster.scratch / "backup")), HasSubstr("positive number"));
+
+  const Index kept = cluster.start(0).status().snapshotIndex;
+  EXPECT_EQ(cluster.textAt(0), "ab");
+  EXPECT_EQ(alarmOf(cluster[0], SnapshotFails), "");
+  EXPECT_GT(cluster[0].snapshot().value_or(0), kept);
+}
+
+struct Stub : Journal {
+  std::string save() const { return {}; }
+  void load(std::string_view) {}
+};
+
+TEST(EmptySnapshot, ReplacesNoLog) {
+  Cluster<Stub> cluster(1);
+  EXPECT_EQ(shown(cluster.start(0).propose("a")), "1");
+  EXPECT_EQ(shown(cluster.start(0).propose("b")), "2");
+  EXPECT_EQ(cluster[0].snapshot().value_or(1), Index{0});
+  EXPECT_EQ(shown(cluster.start(0).propose("c")), "3");
+}
+
+// A busy machine may cause an election, too. But a silent leader loses each attempt.
+void expectLongReadToKeepLeader(Cluster<>& cluster) {
+  cluster.startFounders();
+  EXPECT_TRUE(eventually([&] {
+    const std::size_t i = cluster.leader();
+    for (std::size_t each = 0; each < 3; ++each) EXPECT_TRUE(cluster[each].propose("a"));
+    const Status before = cluster[i].status();
+    Replica<Journal>& follower = cluster[(i + 1) % 3];
+    EXPECT_TRUE(cluster[i].read([&](const Journal&) {
+      follower.propose("b", [](const Result<std::string>&) {});  // arrives during the read
+      std::this_thread::sleep_for(8 * cluster.options[i].electionTimeout);
+    }));
+    EXPECT_TRUE(follower.propose("c"));
+    EXPECT_THAT(cluster.textAt(i), testing::EndsWith("abc"));
+    return before.role == RoleName::Leader && follower.status().term == before.term;
+  }));
+}
+
+TEST(LongRead, DeposesNoLeader) {
+  Cluster cluster(3);
+  expectLongReadToKeepLeader(cluster);
+}
+
+TEST(LongRead, DeposesNoLeaderWithTls) {
+  Cluster cluster(3);
+  Authority authority(cluster.scratch / "ca");
+  for (Options& each : cluster.options) each.tls = authority.issue("IP:127.0.0.1");
+  expectLongReadToKeepLeader(cluster);
+}
+
+}  // namespace raft::runtime::state_test
