@@ -37,10 +37,12 @@ class Page(BankTest):
             self.assertEqual(manual.run(command, self.folder), "")
 
 
-class Bank(Page):
+class Terminals(Page):
+    READ = "balances"
+
     def type(self, bank, line, expected):
         # A reader is slower than an election, and than the news that a status shows.
-        bank.balances()
+        bank.insist(self.READ)
         if line in ("status", "version"):
             until(lambda: manual.fits([expected], [bank.ask(line)]), expected)
         else:
@@ -48,7 +50,7 @@ class Bank(Page):
             self.assertTrue(manual.fits([expected], [answer]), f"{line}: {answer}")
 
     def follow(self, heading, terminals):
-        for name in ("bank", "bank2"):
+        for name in ("bank", "bank2", "database"):
             (self.folder / name).symlink_to(BANK.with_name(name))
         blocks = [(each.terminal, each.code) for each in manual.blocks(self.section(heading))
                   if each.terminal]
@@ -73,6 +75,16 @@ class Bank(Page):
         self.assertEqual({terminal for terminal, _ in blocks}, set(terminals))
         self.assertEqual([bank.end() for bank in banks.values()], [0] * len(banks))
 
+
+@mark(needs=("bank", "database"))
+class Database(Terminals):
+    READ = "SELECT 1"
+
+    def test_the_reader_kills_it_and_restores_a_backup(self):
+        self.follow("Replicate a database", "1")
+
+
+class Bank(Terminals):
     def test_the_reader_starts_three_kills_one_and_adds_a_fourth(self):
         self.follow("Run a cluster", "1234")
 

@@ -12,6 +12,7 @@ PLACES = {
     "raftlab-server": "raftlab-server",
     "raftlab_runtime": "libraftlab_runtime.a",
     "bank": "examples/bank",
+    "database": "examples/database",
     "challenge_example": "examples/challenge_example",
     "counter": "counter",  # no build has it: tools/install_test.sh makes it from docs/runtime.md
     "installation": ".",  # no target, but all that `cmake --install` takes

@@ -1,0 +1,56 @@
+// A connection to SQLite, for database.h. It knows nothing of replication.
+#pragma once
+#include <expected>
+#include <memory>
+#include <stdexcept>
+#include <string>
+
+#include <sqlite3.h>
+
+class Sqlite {
+ public:
+  explicit Sqlite(const std::string& path) : path_(path) {
+    sqlite3* opened = nullptr;
+    const int code = sqlite3_open(path.c_str(), &opened);
+    db_.reset(opened);
+    check(code);
+    sqlite3_busy_timeout(get(), 600'000);  // a connection that closes may be writing a checkpoint
+  }
+  sqlite3* get() const { return db_.get(); }
+  bool isInTransaction() const { return sqlite3_get_autocommit(get()) == 0; }
+
+  // Gives the rows as "1|a 2|b", or a mistake in the SQL. A failure of disk or memory throws.
+  std::expected<std::string, std::string> attempt(const std::string& sql) const {
+    std::string rows;
+    const int code = sqlite3_exec(get(), sql.c_str(), addRow, &rows, nullptr);
+    for (int each : {SQLITE_ERROR, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG, SQLITE_AUTH})
+      if (code == each) return std::unexpected(sqlite3_errmsg(get()));
+    check(code);
+    return rows.erase(0, 1);
+  }
+  std::string run(const std::string& sql) const {
+    const auto rows = attempt(sql);
+    if (!rows) throw std::runtime_error(path_ + ": " + rows.error());
+    return *rows;
+  }
+  // Replaces this database in one transaction.
+  void copyFrom(const Sqlite& other) const {
+    sqlite3_backup* copy = sqlite3_backup_init(get(), "main", other.get(), "main");
+    const int code = copy != nullptr ? sqlite3_backup_step(copy, -1) : SQLITE_ERROR;
+    sqlite3_backup_finish(copy);
+    if (code != SQLITE_DONE) check(code);
+  }
+  void check(int code) const {
+    if (code != SQLITE_OK) throw std::runtime_error(path_ + ": " + sqlite3_errstr(code));
+  }
+
+ private:
+  static int addRow(void* rows, int count, char** values, char**) {
+    for (int i = 0; i < count; ++i)
+      static_cast<std::string*>(rows)->append(i ? "|" : " ").append(values[i] ? values[i] : "");
+    return 0;
+  }
+
+  std::string path_;
+  std::unique_ptr<sqlite3, int (*)(sqlite3*)> db_{nullptr, sqlite3_close};
+};

@@ -1,0 +1,115 @@
+"""The replicated SQLite of examples/database.cpp, as processes that are killed under load."""
+
+import concurrent.futures
+import contextlib
+import itertools
+import random
+import threading
+
+from runtime.support import BankTest
+from support.marks import mark
+from support.process import until
+from support.programs import program
+
+MARK = mark(needs=("database",), threads=True)
+
+
+class Database(BankTest):
+    def setUp(self):
+        super().setUp()
+        self.addresses = [self.address() for _ in range(6)]
+        self.members = {}
+        self.turns = [threading.Lock() for _ in self.addresses]
+        self.numbers, self.answers = itertools.count(), {}
+
+    def start(self, place, *words):
+        self.members[place] = self.launch(program("database"), place, self.addresses[place], *words)
+        return self.members[place]
+
+    def insist(self, place, line):
+        with self.turns[place]:
+            return self.members[place].insist(line)
+
+    def insert(self, place):
+        number = next(self.numbers)
+        with self.turns[place]:
+            self.answers[number] = self.members[place].ask(f"INSERT INTO t VALUES({number})")
+
+    def answered(self, start="done"):
+        return {number for number, answer in self.answers.copy().items()
+                if answer and answer.startswith(start)}
+
+    @contextlib.contextmanager
+    def load(self):
+        ended = threading.Event()
+
+        def write(place):
+            while not ended.wait(0.002):
+                self.insert(place)
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            writers = pool.map(write, range(3))
+            try:
+                yield
+            finally:
+                ended.set()
+            list(writers)
+
+    def goes_on(self, commands):
+        goal = len(self.answered()) + commands
+        until(lambda: len(self.answered()) >= goal, "more commands")
+
+    def check(self, place, acknowledged):
+        rows = [int(word) for word in self.insist(place, "SELECT n FROM t").split()]
+        self.assertEqual(len(rows), len(set(rows)), "a command has taken effect twice")
+        self.assertEqual(acknowledged - set(rows), set())
+        self.assertEqual(self.answered("not done") & set(rows), set())
+        return rows
+
+    def found(self):
+        for place in range(3):
+            self.start(place, "cluster", *self.addresses[:3])
+        for place in range(3):
+            # Without a key, so that a command that is applied twice shows.
+            self.assertEqual(self.insist(place, "CREATE TABLE IF NOT EXISTS t(n)"), "done")
+
+    def crash(self, chance, count):
+        victims = chance.sample(sorted(self.members), count)
+        for place in victims:
+            self.members[place].kill()
+        if count == 1:  # it misses less than the others keep of their logs, or more
+            self.goes_on(chance.choice((1, 60)))
+            for place in self.members.keys() - victims:
+                self.insist(place, ".snapshot")
+        for place in victims:
+            self.start(place)
+        self.goes_on(chance.randint(1, 40))
+
+    def test_each_acknowledged_command_takes_effect_once(self):
+        chance = random.Random(1)
+        self.found()
+        with self.load():
+            self.goes_on(20)
+            for count in (3, 1, 2, 1, 1, 3):
+                self.crash(chance, count)
+            self.start(3, "join", *self.addresses[:3])
+            self.check(3, self.answered())
+            backed_up = self.answered()
+            self.insist(1, ".backup backup")
+            for count in (1, 2, 4):
+                self.crash(chance, count)
+        self.insist(0, "DELETE FROM t WHERE 0")  # after all that is still under way
+        rows = self.check(0, self.answered())
+        for place in (1, 2, 3):
+            self.assertEqual(self.check(place, self.answered()), rows)
+        for member in self.members.values():
+            member.kill()
+
+        self.start(0, "recover")
+        self.start(4, "join", self.addresses[0])
+        self.assertEqual([self.check(place, self.answered()) for place in (0, 4)], [rows] * 2)
+        self.start(5, "restore", "backup")
+        restored = self.check(5, backed_up)
+        self.assertEqual(restored, rows[:len(restored)])
+        self.assertEqual(self.members[5].end(), 0)
+        self.start(5)
+        self.assertEqual(self.check(5, backed_up), restored)
