@@ -16,7 +16,7 @@ MIB = 1 << 20
 
 
 class Member:
-    """A process of runtime_member."""
+    """A process of runtime_member, or of examples/database.cpp."""
 
     def __init__(self, command: list[str], log: pathlib.Path) -> None:
         self.log = log
@@ -25,13 +25,20 @@ class Member:
                                             stderr=errors, text=True)
 
     def ask(self, order: str) -> Any:
+        return json.loads(self.answer(order))
+
+    def expect(self, order: str, expected: str = "done") -> None:
+        if (answer := self.answer(order)) != expected:
+            self.fail(f"'{order}' has given '{answer}'")
+
+    def answer(self, order: str) -> str:
         assert self.process.stdin and self.process.stdout
         with contextlib.suppress(BrokenPipeError):
             os.write(self.process.stdin.fileno(), f"{order}\n".encode())
         answer = self.process.stdout.readline()
         if not answer:
             self.fail(f"a member has ended at the order '{order}'")
-        return json.loads(answer)
+        return str(answer).strip()
 
     def fail(self, why: str) -> None:
         sys.exit(f"bench/run: {why}. The member has reported:\n{self.log.read_text()}")
@@ -47,6 +54,17 @@ class Member:
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
         return 1024 * int(re.findall(r"VmHWM:\s*(\d+)", status)[0])
 
+    def bytes_read_and_written(self) -> list[int]:
+        counts = pathlib.Path(f"/proc/{self.process.pid}/io").read_text()
+        return [int(count) for count in re.findall(r"[rw]char: (\d+)", counts)]
+
+
+def reserve(stack: contextlib.ExitStack) -> str:
+    port = stack.enter_context(socket.socket())
+    port.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    port.bind(("127.0.0.1", 0))
+    return f"127.0.0.1:{port.getsockname()[1]}"
+
 
 class Cluster:
     """Three founders, and an address for a fourth member."""
@@ -57,7 +75,7 @@ class Cluster:
         # Beside the program, for the system's temporary folder may be in memory.
         self.folder = pathlib.Path(
             stack.enter_context(tempfile.TemporaryDirectory(dir=program.parent)))
-        self.addresses = [self.reserve() for _ in range(4)]
+        self.addresses = [reserve(stack) for _ in range(4)]
         self.members: list[Member] = []
         for _ in range(3):
             self.start(self.addresses[:3])
@@ -66,12 +84,6 @@ class Cluster:
         self.members.sort(key=lambda member: not member.ask("status")["leads"])
         self.leader = self.members[0]
         self.writes = 0
-
-    def reserve(self) -> str:
-        port = self.stack.enter_context(socket.socket())
-        port.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        port.bind(("127.0.0.1", 0))
-        return f"127.0.0.1:{port.getsockname()[1]}"
 
     def start(self, founders: list[str]) -> Member:
         data = self.folder / str(len(self.members))
@@ -168,6 +180,61 @@ def print_costs(name: str, member: Member, mebibytes: int) -> None:
     print(f"  {name:10} peak memory {ratio:.2f} times the state{verdict('1.5', ratio <= 1.5)} |"
           f" longest pause {pause:.1f} ms{verdict('20', pause <= 20)} |"
           f" longest work {work:.1f} ms", flush=True)
+
+
+def database(program: pathlib.Path, mebibytes: int) -> None:
+    if not program.exists():
+        print("The example with SQLite is not built, so it is not measured.")
+        return
+    print(f"A state of {mebibytes} MiB in SQLite.", flush=True)
+    with contextlib.ExitStack() as stack:
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=program.parent)))
+        addresses = [reserve(stack) for _ in range(3)]
+
+        def start(place: int) -> Member:
+            member = Member([str(program), str(folder / str(place)), addresses[place], "cluster",
+                             *addresses], folder / f"{place}.log")
+            stack.enter_context(member.process)
+            stack.callback(member.process.kill)
+            return member
+
+        first, second, third = map(start, range(3))
+        fill_database(first, mebibytes)
+        snapshot_with(0, first, second, third)
+        peaks = []
+        for title, missed in ("restart after a kill", 0), ("catch-up, 1,000 commands", 1000):
+            peaks.append(third.peak_bytes())
+            third.process.kill()
+            third.process.wait()
+            for _ in range(missed):
+                first.expect("INSERT INTO later VALUES(zeroblob(100))")
+            if missed:
+                snapshot_with(missed, first, second)
+            third = start(2)
+            await_rows(third, missed)
+            read, written = (count / MIB for count in third.bytes_read_and_written())
+            share = 100 * max(read, written) / mebibytes
+            print(f"  {title:26} reads {read:.1f} MiB, writes {written:.1f} MiB:"
+                  f" {share:.1f} % of the state{verdict('5', share < 5)}", flush=True)
+        peak = max(*peaks, *(one.peak_bytes() for one in (first, second, third))) / MIB
+        print(f"  {'peak memory of any member':26} {peak:.0f} MiB{verdict('256', peak < 256)}")
+
+
+def fill_database(member: Member, mebibytes: int) -> None:
+    member.expect("CREATE TABLE bulk(bytes); CREATE TABLE later(bytes)")
+    for _ in range(mebibytes):  # a row fills a page of 4 KiB
+        member.expect("WITH n(i) AS (VALUES(1) UNION ALL SELECT i + 1 FROM n WHERE i < 256) "
+                      "INSERT INTO bulk SELECT zeroblob(4000) FROM n")
+
+
+def await_rows(member: Member, rows: int) -> None:
+    member.wait_until(lambda: member.answer("SELECT count(*) FROM later") == str(rows), "all rows")
+
+
+def snapshot_with(rows: int, *members: Member) -> None:
+    for member in members:
+        await_rows(member, rows)
+        member.expect(".snapshot")
 
 
 def measure(program: pathlib.Path, quick: bool) -> None:
