@@ -82,7 +82,7 @@ class Memory(ServerTest):
         return 1024 * int(re.search(r"VmRSS:\s*(\d+)", status)[1])
 
     def test_the_leaders_snapshot_takes_the_place_of_the_old_state(self):
-        cluster = self.cluster(*PATIENT, "--election-timeout", "100ms")
+        cluster = self.cluster(*PATIENT, "--election-timeout", "100ms", "--snapshot-after", "1MiB")
         self.fill(cluster.leader())
         late, other = cluster.followers()
         self.assertEqual(late.call("DBSIZE"), 2048)
@@ -92,6 +92,8 @@ class Memory(ServerTest):
         rest = [each for each in cluster if each is not late]
         link = "raft_member" + str(cluster.index(late) + 1)
         until(lambda: all("connected=0" in each.info()[link] for each in rest), "the silence")
+        # More than the others keep of their logs, which is a quarter of --snapshot-after.
+        self.assertEqual(other.call("SET", "x", "x" * 500_000), "OK")
         self.assertEqual(other.call("SET", "x", 1), "OK")
         for each in rest:
             each.call("GET", "x")
