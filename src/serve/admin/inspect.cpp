@@ -2,11 +2,13 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "node/state/snapshot_stream.h"
+#include "node/storage/rescue.h"
 #include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"
@@ -89,6 +91,7 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Member) return "who the member is";
   if (file.kind == Unfinished) return "unfinished; a start does not read it";
   if (file.kind == Reserve) return "room for the time when the disk is full";
+  if (file.name.starts_with("initial-")) return "names the state before the first command";
   if (file.kind == Other) return "no file of a member";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
@@ -188,6 +191,20 @@ void addVerdict(InspectionReport& out, const node::Inspection& found, const wal:
   }
 }
 
+// The versions of another program say nothing about the server's releases. So this inspects its
+// folder again, without a limit. Returns whether it is such a one.
+bool reviseIfForeign(node::Inspection& found, wal::Folder& folder, bool isInUse) {
+  if (found.verdict() != FolderVerdict::NeedsUpgrade) return false;
+  ProgramProbe probe;
+  wal::Result<node::Inspection> again = node::inspect(folder, probe);
+  if (again && isInUse) again = node::confirmDamage(folder, probe, std::move(*again));
+  if (!again) return false;
+  if (again->log.value_or(node::LogSummary()).snapshotIndex == Index{0})
+    std::ignore = node::readSurvivor(folder, probe);  // only the commands can tell
+  if (probe.isForeign()) found = std::move(*again);
+  return probe.isForeign();
+}
+
 InspectionReport inspectFolder(const std::string& path) {
   const auto folder = runtime::PosixFolder::openUnlocked(path);
   if (!folder) return unreadable(folder.error().message);
@@ -197,6 +214,7 @@ InspectionReport inspectFolder(const std::string& path) {
   const bool isInUse = wasInUse || (*folder)->isLockedByAnother();
   if (found && isInUse) found = node::confirmDamage(**folder, store, std::move(*found));
   if (!found) return unreadable(found.error().message);
+  const bool isForeign = reviseIfForeign(*found, **folder, isInUse) || store.isForeign();
   for (const wal::Damage& each : found->survey.damage) {
     if (each.code != wal::Error::Code::PermissionDenied) continue;
     return unreadable(each.sentence + " Run this as the member's user.");
@@ -211,9 +229,8 @@ InspectionReport inspectFolder(const std::string& path) {
   listDamage(out, found->survey.damage);
   if (isInUse) out.addNote("The folder is in use, so its files may have changed since.");
   if ((*folder)->isReadOnly()) out.addNote("The folder is read-only here. A member must write it.");
-  if (store.isForeign()) {
-    out.addNote(
-        "Its snapshot is that of another program than raftlab-server. Only that can start.");
+  if (isForeign) {
+    out.addNote("Its data is that of another program than raftlab-server. Only that can start.");
   }
   const std::optional<node::RosterFile>& member = found->member;
   const std::string warning = member ? warningOfWrongMember(member->roster) : "";
@@ -222,13 +239,16 @@ InspectionReport inspectFolder(const std::string& path) {
   return out;
 }
 
-// Of a later version, it verifies only the checksums.
-std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std::string& path) {
-  machine::MachineOf<redis::Store> store;
+// Of a later version or another program, it verifies only the checksums.
+std::vector<wal::Error> damageOfBackup(const wal::BackupFile& backup, const std::string& path,
+                                       bool& isForeign) {
+  CheckedStore store;
+  ProgramProbe probe;
   const wal::Result<bool> isLoaded = node::loadBlocks(*backup.blocks, [&](SnapshotSource& source) {
     source.version = backup.header.version;
-    return source.version > store.knownVersion() || store.load(source);
+    return source.version > store.knownVersion() ? probe.load(source) : store.load(source);
   });
+  isForeign = store.isForeign() || probe.isForeign();
   if (isLoaded && *isLoaded) return {};
   if (isLoaded) return {path + " has data that this program cannot read."};
   std::vector<wal::Error> all = wal::damagedBlocks(*backup.blocks);
@@ -257,15 +277,19 @@ InspectionReport inspectBackup(const std::string& path) {
                     formatBytes(header.fileBytes()), header.version);
   }
   std::vector<wal::Damage> all;
+  bool isForeign = false;
   for (const wal::Error& each :
-       backup ? damageOfBackup(*backup, path) : std::vector{backup.error()}) {
+       backup ? damageOfBackup(*backup, path, isForeign) : std::vector{backup.error()}) {
     all.push_back(wal::Damage::of(*place->folder, each));
     all.back().file = place->name;
   }
   listDamage(out, all);
   const bool isNewer = backup ? all.empty() && backup->header.version > redis::Store::machineVersion
                               : backup.error().code == wal::Error::Code::TooNew;
-  if (isNewer) {
+  if (isForeign && all.empty()) {
+    out.conclude("whole", exitSuccess,
+                 "Whole, and of another program than raftlab-server. Only that can restore it.");
+  } else if (isNewer) {
     concludeNewer(out, "a restore refuses this file");
   } else if (all.empty()) {
     out.conclude("whole", exitSuccess, "Whole: `raftlab serve --restore` accepts this file.");

@@ -5,6 +5,8 @@
 namespace raft::serve {
 namespace {
 
+constexpr std::string_view anyStoreMagic = "RLSTORE";
+
 // Notes whether the bytes begin like the snapshot of a store, of any version.
 class MagicCheckingSource final : public SnapshotSource {
  public:
@@ -14,7 +16,7 @@ class MagicCheckingSource final : public SnapshotSource {
 
   std::string_view read(std::uint64_t size) override {
     const std::string_view bytes = source_.read(size);
-    if (!hasStoreMagic_) hasStoreMagic_ = bytes.starts_with("RLSTORE");
+    if (!hasStoreMagic_) hasStoreMagic_ = bytes.starts_with(anyStoreMagic);
     return bytes;
   }
   std::uint64_t left() const override { return source_.left(); }
@@ -50,6 +52,18 @@ void CheckedStore::save(SnapshotSink& sink) const {
 CheckedStore::Frozen CheckedStore::freeze() {
   store_.version = version;
   return store_.freeze();
+}
+
+std::string ProgramProbe::apply(const Context&, std::string_view command) {
+  hasData_ = true;
+  isOwn_ = isOwn_ || redis::RequestReader::open(command);
+  return {};
+}
+
+bool ProgramProbe::load(SnapshotSource& source) {
+  hasData_ = true;
+  isOwn_ = source.read(anyStoreMagic.size()) == anyStoreMagic;
+  return true;
 }
 
 }  // namespace raft::serve

@@ -28,4 +28,22 @@ class CheckedStore final : public machine::Machine {
   bool isForeign_ = false;
 };
 
+// Finds out whether data of any version is that of raftlab-server. It keeps none of it.
+class ProgramProbe final : public machine::Machine {
+ public:
+  // It has got a snapshot or commands, and none of them is the server's.
+  bool isForeign() const { return hasData_ && !isOwn_; }
+
+  std::string apply(const Context& context, std::string_view command) override;
+  bool load(SnapshotSource& source) override;
+  void save(SnapshotSink&) const override {}
+  Frozen freeze() override { return nullptr; }
+  std::optional<std::uint64_t> digest() const override { return std::nullopt; }
+  MachineVersion knownVersion() const override { return UINT32_MAX; }
+
+ private:
+  bool hasData_ = false;
+  bool isOwn_ = false;
+};
+
 }  // namespace raft::serve

@@ -53,10 +53,17 @@ def with_version_4(state):
 
 
 def backup_with_version(data, version):
-    """Takes a backup of format 2."""
+    state = data[72 if data[8] == 1 else 80:-8]  # format 1 has no version
     header = data[PREAMBLE_BYTES:64] + word(version)
-    return (data[:PREAMBLE_BYTES] + with_checksum(header)
-            + with_checksum(data[80:-8], checksum(header)))
+    return (with_format(data[:PREAMBLE_BYTES], 2) + with_checksum(header)
+            + with_checksum(state, checksum(header)))
+
+
+def set_version(folder, version):
+    """In the file `member`, where format 2 adds three fields (src/node/members/roster.h)."""
+    data = (folder / "member").read_bytes()
+    roster = data[PREAMBLE_BYTES:-8 if data[8] == 1 else -11] + bytes([1, version, 0])
+    (folder / "member").write_bytes(with_format(data[:PREAMBLE_BYTES], 2) + with_checksum(roster))
 
 
 def with_format(data, number):
