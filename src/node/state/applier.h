@@ -40,6 +40,8 @@ class Applier {
   // A machine that keeps its state gets nothing before the log has synced it. So its mark is beyond
   // the log only in a stale data directory.
   void setDurable(Index entries, Index snapshot);
+  // Whether a fetched snapshot waits for that.
+  bool awaitsLog() const { return keepsState_ && pendingRestore_ > durableSnapshot_; }
   bool keepsState() const { return keepsState_; }
 
   // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an

@@ -44,6 +44,8 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
     // Its store gets entries that may not be committed, so the old member must not start again.
     if (auto marked = writeRosterFile(folder, {survivor.roster, work}); !marked)
       return std::unexpected(marked.error());
+    // They may have come from the page cache.
+    if (auto synced = survivor.log.append({}); !synced) return std::unexpected(synced.error());
     survivor.state.commit(markOf(roster, index - 1, survivor.log.state().log.lastTerm()));
   }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "node/node.h"
+#include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
 #include "node/storage/inspection.h"
 #include "raft/wire.h"
@@ -188,6 +189,125 @@ TEST(Restore, AfterACrashAtAnyPointNoMemberStartsWithoutTheData) {
     expectNewCluster(folder, "0123456789");
   }
   EXPECT_GT(unfinished, 0);
+}
+
+// The commits of a store, of which a crash may drop all but the first.
+using Commits = std::vector<std::pair<std::string, Mark>>;
+
+struct KeptText : Text {
+  Commits* commits = nullptr;
+  void load(std::string_view bytes) { commits->emplace_back(all = bytes, Mark()); }
+  Mark storedMark() const { return commits->back().second; }
+  void commit(const Mark& mark) { commits->emplace_back(all, mark); }
+};
+
+machine::MachineOf<KeptText> machineOn(Commits& commits) {
+  return machine::MachineOf<KeptText>(
+      [&commits] { return KeptText{{commits.back().first}, &commits}; });
+}
+
+bool recoverWith(MemoryFolder& folder, Commits& commits) {
+  auto machine = machineOn(commits);
+  wal::Result<Survivor> survivor = readSurvivor(folder, machine);
+  return survivor && recoverAlone(folder, std::move(*survivor), 1);
+}
+
+bool restoreWith(MemoryFolder& folder, Commits& commits) {
+  MemoryFolder elsewhere;
+  elsewhere.put("backup", backupOf("0123"));
+  const wal::BackupFile backup = wal::openBackup(elsewhere, "backup").value();
+  auto machine = machineOn(commits);
+  const Restore restore{*backup.blocks, "backup", "b:1", 1};
+  return restoreAlone(folder, [&]() -> auto& { return machine; }, restore).has_value();
+}
+
+// The text after a start, or why there is none.
+std::string startWith(MemoryFolder& folder, Commits& commits) {
+  IdleHost host;
+  auto machine = machineOn(commits);
+  const auto node = Node::open(oldSettings(), 1, host, folder, machine);
+  return node ? machine.state().all : node.error().message;
+}
+
+// Cuts the power at each operation of `work`, and checks each commit that the store may be left at.
+void crashAtEachStep(const std::function<Commits(MemoryFolder&)>& prepare,
+                     const std::function<bool(MemoryFolder&, Commits&)>& work,
+                     const std::function<void(MemoryFolder&, Commits&)>& check) {
+  bool hasEnded = false;
+  for (std::uint64_t point = 0; !hasEnded; ++point) {
+    ASSERT_LT(point, 1000U);
+    MemoryFolder folder({.seed = point});
+    Commits commits = prepare(folder);
+    folder.cutPowerAfter(point);
+    hasEnded = work(folder, commits);
+    folder.crash();
+    for (const auto& commit : commits) {
+      SCOPED_TRACE(testing::Message() << "operation " << point << ", " << commit.second.bytes());
+      MemoryFolder copy;
+      for (const auto& [name, bytes] : folder.files()) copy.put(name, bytes);
+      Commits left{commit};
+      check(copy, left);
+    }
+  }
+}
+
+// The store's capitals show that nothing is loaded or applied again.
+TEST(Recovery, AStoreGetsEachCommandOnceDespiteACrashAtAnyPoint) {
+  const auto prepare = [](MemoryFolder& folder) {
+    writeOldMember(folder);
+    wal::Log log = readLog(folder, oldRoster(), 100'000).value();
+    folder.setSectorBytes(512);
+    EXPECT_TRUE(log.append({}));
+    Log one;
+    one.append({.term = 3, .type = EntryType::Noop});
+    const Write unsynced{.id = 0, .currentTerm = 3, .from = 7, .entries = one.from(1)};
+    folder.cutPowerAfter(1);
+    EXPECT_FALSE(log.append({&unsynced, 1}));
+    folder.cutPowerAfter(UINT64_MAX);
+    EXPECT_EQ(readLog(folder, oldRoster(), 600)->state().log.lastIndex(), Index{7});
+    return Commits{{"ABCD", markOf(oldRoster(), 4, 3)}};
+  };
+  crashAtEachStep(prepare, recoverWith, [](MemoryFolder& folder, Commits& commits) {
+    if (rosterOf(folder).cluster == oldRoster().cluster) {
+      EXPECT_THAT(startWith(folder, commits), testing::AnyOf("ABCD", HasSubstr("recover() again")));
+      ASSERT_TRUE(recoverWith(folder, commits));
+    }
+    EXPECT_EQ(startWith(folder, commits), "ABCDef");
+  });
+}
+
+TEST(Restore, AStoreIsReplacedDespiteACrashAtAnyPoint) {
+  const auto prepare = [](MemoryFolder&) { return Commits{{"old", markOf(oldRoster(), 4, 3)}}; };
+  crashAtEachStep(prepare, restoreWith, [](MemoryFolder& folder, Commits& commits) {
+    if (const std::string text = startWith(folder, commits); text != "0123") {
+      EXPECT_THAT(text, testing::AnyOf(HasSubstr("restore() again"), HasSubstr("another data")));
+      ASSERT_TRUE(restoreWith(folder, commits));
+    }
+    EXPECT_EQ(startWith(folder, commits), "0123");
+  });
+}
+
+// The member was killed at some point while its log took up a fetched snapshot.
+TEST(Resume, AStoreLoadsNoSnapshotThatAPowerCutTakesFromTheLog) {
+  bool isWritten = false;
+  for (std::uint64_t run = 0; !isWritten; ++run) {
+    MemoryFolder folder({.seed = run});
+    writeOldMember(folder);
+    TextMachine leader;
+    const auto save = [&](SnapshotSink& sink) { machine::ReplicatedState(leader).save(sink); };
+    ASSERT_TRUE(saveSnapshot(folder, 9, 8, save));
+    Write write{.id = 0, .currentTerm = 3};
+    write.snapshot = Snapshot{9, 3, ServerSet::firstServers(3)};
+    wal::Log log = readLog(folder, oldRoster(), 600).value();
+    folder.cutPowerAfter(run / 8);
+    isWritten = log.append({&write, 1}).has_value();
+    folder.cutPowerAfter(UINT64_MAX);
+    Commits commits(1);
+    auto machine = machineOn(commits);
+    const Index loaded = readSurvivor(folder, machine).value().log.state().log.baseIndex();
+    folder.crash();
+    EXPECT_EQ(readLog(folder, oldRoster(), 600)->state().log.baseIndex(), loaded) << run;
+  }
 }
 
 TEST(Restore, EachWrongByteAndEachCutIsRefusedAndLeavesNoFile) {
