@@ -44,6 +44,8 @@ class Cluster {
     copy.password = original.password;
     copy.knownVersion = original.knownVersion;
     copy.hasDigest = original.hasDigest;
+    copy.keepsState = original.keepsState;
+    copy.store = original.store;
     copy.isChecked = false;
     copy.mayStop = copy.mayDiffer = true;
     timeline.note(copy.name() + " is a copy of " + original.name());

@@ -17,7 +17,8 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
       burst_(std::move(burst)),
       maxGap_(timeline_.random.between(300ms, 1500ms)),
       newestVersion_(1 + timeline_.random.below(3)),
-      hasDigest_(!timeline_.oneIn(5)) {
+      hasDigest_(!timeline_.oneIn(5)),
+      hasStoresOnDisk_(timeline_.oneIn(3)) {
   // Each run leaves out some kinds, so that the others meet more often.
   for (const Fault kind : {&Faults::crashOne,
                            &Faults::crashSeveral,
@@ -53,9 +54,12 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
   // The worst moment for a return to an older program.
   cluster_.checks.onRaise = [this] {
     if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
+    if (hasStoresOnDisk_ && timeline_.now() + 1s < end_)
+      timeline_.after(timeline_.upTo(1s), [this] { crashSeveral(); });
   };
   if (timeline_.oneIn(3))
     timeline_.after(1s + timeline_.upTo(1s), [this] { wipeDuringBootstrap(); });
+  if (hasStoresOnDisk_ && !timeline_.oneIn(3)) crashAfterSetTime();
   timeline_.at(end_, [this] { endFaults(); });
   if (!kinds_.empty()) next();
 }

@@ -81,6 +81,7 @@ class Faults {
   void upgradeAll();
   void rollBackOne();
   void corruptOne();
+  void crashAfterSetTime();
   void upgrade(SimulatedMember& member);
   void restart(SimulatedMember& member);
 
@@ -108,6 +109,7 @@ class Faults {
   Duration maxGap_;  // between faults, at most
   MachineVersion newestVersion_;
   bool hasDigest_;
+  bool hasStoresOnDisk_;
   bool hasCorrupted_ = false;
   bool hasLosses_ = false;
   std::set<std::string> spares_ = {};  // their addresses

@@ -22,6 +22,23 @@ void Faults::drawProgram(SimulatedMember& member) {
   member.mayDiffer = hasCorrupted_;
   member.knownVersion = 1 + timeline_.random.below(newestVersion_.value);
   if (timeline_.oneIn(10)) member.settings.maxVersion = 1;
+  // The others show what the state must be.
+  member.keepsState = member.losesCommits = hasStoresOnDisk_ && !timeline_.oneIn(5);
+  member.store.loadsAtOnce = timeline_.oneIn(2);
+}
+
+// The time goes back only after a majority's clocks were ahead, which jumpClock() seldom achieves.
+void Faults::crashAfterSetTime() {
+  const TimeChecks& time = cluster_.checks.time;
+  const bool isLate = timeline_.now() + 1s >= end_;
+  const bool isAhead = time.lastTime() > time.trueTime() + 30min;
+  for (SimulatedMember& member : cluster_.members) member.wallOffset = isLate || isAhead ? 0h : 1h;
+  if (isLate) return;
+  if (!isAhead) return timeline_.after(100ms, [this] { crashAfterSetTime(); });
+  timeline_.after(400ms, [this] {
+    if (SimulatedMember* asked = awakeMember()) asked->setTime(2s);
+  });
+  timeline_.after(450ms + timeline_.upTo(500ms), [this] { crashSeveral(); });
 }
 
 void Faults::upgrade(SimulatedMember& member) {

@@ -12,6 +12,7 @@
 
 #include "node/node.h"
 #include "node/simulator/checks.h"
+#include "node/simulator/disk_store.h"
 #include "node/simulator/network.h"
 #include "wal/memory_folder_test_support.h"
 
@@ -46,6 +47,8 @@ class SimulatedMember final : private Host, private Endpoint {
   void stall(Worker worker, Duration duration);
   // Begins a clean stop. The member is down once its node has stopped.
   void stop();
+  // Checks that its store makes no difference to a recovery. Requires that it is down.
+  void checkRecovery();
 
   // These require isAwake(). `then` runs within the callback.
   FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
@@ -73,6 +76,9 @@ class SimulatedMember final : private Host, private Endpoint {
   bool hasDigest = true;            // from its next start on
   std::string password = {};        // empty: none
   wal::MemoryFolder folder;
+  bool keepsState = false;    // in `store`, from its next start on
+  bool losesCommits = false;  // of `store`, at a crash
+  StoreFile store = {};
   Contents contents = {};
   Duration jobTime = 1ms;                 // most jobs wait at most so long
   Duration applyTime = {};                // that each command takes
@@ -147,6 +153,7 @@ class SimulatedMember final : private Host, private Endpoint {
   std::unique_ptr<machine::Machine> newMachine();
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();
+  void loseCommits();
   // Schedules an event for the current process. A pause delays it, and a crash drops it.
   void post(Time time, std::function<void()> event);
   void postWork(Worker worker);

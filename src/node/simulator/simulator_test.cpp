@@ -63,6 +63,11 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "calls not done",
                                    "calls unknown",
                                    "locks timed",
+                                   "starts from a store",
+                                   "stores set back",
+                                   "stores set back across a setTime",
+                                   "stores set back across a version",
+                                   "recoveries from a store",
                                    "stamps despite a wrong clock"};
   for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
     for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;

@@ -51,6 +51,7 @@ struct Applied {
   std::uint64_t call;
   Context context;
   std::string reply;
+  std::uint64_t timeSets = 0;  // that the state had before
 };
 
 struct Contents {
@@ -65,11 +66,17 @@ struct Contents {
   std::uint64_t flaw = 0;
   // A flipped bit that the digest misses, and that only a save finds.
   bool isRotten = false;
+  std::uint64_t timeSets = 0;  // the calls of onTimeSet()
+  // Only a store on disk sets these.
+  std::string mark = {};
+  MachineVersion lastVersion = 1;  // of a command
+  bool isInTransaction = false;
 
   std::string text(MachineVersion version) const {
+    RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
     std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
-    return all;
+    return words(all, " ", timeSets, " ", mark);
   }
   void save(SnapshotSink& sink) const {
     const std::string all = text(sink.version);
@@ -93,7 +100,7 @@ class Store {
 
   std::string apply(const Context& context, std::string_view command) {
     takeWord(command);
-    Applied applied{contents_.commands++, takeNumber(command), context, "ok"};
+    Applied applied{contents_.commands++, takeNumber(command), context, "ok", contents_.timeSets};
     const auto kind = static_cast<ClientRequest::Kind>(takeNumber(command));
     std::string& value = contents_.values.at(takeNumber(command));
     const std::string_view argument = takeWord(command);
@@ -107,6 +114,7 @@ class Store {
     observer_(applied);
     return applied.reply;
   }
+  void onTimeSet(Duration, Duration) { ++contents_.timeSets; }
   void save(SnapshotSink& sink) const { contents_.save(sink); }
   bool load(std::string_view bytes, MachineVersion version) {
     RAFT_ASSERT(!bytes.contains(Contents::rottenMark), "no snapshot holds a rotten state");
@@ -114,6 +122,7 @@ class Store {
     contents_.commands = takeNumber(bytes);
     contents_.flaw = takeNumber(bytes);
     for (std::string& value : contents_.values) value = takeWord(bytes);
+    contents_.timeSets = takeNumber(bytes);
     return true;
   }
   std::uint64_t digest() const {

@@ -1,0 +1,55 @@
+// The simulator's stores, with their state on a disk that never syncs.
+#pragma once
+#include <cstdint>
+#include <vector>
+
+#include "machine/mark.h"
+#include "node/simulator/store.h"
+
+namespace raft::node::simulator {
+
+struct StoreFile {
+  std::vector<Contents> commits = {Contents()};  // a crash may drop all but the first
+  // Whether load() replaces the file, with the mark of whoever has saved it, before a commit.
+  bool loadsAtOnce = false;
+  std::uint64_t loads = 0;
+};
+
+template <class Base>
+class OnDisk : public Base {
+ public:
+  OnDisk(MachineVersion known, Contents& contents, const Store::ApplyObserver& observer,
+         StoreFile& file)
+      : Base(known, contents, observer), open_(contents), file_(file) {
+    open_ = file_.commits.back();
+  }
+
+  std::string apply(const Context& context, std::string_view command) {
+    open_.isInTransaction = true;
+    open_.lastVersion = context.version;
+    return Base::apply(context, command);
+  }
+  void onTimeSet(Duration from, Duration to) {
+    open_.isInTransaction = true;
+    Base::onTimeSet(from, to);
+  }
+  bool load(std::string_view bytes, MachineVersion version) {
+    ++file_.loads;
+    if (!static_cast<Store&>(*this).load(bytes, version)) return false;
+    if (file_.loadsAtOnce) commit(Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)));
+    open_.isInTransaction = true;
+    return true;
+  }
+  Mark storedMark() const { return Mark::fromBytes(file_.commits.back().mark); }
+  void commit(const Mark& mark) {
+    open_.isInTransaction = false;
+    open_.mark = mark.bytes();
+    file_.commits.emplace_back(open_).isRotten = false;  // that bit has flipped in memory
+  }
+
+ private:
+  Contents& open_;
+  StoreFile& file_;
+};
+
+}  // namespace raft::node::simulator

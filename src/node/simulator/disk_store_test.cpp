@@ -1,0 +1,189 @@
+// Machines that keep their state on disk, on the simulator.
+#include "node/simulator/members_fixture.h"
+#include "wal/format.h"
+
+namespace raft::node::simulator::disk_store_test {
+namespace {
+
+// No snapshot is due for the size of the log.
+class KeptState : public Members {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& each : cluster.members) {
+      each.keepsState = true;
+      each.settings.snapshotAfterBytes = 1'000'000;
+    }
+    Members::SetUp();
+    member = &follower();
+  }
+  void expectToCatchUp() {
+    ASSERT_TRUE(write(*member, "last"));
+    ASSERT_TRUE(read(leader()));
+    EXPECT_EQ(member->contents.commands, leader().contents.commands);
+    EXPECT_EQ(member->contents.values, leader().contents.values);
+  }
+  void expectRefusal(const std::string& why) {
+    const auto files = member->folder.files();
+    const auto commits = member->store.commits;
+    const Result<> started = member->start();
+    ASSERT_FALSE(started);
+    EXPECT_THAT(started.error().message, testing::HasSubstr(why));
+    EXPECT_TRUE(member->folder.files() == files);
+    EXPECT_TRUE(member->store.commits == commits);
+  }
+  void fetchWhileTheLogStalls() {
+    member->crash(Crash::Kill);
+    for (int i = 0; i < 5; ++i) ASSERT_TRUE(write(leader()));
+    ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+    ASSERT_TRUE(member->start());
+    ASSERT_TRUE(eventually([&] { return member->hasReported("Fetches"); }));
+    member->stall(Worker::Log, 3s);
+    timeline.run(1s);
+    ASSERT_EQ(timeline.counters["snapshots fetched"], 1U);
+  }
+
+  SimulatedMember* member = nullptr;
+};
+
+TEST_F(KeptState, ABatchIsOneTransaction) {
+  const std::uint64_t before = leader().contents.commands;
+  for (int i = 0; i < 9; ++i) member->call({}, 5s);
+  ASSERT_TRUE(write(*member));
+  for (const Contents& commit : member->store.commits)
+    EXPECT_TRUE(commit.commands <= before || commit.commands == before + 10) << commit.commands;
+  EXPECT_EQ(member->store.commits.back().commands, before + 10);
+}
+
+TEST_F(KeptState, AStartLoadsNothingAndIsAtItsMarkWithoutALeader) {
+  ASSERT_TRUE(cluster.await(member->snapshot(5s)));
+  ASSERT_TRUE(write(*member, "kept"));
+  const Index applied = member->status().lastApplied;
+  const Contents before = member->contents;
+  restart(*member);
+  EXPECT_EQ(member->status().lastApplied, applied);
+  EXPECT_TRUE(member->contents == before);
+  expectToCatchUp();
+  EXPECT_EQ(member->store.loads, 0U);
+}
+
+TEST_F(KeptState, ASnapshotRightAfterAStartIsOfTheMark) {
+  ASSERT_TRUE(write(*member));
+  const Index applied = member->status().lastApplied;
+  cluster.isolate(*member, 2s);
+  restart(*member);
+  EXPECT_EQ(cluster.await(member->snapshot(1s)).value_or(0), applied);
+  member->store = {};
+  restart(*member);
+  expectToCatchUp();
+}
+
+TEST_F(KeptState, AStoreMayFallBackToEachCommitAcrossASnapshotAVersionAndASetTime) {
+  const Index snapshot = cluster.await(member->snapshot(5s)).value();
+  for (SimulatedMember& each : cluster.members) {
+    each.knownVersion = 2;
+    each.wallOffset = 8h;
+    restart(each);
+  }
+  ASSERT_TRUE(eventually([&] { return member->status().version == MachineVersion{2}; }));
+  ASSERT_TRUE(write(*member));
+  for (SimulatedMember& each : cluster.members) each.wallOffset = {};
+  timeline.run(1s);
+  ASSERT_TRUE(cluster.await(member->setTime(5s)));
+  ASSERT_TRUE(write(*member));
+  for (const Contents& commit : std::vector(member->store.commits)) {
+    SCOPED_TRACE(commit.mark);
+    member->store = {.commits = {commit}};
+    restart(*member);
+    expectToCatchUp();
+    EXPECT_EQ(member->store.loads, Mark::fromBytes(commit.mark).index < snapshot ? 1U : 0U);
+    EXPECT_EQ(member->contents.timeSets, 1U);
+    EXPECT_EQ(member->contents.lastVersion, MachineVersion{2});
+  }
+}
+
+TEST_F(KeptState, AForeignStoreIsReplacedByTheSnapshotOnce) {
+  ASSERT_TRUE(cluster.await(member->snapshot(5s)));
+  ASSERT_TRUE(write(*member));
+  member->store = leader().store;
+  member->store.commits.back().values[1] = "foreign";
+  restart(*member);
+  restart(*member);
+  EXPECT_EQ(member->store.loads, 1U);
+  expectToCatchUp();
+}
+
+TEST_F(KeptState, AForeignStoreIsRefusedWithoutASnapshot) {
+  member->crash(Crash::Kill);
+  member->store = leader().store;
+  expectRefusal("belongs to another data directory");
+}
+
+TEST_F(KeptState, AStaleDirectoryIsRefused) {
+  SimulatedMember& copy = cluster.copyOf(*member);
+  ASSERT_TRUE(write(*member));
+  member->crash(Crash::Kill);
+  copy.store = member->store;
+  member = &copy;
+  expectRefusal("stale copy");
+}
+
+TEST_F(KeptState, ALogWithAnotherEntryAtTheMarkIsRefused) {
+  member->crash(Crash::Kill);
+  Mark mark = Mark::fromBytes(member->store.commits.back().mark);
+  ++mark.term;
+  member->store.commits.back().mark = mark.bytes();
+  expectRefusal("stale copy");
+}
+
+TEST_F(KeptState, ACommittedEntryWaitsForTheMembersOwnSync) {
+  member->stall(Worker::Log, 2s);
+  ASSERT_TRUE(write(leader(), "unsynced"));
+  timeline.run(500ms);
+  EXPECT_GT(member->status().commitIndex, member->status().lastApplied);
+  EXPECT_NE(member->contents.values[0], "unsynced");
+  member->crash(Crash::PowerCut);
+  ASSERT_TRUE(member->start());
+  expectToCatchUp();
+}
+
+TEST_F(KeptState, AFetchedSnapshotWaitsForTheLogAndIsLoadedOnce) {
+  fetchWhileTheLogStalls();
+  EXPECT_EQ(member->store.loads, 0U);
+  ASSERT_TRUE(eventually([&] { return member->store.loads == 1; }));
+  restart(*member);
+  expectToCatchUp();
+  EXPECT_EQ(member->store.loads, 1U);
+}
+
+TEST_F(KeptState, AStopEndsWhileAFetchedAndARequestedSnapshotWait) {
+  fetchWhileTheLogStalls();
+  member->snapshot(10s);
+  member->stop();
+  ASSERT_TRUE(stops(*member));
+  ASSERT_TRUE(member->start());
+  expectToCatchUp();
+}
+
+TEST_F(KeptState, AStartKnowsTheMembersOfItsMarkThatTheMemberFileLacks) {
+  const std::string before = member->folder.files().at(wal::memberFileName);
+  SimulatedMember& added = joiner();
+  ASSERT_TRUE(added.start());
+  ASSERT_TRUE(votes(added));
+  ASSERT_TRUE(write(*member));
+  for (SimulatedMember& each : cluster.members) each.crash(Crash::Kill);
+  member->folder.put(wal::memberFileName, before);
+  ASSERT_TRUE(member->start());
+  EXPECT_THAT(member->status().members,
+              testing::Contains(testing::Field(&MemberStatus::address, added.settings.address)));
+}
+
+TEST_F(KeptState, NeitherSecondsOfApplyingNorAStopBringASnapshot) {
+  member->applyTime = 200ms;
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(write(*member));
+  member->stop();
+  ASSERT_TRUE(stops(*member));
+  for (const auto& [name, bytes] : member->folder.files()) EXPECT_FALSE(name.contains("snapshot"));
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::disk_store_test

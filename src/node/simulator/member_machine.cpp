@@ -1,0 +1,60 @@
+// The state machine of a simulated member, and what a crash does to its store.
+#include "node/simulator/member.h"
+#include "node/storage/rescue.h"
+
+namespace raft::node::simulator {
+
+template <class M>
+std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
+  const Store::ApplyObserver observer = [this, known = knownVersion](const Applied& applied) {
+    if (applied.context.version > known) timeline_.fail(name() + " applies an unknown version");
+    if (isChecked) checks_.applied(applied);
+    timeline_.skip(applyTime);
+    if (longApplies.empty()) return;
+    beBusy(longApplies.front());
+    longApplies.pop_front();
+  };
+  if (keepsState) {
+    return std::make_unique<machine::MachineOf<OnDisk<M>>>([this, observer, known = knownVersion] {
+      return OnDisk<M>(known, contents, observer, store);
+    });
+  }
+  return std::make_unique<machine::MachineOf<M>>(
+      [this, observer, known = knownVersion] { return M(known, contents, observer); });
+}
+
+std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
+  if (!hasDigest) return newMachineOf<StoreWithoutDigest>();
+  return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
+}
+
+void SimulatedMember::loseCommits() {
+  if (!losesCommits || timeline_.oneIn(2)) return;
+  const Contents last = store.commits.back();
+  const std::uint64_t all = store.commits.size();
+  const std::uint64_t reach = timeline_.oneIn(2) ? all : std::min<std::uint64_t>(all, 5);
+  store.commits.resize(all - timeline_.random.below(reach));
+  const Contents& kept = store.commits.back();
+  timeline_.note(words(name(), "'s store falls back from '", last.mark, "' to '", kept.mark, "'"));
+  if (kept.commands != last.commands) ++timeline_.counters["stores set back"];
+  if (kept.timeSets != last.timeSets) ++timeline_.counters["stores set back across a setTime"];
+  if (kept.commands != 0 && kept.lastVersion != last.lastVersion)
+    ++timeline_.counters["stores set back across a version"];
+}
+
+void SimulatedMember::checkRecovery() {
+  const auto recoveredWith = [&](StoreFile file) {
+    Contents found;
+    machine::MachineOf<OnDisk<Store>> machine(
+        [&] { return OnDisk<Store>(knownVersion, found, [](const Applied&) {}, file); });
+    if (const auto survivor = readSurvivor(folder, machine); !survivor)
+      timeline_.fail(name() + " cannot be recovered: " + survivor.error().message);
+    return std::tuple(found.commands, found.values, found.timeSets);
+  };
+  loseCommits();
+  ++timeline_.counters["recoveries from a store"];
+  if (recoveredWith(store) != recoveredWith({}))
+    timeline_.fail(name() + " recovers another state with its store than without");
+}
+
+}  // namespace raft::node::simulator
