@@ -24,7 +24,7 @@ std::string answer(Replica& replica, const std::string& line) {
   return shown(replica.read([&](const Database& state) { return state.query(line); }));
 }
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   const std::string mode = argc > 3 ? argv[3] : "";
   const bool hasPeers = argc > 4 && (mode == "cluster" || mode == "join");
   if (!hasPeers && argc != (mode == "restore" ? 5 : mode == "recover" ? 4 : 3)) {
@@ -45,4 +45,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   for (std::string line; std::getline(std::cin, line);) std::cout << answer(*replica, line) + "\n";
+} catch (const std::exception& error) {
+  std::cerr << "database: " << error.what() << '\n';
+  return 1;
 }

@@ -72,7 +72,9 @@ def units(paths: list[str]) -> list[list[str]]:
     together: dict[str, list[list[str]]] = {}
     for path in paths:
         batches = together.setdefault(unit_of(path), [[]])
-        if sum(each.endswith(".cpp") for each in batches[-1]) == SOURCES_OF_A_UNIT:
+        # Each fuzzer defines the same function, and a unit that does not compile is read again.
+        fuzzers = sum(each.endswith("_fuzz.cpp") for each in (*batches[-1], path))
+        if sum(each.endswith(".cpp") for each in batches[-1]) == SOURCES_OF_A_UNIT or fuzzers > 1:
             batches.append([])
         batches[-1].append(path)
     return sorted((unit for batches in together.values() for unit in batches),

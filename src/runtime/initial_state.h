@@ -3,7 +3,6 @@
 // The log would be applied to that state a second time, at all members alike. So the first start
 // notes a hash of the new object, in the name of an empty file, and later ones compare.
 #pragma once
-#include <algorithm>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -29,21 +28,28 @@ class InitialState {
     }
   }
 
+  void noteIfFirst(wal::Folder& folder) const {
+    if (!name_.empty() && notedIn(folder).empty()) std::ignore = folder.create(name_);
+  }
+
   // Returns the sentence of an alarm, or an empty one.
-  std::string compareWith(wal::Folder& folder) const {
-    if (name_.empty()) return {};
-    const auto names = folder.list().value_or(std::vector{name_});
-    const auto first =
-        std::ranges::find_if(names, [&](auto& it) { return it.starts_with(prefix_); });
-    if (first == names.end()) std::ignore = folder.create(name_);
-    if (first == names.end() || *first == name_) return {};
+  std::string differenceIn(wal::Folder& folder) const {
+    const std::string first = name_.empty() ? "" : notedIn(folder);
+    if (first.empty() || first == name_) return {};
     return "The state machine begins with another state than at its first start. If it keeps its "
            "own files, it applies commands twice: give it storedMark() and commit(). If that "
            "difference is intended, delete " +
-           folder.pathOf(*first) + ".";
+           folder.pathOf(first) + ".";
   }
 
  private:
+  std::string notedIn(wal::Folder& folder) const {
+    for (const std::string& name : folder.list().value_or(std::vector{name_})) {
+      if (name.starts_with(prefix_)) return name;
+    }
+    return {};
+  }
+
   std::string prefix_;
   std::string name_ = {};  // empty: it cannot tell
 };

@@ -11,6 +11,7 @@
 #include "node/words.h"
 #include "raft/random.h"
 #include "runtime/backup_path.h"
+#include "runtime/initial_state.h"
 #include "runtime/member.h"
 #include "runtime/option_checks.h"
 #include "runtime/system.h"
@@ -54,10 +55,14 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
 Result<> recoverFolder(const std::string& path, const node::GetMachine& machine) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
-  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, machine());
+  machine::Machine& made = machine();
+  if (const std::string why = InitialState(made).differenceIn(**folder); !why.empty())
+    return notDone(Error::Code::StateNotFresh, why + " Nothing was changed.");
+  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, made);
   if (!survivor) return refusedBy(survivor.error().followedBy("Nothing was changed."));
   const auto cluster = node::recoverAlone(**folder, std::move(*survivor), randomSeed());
   if (cluster) return {};
+  if (cluster.error().code == wal::Error::Code::Refused) return refusedBy(cluster.error());
   return unknown(node::codeOf(cluster.error()), cluster.error().message + " Run recover() again.");
 }
 

@@ -40,14 +40,17 @@ void Standby::setReading(bool isReading) {
   intervals_ = 0;
 }
 
-void Standby::catchUp() {
-  for (const auto& event : std::exchange(held_, {})) event();
+bool Standby::catchUp() {
+  const auto events = std::exchange(held_, {});
+  for (const auto& event : events) event();
+  return !events.empty();
 }
 
 void Standby::watch(Network& network, Duration interval) {
   std::unique_lock lock(mutex_);
   while (!stopped_.wait_for(lock, interval, [this] { return isStopped_; })) {
-    if (!isReading_ || intervals_ == maxStandbyHeartbeats || ++intervals_ == 1) continue;
+    if (!isReading_ || intervals_ == maxStandbyHeartbeats) continue;
+    if (++intervals_ == 1) continue;  // it may have just begun
     node_->keepAlive();
     network.suspendAccepting();
     network.wait(Duration::zero());

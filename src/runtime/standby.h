@@ -29,7 +29,8 @@ class Standby final : public Network::Events {
   // Runs the function of a read. Its exception becomes an error.
   Result<> run(const Member::Reader& reader, const machine::Machine& machine);
   // Passes on the events that have waited. Call it before each Network::wait().
-  void catchUp();
+  // Returns whether there were any. The windows of the senders bound them.
+  bool catchUp();
 
  private:
   node::LinkId accepted() override { return node_->accepted(); }

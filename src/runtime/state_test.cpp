@@ -59,6 +59,7 @@ TEST(NewObject, IsReportedIfItIsNotFresh) {
   cluster[0].stop();
   cluster.options[0].log = nullptr;
   EXPECT_THAT(log, HasSubstr("storedMark()"));
+  EXPECT_THAT(shown(Replica<Leftover>::recover(cluster.options[0].data)), HasSubstr(alarm));
   ASSERT_THAT(alarm, HasSubstr(cluster.options[0].data));
   const std::size_t path = alarm.find(cluster.options[0].data);
   EXPECT_TRUE(std::filesystem::remove(alarm.substr(path, alarm.size() - path - 1)));
@@ -88,6 +89,18 @@ TEST(PositiveLoad, KeepsTheLastSnapshotUnlessItIsACount) {
   EXPECT_GT(cluster[0].snapshot().value_or(0), kept);
 }
 
+TEST(PositiveLoad, RestoresOnlyIfItIsACount) {
+  Cluster<Counting> cluster(1);
+  const std::string backup = cluster.scratch / "backup";
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  ASSERT_TRUE(cluster[0].backup(backup));
+  const auto restore = [&] { return Replica<Counting>::restore(cluster.options[1], backup); };
+  Counting::fails = true;
+  EXPECT_THAT(shown(restore()), HasSubstr("positive number"));
+  Counting::fails = false;
+  EXPECT_EQ(shown(restore()), "ok");
+}
+
 struct Stub : Journal {
   std::string save() const { return {}; }
   void load(std::string_view) {}
@@ -98,6 +111,8 @@ TEST(EmptySnapshot, ReplacesNoLog) {
   EXPECT_EQ(shown(cluster.start(0).propose("a")), "1");
   EXPECT_EQ(shown(cluster.start(0).propose("b")), "2");
   EXPECT_EQ(cluster[0].snapshot().value_or(1), Index{0});
+  cluster[0].stop();
+  EXPECT_THAT(shown(Replica<Stub>::recover(cluster.options[0].data)), HasSubstr("gives no bytes"));
   EXPECT_EQ(shown(cluster.start(0).propose("c")), "3");
 }
 

@@ -66,14 +66,6 @@ class FileSource final : public SnapshotSource {
   wal::Result<> result_ = {};
 };
 
-bool savesSameBytes(const machine::ReplicatedState& state, wal::BlockReader& reader) {
-  ByteSum loaded;
-  for (std::uint64_t i = 0; i < reader.blocks(); ++i) loaded.write(reader.block(i).value_or(""));
-  ByteSum saved;
-  state.save(saved);
-  return saved.value == loaded.value;
-}
-
 wal::Result<bool> loadPart(wal::BlockReader& reader, machine::ReplicatedState& state,
                            SnapshotPart part) {
   if (part == SnapshotPart::Header) {
@@ -86,7 +78,8 @@ wal::Result<bool> loadPart(wal::BlockReader& reader, machine::ReplicatedState& s
     if (!state.load(source)) return false;
     // Its next commit would hide the doubt from each later start.
     if (state.machine().keepsState()) return !source.isAmbiguous;
-    state.isDoubtful = source.isAmbiguous && !savesSameBytes(state, reader);
+    const auto save = [&](SnapshotSink& sink) { state.save(sink); };
+    state.isDoubtful = source.isAmbiguous && !savesSameBytes(save, reader);
     return true;
   });
 }
@@ -97,11 +90,19 @@ void ByteSum::write(std::string_view bytes) {
   for (const char byte : bytes) value += hashWith(1, static_cast<std::uint8_t>(byte));
 }
 
+bool savesSameBytes(const machine::Machine::Frozen& save, wal::BlockReader& reader) {
+  ByteSum loaded;
+  for (std::uint64_t i = 0; i < reader.blocks(); ++i) loaded.write(reader.block(i).value_or(""));
+  ByteSum saved;
+  save(saved);
+  return saved.value == loaded.value;
+}
+
 wal::Error doubtfulLoad() {
   return {wal::Error::Code::Refused,
           "The state machine's load() has returned a positive number, which may be an error code, "
-          "and save() does not give the loaded bytes. So the last snapshot and the log are kept. "
-          "Let load() return a bool, and start the member again."};
+          "and save() does not give the loaded bytes. So the stored data stays as it is. "
+          "Let load() return a bool, and try again."};
 }
 
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,

@@ -31,6 +31,13 @@ Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uin
           .version = version};
 }
 
+bool hasCommands(const Log& log) {
+  return std::ranges::any_of(log.from(log.baseIndex() + 1), [](const Entry& entry) {
+    return entry.type == EntryType::Command &&
+           machine::holds<machine::CommandBatch>(entry.command.bytes());
+  });
+}
+
 // The log and the member file cannot change atomically. So a marker prevents a start while the log
 // is new and the cluster id is old. The snapshot is saved before the marker: no log names it yet,
 // so a full disk leaves the old folder intact.
@@ -49,7 +56,17 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
     survivor.state.commit(markOf(roster, index - 1, survivor.log.state().log.lastTerm()));
   }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
-  if (auto saved = saveSnapshot(folder, index, Settings().blockBytes, save); !saved) return saved;
+  const bool mayBeStub =
+      hasCommands(survivor.log.state().log) && !survivor.state.machine().keepsState();
+  auto saved = saveSnapshot(folder, index, Settings().blockBytes, save,
+                            mayBeStub ? IfEmpty::Discard : IfEmpty::Save);
+  if (!saved) return saved;
+  if (*saved == 0) {
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Refused,
+        "The state machine's save() gives no bytes, so a recovery would lose its commands. Nothing "
+        "was changed. Implement save(), or found a new cluster if the state is empty."));
+  }
 
   Write write{.id = 0, .currentTerm = term};
   write.snapshot = Snapshot{.lastIncludedIndex = index,
@@ -107,12 +124,18 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
         wal::Error(wal::Error::Code::TooNew,
                    needsVersion(restore.backupPath, restore.version, machine.knownVersion())));
   }
+  bool isDoubtful = false;
   const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
     machine.version = source.version = restore.version;
-    return machine.load(source) && !(source.isAmbiguous && machine.keepsState());
+    if (!machine.load(source)) return false;
+    const auto save = [&](SnapshotSink& sink) { machine.save(sink); };
+    isDoubtful =
+        source.isAmbiguous && (machine.keepsState() || !savesSameBytes(save, restore.backup));
+    return true;
   });
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
+  if (isDoubtful) return std::unexpected(doubtfulLoad());
   if (*isLoaded) return {};
   return std::unexpected(
       wal::Error(wal::Error::Code::Refused,

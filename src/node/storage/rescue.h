@@ -48,7 +48,8 @@ using GetMachine = std::function<machine::Machine&()>;
 
 // Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the
 // backup, the folder is as before. After another failure or a crash, the folder has no member yet,
-// or is whole, or no member starts with it until another call has completed it.
+// or is whole, or no member starts with it until another call has completed it. That also holds
+// after a machine that keeps its state has refused the backup.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& getMachine,
                                         const Restore& restore);
 

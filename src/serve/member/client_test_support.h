@@ -87,7 +87,7 @@ struct Clients : testing::Test {
 
   // Its id is its number, from 1 on.
   FakeStream& connect(std::string_view firstBytes) {
-    const auto stream = streams.emplace_back(std::make_shared<FakeStream>());
+    auto stream = streams.emplace_back(std::make_shared<FakeStream>());
     const auto open = [&](runtime::Stream::Handlers handlers) {
       stream->handlers = std::move(handlers);
       return stream;
