@@ -1,5 +1,5 @@
 # Two images: `server` has the store alone, and `grader` adds the program raftlab and Python.
-# `server` is the default. docs/containers.md shows their use, and tools/containers.py tests them.
+# `server` is the default. docs/installing.md shows their use, and tools/containers.py tests them.
 ARG BASE=debian:bookworm-slim
 
 FROM ${BASE} AS server-build

@@ -1,5 +1,5 @@
 # Three members on one machine, for clients at 127.0.0.1:7001 to 7003. First make the password, as
-# docs/containers.md shows.
+# docs/installing.md shows.
 
 x-member: &member
   build:

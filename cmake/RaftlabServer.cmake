@@ -1,4 +1,4 @@
-# The floors of the program raftlab-server (docs/server.md). None is an installed library.
+# The floors of the program raftlab-server (docs/server/README.md). None is an installed library.
 
 if(NOT RAFTLAB_BUILD_SERVER)
   return()

@@ -1,5 +1,5 @@
 // Connects a Raft in C++ to `raftlab grade`. Derive a class from Node, and pass it to run().
-// Times are milliseconds of virtual time. The manual is docs/grading-languages.md in Raftlab.
+// Times are milliseconds of virtual time. The manual is docs/grading.md in Raftlab.
 #pragma once
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // Connects a Raft in Go to `raftlab grade`. Write a type with the methods of Raft, and call Run.
-// Times are milliseconds of virtual time. The manual is docs/grading-languages.md in Raftlab.
+// Times are milliseconds of virtual time. The manual is docs/grading.md in Raftlab.
 
 package main
 

@@ -1,5 +1,5 @@
 // Connects a Raft in Java to `raftlab grade`. Derive a class from Raftlab.Node, and call run().
-// Times are milliseconds of virtual time. The manual is docs/grading-languages.md in Raftlab.
+// Times are milliseconds of virtual time. The manual is docs/grading.md in Raftlab.
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;

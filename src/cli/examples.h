@@ -140,43 +140,43 @@ inline constexpr const char* serveExamples = R"(
   raftlab serve --data new --listen 127.0.0.1:7004 --join 127.0.0.1:8001
   raftlab serve --help                      all its flags and variables
 
-It runs the program raftlab-server. More: docs/server.md.)";
+It runs the program raftlab-server. More: docs/server/README.md.)";
 
 inline constexpr const char* clusterExamples = R"(
   raftlab cluster                           three members, for clients at ports 7001 to 7003
   raftlab cluster --servers 5 --port 9001 --data five
   raftlab cluster --help                    its flags, and what to type while it runs
 
-It runs the program raftlab-server. More: docs/server.md.)";
+It runs the program raftlab-server. More: docs/server/README.md.)";
 
 inline constexpr const char* adminExamples = R"(
   raftlab admin status                      each member's role, term, lag and disk
   raftlab admin --server db2:7001 backup store.backup
   raftlab admin --help                      its verbs and flags
 
-It runs the program raftlab-server. More: docs/operating.md.)";
+It runs the program raftlab-server. More: docs/server/operating.md.)";
 
 inline constexpr const char* inspectExamples = R"(
   raftlab inspect raftlab-data              its segments, snapshots and damage; it changes nothing
 
-It runs the program raftlab-server. More: docs/operating.md.)";
+It runs the program raftlab-server. More: docs/server/operating.md.)";
 
 inline constexpr const char* recoverExamples = R"(
   raftlab recover --data raftlab-data       says what may be lost, and asks
 
-It runs the program raftlab-server. More: docs/operating.md.)";
+It runs the program raftlab-server. More: docs/server/operating.md.)";
 
 inline constexpr const char* importExamples = R"(
   raftlab import redis://old:6379 store.backup      for `raftlab serve --restore`
   raftlab import --help                             its flags, for a password and TLS
 
-It runs the program raftlab-server. More: docs/moving.md.)";
+It runs the program raftlab-server. More: docs/server/migrating.md.)";
 
 inline constexpr const char* exportExamples = R"(
   raftlab export store.backup redis://new:6379      it refuses a server that has keys
   raftlab export --help                             its flags, for a password and TLS
 
-It runs the program raftlab-server. More: docs/moving.md.)";
+It runs the program raftlab-server. More: docs/server/migrating.md.)";
 
 inline constexpr const char* tormentExamples = R"(
   raftlab torment --time 5min --seed 7      kills, pauses, partitions and more, and a verdict

@@ -53,7 +53,7 @@ std::string findingText(const grade::Finding& finding, const Options& options);
 std::string failureText(const grade::Failure& failure, const Graded& graded,
                         const Options& options);
 
-// grade_formats.cpp (docs/grading-teaching.md). Both are valid, whatever a program has written.
+// grade_formats.cpp (docs/grading.md). Both are valid, whatever a program has written.
 
 std::string gradedAsJson(const Graded& graded, const Options& options);
 std::string gradedAsJunit(const Graded& graded);

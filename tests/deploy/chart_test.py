@@ -51,7 +51,7 @@ class Chart(unittest.TestCase):
         version = re.search(r"project\(raftlab VERSION (\S+)", project)[1]
         chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
         self.assertEqual((chart["version"], chart["appVersion"]), (version, version))
-        self.assertIn(f"$IMAGE:{version}", manual.page("kubernetes"))
+        self.assertIn(f"$IMAGE:{version}", manual.page("server/kubernetes"))
 
     def test_options_add_their_objects(self):
         usual, full = render(""), render(ALL_OPTIONS)
@@ -86,7 +86,7 @@ class Chart(unittest.TestCase):
 
     def test_it_has_the_alerts_of_the_manual(self):
         [group] = render(ALL_OPTIONS)["PrometheusRule"]["spec"]["groups"]
-        table = manual.section(manual.page("monitoring"), "Alerts")
+        table = manual.section(manual.page("server/monitoring"), "Alerts")
         self.assertCountEqual(
             [each["expr"].replace('{job="default/store"}', "") for each in group["rules"]],
             ["absent(up == 1)", *re.findall(r"^\| `(.*?)` \|", table, re.M)])

@@ -1,4 +1,4 @@
-"""Follows docs/kubernetes.md, and the Job of docs/hunting.md, on Kubernetes' own control plane."""
+"""Follows docs/server/kubernetes.md, and the Job of docs/hunting.md, on a real control plane."""
 
 import functools
 import json
@@ -35,10 +35,10 @@ class Chart(ControlPlaneTest):
                 step()
                 self.check(3)
         print(f"{len(self.load.written)} writes, {len(self.load.held)} holders of the lock")
-        self.assertEqual(self.followed, manual.blocks(manual.page("kubernetes")))
+        self.assertEqual(self.followed, manual.blocks(manual.page("server/kubernetes")))
 
     def section(self, heading):
-        text = manual.section(manual.page("kubernetes"), heading, subsections=False)
+        text = manual.section(manual.page("server/kubernetes"), heading, subsections=False)
         self.follow(text)
         self.followed += manual.blocks(text)
 

@@ -85,7 +85,7 @@ class Page(InAFolder):
             if source:
                 shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
                 shutil.copy(GRADING / "python" / "raftlab.py", folder)
-        (script, command), _ = manual.steps(manual.page("grading-teaching"))
+        (script, command), _ = manual.steps(manual.page("grading"))
         (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
         self.assertEqual(manual.run(command, self.folder), "")
         self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())

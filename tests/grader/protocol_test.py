@@ -122,7 +122,7 @@ class Page(unittest.TestCase):
         self.assertEqual(re.findall(r"^\| `([a-z0-9-]+)` \| [A-Z]", page.split("## Tests")[1]
                                     .split("## The file")[0], re.M),
                          [test["name"] for test in report["tests"]])
-        parts = manual.page("grading-parts")
+        parts = manual.page("grading")
         optional = [test["name"] for topic in ("snapshots", "clients")
                     for test in grade([sys.executable, GRADING / "python" / "my_raft.py"],
                                       "--topic", topic)[1]["tests"]]

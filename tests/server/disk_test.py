@@ -39,7 +39,7 @@ class Names(WatchedTest):
     def test_the_manual_and_the_metrics_have_exactly_the_alarms_of_the_source(self):
         source = (ROOT / "src/node/event.cpp").read_text("utf-8")
         labels = re.findall(r'Code::\w+,\s+"(\w+)"', source.split("auto alarmLabels")[1])
-        table = manual.section(manual.page("monitoring"), "Alarms", subsections=False)
+        table = manual.section(manual.page("server/monitoring"), "Alarms", subsections=False)
         self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", table, re.M), labels)
         self.assertCountEqual(re.findall(r'^raftlab_alarm\{name="(\w+)"\}',
                                          get(self.single(), "/metrics")[1], re.M), labels)
@@ -110,7 +110,7 @@ class Isolated(WatchedTest):
         self.assertLessEqual({"diskFull", "noRoom"}, {each["name"] for each in shown})
         status = run(*admin, "status")
         self.assertEqual(status.returncode, 0)
-        self.assertRegex(status.stdout, "(?s)(?=.*lives on its reserve)(?=.*No majority)")
+        self.assertRegex(status.stdout, "(?s)(?=.*its reserved space)(?=.*No majority)")
         for member in cluster[:2]:
             os.remove(member.data / "filler")
         self.expect_normal_life(cluster)

@@ -1,4 +1,4 @@
-"""Stock clients and job queues go on without their member, with the lines of docs/clients.md.
+"""Stock clients and job queues outlive their member, with the lines of docs/server/clients.md.
 
 The members have the default --timeout.
 """
@@ -20,7 +20,7 @@ from support.process import ROOT, until
 from support.skips import need
 
 MARK = mark(sanitizers=False)
-PAGE = manual.page("clients")
+PAGE = manual.page("server/clients")
 HAPROXY = shutil.which("haproxy") or shutil.which("/usr/sbin/haproxy")
 
 

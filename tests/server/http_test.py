@@ -1,4 +1,4 @@
-"""The port of --http: its limits, the probes and the metrics, against docs/monitoring.md."""
+"""The port of --http: its limits, the probes and the metrics, against docs/server/monitoring.md."""
 import json
 import re
 import resource
@@ -15,7 +15,7 @@ from support.marks import mark
 from support.process import PATIENCE, until
 
 MARK = mark(threads=True)
-MANUAL = manual.page("monitoring")
+MANUAL = manual.page("server/monitoring")
 
 
 class Requests(WatchedTest):

@@ -15,7 +15,7 @@ from support import manual
 from support.process import PATIENCE, until
 
 JSON = ("--log-format", "json", *PATIENT)
-MANUAL = manual.page("monitoring")
+MANUAL = manual.page("server/monitoring")
 KINDS = re.findall(r"^\| `(\w+)` \|", MANUAL.split("## The log")[1], re.M)
 
 

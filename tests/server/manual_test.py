@@ -1,4 +1,4 @@
-"""Does what docs/server.md tells its reader, and checks the page's tables."""
+"""Does what docs/server/README.md tells its reader, and checks the page's tables."""
 
 import re
 import subprocess
@@ -10,7 +10,7 @@ from support.marks import mark
 from support.process import until
 
 MARK = mark(sanitizers=False)
-PAGE = manual.page("server")
+PAGE = manual.page("server/README")
 
 
 def section(heading):
@@ -27,7 +27,7 @@ class Manual(Reader):
 
 class Tables(ServerTest):
     def test_the_manual_lists_the_commands_that_are_there(self):
-        commands = manual.page("commands").split("\n## ")[1]
+        commands = manual.page("server/commands").split("\n## ")[1]
         rows = "".join(re.findall(r"^\|.*", commands, re.M))
         member = self.single()
         until(lambda: (info := member.info())["raft_version"] == info["raft_known_version"],

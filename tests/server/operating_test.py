@@ -1,4 +1,4 @@
-"""Does what docs/operating.md tells its reader.
+"""Does what docs/server/operating.md tells its reader.
 
 upgrade_from_version_1_test.py does its upgrade.
 """

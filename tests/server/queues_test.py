@@ -1,4 +1,4 @@
-"""The workers of docs/queues.md, with the files and commands of that page, across failovers.
+"""The workers of docs/server/queues.md, with the files and commands of that page, across failovers.
 
 Each run of a job is recorded in a file, outside the store.
 """
@@ -25,7 +25,7 @@ from support.process import PATIENCE, ROOT, until
 from support.skips import need
 
 MARK = mark(sanitizers=False)
-PAGE = manual.page("queues")
+PAGE = manual.page("server/queues")
 FIRST_SECTION = "A worker that survives a failover"
 
 

@@ -1,4 +1,4 @@
-"""Does what docs/sharding.md tells its reader, and checks what it says of the result."""
+"""Does what docs/server/clients.md tells its reader, and checks what it says of the result."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ from support.marks import SLOW, mark
 from support.process import until
 
 MARK = mark(tier=SLOW, sanitizers=False)
-PAGE = manual.page("sharding")
+PAGE = manual.page("server/clients")
 KEYS = [f"user:{number}" for number in range(200)]
 # With arguments that a member takes, so that the proxy has no other reason to refuse.
 REFUSED = ("MULTI", "WATCH x", "BRPOP x 1", "BLMOVE x x LEFT LEFT 1", "XADD x * a 1", "PUBLISH x 1",

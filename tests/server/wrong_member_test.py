@@ -26,7 +26,7 @@ class WrongMember(WatchedTest, RescueTest):
             self.assertRegex(wrong.call(*command), "^-(CLUSTERDOWN|ERR) .*differs.*remove it")
         code, reason = get(wrong, "/readyz")
         self.assertEqual(code, 503)
-        self.assertRegex(reason, "differs.*docs/operating.md.*Replace a member")
+        self.assertRegex(reason, "differs.*docs/server/operating.md.*Replace a member")
         self.assertEqual(get(wrong, "/livez")[0], 200)
 
     def check_serves(self, member):

@@ -1,4 +1,4 @@
-# The alerts of docs/monitoring.md, and one for when no member is left to tell of the others.
+# The alerts of docs/server/monitoring.md, and one for when no member is left to tell of the others.
 # {} stands for the members of the release.
 Down:
   expr: absent(up{} == 1)

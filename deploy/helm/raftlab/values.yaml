@@ -1,4 +1,4 @@
-# docs/kubernetes.md shows the use of these values.
+# docs/server/kubernetes.md shows the use of these values.
 
 image:
   repository: raftlab  # no image is published: build the Dockerfile, and push it to your registry

@@ -31,7 +31,7 @@ Examples:
   raftlab admin --server db2:7001 --password-file password --tls-ca ca.pem remove 3
   raftlab admin --settings /etc/raftlab/raftlab.conf backup monday.backup
 
-More: docs/operating.md.
+More: docs/server/operating.md.
 Exit codes: 0 done, 1 refused, no leader or a member that has lost data, 2 a bad flag or no
 connection, 3 it may still happen.)";
 

@@ -39,7 +39,7 @@ std::string warningOfWrongMember(const node::Roster& roster) {
   if (roster.divergedAt == Index{0}) return {};
   return fmt::format(
       "This member was found wrong: after entry {}, its data differed from that of a majority. "
-      "Replace it (docs/operating.md). For a recovery, prefer another survivor or a backup.",
+      "Replace it (docs/server/operating.md). For a recovery, prefer another survivor or a backup.",
       roster.divergedAt.value);
 }
 

@@ -30,7 +30,7 @@ Examples:
   raftlab inspect raftlab-data              the member, its files, and all damage
   raftlab inspect --json monday.backup      the same for a backup, as one object
 
-More: docs/operating.md.
+More: docs/server/operating.md.
 Exit codes: 0 whole, 1 damaged, or a start refuses it for another reason, 2 neither a data folder
 nor a backup, or it cannot be read.)";
 

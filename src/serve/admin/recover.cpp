@@ -27,7 +27,7 @@ Examples:
   raftlab inspect raftlab-data              at each survivor
   raftlab recover --data raftlab-data       at the one with the newest last entry
 
-More: docs/operating.md.
+More: docs/server/operating.md.
 Exit codes: 0 recovered, 1 declined, damaged or failed, 2 a bad flag, no data folder, a folder in
 use, or neither a terminal nor --yes.)";
 

@@ -12,7 +12,7 @@ namespace raft::serve {
 // A sentence on the leader, a table of the members, the version in force, and the members'
 // problems. It is safe for a terminal.
 std::string statusAsText(const Status& status);
-// docs/operating.md names its keys.
+// docs/server/operating.md names its keys.
 nlohmann::ordered_json statusAsJson(const Status& status);
 
 // Why the version in force is below the highest that this member knows. Empty if it is not, or

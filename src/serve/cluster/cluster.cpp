@@ -32,7 +32,7 @@ members, and the data stays. The next start finds it, with its --servers, --port
 `stop` is the same as `kill`, and `restart` as `start`.
 Without --peer-port, members reach each other 1000 ports above those for clients, or 1000 below if
 there is no room. They take the variables of `serve`. Each shows a page and metrics 100 ports above
-its port for clients, or at a free port if that one is taken. More: docs/server.md.
+its port for clients, or at a free port if that one is taken. More: docs/server/README.md.
 Exit codes: 0 stopped, 1 the members have failed, 2 a bad flag, folder or port, 130 ended by a
 second signal.)";
 

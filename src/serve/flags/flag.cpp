@@ -191,7 +191,7 @@ node::OptionNames flagNames() {
           .founders = "--cluster",
           .ownAddress = "--peer",
           .waitForAdd = "--wait-for-add",
-          .manual = "docs/operating.md",
+          .manual = "docs/server/operating.md",
           .maxVersion = "--max-version",
           .recover = "`raftlab recover`",
           .restore = "`raftlab serve --restore`",

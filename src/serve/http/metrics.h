@@ -1,4 +1,4 @@
-// What a member measures, and its text for Prometheus. docs/monitoring.md lists the metrics.
+// What a member measures, and its text for Prometheus. docs/server/monitoring.md lists the metrics.
 #pragma once
 #include <array>
 #include <cstdint>

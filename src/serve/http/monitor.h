@@ -1,4 +1,4 @@
-// What a member shows at --http: metrics, probes and a page (docs/monitoring.md).
+// What a member shows at --http: metrics, probes and a page (docs/server/monitoring.md).
 #pragma once
 #include <atomic>
 #include <chrono>

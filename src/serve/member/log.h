@@ -1,5 +1,5 @@
 // A member's log on standard error: "2030-01-31T23:59:59.123456Z A sentence.", or the same as JSON.
-// docs/monitoring.md lists the kinds and the fields.
+// docs/server/monitoring.md lists the kinds and the fields.
 #pragma once
 #include <chrono>
 #include <cstdint>

@@ -36,7 +36,8 @@ Examples:
 
 The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
 key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
-1000 bytes, and a KiB 1024. Changed certificates and passwords are reloaded. More: docs/server.md.
+1000 bytes, and a KiB 1024. Changed certificates and passwords are reloaded.
+More: docs/server/configuration.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
 or port, or a release that is too old for its cluster, 75 try again: the disk is full, or the
 machine does not have its name or address yet, 130 ended by a second signal.)";

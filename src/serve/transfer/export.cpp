@@ -27,7 +27,7 @@ Examples:
   raftlab export store.backup redis://new:6379
   raftlab export --password-file password --tls-ca ca.pem store.backup rediss://new:6380
 
-More: docs/moving.md.
+More: docs/server/migrating.md.
 Exit codes: 0 done, 1 failed, 2 a bad flag or file, no connection, or a server that has keys.)";
 
 class Export {

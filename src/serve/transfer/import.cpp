@@ -35,7 +35,7 @@ Examples:
   raftlab import --password-file password --tls-ca ca.pem rediss://reader@old:6380 store.backup
   raftlab serve --restore store.backup      a new cluster with that data
 
-More: docs/moving.md.
+More: docs/server/migrating.md.
 Exit codes: 0 done, 1 failed, 2 a bad flag or no connection, 3 saved, but without some keys.)";
 
 constexpr int exitKeysLeftOut = 3;

@@ -125,7 +125,7 @@ RemoteInfo parseInfo(std::string_view lines) {
 void checkKindOfServer(const std::string& address, const RemoteInfo& info) {
   if (info.field("cluster_enabled") == "1") {
     refuseInput(address + " is a node of a Redis Cluster, and has only a part of its keys. Use a " +
-                "single Redis in between (docs/moving.md).");
+                "single Redis in between (docs/server/migrating.md).");
   }
   if (info.fields.contains("sentinel_masters")) {
     refuseInput(address + " is a Sentinel, which has no keys. Name the Redis itself.");

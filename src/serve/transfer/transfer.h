@@ -1,4 +1,4 @@
-// The subcommands that move data between a running Redis and a backup (docs/moving.md).
+// The subcommands that move data between a running Redis and a backup (docs/server/migrating.md).
 #pragma once
 #include "serve/flags/subcommand.h"
 

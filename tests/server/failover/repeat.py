@@ -1,4 +1,4 @@
-"""Keeps enqueueing the number in the file `round`, by tasks.py of docs/queues.md."""
+"""Keeps enqueueing the number in the file `round`, by tasks.py of docs/server/queues.md."""
 
 import pathlib
 import time

@@ -1,4 +1,4 @@
-"""Enqueues a job for each line `NUMBER DELAY` of its input, by tasks.py of docs/queues.md."""
+"""Enqueues a job for each input line `NUMBER DELAY`, by tasks.py of docs/server/queues.md."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""An operator who follows docs/operating.md, with each machine as a folder and two free ports.
+"""An operator who follows docs/server/operating.md. Each machine is a folder and two free ports.
 
 `systemctl` is played here: it runs the unit's command, with the unit's credentials. `scp` is `cp`.
 `apt-get install` chooses the program that the machine's unit runs from its next start on.
@@ -16,7 +16,7 @@ from server.support.servers import PROGRAM, Run, ServerTest
 from support import manual
 from support.process import PATIENCE, ROOT, until
 
-SECTIONS = manual.sections(manual.page("operating"))
+SECTIONS = manual.sections(manual.page("server/operating"))
 UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 HOSTS = ("db1", "db2", "db3", "db4")
 CREDENTIALS = "/run/credentials/raftlab.service"

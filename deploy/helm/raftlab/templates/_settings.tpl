@@ -1,5 +1,5 @@
 {{/*
-The sum of "Memory" in docs/server.md, solved for max-memory, with a tenth left for what comes on
+The sum of "Memory" in docs/server/configuration.md, solved for max-memory, with a tenth left for what comes on
 top. The log takes 3 units, the clients' buffers 8 and a script 4. A unit of 64 gives the defaults.
 */}}
 {{- define "raftlab.memorySettings" -}}
