@@ -2,14 +2,15 @@
 
 usage: record_store_log.py RAFTLAB-SERVER FOLDER
 
-It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-3:
+It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-4:
 
   entries.gz    the entries of the server's log that hold a payload: each one's index and bytes
   replies.gz    the bytes of each reply that the store gave its clients, in order
   snapshot.gz   the store's snapshot at the end, from a backup
 
 Numbers and bytes have the encoding of src/raft/wire.h. The commands come from a seed. The times and
-the seeds in the entries are the server's, so no two recordings are equal. It needs libfaketime.
+the seeds in the entries are the server's, so no two recordings are equal. It needs libfaketime,
+and root for a disk that it can fill.
 """
 
 import contextlib
@@ -25,7 +26,7 @@ import sys
 import unittest
 
 from support import programs
-from support.process import until
+from support.process import isolate, until
 
 programs.give("raftlab-server", sys.argv.pop(1) if sys.argv[1:] else sys.exit(__doc__))
 from server.store_log import workloads  # noqa: E402
@@ -166,9 +167,8 @@ class Recorder(ServerTest):
     def start(self, *flags: object) -> list[Connection]:
         """Returns a connection in each protocol."""
         self.server.start(*flags)
-        if "--max-version" not in flags:
-            latest = self.server.info()["raft_known_version"]
-            until(lambda: self.server.info()["raft_version"] == latest, "the latest version")
+        version = flags[1] if "--max-version" in flags else self.server.info()["raft_known_version"]
+        until(lambda: self.server.info()["raft_version"] == str(version), f"version {version}")
         connections = [Connection(self.server, self.replies, protocol) for protocol in (2, 3)]
         connections[0].write("INCR", "starts")
         return connections
@@ -209,6 +209,8 @@ class Recorder(ServerTest):
         return state_in(file.read_bytes())
 
     def test_record(self) -> None:
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1g", "tmpfs", self.folder], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.folder], check=True)
         self.server, self.replies, self.entries = self.member(*PATIENT), [], {}
         for flags, work in workloads.PHASES:
             work(*self.start(*flags))
@@ -243,6 +245,8 @@ if __name__ == "__main__":
         sys.exit(f"{__doc__}\nFOLDER must not exist yet.")
     if not FAKETIME:
         sys.exit("libfaketime is missing (Debian: apt-get install libfaketime)")
+    if not isolate():
+        sys.exit("It cannot make a mount namespace: run it as root.")
     FOLDER = pathlib.Path(sys.argv.pop())
     sys.setrecursionlimit(5000)  # for a reply that is nested as deeply as a script may
     unittest.main()

@@ -38,7 +38,8 @@ struct Seen {
   };
   std::vector<Call> calls = {};
   std::uint64_t cutPipelines = 0;
-  std::uint64_t crowdedOut = 0;          // requests beyond the budget of their entry
+  std::uint64_t crowdedOut = 0;  // requests beyond the budget of their entry
+  std::uint64_t onFullDisks = 0;
   std::set<std::string> succeeded = {};  // the names of commands, under the last version
   MachineVersion version = 1;
   // A hash of the published messages, and of the replies to a member's own commands.
@@ -58,6 +59,14 @@ void noteSuccesses(const RequestReader& request, std::string_view answer, Seen& 
   }
 }
 
+// A session counts the subscribers itself, and a recording has none.
+std::string_view forClient(Args args, std::string_view reply, MachineVersion version) {
+  if (equalsIgnoreCase(args[0], "watch") && isStatusReply(reply)) return "+OK\r\n";
+  const bool publishes =
+      equalsIgnoreCase(args[0], "publish") || equalsIgnoreCase(args[0], "spublish");
+  return publishes && version.value >= 3 && reply == ":1\r\n" ? ":0\r\n" : reply;
+}
+
 void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
   for (Args args = request.next(); !args.empty(); args = request.next()) {
     if (answer.empty()) return void(++seen.cutPipelines);
@@ -66,20 +75,22 @@ void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
       seen.noteToMember(reply);
       continue;
     }
-    const bool isWatch = equalsIgnoreCase(args[0], "watch") && isStatusReply(reply);
-    Seen::Call& call = seen.calls.emplace_back("", std::string(isWatch ? "+OK\r\n" : reply));
+    Seen::Call& call =
+        seen.calls.emplace_back("", std::string(forClient(args, reply, seen.version)));
     for (const std::string_view word : args.first(std::min<std::size_t>(args.size(), 6))) {
       call.command.append(word.substr(0, 200)).append(" ");
     }
   }
 }
 
-std::string replyToExec(std::string_view answer) {
+std::string replyToExec(RequestReader& request, std::string_view answer, MachineVersion version) {
   const std::string_view first = takeReply(answer);
   if (!isStatusReply(first)) return std::string(first);
   std::string replies;
   std::uint64_t count = 0;
-  for (; !answer.empty(); ++count) replies += takeReply(answer);
+  for (; !answer.empty(); ++count) {
+    replies += forClient(request.next(), takeReply(answer), version);
+  }
   return '*' + std::to_string(count) + "\r\n" + replies;
 }
 
@@ -91,10 +102,11 @@ struct ObservedStore : Store {
     if (seen->version != context.version) seen->succeeded.clear();
     seen->version = context.version;
     noteSuccesses(request, answer, *seen);
+    seen->onFullDisks += request.header().isDiskFull ? 1 : 0;
     if (answer.empty()) {
       seen->crowdedOut += request.next().empty() ? 0 : 1;
     } else if (request.header().isTransaction) {
-      seen->calls.push_back({"EXEC", replyToExec(answer)});
+      seen->calls.push_back({"EXEC", replyToExec(request, answer, context.version)});
     } else {
       notePipeline(request, answer, *seen);
     }
@@ -135,10 +147,11 @@ Seen expectAsRecorded(MachineVersion version, std::uint64_t digest) {
   const std::string folder =
       RAFTLAB_SOURCE_DIR "/tests/released/store-log-" + std::to_string(version.value);
   Seen seen;
-  const Observer observer = {.onPublish = [&](std::string_view channel, std::string_view message) {
+  const auto note = [&](std::string_view channel, std::string_view message) {
     seen.noteToMember(channel);
     seen.noteToMember(message);
-  }};
+  };
+  const Observer observer = {.onPublish = note, .onShardPublish = note};
   machine::MachineOf<ObservedStore> store([&] { return ObservedStore{Store(&observer), &seen}; });
   applyAll(unzipped(folder + "/entries.gz"), store);
   EXPECT_EQ(store.version, version);
@@ -181,6 +194,14 @@ TEST(RecordedLog, OfVersion2GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
   EXPECT_EQ(seen.toMember, 0xe378f76bc2273829U)
       << "A message, a notification or a parked pop differs.";
   expectEveryCommand(seen);
+}
+
+TEST(RecordedLog, OfVersion3GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
+  const Seen seen = expectAsRecorded(3, 0xf10b2a5c6094d1e0);
+  EXPECT_EQ(seen.toMember, 0xfde1ee37964756c2U)
+      << "A message, a notification or a parked pop differs.";
+  expectEveryCommand(seen);
+  EXPECT_GT(seen.onFullDisks, 0U);
 }
 
 }  // namespace

@@ -9,8 +9,8 @@
 //       PUBLISH gives a script 1, or an error on Sentinel's channels; its snapshots have their
 //       digest; it has isDiskFull of request.h
 //
-// Versions 1 and 2 never change: not their commands, options, prices or words. Their recorded logs
-// in tests/released/ guard that. Version 3 is final from release 0.14.0 on.
+// These versions never change: not their commands, options, prices or words. Their recorded logs
+// in tests/released/ guard that.
 #pragma once
 #include "machine/state_machine.h"
 #include "redis/protocol/reply.h"

@@ -136,6 +136,8 @@ return redis.pcall('nosuch')
 redis.call('nosuch')
 error(s)
 error({})
+local u = {} for i = 1, 6 do u[s:sub(1, 200 + i) .. 'b' .. s:sub(500 + i)] = i end return next(u)
+redis.call('del', 'i') redis.call('sadd', 'i', unpack(t)) return redis.call('smembers', 'i')
 cmsgpack.pack(t, s, {k = 1.5}, -70000, true)
 local p = cmsgpack.pack(t, s, {k = 1.5}) cmsgpack.unpack(p) cmsgpack.unpack_limit(p, 2)
 cmsgpack.unpack_one('\1\2', 1) pcall(cmsgpack.unpack, '\193')
@@ -184,6 +186,7 @@ ON_SAMPLES = """
     XPENDING x g | XPENDING x g - + 5 | XPENDING x g IDLE 99999999 - + 5 | XCLAIM x g d 0 1 20 FORCE
     XAUTOCLAIM x g d 0 0 COUNT 5 | XINFO STREAM x | XINFO STREAM x FULL COUNT 3 | XINFO GROUPS x
     XINFO CONSUMERS x g | PUBLISH channel message | COPY z o | RENAME a o | MOVE a 2 | SWAPDB 2 3
+    PFADD o a b | PFCOUNT o | PFMERGE o | SPUBLISH channel message
     DEL l h | OBJECT ENCODING h | OBJECT REFCOUNT h | MEMORY USAGE z | FLUSHDB
 """
 

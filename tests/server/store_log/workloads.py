@@ -9,6 +9,7 @@ import time
 from server.agreement.families import FAMILIES, PUBSUB, STRINGS
 from server.agreement.generator import FUTURE, Generator, split
 from server.agreement.keys import KEYS
+from server.store_log import version_3
 from server.store_log.tables import (ON_SAMPLES, PRICED, RARE_COMMANDS, SAMPLE_KEYS, SAMPLES,
                                      SCRIPTS, SHEBANGS, WAKINGS)
 from support.process import until
@@ -137,9 +138,14 @@ def under_version_1(first, _):
     first.write("SCRIPT", "LOAD", " " * (2 << 20))
 
 
+def under_version_2(first, _):
+    first.transaction(["SELECT", 7], ["FLUSHDB"], *SAMPLES, ["SADD", "i", 10, 9, -1])
+
+
 def with_few_instructions(*connections):
     first = connections[0]
     first.pipeline(["PING"], ["ECHO", "a"], ["RAFT", "HELP"], ["MGET", "a", "b"], ["TTL", "a"])
+    first.transaction(["SELECT", 7], *version_3.LOOK, ["SMEMBERS", "i"], ["SELECT", 0])
     reach_the_errors(first)
     find_prices_of_kept_scripts(first)
     draw_commands(connections, seed=1, steps=500)
@@ -148,6 +154,8 @@ def with_few_instructions(*connections):
     for body in lines(PRICED):
         find_price(first, body)
     find_prices_of_commands(first)
+    version_3.use_its_commands(first)
+    find_price(first, "redis.call('pfadd', 'dense', 1, 2) redis.call('pfcount', 'dense')")
 
 
 def with_each_family(*connections):
@@ -305,9 +313,11 @@ def leave_a_state(*connections):
 # The server's flags, and what its two clients then do.
 PHASES = [
     (["--max-version", 1], under_version_1),
+    (["--max-version", 2], under_version_2),
     (["--script-instructions", PRICE_LIMIT], with_few_instructions),
     ([], with_each_family),
     (["--max-request", "4KiB", "--max-reply", "2KiB", "--max-memory", "5KiB",
       "--script-memory", "64KiB", "--script-instructions", 20000], with_little_room),
     ([], with_waiting_clients),
+    ([], version_3.with_a_full_disk),
 ]
