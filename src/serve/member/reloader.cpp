@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "serve/flags/settings_file.h"
+#include "serve/limits.h"
 #include "serve/member/credentials.h"
 #include "serve/member/log.h"
 
@@ -17,7 +18,11 @@ bool Reloader::WatchedFile::refresh() {
   const bool exists = ::stat(path.c_str(), &status) == 0;
   isPipe = exists && S_ISFIFO(status.st_mode);
   std::ostringstream read;
-  if (exists && S_ISREG(status.st_mode)) read << std::ifstream(path).rdbuf();
+  if (std::cmp_greater(status.st_size, maxWatchedFileBytes)) {
+    read << status.st_size << ' ' << status.st_mtime << '\n';
+  } else if (exists && S_ISREG(status.st_mode)) {
+    read << std::ifstream(path).rdbuf();
+  }
   const bool isInPlace = std::exchange(inode, status.st_ino) == status.st_ino;
   if (!isInPlace) mayBeCut = false;
   if (read.view() == bytes) return false;
