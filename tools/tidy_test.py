@@ -63,10 +63,10 @@ class Layers(unittest.TestCase):
 
 class Sentences(unittest.TestCase):
     def test_the_program_does_not_say_coined_words(self):
-        text = '// A deed.\nauto a = "A hands over to B";\nauto b = "whoever comes";\n'
+        text = '// A deed.\nauto a = "A takes for B";\nauto b = "fate comes";\n'
         self.assertEqual(
             found("src/trace/a.cpp", text),
-            ["2: `hands over` in a sentence", "3: `whoever` in a sentence"])
+            ["2: `takes for` in a sentence", "3: `fate` in a sentence"])
 
     def test_names_and_tests_may_have_them(self):
         self.assertEqual(found("src/trace/a.cpp", 'auto a = "fates";  // whoever it is\n'), [])
@@ -283,8 +283,8 @@ class Prose(unittest.TestCase):
     def test_words(self):
         text = "A `deed`.\n```\na deed\n```\n<!-- a deed -->\n[indeed](https://deed.org)\n"
         self.assertEqual(found("docs/a.md", text), [])
-        self.assertEqual(found("docs/a.md", "\nTwo deeds are under\nway.\n"),
-                         ["2: `deeds`", "2: `under way`"])
+        self.assertEqual(found("docs/a.md", "\nTwo deeds stand\nstill.\n"),
+                         ["2: `deeds`", "2: `stand still`"])
 
     def test_a_document_is_no_diary(self):
         for sign in ("2031-02-03", "March 2031", "March 3, 2031", "goal: 50", "aim of 1,000",
