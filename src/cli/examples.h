@@ -47,7 +47,7 @@ inline constexpr const char* demoExamples = R"(
 inline constexpr const char* playExamples = R"(
   raftlab play                              three servers, and a prompt
   raftlab play --servers 5 --seed 7         five, with other timeouts
-  echo SetX=10 | raftlab play               from a pipe; exits with 2 if it refuses a line
+  echo SetX=10 | raftlab play               from a pipe; exits with 2 if it rejects a line
 )";
 
 // Also the answer to `help` in a game.
@@ -79,7 +79,7 @@ the terminal for the same seed.)";
 inline constexpr const char* listExamples = R"(
   raftlab list                              names and titles
   raftlab list | grep snapshot              those about snapshots
-  raftlab list --json                       the same for programs, with the files)";
+  raftlab list --json                       the same as JSON, with the files)";
 
 inline constexpr const char* showExamples = R"(
   raftlab show minority-leader              read it
@@ -97,7 +97,7 @@ More: docs/hunting.md. Exit codes: 0 nothing found, 1 something found, 2 a bad f
 inline constexpr const char* exploreExamples = R"(
   raftlab explore --terms 2 --commands 2 --crashes 1
   raftlab explore --until "there are two leaders" --out two.yaml
-  raftlab explore --terms 3 --time 1min     says up to which depth it is complete
+  raftlab explore --terms 3 --time 1min     reports the depth that it completed
 
 More: docs/hunting.md. Exit codes: 0 nothing is violated, or a run reaches the condition; 1 a
 violation, or no run reaches it; 2 a bad flag; 3 stopped at a limit; 130 interrupted.)";
@@ -130,20 +130,20 @@ inline constexpr const char* gradeExamples = R"(
   raftlab grade --replay failure.yaml --html failure.html -- python3 my_raft.py
   raftlab grade --keep-going --junit results.xml -- node my_raft.js
 
-The grader starts the program once for each server, and writes a failure to failure.yaml. It is
-no sandbox: the program has your rights. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
+The grader starts the program once for each server, and writes a failure to failure.yaml. It is not
+a sandbox: the program has your privileges. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
 2 a bad file or flag, or a program that does not start, 3 inconclusive, 130 interrupted.)";
 
 // The program raftlab-server has the flags of the next eight.
 inline constexpr const char* serveExamples = R"(
-  raftlab serve                             a cluster of one, for clients at port 7001
+  raftlab serve                             a single-member cluster on client port 7001
   raftlab serve --data new --listen 127.0.0.1:7004 --join 127.0.0.1:8001
-  raftlab serve --help                      all its flags and variables
+  raftlab serve --help                      all flags and environment variables
 
-It runs the program raftlab-server. More: docs/server/README.md.)";
+It runs the program raftlab-server. More: docs/server/configuration.md.)";
 
 inline constexpr const char* clusterExamples = R"(
-  raftlab cluster                           three members, for clients at ports 7001 to 7003
+  raftlab cluster                           three members on client ports 7001 to 7003
   raftlab cluster --servers 5 --port 9001 --data five
   raftlab cluster --help                    its flags, and what to type while it runs
 
@@ -157,12 +157,12 @@ inline constexpr const char* adminExamples = R"(
 It runs the program raftlab-server. More: docs/server/operating.md.)";
 
 inline constexpr const char* inspectExamples = R"(
-  raftlab inspect raftlab-data              its segments, snapshots and damage; it changes nothing
+  raftlab inspect raftlab-data              WAL segments, snapshots and any corruption
 
 It runs the program raftlab-server. More: docs/server/operating.md.)";
 
 inline constexpr const char* recoverExamples = R"(
-  raftlab recover --data raftlab-data       says what may be lost, and asks
+  raftlab recover --data raftlab-data       shows what may be lost, and asks for confirmation
 
 It runs the program raftlab-server. More: docs/server/operating.md.)";
 
@@ -173,7 +173,7 @@ inline constexpr const char* importExamples = R"(
 It runs the program raftlab-server. More: docs/server/migrating.md.)";
 
 inline constexpr const char* exportExamples = R"(
-  raftlab export store.backup redis://new:6379      it refuses a server that has keys
+  raftlab export store.backup redis://new:6379      the target must be empty
   raftlab export --help                             its flags, for a password and TLS
 
 It runs the program raftlab-server. More: docs/server/migrating.md.)";

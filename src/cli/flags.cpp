@@ -126,9 +126,9 @@ void addLimits(CLI::App& app, Options& options) {
             fmt::format("'{}' is not a number of events: expected a whole number", text)};
   };
   addOption<std::uint64_t>(app, "--max-events", "N", options.run.limits.events, parseEvents,
-                           "Refuse a run with more events (default: 1000000000)");
+                           "Event limit per run (default: 1000000000)");
   addOption<std::uint64_t>(app, "--max-memory", "SIZE", options.run.limits.memory, parseMemory,
-                           "Refuse a run that needs more memory (default: 4GB)");
+                           "Memory limit per run (default: 4GB)");
 }
 
 void addSeeds(CLI::App& app, Options& options, const char* help) {
@@ -138,7 +138,7 @@ void addSeeds(CLI::App& app, Options& options, const char* help) {
 void addLearningSubcommands(CLI::App& app, Options& options) {
   app.require_subcommand(0, 1);
   const SubcommandGroup add = {app, options, "Learn Raft"};
-  add("demo", "Play four stories that solve the challenge", demoExamples, addTelling, addHtml);
+  add("demo", "Play four scenarios that solve the challenge", demoExamples, addTelling, addHtml);
   add("play", "Send commands to a simulated cluster, and break it",
       (std::string(playExamples) + playActions).c_str(), addPlay, addTelling);
   add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);

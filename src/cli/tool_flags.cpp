@@ -95,15 +95,15 @@ void addExplore(CLI::App& app, Options& options) {
     addOption<std::uint32_t>(app, flag, "N", out, std::bind_front(parseBound, min, max), help);
   };
   explore::Bounds& bounds = options.bounds;
-  addBound("--terms", bounds.terms, 1, explore::maxTerms, "The highest term (default: 2)");
+  addBound("--terms", bounds.terms, 1, explore::maxTerms, "Maximum term (default: 2)");
   addBound("--commands", bounds.commands, 0, explore::maxCommands,
-           "The most commands in a run (default: 1)");
+           "Maximum commands per run (default: 1)");
   addBound("--crashes", bounds.crashes, 0, explore::maxCrashes,
-           "The most crashes, each with a restart (default: 0)");
+           "Maximum crashes, each with a restart (default: 0)");
   addBound("--heartbeats", bounds.heartbeats, 0, explore::maxHeartbeats,
-           "The most heartbeats, besides a leader's first (default: 0)");
+           "Maximum heartbeats, besides a leader's first (default: 0)");
   addBound("--in-flight", bounds.inFlight, 1, explore::maxInFlight,
-           "The most messages in flight at once (default: no limit)");
+           "Maximum messages in flight (default: no limit)");
   app.add_flag("--slow-disks", bounds.slowDisks, "A write may become durable at any later step");
   app.add_flag("--duplicates", bounds.duplicates, "A message may arrive twice");
   addChoice(app, "--no-op", "WHAT", bounds.noop, onOrOff,
@@ -114,7 +114,7 @@ void addExplore(CLI::App& app, Options& options) {
   addOption(app, "--out", "OUT.yaml", options.out, "Write the run that it finds as a scenario");
   addTime(app, "--time", options.time, "Stop after this time, such as 60s");
   addOption<std::uint64_t>(app, "--max-memory", "SIZE", options.run.limits.memory, parseMemory,
-                           "Stop beyond this much memory (default: 4GB)");
+                           "Memory limit of the search (default: 4GB)");
 }
 
 void addReport(CLI::App& report, Options& options) {
@@ -146,21 +146,21 @@ void addGrade(CLI::App& grade, Options& options) {
   addOption(grade, "program", "PROGRAM", options.command,
             "After --: your program and its arguments");
   addChoice(grade, "--new", "LANGUAGE", options.language, languages,
-            "Write a skeleton into this folder: python, javascript, cpp, go or java");
+            "Write starter code here: python, javascript, cpp, go or java");
   addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
             "Run only these tests: a part, such as challenge or paper, or the name of one");
   const std::string seeds =
       fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());
-  grade.add_flag("--keep-going", options.keepGoing, "Run all tests, also after a failure");
-  grade.add_flag("--strict", options.strict, "Fail a program that gets a note");
-  addOption(grade, "--replay", "FILE.yaml", options.replay, "Repeat the failure in this file");
+  grade.add_flag("--keep-going", options.keepGoing, "Run all tests, even after a failure");
+  grade.add_flag("--strict", options.strict, "Treat notes (warnings) as failures");
+  addOption(grade, "--replay", "FILE.yaml", options.replay, "Replay the failure in this file");
   addOption<scenario::DurationRange>(
       grade, "--election-timeout", "A..B", options.electionTimeout, parseElectionTimeout,
       "Your program's own timeouts, such as 2000..4000ms (default: 150..300ms)");
   addOption(grade, "--html", "OUT.html", options.html,
             "Write a page to watch the failure or the replay");
-  addOption(grade, "--junit", "OUT.xml", options.junit, "Write the results as JUnit XML, too");
+  addOption(grade, "--junit", "OUT.xml", options.junit, "Also write the results as JUnit XML");
   grade.add_flag("--json", options.json, "Print the results as one JSON object");
   addPage(grade, options);
 }
@@ -176,18 +176,18 @@ void addSubcommands(CLI::App& app, Options& options) {
   add.heading = "Find bugs and measure";
   add("hunt", "Search random runs for violations, and shrink them", huntExamples, addHunt);
   add("report", "Add up the records of hunts", reportExamples, addReport);
-  add("explore", "Visit each state of three servers, within bounds", exploreExamples, addExplore,
-      addTelling);
+  add("explore", "Model-check three servers exhaustively, within bounds", exploreExamples,
+      addExplore, addTelling);
   add("check", "Check histories of clients for linearizability", checkExamples, addCheck);
   add("measure", "Measure how long something takes, over many seeds", measureExamples, addMeasure,
       addLimits);
-  add("torment", "Test the server with real faults on real processes", tormentExamples);
+  add("torment", "Test a cluster of real processes with fault injection", tormentExamples);
   add.heading = "Run a store";
-  add("cluster", "Run a whole cluster on this machine, and tell its story", clusterExamples);
-  add("serve", "Run one member of a store for Redis clients", serveExamples);
-  add("admin", "Show or change the members of a running cluster, or back it up", adminExamples);
-  add("inspect", "Verify a member's data folder or a backup", inspectExamples);
-  add("recover", "Make a new cluster of one member, after the loss of a majority", recoverExamples);
+  add("cluster", "Run a local cluster, and print its events", clusterExamples);
+  add("serve", "Run one member of the Redis-compatible store", serveExamples);
+  add("admin", "Show a cluster's status, change its membership, or back it up", adminExamples);
+  add("inspect", "Verify a data directory or a backup (read-only)", inspectExamples);
+  add("recover", "Force a new cluster from one member after quorum is lost", recoverExamples);
   add("import", "Copy the data of a running Redis or Valkey into a backup", importExamples);
   add("export", "Copy the data of a backup into an empty Redis or Valkey", exportExamples);
   add.heading = "Get help";

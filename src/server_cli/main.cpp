@@ -35,7 +35,7 @@ std::vector<Subcommand> allSubcommands() {
 std::vector<Flag> allFlagsOf(const Subcommand& command) {
   std::vector<Flag> flags = command.flags;
   if (command.hasSettings) {
-    flags.push_back({"settings", "FILE", "Read more flags from this file", {}});
+    flags.push_back({"settings", "FILE", "Read flags from this configuration file", {}});
   }
   return flags;
 }

@@ -27,7 +27,7 @@ Examples:
 The faults: kill, pause, partition, one-way, delay, reset, slow-link, large, members, transfer,
 bit-flip, wipe and spare; clock, with libfaketime; power-cut, full-disk and all-full, as root.
 More: docs/checking.md.
-Exit codes: 0 passed, 1 failed, 2 a bad flag or folder, 3 inconclusive, 130 interrupted.)";
+Exit codes: 0 passed, 1 failed, 2 a bad flag or directory, 3 inconclusive, 130 interrupted.)";
 
 struct TormentFlags {
   Duration time = std::chrono::minutes(1);
@@ -48,16 +48,16 @@ std::vector<serve::Flag> tormentFlagsOf(TormentFlags& out) {
   };
   return {
       serve::timeFlag("time", out.time, {std::chrono::seconds(1), std::chrono::hours(24)},
-                      "How long the faults last"),
+                      "Duration of fault injection"),
       serve::countFlag("seed", out.seed, {0, std::numeric_limits<std::int64_t>::max()},
-                       "The same seed draws the same faults"),
-      serve::countFlag("servers", out.servers, {3, 9}, "How many members"),
-      {"faults", "A,B", "Only these kinds (default: all that this machine allows)", setFaults},
-      serve::pathFlag("html", "FILE", out.html, "Draw throughput, latency and faults in this page"),
+                       "Random seed of the fault schedule"),
+      serve::countFlag("servers", out.servers, {3, 9}, "Number of members"),
+      {"faults", "A,B", "Faults to inject (default: all that this machine supports)", setFaults},
+      serve::pathFlag("html", "FILE", out.html, "Write a chart of throughput, latency and faults"),
       serve::pathFlag("out", "DIR", out.out,
-                      "Work in a new folder there (default: among temporary files)"),
+                      "Parent of the working directory (default: the temporary directory)"),
       serve::switchFlag("json", out.json,
-                        "Print the result as one JSON object, and the faults on standard error")};
+                        "Print the result as one JSON object, and the faults to stderr")};
 }
 
 std::string commandOf(const TormentFlags& flags) {
@@ -202,7 +202,7 @@ int runTorment(const TormentFlags& flags) {
 serve::Subcommand tormentSubcommand() {
   const auto flags = std::make_shared<TormentFlags>();
   return {.name = "torment",
-          .summary = "Test a cluster of real processes under faults",
+          .summary = "Test a cluster of real processes with fault injection",
           .footer = tormentFooter,
           .flags = tormentFlagsOf(*flags),
           .run = [flags] { return runTorment(*flags); }};

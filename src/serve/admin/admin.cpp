@@ -18,13 +18,13 @@ namespace {
 
 constexpr const char* adminFooter = R"(
 Verbs:
-  status            each member's role, term, lag, disk and version; it needs no majority
-  add HOST:PORT     admit the member with this --peer, which was started with --wait-for-add
-  remove NUMBER     take a member out for good
-  transfer [NUMBER] let that member lead, or any other than the leader
+  status            each member's role, term, lag, disk and version; needs no quorum
+  add HOST:PORT     add the member with this peer address, started with --wait-for-add
+  remove NUMBER     remove a member permanently
+  transfer [NUMBER] transfer leadership to that member, or to any follower
   backup FILE       save all data, for `raftlab serve --restore FILE`; - is standard output
-  snapshot          let this member save its state, so that its next start is short
-  set-time          set the cluster's time back to the clocks'; keys keep the time they have left
+  snapshot          take a snapshot on this member, so that it restarts faster
+  set-time          reset the cluster time to the system clocks; keys keep their remaining TTL
 
 Examples:
   raftlab admin status
@@ -32,8 +32,8 @@ Examples:
   raftlab admin --settings /etc/raftlab/raftlab.conf backup monday.backup
 
 More: docs/server/operating.md.
-Exit codes: 0 done, 1 refused, no leader or a member that has lost data, 2 a bad flag or no
-connection, 3 it may still happen.)";
+Exit codes: 0 done, 1 rejected, no leader or a member that has lost data, 2 a bad flag or no
+connection, 3 unknown outcome: it may still take effect.)";
 
 constexpr int exitUnknown = 3;
 
@@ -216,9 +216,10 @@ int AdminContext::fail(const Error& error) const {
 Subcommand adminSubcommand() {
   const auto flags = std::make_shared<AdminFlags>();
   std::vector<Flag> all = targetFlags(flags->target);
-  all.push_back(switchFlag("json", flags->json, "Print one object of JSON, also for a refusal"));
+  all.push_back(
+      switchFlag("json", flags->json, "Print the result or the error as one JSON object"));
   return {.name = "admin",
-          .summary = "Show or change the members of a running cluster, or back it up",
+          .summary = "Show a cluster's status, change its membership, or back it up",
           .footer = adminFooter,
           .flags = all,
           .run = [flags] { return runAdmin(*flags); },

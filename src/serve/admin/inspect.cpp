@@ -27,12 +27,12 @@ using wal::SurveyedFile;
 
 constexpr const char* inspectFooter = R"(
 Examples:
-  raftlab inspect raftlab-data              the member, its files, and all damage
-  raftlab inspect --json monday.backup      the same for a backup, as one object
+  raftlab inspect raftlab-data              the member, its files, and any corruption
+  raftlab inspect --json monday.backup      the same for a backup, as JSON
 
 More: docs/server/operating.md.
-Exit codes: 0 whole, 1 damaged, or a start refuses it for another reason, 2 neither a data folder
-nor a backup, or it cannot be read.)";
+Exit codes: 0 intact, 1 corrupt, or `serve` would reject it for another reason, 2 unreadable, or
+neither a data directory nor a backup.)";
 
 constexpr const char* adviceOnDamage =
     "Damaged: a start refuses this folder. Do not edit or delete single files. If a majority of "
@@ -327,9 +327,9 @@ int runInspect(const InspectFlags& flags) {
 Subcommand inspectSubcommand() {
   const auto flags = std::make_shared<InspectFlags>();
   return {.name = "inspect",
-          .summary = "Verify a data folder or a backup, without changing it",
+          .summary = "Verify a data directory or a backup (read-only)",
           .footer = inspectFooter,
-          .flags = {switchFlag("json", flags->json, "Print one object of JSON")},
+          .flags = {switchFlag("json", flags->json, "Print the result as one JSON object")},
           .run = [flags] { return runInspect(*flags); },
           .operands = &flags->paths};
 }

@@ -21,15 +21,15 @@ namespace raft::serve {
 namespace {
 
 constexpr const char* recoverFooter = R"(
-Use it only if a majority of the members is lost for good. Stop all that are left, and compare them.
+For disaster recovery only, when quorum is permanently lost. Stop all survivors, and compare them.
 
 Examples:
-  raftlab inspect raftlab-data              at each survivor
-  raftlab recover --data raftlab-data       at the one with the newest last entry
+  raftlab inspect raftlab-data              on each survivor
+  raftlab recover --data raftlab-data       on the one with the newest last entry
 
 More: docs/server/operating.md.
-Exit codes: 0 recovered, 1 declined, damaged or failed, 2 a bad flag, no data folder, a folder in
-use, or neither a terminal nor --yes.)";
+Exit codes: 0 recovered, 1 declined, corrupt or failed, 2 a bad flag, a data directory that is
+missing or in use, or neither a terminal nor --yes.)";
 
 constexpr const char* recoveryWarning = R"(
 This makes the folder a new cluster of one, with a new id. It cannot be undone.
@@ -117,10 +117,10 @@ Subcommand recoverSubcommand() {
   const auto flags = std::make_shared<RecoverFlags>();
   return {
       .name = "recover",
-      .summary = "After a lost majority, make a survivor's folder a new cluster",
+      .summary = "Force a new cluster from one member after quorum is lost",
       .footer = recoverFooter,
-      .flags = {pathFlag("data", "DIR", flags->data, "The folder of a stopped member"),
-                switchFlag("yes", flags->yes, "Do not ask")},
+      .flags = {pathFlag("data", "DIR", flags->data, "Data directory of a stopped member"),
+                switchFlag("yes", flags->yes, "Do not ask for confirmation")},
       .run = [flags] { return runtime::callWithFullStack([&] { return runRecover(*flags); }); }};
 }
 

@@ -58,17 +58,17 @@ Result<> takeServeSettings(TargetFlags& flags) {
 }  // namespace
 
 std::vector<Flag> targetFlags(TargetFlags& out) {
-  Flag adminPassword = passwordFlag(out.adminPassword, "Send the admin's password in its place");
+  Flag adminPassword = passwordFlag(out.adminPassword, "Use the admin password in this file");
   adminPassword.name = "admin-password-file";
   return {memberFlag("server", out.address,
-                     std::string("The --listen of any member (default: ") + defaultServer + ")"),
-          passwordFlag(out.password, "Send the password in this file"),
+                     std::string("Client address of any member (default: ") + defaultServer + ")"),
+          passwordFlag(out.password, "Authenticate with the password in this file"),
           adminPassword,
-          pathFlag("tls-ca", "FILE", out.tls.ca, "Use TLS, and trust this authority"),
-          pathFlag("tls-certificate", "FILE", out.tls.certificate, "Show this certificate"),
+          pathFlag("tls-ca", "FILE", out.tls.ca, "Use TLS, and verify the server with this CA"),
+          pathFlag("tls-certificate", "FILE", out.tls.certificate, "Client certificate for mTLS"),
           pathFlag("tls-key", "FILE", out.tls.key, "Its private key"),
           pathFlag("settings", "FILE", out.settingsFile,
-                   "Take what these flags leave open from a settings file of `serve`")};
+                   "Read defaults for these flags from a configuration file of `serve`")};
 }
 
 Result<RespClientOptions> resolveTarget(TargetFlags flags) {

@@ -23,17 +23,17 @@ namespace {
 
 constexpr const char* clusterFooter = R"(
 Examples:
-  raftlab cluster                           three members, for clients at ports 7001 to 7003
+  raftlab cluster                           three members on client ports 7001 to 7003
   raftlab cluster --servers 5 --port 9001 --data five
   raftlab cluster --election-timeout 3s     elections that are slow enough to watch
 
 While it runs, type `kill leader`, `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all
-members, and the data stays. The next start finds it, with its --servers, --port and --peer-port.
-`stop` is the same as `kill`, and `restart` as `start`.
-Without --peer-port, members reach each other 1000 ports above those for clients, or 1000 below if
-there is no room. They take the variables of `serve`. Each shows a page and metrics 100 ports above
-its port for clients, or at a free port if that one is taken. More: docs/server/README.md.
-Exit codes: 0 stopped, 1 the members have failed, 2 a bad flag, folder or port, 130 ended by a
+members and keeps the data. The next start reuses it, with its --servers, --port and --peer-port.
+`stop` is an alias of `kill`, and `restart` of `start`.
+Without --peer-port, each peer port is the client port + 1000, or - 1000 if that is out of range.
+Members read the environment variables of `serve`. Each serves a status page and metrics on its
+client port + 100, or on a free port if that one is in use. More: docs/server/README.md.
+Exit codes: 0 stopped, 1 the members have failed, 2 a bad flag, directory or port, 130 ended by a
 second signal.)";
 
 constexpr const char* typedCommands = "`kill leader`, `kill N`, `start N`, `status` or `quit`";
@@ -311,7 +311,7 @@ Subcommand clusterSubcommand() {
     return LocalCluster(std::move(*plan), options->data).run();
   };
   return {.name = "cluster",
-          .summary = "Run a whole cluster on this machine, and tell its story",
+          .summary = "Run a local cluster, and print its events",
           .footer = clusterFooter,
           .flags = clusterFlags(*options),
           .run = run};

@@ -202,15 +202,15 @@ std::vector<PlannedMember> planMembers(const ClusterOptions& options, const Clus
 
 std::vector<Flag> clusterFlags(ClusterOptions& out) {
   return {optionalFlag(countFlag, "servers", out.servers, defaultServers, {1, maxLocalMembers},
-                       "How many members"),
+                       "Number of members"),
           optionalFlag(countFlag, "port", out.port, defaultFirstPort, {1, highestPort},
-                       "The first member's port for clients"),
+                       "Client port of the first member"),
           optionalFlag(countFlag, "peer-port", out.peerPort, peerPortFor(defaultFirstPort),
-                       {1, highestPort}, "The first member's port for members"),
+                       {1, highestPort}, "Peer port of the first member"),
           optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
                        {minElectionTimeout, maxElectionTimeout},
-                       "An election follows a silence of 1 to 2 times this"),
-          pathFlag("data", "DIR", out.data, "The folder for all members")};
+                       "Election timeout, randomized up to twice this"),
+          pathFlag("data", "DIR", out.data, "Directory for all members' data")};
 }
 
 Result<ClusterPlan> planCluster(const ClusterOptions& options) {

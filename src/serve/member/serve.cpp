@@ -29,18 +29,18 @@ namespace {
 
 constexpr const char* serveFooter = R"(
 Examples:
-  raftlab serve                             a cluster of one, for clients at port 7001
+  raftlab serve                             a single-member cluster on client port 7001
   raftlab serve --data one --peer 127.0.0.1:8001 --bootstrap 127.0.0.1:8001,127.0.0.1:8002
   raftlab serve --data new --listen 127.0.0.1:7003 --join 127.0.0.1:8001
   raftlab serve --settings member.conf      lines such as: max-memory = 4GiB
 
-The same command restarts a member. Each flag is also a variable, such as RAFTLAB_MAX_MEMORY, and a
-key of the settings file. A flag overrides a variable, and a variable overrides the file. A kB is
-1000 bytes, and a KiB 1024. Changed certificates and passwords are reloaded.
+The same command restarts a member. Each flag is also an environment variable, such as
+RAFTLAB_MAX_MEMORY, and a key of the configuration file. Flags override the environment, which
+overrides the file. A kB is 1000 bytes, a KiB 1024. Changed certificates and passwords are reloaded.
 More: docs/server/configuration.md.
-Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file, folder
-or port, or a release that is too old for its cluster, 75 try again: the disk is full, or the
-machine does not have its name or address yet, 130 ended by a second signal.)";
+Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file,
+directory or port, or a release too old for its cluster, 75 temporary failure: the disk is full, or
+the host name or address is not available yet, 130 ended by a second signal.)";
 
 // What the flags set. resolveSettings() makes Settings of it.
 struct ServeFlags {
@@ -59,7 +59,7 @@ Flag logFormatFlag(bool& isJson) {
     if (isJson || format == "text") return {};
     return notDone(text::quoted(format) + " is no format of the log: expected text or json");
   };
-  return {"log-format", "FORMAT", "text, or json for an object on each line (default: text)", set};
+  return {"log-format", "FORMAT", "Log format: text or json (default: text)", set};
 }
 
 // Sentinel's events have it as a word, and some clients as the host of a URL.
@@ -72,8 +72,7 @@ Flag sentinelNameFlag(std::string& out) {
     if (std::ranges::all_of(name, fits)) return {};
     return notDone(text::quoted(name) + " is no name: expected letters, digits, '.', '-' and '_'");
   };
-  return {"sentinel-name", "NAME", "The master's name for Sentinel clients (default: " + out + ")",
-          set};
+  return {"sentinel-name", "NAME", "Master name for Sentinel clients (default: " + out + ")", set};
 }
 
 // It also keeps the path, for a reload.
@@ -90,48 +89,50 @@ Flag passwordFileFlag(std::string name, PasswordFile& out, std::string help) {
 std::vector<Flag> clientFlagsOf(ServerSettings& all) {
   using std::chrono::hours;
   return {passwordFileFlag("password-file", all.password,
-                           "Clients must send the password in this file, or one of its two"),
+                           "Require the password in this file (two lines during rotation)"),
           passwordFileFlag("admin-password-file", all.adminPassword,
-                           "Backups and changes of the members need the password in this file"),
+                           "Require this file's password for backups and membership changes"),
           timeFlag("idle-timeout", all.idleTimeout, {Duration(), hours(8760)},
-                   "Close a client that is idle for so long; 0 is never"),
+                   "Close connections idle for this long; 0 means never"),
           timeFlag("slowlog-log-slower-than", all.slowLogThreshold, {Duration(), hours(1)},
-                   "SLOWLOG keeps the requests that take so long")};
+                   "Latency threshold for SLOWLOG")};
 }
 
 std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
   return {
-      pathFlag("tls-certificate", "FILE", all.tls.certificate, "TLS for clients: the certificate"),
+      pathFlag("tls-certificate", "FILE", all.tls.certificate, "Server certificate for client TLS"),
       pathFlag("tls-key", "FILE", all.tls.key, "Its private key"),
-      pathFlag("tls-ca", "FILE", all.tls.ca, "Clients must show a certificate of this authority"),
-      listenFlag("peer-listen", member.listen, "Where to listen for members (default: at --peer)"),
+      pathFlag("tls-ca", "FILE", all.tls.ca, "Require client certificates from this CA (mTLS)"),
+      listenFlag("peer-listen", member.listen, "Listen address for peers (default: --peer)"),
       pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
-               "TLS between members: this one's certificate"),
+               "This member's certificate for mTLS between peers"),
       pathFlag("peer-key", "FILE", out.peerTls.key, "Its private key"),
-      pathFlag("peer-ca", "FILE", out.peerTls.ca, "The authority of all members' certificates")};
+      pathFlag("peer-ca", "FILE", out.peerTls.ca, "CA that verifies peer certificates")};
 }
 
 std::vector<Flag> placeFlagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
-  return {
-      pathFlag("data", "DIR", member.data, "This member's folder"),
-      listenFlag("listen", all.listen, "Where clients connect"),
-      memberFlag("advertise", all.advertised.clients,
-                 "The address that clients are told for this member (default: --listen)"),
-      sentinelNameFlag(all.sentinelName),
-      listenFlag("sentinel-listen", all.sentinelListen, "A further port that is only a Sentinel"),
-      memberFlag("peer", member.address,
-                 "Where members reach it (default: 127.0.0.1, client port + 1000)"),
-      membersFlag("bootstrap", member.bootstrap,
-                  "The --peer of all intended members, the same at each and for every start"),
-      membersFlag("cluster", member.cluster, "The --peer of all founders (default: only this one)"),
-      membersFlag("join", member.join, "Join the running cluster of these members"),
-      switchFlag("wait-for-add", out.waitsForAdd,
-                 "Join the cluster in which `admin add` names this one"),
-      pathFlag("restore", "FILE", all.restore, "Found a new cluster of one from this backup")};
+  return {pathFlag("data", "DIR", member.data, "Data directory"),
+          listenFlag("listen", all.listen, "Listen address for clients"),
+          memberFlag("advertise", all.advertised.clients,
+                     "Address advertised to clients (default: --listen)"),
+          sentinelNameFlag(all.sentinelName),
+          listenFlag("sentinel-listen", all.sentinelListen,
+                     "Listen address for Sentinel commands only"),
+          memberFlag("peer", member.address,
+                     "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
+          membersFlag("bootstrap", member.bootstrap,
+                      "Bootstrap or join: all peer addresses, the same on every member"),
+          membersFlag("cluster", member.cluster,
+                      "Peer addresses of the initial members (default: only this one)"),
+          membersFlag("join", member.join, "Join a running cluster through these peer addresses"),
+          switchFlag("wait-for-add", out.waitsForAdd,
+                     "Wait until `admin add` adds this member to a cluster"),
+          pathFlag("restore", "FILE", all.restore,
+                   "Restore this backup into a new single-member cluster")};
 }
 
 std::vector<Flag> flagsOf(ServeFlags& out) {
@@ -144,31 +145,32 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
   Options& member = all.member;
   redis::Limits& limits = all.limits;
   std::vector<Flag> flags = {
-      listenFlag("http", all.http, "Where to show metrics, probes and a page"),
-      hostsFlag("http-hosts", all.httpHosts, "Further host names under which the page answers"),
+      listenFlag("http", all.http, "Listen address for metrics, health probes and the status page"),
+      hostsFlag("http-hosts", all.httpHosts,
+                "Additional Host headers that the status page accepts"),
       logFormatFlag(out.logsJson),
       switchFlag("log-replication", out.logsReplication,
-                 "Log the way of each write, if they are rare"),
+                 "Log each write's replication while traffic is low"),
       switchFlag("insecure", all.insecure,
-                 "Go beyond loopback without a password, or without TLS for members"),
-      switchFlag("no-scripts", out.noScripts, "Refuse Lua scripts"),
-      countFlag("max-clients", all.maxClients, {1, 1'000'000}, "The most connections of clients"),
+                 "Allow non-loopback addresses without authentication or peer TLS"),
+      switchFlag("no-scripts", out.noScripts, "Disable Lua scripts"),
+      countFlag("max-clients", all.maxClients, {1, 1'000'000}, "Maximum client connections"),
       sizeFlag("max-request", limits.requestBytes, {kib, maxRequestBytes},
-               "The largest command, transaction or value"),
+               "Maximum size of a command, transaction or value"),
       sizeFlag("max-reply", limits.replyBytes, {kib, gib},
-               "The largest reply, and the most unread ones"),
-      sizeFlag("max-memory", limits.memoryBytes, {0, tib}, "The most data; 0 is no limit"),
+               "Maximum reply size and output buffer per client"),
+      sizeFlag("max-memory", limits.memoryBytes, {0, tib}, "Maximum data size; 0 means no limit"),
       countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},
-                "The most instructions of one script"),
-      sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "The most memory of one script"),
+                "Instruction limit per script"),
+      sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "Memory limit per script"),
       timeFlag("timeout", member.timeout, {milliseconds(1), hours(1)},
-               "How long a command waits for a leader and a majority"),
+               "How long a command waits for a leader and a quorum"),
       timeFlag("election-timeout", member.electionTimeout, {minElectionTimeout, maxElectionTimeout},
-               "An election follows a silence of 1 to 2 times this"),
+               "Election timeout, randomized up to twice this"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
-               "Take a snapshot after this much log"),
+               "Log size that triggers a snapshot"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
-                "Let the cluster's version rise no higher")};
+                "Cap the cluster version, to allow a rollback")};
   std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));
   std::ranges::move(clientFlagsOf(all), std::back_inserter(flags));
   std::ranges::move(tlsFlagsOf(out), std::back_inserter(flags));
@@ -354,7 +356,7 @@ Subcommand serveSubcommand() {
     return serveUntilStopped(*settings, flags->logsJson);
   };
   return {.name = "serve",
-          .summary = "Run one member of a store for Redis clients",
+          .summary = "Run one member of the Redis-compatible store",
           .footer = serveFooter,
           .flags = flagsOf(*flags),
           .hasSettings = true,

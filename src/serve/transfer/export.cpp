@@ -19,8 +19,8 @@ namespace raft::serve::transfer {
 namespace {
 
 constexpr const char* exportFooter = R"(
-It takes the file of a backup, and then the URL of the server. It refuses a server that has keys.
-Keep all clients away from that server until it is done.
+Arguments: the backup file, then the URL of the target server, which must be empty.
+No client may use the target until the export has finished.
 
 Examples:
   raftlab admin backup store.backup         the data of a running cluster
@@ -28,7 +28,7 @@ Examples:
   raftlab export --password-file password --tls-ca ca.pem store.backup rediss://new:6380
 
 More: docs/server/migrating.md.
-Exit codes: 0 done, 1 failed, 2 a bad flag or file, no connection, or a server that has keys.)";
+Exit codes: 0 done, 1 failed, 2 a bad flag or file, no connection, or a non-empty target.)";
 
 class Export {
  public:

@@ -27,8 +27,8 @@ namespace raft::serve::transfer {
 namespace {
 
 constexpr const char* importFooter = R"(
-It takes the URL of the server, and then the file of the backup. It only reads from the server.
-Stop all writers first, for an exact copy.
+Arguments: the URL of the source server, then the backup file. The source is only read.
+For a consistent copy, stop all writers first.
 
 Examples:
   raftlab import redis://old:6379 store.backup
@@ -36,7 +36,7 @@ Examples:
   raftlab serve --restore store.backup      a new cluster with that data
 
 More: docs/server/migrating.md.
-Exit codes: 0 done, 1 failed, 2 a bad flag or no connection, 3 saved, but without some keys.)";
+Exit codes: 0 done, 1 failed, 2 a bad flag or no connection, 3 saved, but keys were skipped.)";
 
 constexpr int exitKeysLeftOut = 3;
 

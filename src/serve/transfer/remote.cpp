@@ -139,9 +139,9 @@ void checkKindOfServer(const std::string& address, const RemoteInfo& info) {
 }  // namespace
 
 std::vector<Flag> Arguments::flags() {
-  return {passwordFlag(password, "Send the password in this file"),
-          pathFlag("tls-ca", "FILE", tls.ca, "Trust this authority, and not the system's"),
-          pathFlag("tls-certificate", "FILE", tls.certificate, "Show this certificate"),
+  return {passwordFlag(password, "Authenticate with the password in this file"),
+          pathFlag("tls-ca", "FILE", tls.ca, "Trust this CA instead of the system's CAs"),
+          pathFlag("tls-certificate", "FILE", tls.certificate, "Client certificate for mTLS"),
           pathFlag("tls-key", "FILE", tls.key, "Its private key")};
 }
 
