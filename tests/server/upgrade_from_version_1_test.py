@@ -90,5 +90,5 @@ class Manual(Operator):
         self.installed = dict.fromkeys(HOSTS, old)
         self.follow(SECTIONS["Three machines with TLS"].replace("bootstrap =", "cluster ="))
         self.follow(SECTIONS["Status"].split("$ admin status")[0])  # it defines `admin`
-        self.follow(SECTIONS["Upgrade"])
+        self.follow(SECTIONS["Rolling upgrade"])
         self.assertEqual([self.installed[host] for host in self.units], [PROGRAM] * 3)
