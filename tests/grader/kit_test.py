@@ -14,7 +14,9 @@ from support.marks import SLOW, mark
 
 MARK = mark(tier=SLOW, threads=True, each_alone=True)
 SEEDS = f"1..{max(1, int(os.environ.get('RAFTLAB_EFFORT', 100)) // 100)}"
-STEPS, _ = manual.steps(manual.page("grading"))
+PAGE = manual.page("grading")
+BATCH = manual.section(PAGE, "Batch grading")
+STEPS, _ = manual.steps(PAGE.replace(BATCH, ""))
 NODE = shutil.which("node")
 
 
@@ -85,7 +87,7 @@ class Page(InAFolder):
             if source:
                 shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
                 shutil.copy(GRADING / "python" / "raftlab.py", folder)
-        (script, command), _ = manual.steps(manual.page("grading"))
+        (script, command), _ = manual.steps(BATCH)
         (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
         self.assertEqual(manual.run(command, self.folder), "")
         self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())

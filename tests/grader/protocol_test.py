@@ -117,18 +117,16 @@ class Page(unittest.TestCase):
                 self.assertEqual(code, expected, report)
 
     def test_it_has_each_test_and_each_rule(self):
-        page = PAGE
+        tests = manual.section(PAGE, "Tests")
         _, report = grade([sys.executable, GRADING / "python" / "my_raft.py"])
-        self.assertEqual(re.findall(r"^\| `([a-z0-9-]+)` \| [A-Z]", page.split("## Tests")[1]
-                                    .split("## The file")[0], re.M),
+        self.assertEqual(re.findall(r"^\| `([a-z0-9-]+)` \| [A-Z]", tests, re.M),
                          [test["name"] for test in report["tests"]])
-        parts = manual.page("grading")
+        parts = manual.section(PAGE, "Optional parts")
         optional = [test["name"] for topic in ("snapshots", "clients")
                     for test in grade([sys.executable, GRADING / "python" / "my_raft.py"],
                                       "--topic", topic)[1]["tests"]]
         self.assertEqual(re.findall(r"^\| `([a-z-]+)` \| [A-Z]", parts, re.M), optional)
-        page += parts
         rules = re.findall(r'Rule \w+\{"([^"]+)", "§?([^"]+)"',
                            (ROOT / "src" / "grade" / "judge" / "rules.h").read_text())
-        self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", page, re.M)),
+        self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", PAGE, re.M)),
                          set(rules))
