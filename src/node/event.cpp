@@ -67,6 +67,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::Duplicate, "duplicateMember", "No copy of a running member connects now."},
     {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
+    {Error::Code::StateNotFresh, "stateNotFresh", "The state machine begins with a fresh state."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

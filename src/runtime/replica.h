@@ -182,7 +182,7 @@ class Replica {
   }
 
   // Sets the cluster's time back to that of a majority's clocks, if it is ahead of them. Nothing
-  // else lowers Context::time. Each member needs release 0.8.0 or later from then on.
+  // else lowers Context::time. Each member needs release 0.13.0 or later from then on.
   Result<> setTime(TimeLimit timeout = {}) {
     return wait<void>(timeout, [&](auto done) { member_->setTime(std::move(done), timeout); });
   }

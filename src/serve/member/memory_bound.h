@@ -10,7 +10,7 @@
 
 namespace raft::serve {
 
-// The resident memory under a --max-memory other than 0. "Memory" in docs/server/configuration.md explains each
+// The resident memory under a --max-memory other than 0. docs/server/configuration.md explains each
 // term, and says what comes on top.
 inline std::uint64_t residentBound(const ServerSettings& settings) {
   constexpr std::uint64_t programBytes = std::uint64_t{64} << 20;
