@@ -1,4 +1,4 @@
-"""Does what docs/server/clients.md tells its reader, and checks what it says of the result."""
+"""Follows the section "Sharding" of docs/server/clients.md, and checks its claims."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ from support.marks import SLOW, mark
 from support.process import until
 
 MARK = mark(tier=SLOW, sanitizers=False)
-PAGE = manual.page("server/clients")
+SECTION = manual.section(manual.page("server/clients"), "Sharding")
 KEYS = [f"user:{number}" for number in range(200)]
 # With arguments that a member takes, so that the proxy has no other reason to refuse.
 REFUSED = ("MULTI", "WATCH x", "BRPOP x 1", "BLMOVE x x LEFT LEFT 1", "XADD x * a 1", "PUBLISH x 1",
@@ -61,7 +61,7 @@ class Sharding(Reader):
         self.assertGreater(min(len(first), len(second)), len(KEYS) / 4)
 
     def check_refused_commands(self):
-        rows = [row for row in PAGE.splitlines() if "close the connection" in row]
+        rows = [row for row in SECTION.splitlines() if "close the connection" in row]
         named = re.findall(r"`(\w+)", "".join(row.split("close the")[0] for row in rows))
         self.assertCountEqual(named, [each.split()[0] for each in REFUSED])
         for command in REFUSED:
@@ -100,7 +100,7 @@ class Sharding(Reader):
         self.assertIsNone(call(self.second, "GET", "anna"))
 
     def test_the_page(self):
-        self.follow(PAGE)
+        self.follow(SECTION)
         self.check_keys_are_spread()
         self.check_refused_commands()
         self.check_a_third_cluster_hides_keys()
