@@ -26,7 +26,7 @@ from support.skips import need
 
 MARK = mark(sanitizers=False)
 PAGE = manual.page("server/queues")
-FIRST_SECTION = "A worker that survives a failover"
+FIRST_SECTION = "An at-least-once worker"
 
 
 def section(heading):
