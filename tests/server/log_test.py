@@ -16,7 +16,7 @@ from support.process import PATIENCE, until
 
 JSON = ("--log-format", "json", *PATIENT)
 MANUAL = manual.page("server/monitoring")
-KINDS = re.findall(r"^\| `(\w+)` \|", MANUAL.split("## The log")[1], re.M)
+KINDS = re.findall(r"^\| `(\w+)` \|", MANUAL.split("## Logging")[1], re.M)
 
 
 def lines(member):
