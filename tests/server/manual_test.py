@@ -1,4 +1,4 @@
-"""Does what docs/server/README.md tells its reader, and checks the page's tables."""
+"""Runs the examples of docs/server/README.md and configuration.md; checks commands and flags."""
 
 import re
 import subprocess
@@ -10,19 +10,21 @@ from support.marks import mark
 from support.process import until
 
 MARK = mark(sanitizers=False)
-PAGE = manual.page("server/README")
-
-
-def section(heading):
-    return manual.section(PAGE, heading, subsections=False)
+CONFIGURATION = manual.page("server/configuration")
 
 
 class Manual(Reader):
-    def test_the_commands_do_what_the_page_shows(self):
-        self.follow(PAGE)
-        self.assertEqual(set(self.terminals), set("12345"))
+    def check(self, page, terminals):
+        self.follow(page)
+        self.assertEqual(set(self.terminals), set(terminals))
         for terminal in self.terminals.values():
             self.interrupt(terminal)
+
+    def test_the_commands_do_what_the_page_shows(self):
+        self.check(manual.page("server/README"), terminals="1234")
+
+    def test_the_security_example_works(self):
+        self.check(CONFIGURATION, terminals="1")
 
 
 class Tables(ServerTest):
@@ -35,13 +37,15 @@ class Tables(ServerTest):
         there = [name for name in member.call("COMMAND", "LIST") if "|" not in name]
         self.assertCountEqual(re.findall(r"`(\w+)`", rows), map(str.upper, there))
 
-    def test_the_page_names_each_flag_and_the_true_defaults(self):
+    def test_the_table_has_each_flag_with_its_default(self):
         said = subprocess.run([PROGRAM, "help", "serve"], capture_output=True, text=True,
                               check=True).stdout
         flags = dict(re.findall(r"^  (--[\w-]+)(.*(?:\n   .*)*)", said, re.M))
-        self.assertEqual(set(flags) - set(re.findall(r"`(--[\w-]+)`", PAGE)), set())
-        defaults = re.findall(r"^\| `(--[\w-]+)` \| (\S+) \|", section("Settings"), re.M)
-        defaults += [row[::-1] for row in re.findall(r"\| (\S+) \| `(--.+?)`", section("Limits"))]
-        self.assertGreater(len(defaults), 10)
-        for flag, default in defaults:
-            self.assertIn(f"(default: {default})", flags[flag])
+        table = manual.section(CONFIGURATION, "Flags").replace("`", "")
+        rows = re.findall(r"^\| (--[\w-]+) \|(.*?)\|", table, re.M)
+        self.assertGreater(len(rows), 10)
+        self.assertCountEqual([flag for flag, _ in rows], flags)
+        for flag, shown in rows:
+            with self.subTest(flag):
+                default = re.search(r"\(default: (.*?)\)", flags[flag])
+                self.assertEqual(shown.strip(), default[1] if default else "")
