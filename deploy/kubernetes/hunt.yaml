@@ -31,7 +31,8 @@ spec:
           workingDir: /shared
           command: [sh, -c, 'exec sh /script/hunt-part.sh "$JOB_COMPLETION_INDEX"']
           resources:
-            requests: {cpu: 8}
+            requests: {cpu: 8, memory: 4Gi}
+            limits: {memory: 4Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

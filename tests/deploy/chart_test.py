@@ -2,8 +2,10 @@
 
 import importlib.util
 import os
+import pathlib
 import re
 import subprocess
+import tempfile
 import unittest
 
 from deploy.support.helm import CHART, installed
@@ -19,9 +21,9 @@ ALL_OPTIONS = ("tlsSecret=tls,passwordSecret=mine,maxVersion=2,spread=preferred,
                "image.pullSecrets={pull},httpHosts={page.example},settings.no-scripts=true")
 
 
-def helm(*words):
-    return subprocess.run([installed("helm") / "helm", *words], env={"KUBECONFIG": os.devnull},
-                          capture_output=True, text=True, check=False)
+def helm(*words, image="image.repository=raftlab"):
+    return subprocess.run([installed("helm") / "helm", *words, "--set", image], text=True,
+                          env={"KUBECONFIG": os.devnull}, capture_output=True, check=False)
 
 
 def render(values, flag="--set"):
@@ -32,7 +34,8 @@ def render(values, flag="--set"):
 
 
 def settings(objects):
-    return dict(re.findall("(.*) = (.*)", objects["ConfigMap"]["data"]["raftlab.conf"]))
+    annotations = objects["StatefulSet"]["spec"]["template"]["metadata"]["annotations"]
+    return dict(re.findall("(.*) = (.*)", annotations["raftlab/settings"]))
 
 
 class Chart(unittest.TestCase):
@@ -60,6 +63,31 @@ class Chart(unittest.TestCase):
         self.assertNotIn("insecure", settings(full))
         self.assertIn("page.example,", settings(full)["http-hosts"])
 
+    def test_empty_values_are_the_defaults(self):
+        usual = render("")
+        self.assertEqual(settings(usual)["http-hosts"],
+                         "store,store.default,store.default.svc,store.default.svc.cluster.local")
+        for values in ("httpHosts={},image.pullSecrets={}",
+                       "httpHosts=null,image.pullSecrets=null,settings=null"):
+            self.assertEqual(render(values)["StatefulSet"], usual["StatefulSet"])
+
+    def test_the_backup_job_passes_sigterm_on_and_removes_stale_files(self):
+        pod = render(ALL_OPTIONS)["CronJob"]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            for each in ("stale", "recent", "own"):
+                (folder / f"raftlab-backup-{each}.tmp").touch()
+            os.utime(folder / "raftlab-backup-stale.tmp", (0, 0))
+            (folder / "raftlab-server").write_text(
+                "#!/bin/sh\ntrap 'rm ./*own.tmp; exit 130' TERM\nkill $PPID\n"
+                "for _ in $(seq 300); do sleep 0.1; done\n")
+            (folder / "raftlab-server").chmod(0o755)
+            done = subprocess.run(pod["containers"][0]["command"], cwd=folder, check=False,
+                                  env={"PATH": f"{folder}:{os.defpath}"})
+            self.assertEqual(done.returncode, 1)
+            self.assertEqual([each.stem for each in folder.glob("*.tmp")],
+                             ["raftlab-backup-recent"])
+
     def test_only_members_reach_their_port(self):
         objects = render("")
         rules = objects["NetworkPolicy"]["spec"]["ingress"]
@@ -77,11 +105,13 @@ class Chart(unittest.TestCase):
         self.assertEqual(settings(objects)["script-instructions"], "100000000")
 
     def test_the_memory_of_the_manual_is_nine_tenths_of_the_limit(self):
-        for memory, limit in (("768Mi", 768), ("2Gi", 2048), ("64Gi", 65536)):
+        for memory, limit in (("768Mi", 768), ("2Gi", 2048), ("64Gi,storage.size=1Ti", 65536),
+                              ("8Gi,settings.max-reply=2MiB,settings.script-memory=9MiB", 8192)):
             mib = {key: int(value[:-3]) for key, value in
                    settings(render(f"memory={memory}")).items() if value.endswith("MiB")}
             needed = (3 * mib["max-memory"] + 3 * mib["snapshot-after"]
-                      + 2 * 4 * max(8, mib["max-reply"]) + mib["script-memory"] + 320)
+                      + 2 * 4 * max(8, mib["max-request"], mib["max-reply"])
+                      + mib["script-memory"] + 320)
             self.assertAlmostEqual(needed, 0.9 * limit, delta=3)
 
     def test_it_has_the_alerts_of_the_manual(self):
@@ -102,10 +132,16 @@ class Chart(unittest.TestCase):
             "backup.schedule=@daily": "Set backup.claim",
             "restore=a.backup": "restore needs members=1",
             "settings.data=/tmp": "settings.data is the chart's",
-            "settings.max-reply=1GiB": "Set settings.max-memory",
+            "settings.max-reply=1GiB": "Raise memory",
+            "settings.max-reply=1MB": r"max-reply.*MiB\|GiB",
+            "settings.max-memory=1GiB": "Set memory instead",
+            "memory=8193Mi": "storage.size: 8Gi is less than memory",
+            "cpu=1.2.3": "cpu.*does not match",
+            "backup=null": "missing property 'backup'",
         }.items():
             with self.subTest(values):
                 done = helm("template", "store", CHART, "--set", values)
                 self.assertEqual(done.returncode, 1)
                 self.assertRegex(done.stderr, message)
+        self.assertIn("set image.repository", helm("template", "store", CHART, image="").stderr)
         self.assertIn("45 characters", helm("template", "a" * 46, CHART).stderr)

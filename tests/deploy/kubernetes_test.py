@@ -1,5 +1,6 @@
 """Follows docs/server/kubernetes.md, and the Job of docs/hunting.md, on a real control plane."""
 
+import datetime
 import functools
 import json
 import shutil
@@ -15,6 +16,7 @@ from support.programs import program
 
 MARK = mark(tier=THOROUGH, timeout=1800)
 MEMBERS = [f"store-{number}.store-members" for number in range(3)]
+PAUSE = 2  # minReadySeconds
 
 
 @mark(needs=("raftlab-server",))
@@ -22,18 +24,21 @@ class Chart(ControlPlaneTest):
     def test_the_steps_of_the_page_lose_no_write_and_share_no_lock(self):
         shutil.copy(program("raftlab-server"), self.folder / "image/raftlab-server")
         self.env |= {"IMAGE": "raftlab", "NEW_TAG": "next"}
-        self.followed = []
-        self.section("Certificates")
+        self.followed, self.tls = [], True
+        self.edit("deploy/helm/raftlab/values.yaml", "Seconds: 35", f"Seconds: {PAUSE}")
+        self.section("TLS certificates")
         self.section("Install")
         self.password = (self.folder / "password").read_text()
         self.opener.open(f"http://store.{DOMAIN}:7101/").close()  # A foreign name would get 403.
         holders = [self.leader, *(functools.partial(self.client, each) for each in MEMBERS[1:])]
         with Load(self.client, holders) as self.load:
             self.check(3)
-            for step in (self.restart, self.upgrade, self.scale, self.replace_a_volume,
-                         self.renew_secrets, self.delete_all_pods, self.back_up_and_restore):
+            for step in (self.restart, self.bad_setting, self.upgrade, self.scale,
+                         self.replace_a_volume, self.expand_the_volumes, self.renew_secrets,
+                         self.switch_tls, self.back_up_and_restore, self.undo_a_scale_down):
                 step()
                 self.check(3)
+        self.recover()
         print(f"{len(self.load.written)} writes, {len(self.load.held)} holders of the lock")
         self.assertEqual(self.followed, manual.blocks(manual.page("server/kubernetes")))
 
@@ -45,7 +50,7 @@ class Chart(ControlPlaneTest):
     def client(self, name="store", port=7001, password=None):
         return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,
                            socket_timeout=10, socket_connect_timeout=2, decode_responses=True,
-                           ssl=name.startswith("store"), ssl_check_hostname=True,
+                           ssl=self.tls and name.startswith("store"), ssl_check_hostname=True,
                            ssl_ca_certs=str(self.folder / "ca.crt"))
 
     def leader(self):
@@ -74,22 +79,58 @@ class Chart(ControlPlaneTest):
 
     def restart(self):
         before = self.pods()
-        self.section("Restart")
+        self.section("Rolling restart")
         self.assertFalse(before.keys() & self.pods().keys())
+        first, second = (self.api(f"{CORE}/pods/store-{number}") for number in (2, 1))
+        ready, created = (datetime.datetime.fromisoformat(each.rstrip("Z")) for each in (
+            first["status"]["conditions"][0]["lastTransitionTime"],
+            second["metadata"]["creationTimestamp"]))
+        self.assertGreaterEqual((created - ready).total_seconds(), PAUSE)
 
-    def delete_all_pods(self):
-        self.shell("kubectl delete pods --all && kubectl rollout status statefulset store")
+    def bad_setting(self):
+        self.shell("change --wait=hookOnly --set settings.timeout=soon")
+        until(lambda: "soon" in self.processes[-1].log.read_text(), "the first pod to fail")
+        older = self.shell("kubectl exec store-0 -- cat /etc/raftlab/raftlab.conf")
+        self.assertNotIn("soon", older)
+        self.shell("helm rollback store --wait")
+
+    def switch_tls(self):
+        text = manual.section(manual.page("server/kubernetes"), "Enable or disable TLS")
+        self.follow(text.replace("tlsSecret=store-tls", "tlsSecret="))
+        self.tls = False
+        self.check(3)
+        self.section("Enable or disable TLS")
+        self.tls = True
+
+    def expand_the_volumes(self):
+        self.section("Expand the volumes")  # It rolls: the annotation of `rollout restart` is gone.
+        before = self.pods()
+        self.shell("kubectl delete sts store --cascade=orphan && change --set storage.size=15Gi")
+        self.assertEqual(self.pods(), before)
+
+    def undo_a_scale_down(self):
+        written = self.client("copy").smembers("written")
+        self.shell("helm rollback copy && kubectl wait --for=delete pod/copy-1 pod/copy-2 "
+                   "--timeout=2m")
+        self.section("Undo an accidental scale-down")
+        self.assertEqual(self.client("copy-0.copy-members").smembers("written"), written)
+
+    def recover(self):
+        self.assertFalse(lost(self.load.written, self.client(MEMBERS[0])))
+        self.section("Lost quorum")
+        for member in MEMBERS:
+            self.assertFalse(lost(self.load.written, self.client(member)))
 
     def upgrade(self):
-        self.section("Upgrade")
+        self.section("Rolling upgrade")
         until(lambda: self.status()["version"] == 3, "version 3")
 
     def scale(self):
         before = self.pods()
-        self.section("Grow")
+        self.section("Scale up")
         self.check(5)
         self.assertIn("store-3 still votes", self.attempt("change --set members=3").stderr)
-        self.section("Shrink")
+        self.section("Scale down")
         self.assertEqual(self.pods(), before)
 
     def replace_a_volume(self):
@@ -104,7 +145,7 @@ class Chart(ControlPlaneTest):
 
     def renew_secrets(self):
         starts, old = len(self.processes), self.password
-        self.section("Renew secrets")
+        self.section("Rotate secrets")
         new = (self.folder / "new-password").read_text().strip()
         for member in MEMBERS:
             until(lambda: self.accepts(member, new), "the new password")
@@ -129,18 +170,13 @@ class Chart(ControlPlaneTest):
         self.section("Restore")
         self.shell("helm install nightly deploy/helm/raftlab --wait --set passwordSecret=store,"
                    f"members=1,backup.claim=backups,restore={newest.name},"
-                   "memory=768Mi,spread=preferred")
+                   "image.repository=raftlab,memory=768Mi,spread=preferred")
         for member in ("nightly-0.nightly", "copy-0.copy", "copy-1.copy", "copy-2.copy"):
             self.assertFalse(lost(written, self.client(f"{member}-members")))
 
 
 @mark(needs=("raftlab",))
 class Hunt(ControlPlaneTest):
-    def edit(self, name, old, new):
-        path = self.folder / name
-        self.assertIn(old, path.read_text())
-        path.write_text(path.read_text().replace(old, new))
-
     def test_the_job_hunts_each_part_and_ends_at_a_bad_flag(self):
         shutil.copy(program("raftlab"), self.folder / "image/raftlab")
         blocks = {each.note: each.code for each in manual.blocks(manual.page("hunting"))}

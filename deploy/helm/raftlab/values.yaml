@@ -1,7 +1,7 @@
 # docs/server/kubernetes.md shows the use of these values.
 
 image:
-  repository: raftlab  # no image is published: build the Dockerfile, and push it to your registry
+  repository: ""  # required: build the Dockerfile, and push it to your registry
   tag: ""  # default: the chart's appVersion
   pullSecrets: []  # names of secrets
 
@@ -9,12 +9,14 @@ image:
 members: 3
 # Holds the version of the store, so that you can roll an upgrade back. 0 lets it rise.
 maxVersion: 0
+# A rollout's pause after each pod. CoreDNS may serve that pod's old address for 30 seconds.
+minReadySeconds: 35
 
 # Each pod's request and limit, in Mi or Gi; at least 768Mi. max-memory follows from it.
 memory: 2Gi
 # Each pod's request. There is no limit, since a throttled leader misses its heartbeats.
 cpu: 500m
-# Each member's volume. Kubernetes refuses a change of these after the installation.
+# Each member's volume; at least `memory`. To change it later, see "Expand the volumes".
 storage:
   size: 8Gi
   class: ""  # default: the cluster's
@@ -22,11 +24,13 @@ storage:
 # An existing secret with the key `password`. Default: a random one, named as the release.
 passwordSecret: ""
 # An existing secret with tls.crt, tls.key and ca.crt, for TLS between members and for clients.
+# Setting or clearing it later needs an outage: see "Enable or disable TLS".
 tlsSecret: ""
 # Only members reach the members' port.
 networkPolicy: true
 
 # Further flags of `raftlab serve`, such as `election-timeout: 1s`.
+# max-request, max-reply, snapshot-after and script-memory (MiB or GiB) count against `memory`.
 settings: {}
 # Further host names of the members' page, such as that of an ingress.
 httpHosts: []

@@ -93,7 +93,7 @@ class ControlPlaneTest(ProcessTest):
                     "--service-account-key-file api.key --service-account-signing-key-file api.key "
                     "--service-account-issuer test --service-cluster-ip-range 10.1.0.0/24 "
                     "--advertise-address 10.0.0.1 --endpoint-reconciler-type none "
-                    "--disable-admission-plugins TaintNodesByCondition")
+                    "--disable-admission-plugins TaintNodesByCondition,PersistentVolumeClaimResize")
         until(lambda: self.exists(CORE), "the API server")
         common = "--kubeconfig .kube/config --secure-port 0 --leader-elect=false"
         self.daemon(f"kube-controller-manager {common} --controllers {CONTROLLERS}")
@@ -111,7 +111,7 @@ class ControlPlaneTest(ProcessTest):
         for name in (f"volume-{number}" for number in range(VOLUMES)):
             (self.folder / name / "lost+found").mkdir(mode=0o700, parents=True)
             self.api("/api/v1/persistentvolumes", "POST", {"metadata": {"name": name}, "spec": {
-                "capacity": {"storage": "8Gi"}, "accessModes": ["ReadWriteOnce", "ReadWriteMany"],
+                "capacity": {"storage": "16Gi"}, "accessModes": ["ReadWriteOnce", "ReadWriteMany"],
                 "hostPath": {"path": str(self.folder / name)}}})
 
     def api(self, path, method="GET", body=None):
@@ -136,6 +136,11 @@ class ControlPlaneTest(ProcessTest):
     def volume(self, claim):
         name = self.api(f"{CORE}/persistentvolumeclaims/{claim}")["spec"].get("volumeName")
         return name and self.folder / name
+
+    def edit(self, name, old, new):
+        path = self.folder / name
+        self.assertIn(old, path.read_text())
+        path.write_text(path.read_text().replace(old, new))
 
     def attempt(self, script):
         return subprocess.run(["timeout", "180", "bash", "-ec", self.functions + script],

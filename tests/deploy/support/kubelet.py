@@ -68,6 +68,9 @@ class Pod:
         return folder
 
     def files_of(self, source):
+        if "downwardAPI" in source:
+            return {each["path"]: self.value_of(each).encode()
+                    for each in source["downwardAPI"]["items"]}
         if "configMap" in source:
             data = self.plane.api(f"{CORE}/configmaps/{source['configMap']['name']}")["data"]
             return {name: text.encode() for name, text in data.items()}
@@ -86,9 +89,11 @@ class Pod:
                     project(self.volumes[volume["name"]], files, kind["defaultMode"],
                             self.spec["securityContext"]["fsGroup"])
 
-    def value_of(self, variable):
+    def value_of(self, source):
+        if entry := source.get("configMapKeyRef"):
+            return self.files_of({"configMap": entry})[entry["key"]].decode()
         field, key = re.fullmatch(r"metadata\.(\w+)(?:\['(.*)'\])?",
-                                  variable["valueFrom"]["fieldRef"]["fieldPath"]).groups()
+                                  source["fieldRef"]["fieldPath"]).groups()
         return self.metadata[field][key] if key else self.metadata[field]
 
     @property
@@ -97,7 +102,8 @@ class Pod:
 
     def start(self):
         container, user = self.containers[0], self.spec["securityContext"]
-        variables = {each["name"]: self.value_of(each) for each in container.get("env", [])}
+        variables = {each["name"]: self.value_of(each["valueFrom"])
+                     for each in container.get("env", [])}
         words = ["env", "-i", "PATH=/image:/usr/bin:/bin", *map("=".join, variables.items()),
                  *self.enter, "unshare", "--mount", HERE / "container.sh", self.folder / "root",
                  user["runAsUser"], user["runAsGroup"], container.get("workingDir", "/"),
@@ -158,7 +164,10 @@ class Pod:
             status["containerStatuses"] = [{"name": self.containers[0]["name"],
                                             "state": {"terminated": ended}}]
         if status != self.status:
-            self.plane.api(f"{CORE}/pods/{self.name}/status", "PATCH", {"status": status})
+            # minReadySeconds counts from this time.
+            since = {"lastTransitionTime": time.strftime("%FT%TZ", time.gmtime())}
+            self.plane.api(f"{CORE}/pods/{self.name}/status", "PATCH",
+                           {"status": status | {"conditions": [status["conditions"][0] | since]}})
             self.status = status
 
     def stop(self):

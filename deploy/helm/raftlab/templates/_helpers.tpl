@@ -22,6 +22,10 @@ labels: {{- include "raftlab.labels" . | nindent 2 }}
 {{ .Release.Name }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{- define "raftlab.mib" -}}
+{{ mul (regexFind "[0-9]+" .) (get (dict "M" 1 "G" 1024 "T" 1048576) (regexFind "[MGT]" .)) }}
+{{- end }}
+
 {{/* What the pods of members and of backups share. It ends within the list of volumes. */}}
 {{- define "raftlab.pod" -}}
 automountServiceAccountToken: false
@@ -30,7 +34,7 @@ enableServiceLinks: false
 securityContext: {{ toJson .Values.podSecurityContext }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
-{{- with .Values.image.pullSecrets }}
+{{- with .Values.image.pullSecrets | default list | compact }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
@@ -41,7 +45,10 @@ volumes:
     projected:
       defaultMode: 0440
       sources:
-        - configMap: {name: {{ .Release.Name }}}
+        - downwardAPI:
+            items:
+              - path: raftlab.conf
+                fieldRef: {fieldPath: "metadata.annotations['raftlab/settings']"}
         - secret:
             name: {{ .Values.passwordSecret | default .Release.Name | quote }}
             items: [{key: password, path: password}]
@@ -56,7 +63,9 @@ volumes:
 {{- end }}
 
 {{- define "raftlab.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+{{- $hint := "No image is published. Build and push the Dockerfile's, and set image.repository." }}
+{{- $repository := required $hint .Values.image.repository -}}
+image: "{{ $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
   allowPrivilegeEscalation: false

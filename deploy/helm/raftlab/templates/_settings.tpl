@@ -1,33 +1,41 @@
 {{/*
-The sum of "Memory" in docs/server/configuration.md, solved for max-memory, with a tenth left for what comes on
-top. The log takes 3 units, the clients' buffers 8 and a script 4. A unit of 64 gives the defaults.
+The sum of "Memory" in docs/server/configuration.md, solved for max-memory, with a tenth left for
+what comes on top. A unit of 64 gives the server's defaults.
 */}}
 {{- define "raftlab.memorySettings" -}}
 {{- $memory := .Values.memory }}
-{{- $mib := mul (regexFind "[0-9]+" $memory) (ternary 1024 1 (hasSuffix "Gi" $memory)) }}
+{{- $mib := include "raftlab.mib" $memory | int }}
 {{- if lt $mib 768 }}
   {{- fail (printf "memory: %s leaves no room for data. Give at least 768Mi." $memory) }}
 {{- end }}
-{{- range list "max-reply" "max-request" "snapshot-after" "script-memory" }}
-  {{- if and (hasKey $.Values.settings .) (not (hasKey $.Values.settings "max-memory")) }}
-    {{- fail (printf "settings.%s changes the room for data. Set settings.max-memory, too." .) }}
-  {{- end }}
-{{- end }}
 {{- $unit := min 64 (div $mib 64) }}
-max-memory: {{ div (sub $mib (add (div $mib 10) 320 (mul 15 $unit))) 3 }}MiB
-max-reply: {{ $unit }}MiB
-snapshot-after: {{ $unit }}MiB
-script-memory: {{ mul 4 $unit }}MiB
+{{- $sizes := dict "max-request" 8 "max-reply" $unit "snapshot-after" $unit
+    "script-memory" (mul 4 $unit) }}
+{{- range $key, $_ := $sizes }}
+  {{- with get ($.Values.settings | default dict) $key }}
+    {{- $_ := set $sizes $key (include "raftlab.mib" .) }}
+  {{- end }}
+{{ $key }}: {{ get $sizes $key }}MiB
+{{- end }}
+{{- $buffers := mul 8 (max 8 (get $sizes "max-request") (get $sizes "max-reply")) }}
+{{- $log := mul 3 (get $sizes "snapshot-after") }}
+{{- $data := div (sub $mib (add (div $mib 10) 320 $buffers $log (get $sizes "script-memory"))) 3 }}
+{{- if lt $data 1 }}
+  {{- fail (printf "The sizes in settings leave nothing of %s for data. Raise memory." $memory) }}
+{{- end }}
+max-memory: {{ $data }}MiB
 {{- end }}
 
 {{- define "raftlab.fixedSettings" -}}
+{{- $short := printf "%s.%s" .Release.Name .Release.Namespace }}
+{{- $hosts := list .Release.Name $short (print $short ".svc") (include "raftlab.clientHost" .) }}
 # Not the volume's root, which has lost+found and belongs to root.
 data: /data/member
 listen: 0.0.0.0:7001
 http: 0.0.0.0:7101
 peer-listen: 0.0.0.0:8001
 sentinel-listen: 0.0.0.0:26379
-http-hosts: {{ append .Values.httpHosts (include "raftlab.clientHost" .) | join "," }}
+http-hosts: {{ concat (.Values.httpHosts | default list) $hosts | compact | join "," | quote }}
 password-file: /etc/raftlab/password
 {{- if .Values.tlsSecret }}
 tls-certificate: /etc/raftlab/tls.crt
@@ -46,13 +54,15 @@ restore: /backups/{{ . }}
 {{- end }}
 {{- end }}
 
-{{/* The lines of the settings file whose change restarts the members: all but `bootstrap`. */}}
+{{/* Each pod carries this file in an annotation. A ConfigMap would change under older pods. */}}
 {{- define "raftlab.settings" -}}
 {{- $fixed := include "raftlab.fixedSettings" . | fromYaml }}
 {{- $all := include "raftlab.memorySettings" . | fromYaml | merge (dict) $fixed }}
 {{- $reserved := list "peer" "advertise" "bootstrap" "cluster" "join" "max-version" "restore" }}
 {{- range $key, $value := .Values.settings }}
-  {{- if or (hasKey $fixed $key) (has $key $reserved) }}
+  {{- if eq $key "max-memory" }}
+    {{- fail "settings.max-memory is derived from the pod's limit. Set memory instead." }}
+  {{- else if or (hasKey $fixed $key) (has $key $reserved) }}
     {{- fail (printf "settings.%s is the chart's to set. Remove it, and see values.yaml." $key) }}
   {{- end }}
   {{- $_ := set $all $key $value }}

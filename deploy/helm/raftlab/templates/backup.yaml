@@ -14,6 +14,8 @@ spec:
         metadata:
           labels: {{- include "raftlab.labels" . | nindent 12 }}
             app.kubernetes.io/component: backup
+          annotations:
+            raftlab/settings: {{ include "raftlab.settings" . | quote }}
         spec:
           restartPolicy: Never
           {{- include "raftlab.pod" . | nindent 10 }}
@@ -26,9 +28,13 @@ spec:
                 - sh
                 - -ec
                 - |
+                  # Left by killed jobs. A recent one may be another job's.
+                  find . -maxdepth 1 -name 'raftlab-backup-*.tmp' -mmin +60 -delete
+                  trap 'kill $!; wait; exit 1' TERM
                   raftlab-server admin --settings /etc/raftlab/raftlab.conf \
                     --server {{ include "raftlab.clientHost" . }}:7001 \
-                    backup "{{ .Release.Name }}-$(date -u +%Y%m%dT%H%M%SZ).backup"
+                    backup "{{ .Release.Name }}-$(date -u +%Y%m%dT%H%M%SZ).backup" &
+                  wait $!
                   ls {{ .Release.Name }}-????????T??????Z.backup |
                     head -n -{{ int .Values.backup.keep }} | xargs -r rm -v
               workingDir: /backups

@@ -11,6 +11,11 @@
   {{- fail "backup.schedule needs a volume for the files. Set backup.claim." }}
 {{- end }}
 
+{{- $disk := .Values.storage.size }}
+{{- if lt (include "raftlab.mib" $disk | int) (include "raftlab.mib" .Values.memory | int) }}
+  {{- fail (printf "storage.size: %s is less than memory. Give at least as much." $disk) }}
+{{- end }}
+
 {{- /* Most volumes attach to one node at a time. */}}
 {{- if and .Values.restore (ne $members 1) }}
   {{- fail "restore needs members=1. When that member is ready, clear restore and raise members." }}

@@ -9,6 +9,5 @@ metadata:
   name: {{ .Release.Name }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 data:
-  raftlab.conf: |
-    bootstrap = {{ join "," $peers }}
-    {{- include "raftlab.settings" . | trim | nindent 4 }}
+  # Outside the pod template, so that scaling restarts no member.
+  bootstrap: {{ join "," $peers | quote }}

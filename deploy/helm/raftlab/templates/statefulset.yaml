@@ -10,6 +10,7 @@ spec:
   serviceName: {{ .Release.Name }}-members
   # OrderedReady would wait for the first member, which waits for the others.
   podManagementPolicy: Parallel
+  minReadySeconds: {{ int .Values.minReadySeconds }}
   selector: {{ toJson $selector }}
   volumeClaimTemplates:
     - apiVersion: v1
@@ -25,7 +26,7 @@ spec:
     metadata:
       labels: {{- include "raftlab.memberLabels" . | nindent 8 }}
       annotations:
-        checksum/settings: {{ include "raftlab.settings" . | sha256sum | quote }}
+        raftlab/settings: {{ include "raftlab.settings" . | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "raftlab.pod" . | nindent 6 }}
@@ -47,7 +48,8 @@ spec:
               echo "Waiting for {{ .Values.restore }} in /backups, which has:" && ls
               until [ -e ./{{ .Values.restore }} ]; do sleep 1; done
           workingDir: /backups
-          resources: {requests: {cpu: 100m}, limits: {memory: 256Mi}}
+          # `inspect` verifies an upload here.
+          resources: {requests: {cpu: 100m}, limits: {memory: {{ .Values.memory }}}}
           volumeMounts: [{name: backups, mountPath: /backups}]
       {{- end }}
       containers:
@@ -60,6 +62,8 @@ spec:
             - --peer=$(POD_NAME).{{ include "raftlab.memberDomain" . }}:8001
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - name: RAFTLAB_BOOTSTRAP
+              valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}, key: bootstrap}}
           ports:
             - {name: client, containerPort: 7001}
             - {name: sentinel, containerPort: 26379}
