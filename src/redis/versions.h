@@ -7,7 +7,7 @@
 //   3   undoes what reaches a limit of passed_limit.h, hashes whole strings in Lua, and sorts small
 //       sets of integers; it has the rows with `.since = 3` and the reports of pubsub/census.h, and
 //       PUBLISH gives a script 1, or an error on Sentinel's channels; its snapshots have their
-//       digest; it has isDiskFull of request.h
+//       digest; it has isDiskFull of request.h, and charges more for lookups in a large Lua heap
 //
 // These versions never change: not their commands, options, prices or words. Their recorded logs
 // in tests/released/ guard that.
@@ -21,6 +21,7 @@ namespace raft::redis {
 constexpr MachineVersion latestVersion = 3;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
+constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }
 constexpr bool savesDigest(MachineVersion version) { return version.value >= 3; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What

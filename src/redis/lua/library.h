@@ -21,7 +21,8 @@ namespace raft::redis::lua {
 struct Sandbox : Meter {
   Sandbox(lua_State* state, Heap& memory, std::uint64_t instructions, const Script& toRun,
           const WriteCall& from)
-      : Meter(state, memory, instructions, from.request.limits.scriptBytes),
+      : Meter(state, memory, instructions, from.request.limits.scriptBytes,
+              pricesCacheMisses(from.request.version)),
         script(toRun),
         call(from),
         errorSize(errorSizeIn(from.request.version)) {}

@@ -124,9 +124,11 @@ Value metafieldOf(lua_State* state, Meter& meter, const layout::Table& metatable
 
 }  // namespace
 
-Meter::Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes)
+Meter::Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes,
+             bool pricesCacheMisses)
     : state_(state),
       heap_(heap),
+      pricesCacheMisses_(pricesCacheMisses),
       instructionLimit_(std::min(instructions, maxInstructions - 1)),
       remaining_(instructionLimit_),
       memoryLimit_(std::min(bytes, maxHeapBytes)) {
@@ -232,6 +234,7 @@ void Meter::pushAtFixedPrice(lua_State* state, std::string_view text) {
 
 std::uint64_t Meter::chargeLookup(const layout::Table& table, Value key) {
   if (key.type == LUA_TNIL) return table.slots();
+  if (pricesCacheMisses_ && heap_.used() > price::cachedHeapBytes) charge(price::cacheMiss);
   if (key.type == LUA_TNUMBER && key.number() >= 1 && key.number() <= table.arraySize) {
     const auto index = static_cast<std::uint64_t>(key.number());
     if (static_cast<double>(index) == key.number()) return index - 1;

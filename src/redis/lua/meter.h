@@ -30,6 +30,9 @@ constexpr std::uint64_t compare(std::uint64_t bytes) { return bytes / 2; }
 constexpr std::uint64_t formatNumber = 32;
 constexpr std::uint64_t libraryCall = 3;
 constexpr std::uint64_t newState = 200;
+// From version 3 on, each lookup in a larger heap costs so much more, since it may miss the caches.
+constexpr std::uint64_t cachedHeapBytes = std::uint64_t{8} << 20;
+constexpr std::uint64_t cacheMiss = 4;
 }  // namespace price
 
 enum class Limit : std::uint8_t { None, Instructions, Memory, OfCommand };
@@ -37,7 +40,8 @@ enum class Limit : std::uint8_t { None, Instructions, Memory, OfCommand };
 class Meter {
  public:
   // Installs itself as the allocator and the instruction hook of `state`, which lives in `heap`.
-  Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes);
+  Meter(lua_State* state, Heap& heap, std::uint64_t instructions, std::uint64_t bytes,
+        bool pricesCacheMisses);
   Meter(const Meter&) = delete;
   Meter& operator=(const Meter&) = delete;
 
@@ -138,6 +142,7 @@ class Meter {
 
   lua_State* state_;
   Heap& heap_;
+  bool pricesCacheMisses_;
   std::uint64_t instructionLimit_;
   std::uint64_t remaining_;
   std::uint64_t memoryLimit_;

@@ -46,6 +46,15 @@ def use_its_commands(first):
     publish_from_scripts(first)
 
 
+def with_a_large_heap(first, _):
+    """It needs a limit of a million instructions. Beyond 8 MiB, lookups reach that sooner."""
+    script = ("local s, t = ('x'):rep(4000), {1} for i = 1, ARGV[1] do local _ = s .. i end "
+              "for i = 1, ARGV[2] do local _ = t[1] end")
+    passes = [sum(first.write("EVAL", script, 0, strings, lookups) is None
+                  for lookups in range(60000, 130000, 10000)) for strings in (1900, 2200)]
+    assert passes[0] == 7 and 0 < passes[1] < 7, passes
+
+
 def with_a_full_disk(first, _):
     """It needs a small file system of its own."""
     filler = first.server.data.with_name("filler")

@@ -319,5 +319,6 @@ PHASES = [
     (["--max-request", "4KiB", "--max-reply", "2KiB", "--max-memory", "5KiB",
       "--script-memory", "64KiB", "--script-instructions", 20000], with_little_room),
     ([], with_waiting_clients),
+    (["--script-instructions", 10**6], version_3.with_a_large_heap),
     ([], version_3.with_a_full_disk),
 ]
