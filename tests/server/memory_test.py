@@ -1,4 +1,4 @@
-"""The resident memory of a member: deleted data, and the formula of docs/server/configuration.md."""
+"""A member's resident memory: deleted data, and the formula of docs/server/configuration.md."""
 import concurrent.futures
 import os
 import pathlib
