@@ -59,7 +59,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::DiskStalled, "diskStalled", "This member's disk answers again."},
     {Error::Code::SnapshotFails, "snapshotFails", "This member's snapshots do not fail now."},
     {Error::Code::DiskNearlyFull, "diskNearlyFull", "The warning of a nearly full disk has ended."},
-    {Error::Code::DiskFull, "diskFull", "This member's disk has room again."},
+    {Error::Code::DiskFull, "diskFull", "This member has disk space again."},
     {Error::Code::NoRoom, "noRoom", "Full disks are no reason to refuse data now."},
     {Error::Code::OtherCluster, "otherCluster", "No other cluster is known to be in reach now."},
     {Error::Code::AddressTaken, "addressTaken", "No other member has this member's address now."},

@@ -120,7 +120,7 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
 
 Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
   using enum Error::Code;
-  if (path.empty()) return notDone(FolderUnusable, "The path of the data folder is empty.");
+  if (path.empty()) return notDone(FolderUnusable, "The path of the data directory is empty.");
   const auto folder = PosixFolder::openUnlocked(path);
   if (!folder) return refusedBy(folder.error());
   if ((*folder)->isLockedByAnother()) {

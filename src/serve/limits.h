@@ -123,7 +123,7 @@ static_assert(snapshotTimeout < adminTimeout && setTimeTimeout < adminTimeout);
 // Settings and `cluster`
 
 constexpr std::size_t maxSettingsFileBytes = std::size_t{64} << 10;
-// A larger file of certificates counts as changed by its size and time, and not by its bytes.
+// A larger file of certificates counts as changed by its inode and time, and not by its bytes.
 constexpr std::size_t maxWatchedFileBytes = std::size_t{1} << 20;
 constexpr std::uint64_t maxLocalMembers = 25;
 constexpr auto minElectionTimeout = std::chrono::milliseconds(10);

@@ -95,10 +95,10 @@ class Inspect(FolderTest):
     def test_it_creates_nothing_where_there_is_no_data_folder(self):
         self.expect(run("inspect", self.folder / "missing"), 2, "does not exist")
         self.expect(run("recover", "--yes", "--data", self.folder / "missing"), 2, "No such file")
-        self.expect(run("inspect", self.folder), 2, "is no data folder")
-        self.expect(run("recover", "--yes", "--data", self.folder), 2, "is no data folder")
-        self.expect(run("inspect", __file__), 2, "neither a backup nor a data folder")
-        self.expect(run("inspect"), 2, "takes one data folder")
+        self.expect(run("inspect", self.folder), 2, "is no data directory")
+        self.expect(run("recover", "--yes", "--data", self.folder), 2, "is no data directory")
+        self.expect(run("inspect", __file__), 2, "neither a backup nor a data directory")
+        self.expect(run("inspect"), 2, "takes one data directory")
         self.assertEqual(inspected(self.folder)[1]["verdict"], "none")
         self.assertEqual(list(self.folder.iterdir()), [])
 

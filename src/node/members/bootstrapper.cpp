@@ -97,7 +97,7 @@ void Bootstrapper::watchOwnAddress() {
   if (*holder == ServerId{0}) return alarms_.set(Error::Code::AddressTaken, {});
   const OptionNames& names = settings_.names;
   const std::string taken = words("member ", *holder, " has its address, ", settings_.address,
-                                  ", with another data folder. ");
+                                  ", with another data directory. ");
   alarms_.set(
       Error::Code::AddressTaken,
       settings_.bootstrap.empty()

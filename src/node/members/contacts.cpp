@@ -39,7 +39,7 @@ std::string Contacts::alarm() const {
   const OptionNames& names = settings_.names;
   if (disputedBy_ && mustNotServe()) {
     return words("A peer at ", *disputedBy_,
-                 " knows this address with another data folder, so this ",
+                 " knows this address with another data directory, so this ",
                  "member serves no client. ", howToResolveSecondFounding(names));
   }
   if (ofOtherClusters_.empty()) return {};

@@ -70,10 +70,10 @@ Handshake checkIdentities(const Roster& roster, const Hello& hello) {
     if (isRemoved(advertised) && (advertised.id != roster.self.id || roster.founders == 0))
       continue;
     if (advertised.id == roster.self.id) {
-      return {Replaced, words("it knows member ", advertised.id, " with another data folder")};
+      return {Replaced, words("it knows member ", advertised.id, " with another data directory")};
     }
     handshake = {Refused, words("member ", advertised.id,
-                                " has had another data folder. Remove that member")};
+                                " has had another data directory. Remove that member")};
   }
   return handshake;
 }

@@ -150,7 +150,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
-  if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data folder."));
+  if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data directory."));
   if (stored->marker == Marker::Restore) {
     return std::unexpected(whyNoStart(folder, *stored, names));
   }

@@ -220,7 +220,7 @@ InspectionReport inspectFolder(const std::string& path) {
     return unreadable(each.sentence + " Run this as the member's user.");
   }
   if (found->verdict() == FolderVerdict::Empty) {
-    return unreadable(path + " is no data folder: it has no member file, log or snapshot.");
+    return unreadable(path + " is no data directory: it has no member file, log or snapshot.");
   }
   InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
                           fmt::format("Folder:      {}\n", path)};
@@ -260,7 +260,7 @@ InspectionReport inspectBackup(const std::string& path) {
   if (!place) return unreadable(place.error().message);
   const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
   if (!isBackup) return unreadable(isBackup.error().message);
-  if (!*isBackup) return unreadable(path + " is neither a backup nor a data folder.");
+  if (!*isBackup) return unreadable(path + " is neither a backup nor a data directory.");
   InspectionReport out = {
       {{"path", path}, {"kind", "backup"}, {"knownVersion", redis::Store::machineVersion}},
       fmt::format("Backup:      {}\n", path)};
@@ -314,7 +314,7 @@ struct InspectFlags {
 
 int runInspect(const InspectFlags& flags) {
   if (flags.paths.size() != 1)
-    return reportBadInput("`inspect` takes one data folder or backup file");
+    return reportBadInput("`inspect` takes one data directory or backup file");
   const InspectionReport found =
       runtime::callWithFullStack([&] { return inspectPath(flags.paths[0]); });
   if (!flags.json && found.code == exitBadInput) return reportBadInput(found.lines);

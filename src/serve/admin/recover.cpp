@@ -95,7 +95,7 @@ int runRecover(const RecoverFlags& flags) {
   if (!folder) return reportBadInput(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {
     return reportBadInput(flags.data +
-                          " is no data folder: it has no member file, log or snapshot.");
+                          " is no data directory: it has no member file, log or snapshot.");
   }
   CheckedStore store;
   wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store, flagNames());

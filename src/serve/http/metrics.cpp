@@ -110,7 +110,7 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
   const auto self = std::ranges::find(status.members, status.id, &MemberStatus::id);
   const std::optional<MemberReport> report =
       self != status.members.end() ? self->report : std::nullopt;
-  out.begin("raftlab_disk_used_bytes", "gauge", "The size of the data folder.");
+  out.begin("raftlab_disk_used_bytes", "gauge", "The size of the data directory.");
   if (report) out.add("", report->diskBytes);
   out.begin("raftlab_disk_free_bytes", "gauge", "The free space on its disk.");
   if (report) out.add("", report->freeBytes);

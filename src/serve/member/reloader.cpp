@@ -19,7 +19,7 @@ bool Reloader::WatchedFile::refresh() {
   isPipe = exists && S_ISFIFO(status.st_mode);
   std::ostringstream read;
   if (std::cmp_greater(status.st_size, maxWatchedFileBytes)) {
-    read << status.st_size << ' ' << status.st_mtime << '\n';
+    read << status.st_ino << ' ' << status.st_ctim.tv_sec << ' ' << status.st_ctim.tv_nsec << '\n';
   } else if (exists && S_ISREG(status.st_mode)) {
     read << std::ifstream(path).rdbuf();
   }

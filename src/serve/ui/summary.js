@@ -47,7 +47,7 @@ function howToRegainMajority(members) {
   const needed = -quorumOf(members).spare;
   const who = needed === 1 ? `member ${numbersOf(lost, "disjunction")} is`
     : `${needed} of the members ${numbersOf(lost)} are`;
-  return `This member serves no data. When ${who} back with the data folder, the cluster elects ` +
+  return `This member serves no data. When ${who} back with the data directory, the cluster elects ` +
     "a leader, and has every acknowledged write. If this member is only cut off, the others go on.";
 }
 

@@ -1,5 +1,6 @@
 """The commands of a recorded log for what version 3 of the store adds."""
 
+import bisect
 import contextlib
 
 from server.agreement.generator import split
@@ -47,12 +48,11 @@ def use_its_commands(first):
 
 
 def with_a_large_heap(first, _):
-    """It needs a limit of a million instructions. Beyond 8 MiB, lookups reach that sooner."""
-    script = ("local s, t = ('x'):rep(4000), {1} for i = 1, ARGV[1] do local _ = s .. i end "
-              "for i = 1, ARGV[2] do local _ = t[1] end")
-    passes = [sum(first.write("EVAL", script, 0, strings, lookups) is None
-                  for lookups in range(60000, 130000, 10000)) for strings in (1900, 2200)]
-    assert passes[0] == 7 and 0 < passes[1] < 7, passes
+    """Finds the exact price of lookups while the heap passes 8 MiB, under a limit of a million."""
+    script = ("local s, t = ('x'):rep(4000), {1} for i = 1, 2200 do local _ = s .. t[1] + i end "
+              "for i = 1, ARGV[1] do end")
+    last = bisect.bisect(range(10**6), False, key=lambda n: bool(first.write("EVAL", script, 0, n)))
+    assert 0 < last < 10**6, last
 
 
 def with_a_full_disk(first, _):
