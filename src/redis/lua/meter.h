@@ -31,7 +31,7 @@ constexpr std::uint64_t formatNumber = 32;
 constexpr std::uint64_t libraryCall = 3;
 constexpr std::uint64_t newState = 200;
 // From version 3 on, each lookup in a larger heap costs so much more, since it may miss the caches.
-constexpr std::uint64_t cachedHeapBytes = std::uint64_t{8} << 20;
+constexpr std::uint64_t cachedHeapBytes = std::uint64_t{1} << 20;
 constexpr std::uint64_t cacheMiss = 4;
 }  // namespace price
 

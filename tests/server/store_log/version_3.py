@@ -48,7 +48,7 @@ def use_its_commands(first):
 
 
 def with_a_large_heap(first, _):
-    """Finds the exact price of lookups while the heap passes 8 MiB, under a limit of a million."""
+    """Finds the exact price of lookups while the heap passes 1 MiB, under a limit of a million."""
     script = ("local s, t = ('x'):rep(4000), {1} for i = 1, 2200 do local _ = s .. t[1] + i end "
               "for i = 1, ARGV[1] do end")
     last = bisect.bisect(range(10**6), False, key=lambda n: bool(first.write("EVAL", script, 0, n)))
