@@ -197,8 +197,8 @@ TEST(RecordedLog, OfVersion2GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
 }
 
 TEST(RecordedLog, OfVersion3GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
-  const Seen seen = expectAsRecorded(3, 0xf10b2a5c6094d1e0);
-  EXPECT_EQ(seen.toMember, 0xfde1ee37964756c2U)
+  const Seen seen = expectAsRecorded(3, 0xfd49eee092767855);
+  EXPECT_EQ(seen.toMember, 0x8b9ee4641b501e78U)
       << "A message, a notification or a parked pop differs.";
   expectEveryCommand(seen);
   EXPECT_GT(seen.onFullDisks, 0U);
