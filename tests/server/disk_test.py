@@ -122,7 +122,12 @@ class Isolated(WatchedTest):
         cluster = self.small_cluster()
         self.write_until_refused(cluster, 20_000)
         self.assertEqual(len(cluster[0].call("GET", 0)), 20_000)
-        self.assertEqual(cluster[0].call("FLUSHALL"), "OK")
+
+        def flushed():  # a log write that met a half-saved snapshot is retried after a pause
+            reply = cluster[0].call("FLUSHALL")
+            self.assertRegex(reply, "^OK$|^-(CLUSTERDOWN|UNKNOWN) .*This member cannot write")
+            return reply == "OK"
+        until(flushed, "a FLUSHALL")
         self.expect_normal_life(cluster)
 
     def test_full_disks_refuse_what_does_not_fit_and_stay_available(self):

@@ -110,11 +110,15 @@ class ThereAndBack(TransferTest):
         member = self.restored()
         self.assertEqual(member.call("MGET", *range(300)), old.call("MGET", *range(300)))
 
-    def test_a_password_and_tls(self):
+    def certificate(self):
         key, certificate = self.folder / "key.pem", self.folder / "certificate.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
                         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out",
                         certificate], check=True, capture_output=True)
+        return key, certificate
+
+    def test_a_password_and_tls(self):
+        key, certificate = self.certificate()
         password, port = self.folder / "password", self.port()
         password.write_text("s3cret\n", "utf-8")
         password.chmod(0o600)
@@ -196,8 +200,10 @@ class Import(TransferTest):
         context.sni_callback = lambda _, name, __: names.append(name)
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         listener.settimeout(PATIENCE)
+        _, authority = self.certificate()  # a bare system has none
         for host in ("localhost", "127.0.0.1"):
-            words = [PROGRAM, "import", f"rediss://{host}:{listener.getsockname()[1]}", self.file]
+            url = f"rediss://{host}:{listener.getsockname()[1]}"
+            words = [PROGRAM, "import", "--tls-ca", authority, url, self.file]
             with subprocess.Popen(words, stderr=subprocess.DEVNULL):
                 with self.assertRaises(ssl.SSLError):  # it has no certificate
                     context.wrap_socket(listener.accept()[0], server_side=True)

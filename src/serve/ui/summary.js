@@ -48,7 +48,8 @@ function howToRegainMajority(members) {
   const who = needed === 1 ? `member ${numbersOf(lost, "disjunction")} is`
     : `${needed} of the members ${numbersOf(lost)} are`;
   return `This member serves no data. When ${who} back with the data directory, the cluster ` +
-    "elects a leader, and has every acknowledged write. If this member is only cut off, the others go on.";
+    "elects a leader, and has every acknowledged write. If this member is only cut off, " +
+    "the others go on.";
 }
 
 /** @type {(data: Data) => Summary} */
