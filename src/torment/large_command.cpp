@@ -88,10 +88,7 @@ bool LargeCommand::setKeys() {
   const std::optional<serve::RespReply> lists = ask(transaction);
   if (!lists) return true;
   expect(lists->elements.size() == listsPerTransaction, "EXEC lacks replies");
-  // All but the first may exceed the work that a transaction is allowed.
-  for (const serve::RespReply& each : lists->elements) {
-    if (&each == &lists->elements.front() || !each.isError()) listsKeys(each);
-  }
+  for (const serve::RespReply& each : lists->elements) listsKeys(each);
   return true;
 }
 
@@ -112,11 +109,13 @@ std::optional<serve::RespReply> LargeCommand::read(const Commands& commands) {
   return reply;
 }
 
-// Nothing if the cluster is not available.
+// Nothing if the cluster is not available, or a transaction's many searches pass the limit of work.
 std::optional<serve::RespReply> LargeCommand::ask(const Commands& commands) {
   moveOnIfDown();
   std::optional<serve::RespReply> reply = askServer(testbed_, server_, commands, largeReplyTimeout);
   if (!reply || !reply->isError()) return reply;
+  if (reply->errorCode() == "EXECABORT" && reply->text.contains("copying and searching"))
+    return std::nullopt;
   const bool hasNoRoom = reply->errorCode() == "OOM" && run_.hadFullDisk();
   expect(hasNoRoom || reply->errorCode() == "CLUSTERDOWN" || reply->errorCode() == "UNKNOWN",
          "the reply to " + commands.back().front() + " is " + text::quoted(reply->text));

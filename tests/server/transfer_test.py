@@ -51,6 +51,14 @@ def odd_streams():
                 ("XTRIM", "drained", "MAXLEN", 0)]
 
 
+def self_signed(folder):
+    key, certificate = folder / "key.pem", folder / "certificate.pem"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
+                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out",
+                    certificate], check=True, capture_output=True)
+    return key, certificate
+
+
 class Relay:
     """Passes one connection on to a server. `edit` gets each piece of its replies.
 
@@ -110,15 +118,8 @@ class ThereAndBack(TransferTest):
         member = self.restored()
         self.assertEqual(member.call("MGET", *range(300)), old.call("MGET", *range(300)))
 
-    def certificate(self):
-        key, certificate = self.folder / "key.pem", self.folder / "certificate.pem"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out",
-                        certificate], check=True, capture_output=True)
-        return key, certificate
-
     def test_a_password_and_tls(self):
-        key, certificate = self.certificate()
+        key, certificate = self_signed(self.folder)
         password, port = self.folder / "password", self.port()
         password.write_text("s3cret\n", "utf-8")
         password.chmod(0o600)
@@ -200,7 +201,7 @@ class Import(TransferTest):
         context.sni_callback = lambda _, name, __: names.append(name)
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         listener.settimeout(PATIENCE)
-        _, authority = self.certificate()  # a bare system has none
+        _, authority = self_signed(self.folder)  # a bare system has none
         for host in ("localhost", "127.0.0.1"):
             url = f"rediss://{host}:{listener.getsockname()[1]}"
             words = [PROGRAM, "import", "--tls-ca", authority, url, self.file]
