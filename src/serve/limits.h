@@ -47,6 +47,9 @@ constexpr std::uint64_t writeOverheadBytes = 256;
 // While the disks are full: the largest write, and the room that each WritePriority must leave.
 constexpr std::uint64_t maxWriteBytesOnFullDisks = std::uint64_t{512} << 10;
 constexpr std::array<std::uint64_t, 4> keptRoomBytes = {128'000, 64'000, 16'000, 0};
+// The flushes that a member admits without any room, until the disks have space again.
+constexpr int maxLastResorts = 32;
+constexpr std::size_t maxLastResortBytes = 128;
 constexpr auto maxAlarmDelay = std::chrono::seconds(1);  // after the disks have filled up
 // A member that is asked to stop waits this long for the fate of the jobs that it has sent.
 constexpr auto maxSettlingTime = std::chrono::seconds(1);

@@ -24,7 +24,8 @@ class ReservedFolder::WrittenFile final : public File {
     while (true) {
       Result<> written = file_->write(offset, bytes);
       if (written) return written;
-      const std::uint64_t taken = view_.makeRoom(written.error(), bytes.size(), wasSynced_);
+      std::uint64_t taken = view_.makeRoom(written.error(), bytes.size(), wasSynced_);
+      if (taken == 0) taken = borrowFromLog(written.error(), offset + bytes.size());
       if (taken == 0) return written;
       taken_ += taken;
     }
@@ -41,6 +42,19 @@ class ReservedFolder::WrittenFile final : public File {
   }
 
  private:
+  // An earlier snapshot may have left only the log's share. A tiny one must fit even then, since
+  // nothing else can free the disk.
+  std::uint64_t borrowFromLog(const Error& error, std::uint64_t fileBytes) {
+    const bool isTiny = view_.use_ == Use::Snapshots && fileBytes <= view_.stepBytes_;
+    if (error.code != Error::Code::DiskFull || !isTiny || taken_ >= view_.stepBytes_) return 0;
+    std::uint64_t taken = 0;
+    const auto resized = view_.folder_.resizeReserve([&](std::uint64_t size) {
+      taken = std::min(view_.stepBytes_ - taken_, size);
+      return size - taken;
+    });
+    return resized ? taken : 0;
+  }
+
   ReservedFolder& view_;
   std::unique_ptr<File> file_;
   std::uint64_t taken_ = 0;
@@ -72,7 +86,9 @@ std::uint64_t ReservedFolder::makeRoom(const Error& error, std::uint64_t bytes, 
     if (isRecord && allowance_ == 0) return 0;
     if (isRecord) allowance_ -= std::min(allowance_, wanted);
   }
-  const std::uint64_t kept = use_ == Use::Log ? 0 : reserveStepsForLog * stepBytes_;
+  // Records leave a step for a tiny snapshot, and one for the checkpoint after it.
+  const std::uint64_t keptByLog = isRecord ? 2 : 0;
+  const std::uint64_t kept = (use_ == Use::Log ? keptByLog : reserveStepsForLog) * stepBytes_;
   std::uint64_t taken = 0;
   const Result<std::uint64_t> resized = folder_.resizeReserve([&](std::uint64_t size) {
     taken = std::min(wanted, size - std::min(size, kept));

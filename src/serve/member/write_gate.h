@@ -45,6 +45,7 @@ class WriteGate {
   };
 
   void admit();
+  bool takeLastResort(const Write& write);
   bool awaitsAlarm(const Waiting& first) const;
   void propose(Write write, std::uint64_t bytes);
   void refuse(const Write& write) const;
@@ -55,6 +56,7 @@ class WriteGate {
   std::deque<Waiting> waiting_ = {};  // at most one for each client
   std::uint64_t openBytes_ = 0;
   bool isAdmitting_ = false;
+  int lastResorts_ = 0;
 };
 
 }  // namespace raft::serve
