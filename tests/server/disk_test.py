@@ -103,6 +103,8 @@ class Isolated(WatchedTest):
         for member in cluster[:2]:
             fill(member.data)
         self.write_until_refused(cluster, 2000)
+        for member in cluster:
+            self.assertRegex(member.call("SET", "k", 1), "^-OOM .* disks are full")
         full = cluster[0]
         full.kill()
         fill(full.data)
