@@ -133,6 +133,7 @@ class Chart(unittest.TestCase):
             "restore=a.backup": "restore needs members=1",
             "settings.data=/tmp": "settings.data is the chart's",
             "settings.max-reply=1GiB": "Raise memory",
+            "settings.max-request=16MiB": "max-request",
             "settings.max-reply=1MB": r"max-reply.*MiB\|GiB",
             "settings.max-memory=1GiB": "Set memory instead",
             "memory=8193Mi": "storage.size: 8Gi is less than memory",

@@ -154,6 +154,7 @@ class Chart(ControlPlaneTest):
                              (self.folder / "tls.crt").read_text())
         self.password = new
         self.section("Drop the old password")
+        self.assertEqual((self.folder / "password").read_text().strip(), new)  # for the next time
         until(lambda: not any(self.accepts(each, old) for each in MEMBERS), "the old one's end")
         self.assertEqual(len(self.processes), starts)
 
