@@ -22,7 +22,8 @@ class Database {
          {"random", "randomblob", "changes", "total_changes", "last_insert_rowid", "date", "time",
           "datetime", "julianday", "strftime", "unixepoch", "timediff", "current_date",
           "current_time", "current_timestamp", "sqlite_version", "fts3_tokenizer"}) {
-      db_.check(sqlite3_create_function(db_.get(), name, -1, SQLITE_UTF8, {}, refuse, {}, {}));
+      for (int n : {-1, 1, 2})  // an extension's function of n arguments would win over -1
+        db_.check(sqlite3_create_function(db_.get(), name, n, SQLITE_UTF8, {}, refuse, {}, {}));
     }
   }
 
@@ -103,8 +104,10 @@ class Database {
     for (int each :
          {SQLITE_TRANSACTION, SQLITE_SAVEPOINT, SQLITE_PRAGMA, SQLITE_ATTACH, SQLITE_ANALYZE})
       if (action == each) return SQLITE_DENY;
-    for (const char* name : {a, b})
-      if (name != nullptr && sqlite3_stricmp(name, "raft_mark") == 0) return SQLITE_DENY;
+    // An exhausted AUTOINCREMENT gives SQLITE_FULL, which would stop all members for good.
+    for (const char* table : {"raft_mark", "sqlite_sequence"})
+      for (const char* name : {a, b})
+        if (name != nullptr && sqlite3_stricmp(name, table) == 0) return SQLITE_DENY;
     return SQLITE_OK;
   }
   static void refuse(sqlite3_context* call, int, sqlite3_value**) {

@@ -43,6 +43,7 @@ TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
         "PRAGMA query_only=ON", "ATTACH '' AS other", "VACUUM", "DROP TABLE raft_mark",
         "SELECT * FROM raft_mark", "CREATE TEMP TABLE u(n)", "SELECT random()", "SELECT date()",
         "SELECT * FROM dbstat", "SELECT * FROM pragma_database_list",
+        "SELECT fts3_tokenizer('simple')", "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT)",
         "CREATE TABLE u(n DEFAULT CURRENT_TIME); INSERT INTO u DEFAULT VALUES"}) {
     EXPECT_TRUE(db->apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
     EXPECT_EQ(db->apply("SELECT n FROM t"), "1 2") << bad;
