@@ -54,8 +54,8 @@ TEST(ReadsTold, ALeaseConfirmsAtOnce) {
   run.cluster.give(1, Read{});
   EXPECT_EQ(run.told(),
             "A accepts read 1: it answers once it is certain that it still leads (thesis §6.4)\nA "
-            "may answer read 1: it has a lease until 161.029 ms, and no majority votes for another "
-            "server before (thesis §6.4.1)\n");
+            "may answer read 1: it has a lease until 161.029 ms by its own clock, and no majority "
+            "votes for another server before (thesis §6.4.1)\n");
 }
 
 TEST(ReadsTold, ReadsOfALeaderThatIsReplacedAreLost) {

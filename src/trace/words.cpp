@@ -201,10 +201,11 @@ constexpr Row rows[] = {
     is<ReadRoundBegan>("send[s] heartbeats to $to for $reads",
                        "answers from a majority prove that no later leader existed when $server "
                        "sent them <thesis §6.4>"),
-    is<ReadsConfirmed>("may answer $reads",
-                       "{byLease?it has a lease until $until, and no majority votes for another "
-                       "server before <thesis §6.4.1>|$by, a majority, took it for the leader "
-                       "after the read had arrived <thesis §6.4>}"),
+    is<ReadsConfirmed>(
+        "may answer $reads",
+        "{byLease?it has a lease until $until by its own clock, and no majority votes for "
+        "another server before <thesis §6.4.1>|$by, a majority, took it for the leader "
+        "after the read had arrived <thesis §6.4>}"),
     is<ReadsLost>("can no longer answer $reads", "it no longer leads <thesis §6.4>"),
     is<LeaseExtended>("[has|have] a lease until $until",
                       "$by, a majority, have answered its heartbeats of $begin <thesis §6.4.1>"),

@@ -44,7 +44,8 @@ Parsed<std::string> parseServers(std::string typed, const Words& servers) {
   Words found;
   std::istringstream in(typed);
   for (std::string word, previous; in >> word; previous = word) {
-    if (word == "and" || word == "the" || word == "server") continue;
+    const std::string lower = lowerCase(word);
+    if (lower == "and" || lower == "the" || lower == "server") continue;
     if (previous == "a" && word == "follower") found.pop_back();  // an article, not server A
     Parsed<std::string> server = parseServer(word, servers);
     if (!server.value) return server;

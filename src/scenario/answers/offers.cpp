@@ -85,13 +85,17 @@ bool isReadAsMeant(const Offer& offer, const Cast& cast) {
          (objectOf(*its, voice) - offer.event->patient).empty();
 }
 
-// The question without its unread words, if it has such words and still names an event.
-std::optional<std::string> guessAt(const Occurred& asked, const Cast& cast, const Scene& scene) {
+// The question without its unread words, if it has such words and still names an event. It assumes
+// no event that the run lacks.
+std::optional<std::string> guessAt(const Evidence& evidence, const Cast& cast, const Scene& scene) {
+  const Occurred& asked = evidence.question;
   if (asked.reading.unread.empty() || asked.kinds.empty()) return std::nullopt;
   const EventKind& kind = eventKinds()[asked.kinds[0]];
   if (kind.participle.empty()) return std::nullopt;
   const std::optional<Condition> whole = parseKnownQuestion(asked.question, cast).value;
-  const std::string guess = questionOf(asked, kind, whole && whole->negated, scene);
+  const bool isNegated = whole && whole->negated;
+  if (!isNegated && !evidence.event) return std::nullopt;
+  const std::string guess = questionOf(asked, kind, isNegated, scene);
   const std::optional<Condition> read = parseKnownQuestion(guess, cast).value;
   const Occurred* its = read ? read->what.as<Occurred>() : nullptr;
   return its && its->reading.unread.empty() ? std::optional(guess) : std::nullopt;
@@ -128,7 +132,7 @@ std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene) {
                    &offer);
   }
   std::vector<std::string> out;
-  if (const auto guess = guessAt(asked, cast, scene)) out.push_back(*guess);
+  if (const auto guess = guessAt(*evidence, cast, scene)) out.push_back(*guess);
   std::set<std::string_view> offered;  // one question of a kind leaves room for other kinds
   for (const auto& [nearness, offer] : ranked) {
     const std::string_view kind =

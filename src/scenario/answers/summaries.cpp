@@ -56,8 +56,11 @@ std::optional<Explanation> applications(const Evidence& evidence, const Scene& s
   }
   if (places.size() > 1 && !hasSession) {
     out.answer.emplace_back(
-        "The command has no session, so the state machine cannot tell a retry from a new command "
-        "(thesis §6.3).");
+        evidence.retry
+            ? "The command has no session, so the state machine cannot tell a retry from a "
+              "new command (thesis §6.3)."
+            : "The command was proposed that often and has no session, so each counts as a "
+              "new command (thesis §6.3).");
   }
   if (hasSession)
     out.answer.emplace_back(

@@ -91,6 +91,7 @@ constexpr auto creates =
 constexpr auto deletes = any<is<EntriesTruncated, TornTailDropped>, replacesLog>;
 constexpr auto knowsLost = with<FateTold, &FateTold::outcome, Fate::Outcome::Lost>;
 constexpr auto repeats = with<Replied, &Replied::kind, Replied::Kind::Repeated>;
+constexpr auto declines = with<Replied, &Replied::kind, Replied::Kind::Refused>;
 constexpr auto changeAborted =
     changeIs<Change::Outcome::TooSlow, Change::Outcome::Lost, Change::Outcome::Unknown>;
 
@@ -193,6 +194,7 @@ constexpr auto kinds = std::to_array<EventKind>({
     {"not commit", is<CommitHeldBack>, Does},
     {"apply", is<Applied>, Does, "applied $thing", Matter::Apply},
     {"not apply|not apply again|apply again|answer entry", repeats, Does},
+    {"refuse|refuse entry|not apply|client refuse|client refuse entry", declines, Does},
     {"session|answer entry|not apply session", is<Replied>, Does, "answered $thing"},
     {"outcome|not outcome|know commit|not know outcome", is<FateTold>, Does,
      "told the outcome of $thing"},

@@ -251,6 +251,8 @@ TEST(EventQuestion, AboutOpeningASession) {
   expectAnswers("clients/session-expired",
                 {{"Why the odd redirect?", "", "Why has C redirected a client by 200 ms?"},
                  {"Why has A answered an entry by 366 ms?", "366 ms", "Here, it closes session 4"},
+                 {"Why was put x 2 rejected?", "", "no such session"},
+                 {"Why was put x 2 not applied?", "", "no such session"},
                  {"How often was the command applied?", "", "has no answer"}});
 }
 
