@@ -22,10 +22,7 @@ void countReply(Statistics& statistics, const CommandSpec& command, std::string_
   if (text.starts_with("OOM ") || (text.starts_with("EXECABORT ") && text.contains(" OOM "))) {
     statistics.hasRefusedForMemory |= !text.contains(disksAreFull);
   }
-  if (text.ends_with(nothingHasChanged)) {
-    ++statistics.limitErrors;
-    statistics.lastLimitError = text;
-  }
+  if (text.ends_with(nothingHasChanged)) statistics.addLimitError(text);
 }
 
 // As in Redis, EXEC has the whole time, and its commands have it again.

@@ -202,6 +202,8 @@ TEST_F(Sessions, RefuseATransactionWhoseOwnCommandsWouldReachALimit) {
   talk("multi\nincr a\n" + inResp({"subscribe", name}) + inResp({"psubscribe", name}));
   EXPECT_THAT(talk("exec\nget a\n"), EndsWith("connection. Nothing has changed.\r\n$-1\r\n"));
   EXPECT_EQ(member.service.statistics.limitErrors, 2U);
+  talk("*1\r\n$999999999\r\n");
+  EXPECT_EQ(member.service.statistics.limitErrors, 3U);
 }
 
 TEST_F(Sessions, ScanSmallValuesInTheOrderOfRedis) {

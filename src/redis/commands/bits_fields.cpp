@@ -202,6 +202,7 @@ void bitfield(const WriteCall& call) {
   const std::uint64_t steps = (workPerLookup + call.args[1].size()) * operations->all.size();
   // One command must not take longer than a whole transaction may.
   if (steps > maxWork) {
+    call.request.notePassed(PassedLimit::Work);
     return call.reply.error("ERR this BITFIELD has too many operations for its key: split it");
   }
   const std::uint64_t revision = call.asRead().keys().revision();

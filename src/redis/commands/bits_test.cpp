@@ -120,6 +120,9 @@ TEST_F(Bits, OfALongKeyAllowFewerOperations) {
   const std::string key(1'000'000, 'k');
   Words words = {"BITFIELD", key};
   for (int i = 0; i < 1000; ++i) words.insert(words.end(), {"INCRBY", "u8", "0", "1"});
+  context.version = 3;
+  EXPECT_TRUE(say(words).ends_with(nothingHasChanged));
+  context.version = 2;
   EXPECT_EQ(say(words), "-ERR this BITFIELD has too many operations for its key: split it");
   EXPECT_EQ(say({"DBSIZE"}), ":0");
 }

@@ -170,6 +170,7 @@ std::int64_t closeSessions(RespSession& caller, const KillFilters& filters, bool
 
 void clientKill(RespSession& session, Args args, Reply& reply) {
   if (args.size() == 3) {
+    if (refusesForeignClient(session, "addr", args[2], reply)) return;
     const std::int64_t closed = closeSessions(session, {{"addr", args[2]}}, false);
     return closed > 0 ? reply.ok() : reply.error("ERR No such client");
   }

@@ -202,7 +202,8 @@ TEST_F(Lua, WhatCrashesAPlainLuaIsAnError) {
   refuses("unpack({}, 0, 2^31 - 1)", "too many results to unpack");
   refuses("unpack({}, -2^31, 2^31 - 1)", "too many results to unpack");
   refuses("('a'):rep(1e5):find(('a?'):rep(1e5))", "pattern too complex");
-  refuses("local t = {} t[1] = t cjson.encode_max_depth(2^31 - 1) cjson.encode(t)", "nesting");
+  refuses("local t = {} t[1] = t cjson.encode_max_depth(2^31 - 1) cjson.encode(t)",
+          "input that nests");
   refuses("cjson.decode_max_depth(2^31 - 1) cjson.decode(('['):rep(1e5))", "too many nested");
   refuses("local function f() return 1 + f() end f()", "stack overflow");
   refuses("local function f() ('a'):gsub('a', f) end f()", "C stack overflow");

@@ -85,7 +85,7 @@ class JsonSize {
                                             : 3 + price::compare(value.stringSize()));
     addBytes(value.stringSize() + (value.type == LUA_TNUMBER ? 24 : 6));
     if (value.type != LUA_TTABLE) return;
-    if (depth > maxJsonDepth) luaL_error(state_, "Cannot serialise, excessive nesting (%d)", depth);
+    if (depth > maxJsonDepth) refuseDepth(depth);
     luaL_checkstack(state_, 4, "JSON");
     meter_.charge(3 * price::slots(value.table().slots()));
     double count = 0;
@@ -104,6 +104,19 @@ class JsonSize {
   }
 
  private:
+  // Redis has this limit, too, unless the script has raised it.
+  void refuseDepth(int depth) {
+    Sandbox& sandbox = Sandbox::of(state_);
+    if (undoesAtLimits(sandbox.call.request.version)) {
+      luaL_checkstack(state_, 2, "JSON");
+      lua_getglobal(state_, "cjson");
+      lua_getfield(state_, -1, "encode_max_depth");
+      lua_call(state_, 0, 1);
+      if (lua_tonumber(state_, -1) >= depth) sandbox.notePassed(PassedLimit::Nesting);
+    }
+    luaL_error(state_, "Cannot serialise, excessive nesting (%d)", depth);
+  }
+
   // An escaped byte takes up to six, and CJSON keeps the total in an int.
   void addBytes(std::uint64_t bytes) {
     bytes_ += bytes;

@@ -115,7 +115,7 @@ Parser::Outcome Parser::parseInline(std::string_view input) {
   constexpr std::string_view tooLong = "too big inline request";
   std::optional<std::string_view> line = takeLine(input);
   if (!line) return awaitLine(input, tooLong);
-  if (offset_ > limit_) return fail(std::string(tooLong) + limitHint());
+  if (offset_ > limit_) return failAtLimit(tooLong);
   for (std::size_t word = 0; (word = line->find_first_not_of(blanks)) != std::string_view::npos;) {
     line->remove_prefix(word);
     const std::size_t first = unquoted_.size();
@@ -130,7 +130,7 @@ Parser::Outcome Parser::parseCount(std::string_view input) {
   if (!line) return awaitLine(input, "too big mbulk count string");
   const std::optional<std::int64_t> count = parseLengthLine(*line);
   if (!count) return fail("invalid multibulk length");
-  if (std::cmp_greater(*count, limit_)) return fail("invalid multibulk length" + limitHint());
+  if (std::cmp_greater(*count, limit_)) return failAtLimit("invalid multibulk length");
   if (!isAuthenticated_ && *count > maxUnauthenticatedWords) {
     return fail("unauthenticated multibulk length");
   }
@@ -150,7 +150,7 @@ Parser::Outcome Parser::parseWord(std::string_view input) {
       return fail("unauthenticated bulk length");
     }
     wordSize_ = size;
-    if (offset_ + *wordSize_ + 2 > limit_) return fail("invalid bulk length" + limitHint());
+    if (offset_ + *wordSize_ + 2 > limit_) return failAtLimit("invalid bulk length");
   }
   if (input.size() < offset_ + *wordSize_ + 2) return Outcome::Incomplete;
   if (input.substr(offset_ + *wordSize_, 2) != "\r\n") {
@@ -184,12 +184,16 @@ Parser::Outcome Parser::complete(std::string_view bytes) {
 
 Parser::Outcome Parser::fail(std::string_view reason) {
   error_ = "ERR Protocol error: " + std::string(reason);
+  isTooLarge_ = false;
   needsReset_ = true;
   return Outcome::Failed;
 }
 
-std::string Parser::limitHint() const {
-  return "; a request has at most " + std::to_string(limit_) + " bytes (--max-request)";
+Parser::Outcome Parser::failAtLimit(std::string_view reason) {
+  fail(std::string(reason) + "; a request has at most " + std::to_string(limit_) +
+       " bytes (--max-request)");
+  isTooLarge_ = true;
+  return Outcome::Failed;
 }
 
 }  // namespace raft::redis

@@ -26,6 +26,8 @@ class Parser {
   std::size_t length() const { return offset_; }
   // Valid after Failed: the error for the client. The rest of the input cannot be parsed.
   const std::string& error() const { return error_; }
+  // Valid after Failed: whether the command has more than `limit` bytes.
+  bool isTooLarge() const { return isTooLarge_; }
   // The memory for the places of words.
   std::size_t bufferBytes() const {
     return (slices_.capacity() * sizeof(Slice)) + (words_.capacity() * sizeof(std::string_view));
@@ -46,7 +48,7 @@ class Parser {
   Outcome awaitLine(std::string_view input, std::string_view tooLong);
   Outcome complete(std::string_view bytes);
   Outcome fail(std::string_view reason);
-  std::string limitHint() const;
+  Outcome failAtLimit(std::string_view reason);
 
   std::uint64_t limit_ = 0;
   bool isAuthenticated_ = false;
@@ -59,6 +61,7 @@ class Parser {
   std::vector<std::string_view> words_ = {};
   std::string unquoted_ = {};  // the words of an inline command
   std::string error_ = {};
+  bool isTooLarge_ = false;
 };
 
 }  // namespace raft::redis

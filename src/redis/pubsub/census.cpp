@@ -12,6 +12,8 @@ namespace {
 
 constexpr char clientLetter = 'n';
 
+std::string keyOfLost(std::uint32_t member) { return 'l' + std::to_string(member); }
+
 char letterOf(Kind kind) { return std::string_view("cps").at(std::to_underlying(kind)); }
 
 auto keysWith(char letter, const auto& table) {
@@ -67,13 +69,19 @@ void Census::set(std::string key, std::string value) {
 
 void Census::setView(View view) {
   view_ = std::move(view);
+  for (const auto& [member, table] : reported_) {
+    const auto other = view_.others.find(member);
+    const bool isLost = other != view_.others.end() && !other->second && !table.empty();
+    const std::string key = census::keyOfLost(member);
+    if (isLost != own_.contains(key)) set(key, isLost ? "1" : "");
+  }
   std::erase_if(reported_, [this](const auto& each) {
     return each.first != view_.self && !view_.others.contains(each.first);
   });
 }
 
 bool Census::hasNews() {
-  if (view_.others.empty()) return false;
+  if (view_.others.empty() || view_.areDisksFull) return false;
   return owesAll_ ? asks_ || !own_.empty() || !reported_[view_.self].empty() : !changed_.empty();
 }
 
@@ -145,11 +153,18 @@ void Census::onSnapshotLoaded() {
   owesAll_ = asks_ = true;
 }
 
+bool Census::counts(std::uint32_t member) const {
+  const auto other = view_.others.find(member);
+  if (other == view_.others.end()) return false;
+  if (other->second || !view_.leader) return other->second;
+  const auto ofLeader = reported_.find(*view_.leader);
+  return ofLeader == reported_.end() || !ofLeader->second.contains(census::keyOfLost(member));
+}
+
 std::vector<const Census::Table*> Census::tablesOfOthers() const {
   std::vector<const Table*> tables;
   for (const auto& [member, table] : reported_) {
-    const auto other = view_.others.find(member);
-    if (!table.empty() && other != view_.others.end() && other->second) tables.push_back(&table);
+    if (!table.empty() && counts(member)) tables.push_back(&table);
   }
   return tables;
 }

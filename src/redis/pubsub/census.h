@@ -7,13 +7,15 @@
 //   "" census MEMBER SCOPE [KEY VALUE]...
 //
 // A key is a letter for its kind, and a name. Its value is the number of subscribers, or the line
-// of CLIENT LIST; an empty one removes the key. SCOPE is `changes`, or `all` to forget the member's
-// earlier keys, or `ask` to get those of all others as well. No snapshot has any of this, so a
-// member that loads one asks. A cluster without subscribers and names writes no other report.
+// of CLIENT LIST; an empty one removes the key. A further kind names the members that the reporter
+// has lost. SCOPE is `changes`, or `all` to forget the member's earlier keys, or `ask` to get those
+// of all others as well. No snapshot has any of this, so a member that loads one asks. A cluster
+// without subscribers and names writes no other report.
 #pragma once
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,8 +31,11 @@ class Census {
   // What this member knows of its cluster.
   struct View {
     std::uint32_t self = 0;
-    std::map<std::uint32_t, bool> others =
-        {};  // whether each answers; else its clients do not count
+    // Whether each is connected. Its clients count unless both this member and the leader have lost
+    // it, since messages reach them through the leader.
+    std::map<std::uint32_t, bool> others = {};
+    std::optional<std::uint32_t> leader = {};  // if it is one of the others
+    bool areDisksFull = false;                 // reports would use up the reserves, so they wait
   };
 
   // The server sets it. It asks for takeRequest(), later.
@@ -72,6 +77,7 @@ class Census {
   void set(std::string key, std::string value);
   bool hasNews();
   void release(const std::set<std::uint64_t>& clients) const;
+  bool counts(std::uint32_t member) const;
   std::vector<const Table*> tablesOfOthers() const;
 
   View view_ = {};

@@ -70,6 +70,27 @@ TEST_F(Censuses, CountTheSubscribersOfAllMembers) {
   EXPECT_EQ(ask("publish a x"), ":0\r\n");
 }
 
+TEST_F(Censuses, CountAMemberWhileTheLeaderReachesIt) {
+  members[2].talk(two, "subscribe a\n");
+  exchange();
+  census(0).setView({.self = 0, .others = {{1, true}, {2, false}}, .leader = 1});
+  for (const bool isReached : {true, false, true}) {
+    census(1).setView({.self = 1, .others = {{0, true}, {2, isReached}}});
+    exchange();
+    EXPECT_EQ(ask("publish a x"), isReached ? ":1\r\n" : ":0\r\n");
+  }
+}
+
+TEST_F(Censuses, ReportNothingUntilTheDisksHaveSpace) {
+  census(2).setView({.self = 2, .others = {{0, true}, {1, true}}, .areDisksFull = true});
+  members[2].talk(two, "subscribe a\n");
+  EXPECT_FALSE(census(2).holds(21));
+  EXPECT_EQ(exchange(), 0);
+  setView(2, true);
+  EXPECT_EQ(exchange(), 1);
+  EXPECT_EQ(ask("publish a x"), ":1\r\n");
+}
+
 TEST_F(Censuses, HoldAConfirmationUntilAllCountIt) {
   members[1].talk(*one, "psubscribe * a?c ab* abc [ab]bc abc* abcd* b* ab\n");
   EXPECT_TRUE(census(1).holds(11));

@@ -1,5 +1,6 @@
 #include "serve/member/census_reports.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace raft::serve {
@@ -24,9 +25,12 @@ void CensusReports::tick() {
   const Status status = member_.status();
   mayReport_ = status.leader && status.version.value >= 3;
   redis::pubsub::Census::View view = {.self = status.id.value};
+  // Not by `answers`: a member is silent while it applies a long script.
   for (const MemberStatus& member : status.members) {
-    if (member.id != status.id) view.others[member.id.value] = member.answers;
+    if (member.id != status.id) view.others[member.id.value] = member.isConnected;
   }
+  if (status.leader && status.leader != status.id) view.leader = status.leader->value;
+  view.areDisksFull = std::ranges::count(status.alarms, Error::Code::NoRoom, &Alarm::code) != 0;
   // Before that, it may not know the members whose reports it has applied.
   if (mayReport_) census_.setView(std::move(view));
   // No event tells of the snapshot that a start has loaded.
