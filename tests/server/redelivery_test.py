@@ -4,6 +4,7 @@ The classes with twenty kills print how many jobs were lost, and how many ran tw
 """
 
 import base64
+import concurrent.futures
 import ctypes
 import itertools
 import json
@@ -108,6 +109,19 @@ class OneReply(Replies):
             self.deliver_twenty(member)
             member.stop()
             self.expect_none_returns(member.start())
+
+    def test_neither_does_a_clean_stop_of_all_members_at_once(self):
+        members = self.cluster(*PATIENT)
+        for choose in (members.leader, lambda: members.followers()[0]):
+            workers = self.deliver_twenty(choose())
+            with concurrent.futures.ThreadPoolExecutor(len(members)) as pool:
+                list(pool.map(lambda each: each.stop(), members))
+            for worker in workers:
+                worker.close()
+            for each in members:
+                each.start()
+            for each in members:
+                self.expect_none_returns(each)
 
     def test_a_backup_has_it(self):
         member = self.single(*PATIENT)

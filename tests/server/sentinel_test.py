@@ -167,6 +167,16 @@ class WithoutALeader(ServerTest):
             self.assertRegex(rest_of(writer)[-1], "^-(UNKNOWN|CLUSTERDOWN) .*1 of 3 members")
             self.assertEqual([rest_of(each) for each in waiting], [[]] * 2)
 
+    def test_a_pop_in_flight_outlasts_the_loss_of_the_majority(self):
+        cluster = self.cluster("--timeout", "1h")
+        member, others = cluster.leader(), cluster.followers()
+        idle, worker = member.client(), member.client()
+        self.assertEqual(idle.call("RPUSH", "jobs", "a"), 1)
+        with paused(*others):
+            worker.send(encode("BRPOP", "jobs", 0))
+            self.assertEqual(rest_of(idle), [])
+        self.assertEqual(worker.read().plain(), ["jobs", "a"])
+
     def test_clients_are_closed_after_their_errors_and_operators_stay(self):
         cluster = self.cluster("--timeout", "2s", "--election-timeout", "700ms")
         member, others = cluster.leader(), cluster.followers()

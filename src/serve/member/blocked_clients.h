@@ -57,7 +57,7 @@ class BlockedClients final : private redis::Waiters::Host {
   Deliveries deliveries_;
   asio::steady_timer timer_;
   redis::Millis timerAt_ = redis::never;
-  redis::Millis stopAt_ = redis::never;
+  redis::Millis stoppingSince_ = redis::never;
   bool isAdvanceRequested_ = false;
 };
 

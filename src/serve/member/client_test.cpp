@@ -79,6 +79,13 @@ TEST_F(Clients, ALargeWriteWaitsForTheAlarmOfADiskThatHasJustFilled) {
   }
 }
 
+TEST_F(Clients, NoWriteWaitsForLongBehindTheOnlyFullDisk) {
+  writes.freeDiskBytes = [] { return 0; };
+  member.shown.alarms = {{Error::Code::DiskFull}};
+  for (int i = 0; i < maxAlarmDelay / tickInterval; ++i) writes.tick();
+  EXPECT_EQ(talk(inResp({"publish", "news", megabytes(5)})), ":0\r\n");
+}
+
 TEST_F(Clients, AnIdleOneKeepsNoRequest) {
   const auto allocated = [] { return ::mallinfo2().uordblks + ::mallinfo2().hblkhd; };
   const std::size_t before = allocated();

@@ -57,6 +57,7 @@ class WriteGate {
   std::uint64_t openBytes_ = 0;
   bool isAdmitting_ = false;
   int lastResorts_ = 0;
+  std::int64_t ticksOfFullDisk_ = 0;  // while a quorum has space
 };
 
 }  // namespace raft::serve
