@@ -71,6 +71,8 @@ class ReplicatedState {
   bool load(SnapshotSource& source);
   // Whether the machine's load() may have failed all the same. No snapshot may follow then.
   bool isDoubtful = false;
+  // Whether no snapshot has shown yet that the machine's save() can give bytes.
+  bool mayBeStub = true;
 
   // For a machine that keepsState().
   Mark storedMark() const;

@@ -153,7 +153,7 @@ std::string say(const StateDiverged& it) {
                  "alone, and be the same on all members.");
   }
   return words(difference, "Such a member serves no client, and does not lead. Check that it runs ",
-               "the right program. Then remove it, and let it join with an empty folder (",
+               "the right program. Then remove it, and let it join with an empty directory (",
                it.manual, ", \"Replace a member\").");
 }
 std::string say(const StatesAgree&) { return "No connected member differs from this one now."; }

@@ -82,8 +82,8 @@ class Node {
   virtual void refused(LinkId /*link*/) {}
   // Ends at once the proposals and reads whose deadline is `until` or earlier.
   virtual void expireCalls(Time /*until*/) {}
-  // Sends the followers a sign of life, if it leads. It changes nothing else, so another thread may
-  // call it while the callback of a read runs.
+  // Sends its followers or its leader a sign of life. It changes nothing else, so another thread
+  // may call it while the callback of a read runs.
   virtual void keepAlive() {}
 };
 

@@ -47,6 +47,10 @@ void RunningNode::continueShutdown() {
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }
 
+void RunningNode::closeIfStale() {
+  if (const auto why = identity_.checkOnlyVoter(table_, applier_.lastApplied())) close(*why);
+}
+
 // `why` has no text after stop(). A diverged state is not saved: the right program may get the
 // right one from the log.
 void RunningNode::close(const Reason& why) {

@@ -44,7 +44,7 @@ struct Reason {
 
 inline std::string howToReplace(const OptionNames& names) {
   return words("If this lasts, remove the member from the cluster at another member, and let it ",
-               "join with an empty folder (", names.manual, ", \"Replace a member\").");
+               "join with an empty data directory (", names.manual, ", \"Replace a member\").");
 }
 
 inline std::string howToResolveSecondFounding(const OptionNames& names) {

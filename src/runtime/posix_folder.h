@@ -45,12 +45,14 @@ class PosixFolder final : public wal::Folder {
   wal::Result<> sync() override;
   std::string pathOf(const std::string& name) const override;
   wal::Result<std::uint64_t> resizeReserve(const SizeFor& sizeFor) override;
+  bool hasMoved() const override;
 
  private:
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
 
   std::string path_;
+  std::string absolutePath_;  // the program may change its working folder
   int descriptor_;
   std::atomic<bool> isAbandoned_ = false;
   std::mutex reserveMutex_;

@@ -1,4 +1,4 @@
-// Keeps a leader in office while the function of a read holds up its loop.
+// Keeps the leader in office while the function of a read holds up a member's loop.
 //
 // A thread then sends signs of life. For that it must serve the sockets, so the network's events
 // pass through here, and wait for the loop.

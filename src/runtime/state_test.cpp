@@ -117,6 +117,21 @@ TEST(EmptySnapshot, ReplacesNoLog) {
 }
 
 // A busy machine may cause an election, too. But a silent leader loses each attempt.
+struct Drained : Journal {
+  std::string apply(std::string_view command) { return *text = command; }
+};
+
+TEST(EmptySnapshot, ReplacesOneWithBytesOfTheSameClass) {
+  Cluster<Drained> cluster(1);
+  for (const bool restarts : {false, true}) {
+    ASSERT_TRUE(cluster.start(0).propose("job"));
+    const Index full = cluster[0].snapshot().value();
+    if (restarts) cluster.start(0);
+    ASSERT_TRUE(cluster[0].propose(""));
+    EXPECT_GT(cluster[0].snapshot().value(), full);
+  }
+}
+
 void expectLongReadToKeepLeader(Cluster<>& cluster) {
   cluster.startFounders();
   EXPECT_TRUE(eventually([&] {
@@ -137,6 +152,25 @@ void expectLongReadToKeepLeader(Cluster<>& cluster) {
 TEST(LongRead, DeposesNoLeader) {
   Cluster cluster(3);
   expectLongReadToKeepLeader(cluster);
+}
+
+TEST(LongRead, OnTheLastFollowerDeposesNoLeader) {
+  Cluster cluster(3);
+  cluster.startFounders();
+  const std::size_t first = cluster.leader();
+  const std::size_t second = (first + 1) % 3;
+  cluster[(first + 2) % 3].stop();
+  EXPECT_TRUE(eventually([&] {
+    EXPECT_TRUE(cluster[first].propose("a"));
+    const bool isFirstLeader = cluster[first].status().role == RoleName::Leader;
+    Replica<Journal>& follower = cluster[isFirstLeader ? second : first];
+    const Term before = follower.status().term;
+    EXPECT_TRUE(follower.read([&](const Journal&) {
+      std::this_thread::sleep_for(8 * cluster.options[first].electionTimeout);
+    }));
+    EXPECT_TRUE(follower.propose("b"));
+    return follower.status().term == before;
+  }));
 }
 
 TEST(LongRead, DeposesNoLeaderWithTls) {

@@ -48,7 +48,7 @@ Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, const std::string& pre
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   const bool verifies = SSL_CTX_get_verify_mode(context) != SSL_VERIFY_NONE;
   if (verifies && SSL_CTX_load_verify_locations(context, files.ca.c_str(), nullptr) != 1) {
-    return badTlsFile(prefix + "ca", files.ca, "the authority's certificate");
+    return badTlsFile(prefix + "ca", files.ca, "the CA's certificate");
   }
   if (!needsCertificate && files.certificate.empty()) return {};
   if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) {

@@ -16,6 +16,7 @@ namespace raft::wal {
 constexpr const char* memberFileName = "member";
 constexpr const char* reserveFileName = "reserve";          // nobody reads its bytes
 constexpr const char* unconfirmedFileName = "unconfirmed";  // empty; see node/state/provenance.h
+constexpr const char* movedFileName = "moved";              // empty; see node/members/identity.h
 constexpr std::string_view segmentPrefix = "log-";
 constexpr std::string_view snapshotPrefix = "snapshot-";
 // Ends the name of a file that is still being written.

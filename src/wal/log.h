@@ -14,9 +14,15 @@ namespace raft::wal {
 // Nothing tells which, so only a recovery accepts it.
 enum class ShortSegments : std::uint8_t { Refuse, Accept };
 
-// Checks the names and the headers of the segments that a start would read, and returns the last
-// one's number. While the log is being written, a single failure proves nothing.
-Result<std::uint64_t> findLastSegment(Folder& folder, std::uint64_t identity);
+// Where a record begins. Both are 0 if there is none.
+struct RecordPlace {
+  std::uint64_t segment = 0;
+  std::uint64_t offset = 0;
+};
+
+// Checks the names and the headers of the segments that a start would read, and that they reach
+// the record `last`. While the log is being written, a single failure proves nothing.
+Result<> checkSegments(Folder& folder, std::uint64_t identity, RecordPlace last);
 
 // One thread at a time uses it. The folder must outlive it.
 class Log {
@@ -44,6 +50,7 @@ class Log {
   Result<> seal();
   // What its last file has allocated beyond the records.
   std::uint64_t spareBytes() const;
+  RecordPlace lastRecord() const;
 
  private:
   struct State;

@@ -214,7 +214,7 @@ class Restore(BackupTest):
         member = self.plain_member()
         words = [*member.command[1:], "--restore", RELEASE / "store.backup"]
         for flag in ("--cluster", "--join"):
-            self.expect(run(*words, flag, member.peer), 2, "founds a cluster of one")
+            self.expect(run(*words, flag, member.peer), 2, "creates a cluster of one")
         with socket.create_server(("127.0.0.1", member.port)):
             self.expect(run(*words), 2, "Cannot listen")
         self.assertFalse(member.data.exists())

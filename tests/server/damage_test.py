@@ -1,5 +1,6 @@
 """Damage to the memory and the files of members, and a file system that forgets sizes."""
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -125,6 +126,28 @@ class Damage(RescueTest):
         for member in cluster:
             until(lambda: "filesLost" in alarms_of(member), "the alarm")
             self.expect(self.back_up(member), 0, "1 key")
+
+    def test_so_do_files_that_copies_have_replaced(self):
+        swapped, moved, cut = cluster = self.cluster(*QUICK)
+        self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
+        with paused(*cluster):
+            log = max(swapped.data.glob("log-*"))
+            shutil.copy(log, self.folder / "copy").replace(log)
+            shutil.copytree(moved.data.rename(self.folder / "moved"), moved.data)
+            os.truncate(max(cut.data.glob("log-*")), 100)
+        self.assertEqual([each.call("INCR", "n") for each in cluster], [4, 5, 6])
+        for member in (swapped, moved):
+            until(lambda: "filesLost" in alarms_of(member), "the alarm")
+        os.truncate(max(cut.data.glob("log-*")), 100)
+        until(lambda: "filesLost" in alarms_of(cut), "the alarm")
+
+    def test_a_lone_member_replaces_its_rotted_member_file(self):
+        member = self.with_owner()
+        flip(member.data / "member", 30)
+        logged(member, "writes the file again")
+        until(lambda: not alarms_of(member), "the end of the alarm")
+        member.kill()
+        self.assertEqual(member.start().call("GET", "owner"), "alice")
 
     def test_a_start_needs_no_size_that_fallocate_gave(self):
         member = self.member(*QUICK)

@@ -16,7 +16,6 @@ from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import inspected, run
 from server.support.servers import PATIENT, encode
 from support import manual
-from support.marks import THOROUGH, mark
 from support.process import ROOT, isolate, until
 
 TRY_AGAIN = 75
@@ -130,9 +129,7 @@ class Isolated(WatchedTest):
     def test_disks_that_the_data_has_filled_are_freed_by_flushall(self):
         self.fill_and_flush(pause=0.02)
 
-    @mark(tier=THOROUGH)
     def test_disks_that_fill_between_two_measurements(self):
-        """It fails now and then: a compaction may begin before the reserve has grown for it."""
         self.fill_and_flush(pause=0)
 
     def fill_and_flush(self, pause):
@@ -159,6 +156,9 @@ class Isolated(WatchedTest):
         self.assertRegex(clients[0].call("PUBLISH", "news", "x" * 5_000_000), "^-OOM")
         self.assertRegex(clients[1].call("DEL", *range(110_000)), "^-OOM")
         self.assertEqual(clients[2].call("EVAL", "return redis.call('DEL', 'lock')", 0), 1)
+        subscriber = cluster[1].client()
+        subscriber.send(encode("SUBSCRIBE", *(f"channel-{each}" for each in range(20_000))))
+        self.assertEqual(subscriber.read().plain(), ["subscribe", "channel-0", 1])
         for _ in range(100):
             for client in clients:
                 client.send(encode("PUBLISH", "news", "x" * 10_000) + encode("STRLEN", "large"))

@@ -4,6 +4,7 @@ from server.support.rescue import RescueTest, files_of, run
 from server.support.servers import PROGRAM
 from server.support.upgrade import Upgrade
 from support.marks import SLOW, mark
+from support.process import until
 
 # Its first run builds that release, on all processors.
 MARK = mark(tier=SLOW, sanitizers=False, computes=True, timeout=1800)
@@ -11,6 +12,21 @@ MARK = mark(tier=SLOW, sanitizers=False, computes=True, timeout=1800)
 
 class FromTheLatestRelease(Upgrade, RescueTest):
     RELEASE = "0.13.0"
+
+    def test_a_mixed_cluster_fails_over_from_either_release(self):
+        cluster = self.old_cluster()
+        count = 0
+        for upgraded in cluster[:2]:
+            upgraded.stop()
+            self.start(upgraded, PROGRAM)
+            for victim in (upgraded, cluster[2]):
+                number = int(victim.info()["raft_id"])
+                until(lambda: victim.call("RAFT", "TRANSFER", number) == number, "a transfer")
+                victim.kill()
+                for survivor in cluster.running():
+                    count += 1
+                    self.assertEqual(survivor.call("INCR", "n"), count)
+                self.assertEqual(self.start(victim, victim.command[0]).call("GET", "n"), str(count))
 
     def test_only_a_rise_of_the_version_closes_the_way_back(self):
         cluster = self.old_cluster()

@@ -86,6 +86,43 @@ class Copies(VolumeTest):
         self.assertRegex(clone.start().call("FLUSHALL"), "^-CLUSTERDOWN")
         self.assertEqual(original.start().call("GET", "n"), "3")
 
+    def test_a_clone_with_a_password_does_not_join_a_cluster_without_one(self):
+        members = self.cluster(*PATIENT)
+        self.assertEqual([each.call("INCR", "n") for each in members], [1, 2, 3])
+        original = members.followers()[0]
+        original.stop()
+        (self.folder / "staging").write_text("staging\n", "utf-8")
+        clone = self.member("--password-file", "staging", "--timeout", "3s")
+        clone.password = "staging"
+        shutil.copytree(original.data, clone.data)
+        for _ in range(2):
+            self.assertRegex(clone.start().call("FLUSHALL"), "^-CLUSTERDOWN")
+            self.assertIn("has not proved this member's password", log_of(clone))
+            clone.kill()
+        self.assertEqual(original.start().call("GET", "n"), "3")
+
+    def test_a_copy_from_when_its_member_was_alone_stops_after_a_restart_of_all(self):
+        first, *others = members = self.machines(3, *PATIENT)
+        self.intend([first])
+        self.assertEqual(first.start().call("SET", "n", 1), "OK")
+        self.copy(first, self.folder / "old")
+        self.intend(members)
+        for member in others:
+            member.start()
+        self.await_voters(members)
+        self.assertEqual([each.call("INCR", "n") for each in others], [2, 3])
+        for member in members:
+            member.kill()
+        shutil.rmtree(first.data)
+        shutil.copytree(self.folder / "old", first.data)
+        self.assertEqual(first.start().call("INCR", "n"), 2)  # nobody can tell yet
+        first.run.asked_to_end = True
+        for member in others:
+            member.start()
+        self.assertEqual(first.run.child.wait(PATIENCE), 2)
+        self.assertIn("stale copy", log_of(first))
+        self.assertEqual(others[0].call("GET", "n"), "3")
+
     def test_a_stale_copy_stops_and_all_copies_together_start(self):
         members = self.cluster(*PATIENT)
         for number, member in enumerate(members, 1):

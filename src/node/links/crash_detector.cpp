@@ -24,7 +24,7 @@ std::optional<Timeout> CrashDetector::turn() {
   redial(now, connected);
   if (down_.contains(server_.leader().value_or(0))) {
     term_ = server_.currentTerm;
-    repeatUntil_ = now + server_.settings.electionTimeoutMin;
+    repeatUntil_ = now + server_.settings.electionTimeoutMax;
   } else {
     const bool isOver = server_.leader() || server_.currentTerm != term_ || now >= repeatUntil_;
     if (isOver) repeatAt_ = Time::max();

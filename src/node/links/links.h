@@ -29,6 +29,7 @@ class Links {
     std::function<Watermarks()> watermarks;
     // A second process has claimed to be that member, from that address, while the first answered.
     std::function<void(const MemberRecord&)> duplicateFound;
+    std::function<bool()> hasMoved;  // this member, and its cluster has not confirmed that
   };
   // Who has answered at an address, while one of the two sides is no member.
   struct Answer {
@@ -120,6 +121,7 @@ class Links {
     bool isTrusted = false;               // it has passed the check of the password, or needs none
     std::string nonce = {};               // that the peer must sign
     std::optional<Hello> heldHello = {};  // until it has
+    bool hasPassword = false;             // the peer, as far as the handshake has shown
     bool hasProved = false;               // the password
     std::optional<ProcessReport> process = {};
     std::optional<Hello> claim = {};  // to be a known member, until that is decided

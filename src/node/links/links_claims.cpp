@@ -58,7 +58,10 @@ void Links::decideClaim(LinkId id, Link& link) {
         hello.from.address, words("member ", hello.from.id, " answers at another address")});
   }
   link.claim.reset();
-  if (hasMoved(hello.from) && host_.hasPassword() && !link.hasProved)
+  // A copy with a password must not join a cluster that has none, and so asks for no proof.
+  const bool mayBeCopy =
+      callbacks_.hasMoved() && !link.hasPassword && link.version >= passwordProtocol;
+  if ((hasMoved(hello.from) || mayBeCopy) && host_.hasPassword() && !link.hasProved)
     return refuseStranger(link, hello);
   for (auto& [otherId, other] : links_) {
     if (areRivals(other, link, hello.from)) other.kind = Handshake::Kind::Refused;

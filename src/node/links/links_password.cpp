@@ -71,7 +71,7 @@ bool Links::isProof(std::string_view proof, const std::string& text) {
 
 bool Links::onChallenge(Link& link, const PasswordChallenge& challenge) {
   if (link.dialledAddress.empty() || link.hasAnswered) return false;
-  link.hasAnswered = true;
+  link.hasAnswered = link.hasPassword = true;
   contacts_.onNoAnswer(link.dialledAddress);  // only a Hello tells the cluster
   link.nonce = host_.nonce();
   const std::uint64_t identity = link.isProbe ? 0 : roster_.self.identity;
@@ -84,6 +84,7 @@ bool Links::onResponse(LinkId id, Link& link, const PasswordResponse& response) 
   if (!hello) return false;
   const bool isRight = isProof(response.proof, diallerText(hello->from.identity, link.nonce));
   if (isRight) append(link, PasswordResult{.proof = host_.sign(acceptorText(response.nonce))});
+  link.hasPassword = !response.proof.empty();
   link.hasProved = isRight;
   link.isTrusted = isRight || isPresentMember(roster_, hello->from);
   if (link.isTrusted) {

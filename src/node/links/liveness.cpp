@@ -30,6 +30,18 @@ void Liveness::onMessage(const Envelope& envelope) {
   peers_.insert_or_assign(envelope.from, std::move(peer));
 }
 
+void Liveness::send(const Envelope& envelope) {
+  const auto* response = std::get_if<AppendEntries::Response>(&envelope.message);
+  if (response != nullptr && response->success) acknowledgement_ = envelope;
+  links_.send(envelope);
+}
+
+void Liveness::keepAlive() {
+  if (!acknowledgement_ || acknowledgement_->to != server_.leader()) return;
+  links_.send(*acknowledgement_);
+  links_.flush();
+}
+
 // Small frames do not count. A member that has stepped down, or hears nothing, still sends those.
 void Liveness::onLargeFrame(ServerId from) {
   const auto found = peers_.find(from);

@@ -25,6 +25,10 @@ class Liveness {
 
   // Call it before the server gets the message.
   void onMessage(const Envelope& envelope);
+  // Sends a message of the server.
+  void send(const Envelope& envelope);
+  // As Node::keepAlive(), for a follower: it repeats its last acknowledgement.
+  void keepAlive();
   // More bytes of a large frame have arrived from that peer.
   void onLargeFrame(ServerId from);
   // These have crashed, so their silence has no excuse.
@@ -52,6 +56,7 @@ class Liveness {
   Links& links_;
   Step step_;
   std::map<ServerId, Peer> peers_ = {};
+  std::optional<Envelope> acknowledgement_ = {};
   Time updatedAt_;
   // The slowest healthy peer may apply until then, and is silent for at most so long at a time.
   Time peersBusyUntil_ = {};

@@ -84,7 +84,7 @@ void Bootstrapper::watchContacts() {
   }
   if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
     sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
-                     "founded with an empty folder. Stop the members of that one.");
+                     "founded with an empty directory. Stop the members of that one.");
   }
   alarms_.set(Error::Code::OtherCluster, std::move(sentence));
 }

@@ -52,10 +52,10 @@ std::string Contacts::alarm() const {
   if (!mustNotServe()) {
     return words(found, "Stop the members of the wrong cluster, or correct ", option, ".");
   }
-  return words(found, "This member has always been alone, so it serves no client. Back up what ",
-               "you need. Then keep one member's folder, and start the others with empty folders ",
-               "and ", names.bootstrap, " or ", names.join,
-               ". Or start this one without that address.");
+  return words(
+      found, "This member has always been alone, so it serves no client. Back up what ",
+      "you need. Then keep one member's directory, and start the others with empty directories ",
+      "and ", names.bootstrap, " or ", names.join, ". Or start this one without that address.");
 }
 
 }  // namespace raft::node

@@ -11,27 +11,38 @@
 #include "node/links/links.h"
 #include "node/storage/log_queue.h"
 #include "node/words.h"
+#include "wal/format.h"
 
 namespace raft::node {
 
 class Identity {
  public:
-  Identity(Host& host, const Settings& settings, const Roster& roster, const Server& server,
-           Links& links, LogQueue& log, Alarms& alarms)
+  Identity(Host& host, const Settings& settings, wal::Folder& folder, const Roster& roster,
+           const Server& server, Links& links, LogQueue& log, Alarms& alarms)
       : host_(host),
         settings_(settings),
+        folder_(folder),
         roster_(roster),
         server_(server),
         links_(links),
         log_(log),
         alarms_(alarms),
-        saved_{roster} {}
+        saved_{roster},
+        hasMoved_(folder.openToRead(wal::movedFileName)) {}
 
   // Writes a changed roster, before any later write of the server, and tells the peers.
   void saveIfChanged();
+  // Writes the member file, although nothing has changed.
+  void saveAgain() { log_.addMemberFile(saved_); }
   void tick();
 
+  // A member at a new address may be a copy, until the replicated table has that address. A file
+  // remembers this across restarts; the next sync of the folder makes it durable.
+  static wal::Result<> markAsMoved(wal::Folder& folder);
+  void onTable(const std::vector<MemberRecord>& table);
+
   // For Links::Callbacks.
+  bool hasMoved() const { return hasMoved_; }
   Watermarks watermarks();
   void onDuplicateFound(const MemberRecord& duplicate);
 
@@ -39,6 +50,8 @@ class Identity {
   std::optional<Reason> receive(ServerId from, const Watermarks& watermarks);
   std::optional<Reason> receive(ServerId from, const DuplicateNotice& notice);
   std::optional<Reason> receive(ServerId from, const StaleNotice& notice);
+  // `table` is the replicated one, as of `lastApplied`.
+  std::optional<Reason> checkOnlyVoter(const std::vector<MemberRecord>& table, Index lastApplied);
 
  private:
   void noteProgress();
@@ -49,12 +62,14 @@ class Identity {
 
   Host& host_;
   const Settings& settings_;
+  wal::Folder& folder_;
   const Roster& roster_;
   const Server& server_;
   Links& links_;
   LogQueue& log_;
   Alarms& alarms_;
   RosterFile saved_;
+  bool hasMoved_;
   std::map<std::uint64_t, Watermark> watermarks_ = {};  // by identity
   bool hasNews_ = false;
   std::map<ServerId, Time> stalePeers_ = {};  // each with the time of its notice

@@ -287,7 +287,7 @@ void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names
     return notDone(
         Error::Code::Unreachable,
         words("No new member has answered at ", request.address,
-              ". It must run with an empty folder, and ", names.waitForAdd, ". ", why.text));
+              ". It must run with an empty directory, and ", names.waitForAdd, ". ", why.text));
   });
 }
 

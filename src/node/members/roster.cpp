@@ -47,11 +47,11 @@ std::string whyIncompatible(const Roster& roster, const Hello& hello) {
   }
   if (isRecoveredCluster(roster.cluster)) {
     return "it belongs to another cluster. This one comes from a recovery or a backup, and takes "
-           "only members that join it with an empty folder";
+           "only members that join it with an empty directory";
   }
   if (isRecoveredCluster(hello.cluster)) {
     return "it belongs to another cluster, which comes from a recovery or a backup. To become its "
-           "member, join it with an empty folder";
+           "member, join it with an empty directory";
   }
   return "it belongs to another cluster. All founders need the same list of addresses";
 }
@@ -141,7 +141,7 @@ std::string whyListsAreInvalid(const Settings& settings) {
                  ". Leave those out.");
   }
   if (!settings.cluster.empty() && !settings.join.empty()) {
-    return words("A member with an empty folder takes ", names.cluster, " or ", names.join,
+    return words("A member with an empty directory takes ", names.cluster, " or ", names.join,
                  ", not both.");
   }
   std::vector<std::string> addresses = bootstraps ? settings.bootstrap : settings.cluster;

@@ -144,5 +144,21 @@ TEST_F(Disks, DisksThatTheDataHasFilledWarnFirstAndAreFreedByADeletion) {
   for (const auto& each : cluster.members) EXPECT_FALSE(each.hasReported("cannot write"));
 }
 
+TEST_F(Disks, NoCompactionCopiesMoreOfTheLogThanTheReserveHasGrownFor) {
+  SimulatedMember& member = follower();
+  ASSERT_TRUE(write(member));
+  member.stall(Worker::Transfer, 4s);  // it measures the log
+  member.stall(Worker::Machine, 2s);
+  const auto snapshot = member.snapshot(10s);
+  timeline.run(100ms);
+  ASSERT_TRUE(write(leader(), std::string(30'000, 'x')));
+  timeline.run(1s);
+  fill(member);
+  ASSERT_TRUE(raises(member, DiskFull));
+  ASSERT_TRUE(write(leader(), "small"));
+  EXPECT_TRUE(allBecomeWell());
+  EXPECT_FALSE(member.hasReported("cannot write"));
+}
+
 }  // namespace
 }  // namespace raft::node::simulator::disk_alarms_test

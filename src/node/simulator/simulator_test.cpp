@@ -93,7 +93,7 @@ TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
   ASSERT_TRUE(member.start());
   EXPECT_TRUE(write(leader()));
   timeline.run(5s);
-  EXPECT_THAT(member.status().problem, HasSubstr("folder"));
+  EXPECT_THAT(member.status().problem, HasSubstr("empty data directory"));
   EXPECT_EQ(member.contents.commands, 0U);
 }
 

@@ -106,13 +106,15 @@ wal::Error doubtfulLoad() {
 }
 
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
-                                        const machine::Machine::Frozen& save, IfEmpty ifEmpty) {
+                                        const machine::Machine::Frozen& save, IfEmpty ifEmpty,
+                                        bool* hasMachinesBytes) {
   const auto writer = wal::SnapshotWriter::create(folder, index, "saved", blockBytes);
   if (!writer) return std::unexpected(writer.error());
   FileSink sink(**writer);
   save(sink);
   if (sink.isCorrupt) return std::unexpected(corruptState());
   if (!sink.result()) return std::unexpected(sink.result().error());
+  if (hasMachinesBytes != nullptr) *hasMachinesBytes = sink.hasMachinesBytes();
   if (ifEmpty == IfEmpty::Discard && !sink.hasMachinesBytes()) return 0;
   return (*writer)->finish();
 }

@@ -26,10 +26,11 @@ bool savesSameBytes(const machine::Machine::Frozen& save, wal::BlockReader& read
 wal::Error doubtfulLoad();
 
 // These three return the size of the snapshot. It is 0 if that is discarded, because the machine
-// has saved no bytes.
+// has saved no bytes. `hasMachinesBytes`, unless null, learns whether it has.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
                                         const machine::Machine::Frozen& save,
-                                        IfEmpty ifEmpty = IfEmpty::Save);
+                                        IfEmpty ifEmpty = IfEmpty::Save,
+                                        bool* hasMachinesBytes = nullptr);
 // Loads the state. An error has a path, unless the state machine refuses the bytes.
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
                                         machine::ReplicatedState& state,

@@ -57,6 +57,7 @@ class DiskSpace {
     bool isReserveWhole = true;
   };
 
+  bool isReserveBehind() const;
   void measure();
   std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
   void onMeasured(const Sizes& sizes);
@@ -76,7 +77,8 @@ class DiskSpace {
   const LogQueue& log_;
   Alarms& alarms_;
   Sizes sizes_ = {};
-  Time measureAt_ = {};  // Time::max() while it measures
+  Time measureAt_ = {};                // Time::max() while it measures
+  std::uint64_t unreservedBytes_ = 0;  // of the entries for which the reserve has not grown yet
   Time saveNotBefore_ = {};
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;

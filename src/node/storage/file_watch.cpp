@@ -14,7 +14,8 @@ namespace raft::node {
 namespace {
 
 struct FoundFiles {
-  wal::Result<std::uint64_t> lastSegment = {};
+  wal::Result<> log = {};
+  wal::Result<std::optional<RosterFile>> memberFile = {};
   wal::Result<> snapshot = {};
 };
 
@@ -25,6 +26,16 @@ std::unexpected<wal::Error> lostFile(const wal::Folder& folder, const std::strin
 bool lacksFile(wal::Folder& folder, const std::string& name) {
   const auto names = folder.list();
   return names && std::ranges::count(*names, name) == 0;
+}
+
+wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity, wal::RecordPlace last) {
+  if (folder.hasMoved()) {
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Damaged,
+        words("The data directory ", folder.pathOf(""), " was moved, replaced or deleted.")));
+  }
+  if (lacksFile(folder, wal::memberFileName)) return lostFile(folder, wal::memberFileName);
+  return wal::checkSegments(folder, identity, last);
 }
 
 // A file that cannot be opened may be whole: the process may be out of descriptors.
@@ -46,34 +57,36 @@ void FileWatch::tick(std::uint64_t identity) {
   lookAt_ = Time::max();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
-  const auto work = [this, found, identity, snapshot, look = looks_++] {
-    found->lastSegment = lacksFile(folder_, wal::memberFileName)
-                             ? lostFile(folder_, wal::memberFileName)
-                             : wal::findLastSegment(folder_, identity);
+  const auto work = [this, found, identity, snapshot, last = log_.lastRecord(), look = looks_++] {
+    found->log = checkLog(folder_, identity, last);
+    if (found->log) found->memberFile = readRosterFile(folder_);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
-    judgeLog(found->lastSegment);
-    if (!found->snapshot) unreadable_(snapshot, found->snapshot.error());
+    found->memberFile ? judgeLog(found->log) : replaceMemberFile(found->memberFile.error());
+    if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.
-void FileWatch::judgeLog(wal::Result<std::uint64_t> last) {
-  if (!log_.problem().empty()) lastSegment_ = 0;  // a failed write takes its new segment back
-  if (last && *last < lastSegment_) {
-    last = lostFile(folder_, wal::numberedName(wal::segmentPrefix, lastSegment_));
-  }
-  if (last) {
-    lastSegment_ = *last;
+void FileWatch::judgeLog(const wal::Result<>& checked) {
+  if (checked) {
     isSuspect_ = false;
     return alarms_.set(Error::Code::FilesLost, "");
   }
-  if (last.error().code != wal::Error::Code::Damaged || !std::exchange(isSuspect_, true)) return;
+  const wal::Error& error = checked.error();
+  if (error.code != wal::Error::Code::Damaged || !std::exchange(isSuspect_, true)) return;
   alarms_.set(Error::Code::FilesLost,
-              words(last.error().message, " This member would lose its data at a restart. Take a ",
-                    "backup now, while it runs. ", howToReplace(settings_.names)));
+              words(error.message, " This member would lose its data at a restart. Take a backup ",
+                    "now, while it runs. ", howToReplace(settings_.names)));
+}
+
+void FileWatch::replaceMemberFile(const wal::Error& damage) {
+  if (damage.code != wal::Error::Code::Damaged) return;
+  alarms_.set(Error::Code::FilesLost,
+              damage.message + " This member writes the file again. Check its disk.");
+  callbacks_.memberFileDamaged();
 }
 
 }  // namespace raft::node

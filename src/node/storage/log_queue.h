@@ -40,6 +40,8 @@ class LogQueue {
   const std::string& problem() const { return problem_; }
   // The last included index of the snapshot that the log on the disk names.
   Index durableSnapshot() const { return durableSnapshot_; }
+  // As of the end of the last job.
+  wal::RecordPlace lastRecord() const { return lastRecord_; }
   // As wal::Log::spareBytes(). Requires that it is not busy.
   std::uint64_t spareBytes() const { return log_.spareBytes(); }
   // About the size of the writes that no job has begun.
@@ -65,6 +67,7 @@ class LogQueue {
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;
   Index durableSnapshot_;
+  wal::RecordPlace lastRecord_ = log_.lastRecord();
   std::uint64_t jobsBegun_ = 0;
   bool isBusy_ = false;
   bool isSealed_ = false;

@@ -56,8 +56,8 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
     survivor.state.commit(markOf(roster, index - 1, survivor.log.state().log.lastTerm()));
   }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
-  const bool mayBeStub =
-      hasCommands(survivor.log.state().log) && !survivor.state.machine().keepsState();
+  const bool mayBeStub = survivor.state.mayBeStub && hasCommands(survivor.log.state().log) &&
+                         !survivor.state.machine().keepsState();
   auto saved = saveSnapshot(folder, index, Settings().blockBytes, save,
                             mayBeStub ? IfEmpty::Discard : IfEmpty::Save);
   if (!saved) return saved;

@@ -83,7 +83,7 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
                  "another folder as member 1. ", howToResolveSecondFounding(names));
   }
   return words(path, ": member ", file.roster.self.id,
-               " was removed from its cluster. To return, let it join with an empty folder.");
+               " was removed from its cluster. To return, let it join with an empty directory.");
 }
 
 wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known) {

@@ -35,10 +35,10 @@ Exit codes: 0 intact, 1 corrupt, or `serve` would reject it for another reason, 
 neither a data directory nor a backup.)";
 
 constexpr const char* adviceOnDamage =
-    "Damaged: a start refuses this folder. Do not edit or delete single files. If a majority of "
-    "the members runs, remove this member with `raftlab admin remove`, and let it join with an "
-    "empty folder. Otherwise run `raftlab recover` on the whole folder of another member, or "
-    "restore a backup.";
+    "Damaged: a start refuses this directory. Do not edit or delete single files. If a quorum "
+    "runs, remove this member with `raftlab admin remove`, and let it join with an empty data "
+    "directory. Otherwise restore a backup, or run `raftlab recover` on an intact data directory. "
+    "It also accepts one whose log merely ends early, as after a power failure on ZFS.";
 
 // The result, as JSON and as text.
 struct InspectionReport {
@@ -179,11 +179,11 @@ void concludeNewer(InspectionReport& out, std::string_view refusal) {
 void addVerdict(InspectionReport& out, const node::Inspection& found, const wal::Folder& folder) {
   const FolderVerdict verdict = found.verdict();
   if (verdict == FolderVerdict::NeedsUpgrade) {
-    concludeNewer(out, "a start refuses this folder");
+    concludeNewer(out, "a start refuses this directory");
   } else if (verdict == FolderVerdict::Damaged || !found.member) {
     out.conclude("damaged", exitFailure, adviceOnDamage);
   } else if (verdict == FolderVerdict::Whole) {
-    out.conclude("whole", exitSuccess, "Whole: a start accepts this folder.");
+    out.conclude("whole", exitSuccess, "Whole: a start accepts this directory.");
   } else {
     const char* word = verdict == FolderVerdict::Removed ? "removed" : "unfinished";
     out.conclude(verdict == FolderVerdict::Stale ? "stale" : word, exitFailure,
@@ -223,12 +223,13 @@ InspectionReport inspectFolder(const std::string& path) {
     return unreadable(path + " is no data directory: it has no member file, log or snapshot.");
   }
   InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
-                          fmt::format("Folder:      {}\n", path)};
+                          fmt::format("Directory:   {}\n", path)};
   describeMember(out, *found);
   listFiles(out, *found);
   listDamage(out, found->survey.damage);
-  if (isInUse) out.addNote("The folder is in use, so its files may have changed since.");
-  if ((*folder)->isReadOnly()) out.addNote("The folder is read-only here. A member must write it.");
+  if (isInUse) out.addNote("The directory is in use, so its files may have changed since.");
+  if ((*folder)->isReadOnly())
+    out.addNote("The directory is read-only here. A member must write it.");
   if (isForeign) {
     out.addNote("Its data is that of another program than raftlab-server. Only that can start.");
   }

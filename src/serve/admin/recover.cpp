@@ -1,4 +1,4 @@
-// The subcommand `recover`: it makes the folder of a survivor a new cluster of one.
+// The subcommand `recover`: it makes the data directory of a survivor a new cluster of one.
 #include <array>
 #include <cstdio>
 #include <utility>
@@ -51,7 +51,7 @@ struct RecoverFlags {
 };
 
 bool askForConfirmation() {
-  if (!writeOutput("Type yes to recover from this folder: ")) return false;
+  if (!writeOutput("Type yes to recover from this directory: ")) return false;
   std::array<char, 256> line = {};
   const bool hasLine = std::fgets(line.data(), line.size(), stdin) != nullptr;
   return hasLine && redis::equalsIgnoreCase(text::trimmed(line.data()), "yes");
@@ -68,7 +68,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   const bool isRemoved = self.state == node::MemberRecord::State::Removed;
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const std::string summary = fmt::format(
-      "Folder:      {}\n{}{}Keys:        {}\n{}{}{}", flags.data, rosterLines(survivor.roster),
+      "Directory:   {}\n{}{}Keys:        {}\n{}{}{}", flags.data, rosterLines(survivor.roster),
       logLines(node::LogSummary::of(survivor.log.state())), keys,
       isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
@@ -80,16 +80,17 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
   const auto cluster = node::recoverAlone(folder, std::move(survivor), runtime::randomSeed());
   if (!cluster) return failToRecover(cluster.error().message + " Run `raftlab recover` again.");
-  writeOutput(
-      fmt::format("Recovered: member {} is the only member of the new cluster {}.\n"
-                  "Start it as before. Then start each new member with an empty folder, and with\n"
-                  "--bootstrap or --join {} in place of --cluster.\n",
-                  self.id.value, clusterIdText(*cluster), self.address));
+  writeOutput(fmt::format(
+      "Recovered: member {} is the only member of the new cluster {}.\n"
+      "Start it as before. Then start each new member with an empty directory, and with\n"
+      "--bootstrap or --join {} in place of --cluster.\n",
+      self.id.value, clusterIdText(*cluster), self.address));
   return exitSuccess;
 }
 
 int runRecover(const RecoverFlags& flags) {
-  if (flags.data.empty()) return reportBadInput("`recover` needs --data, the folder of a survivor");
+  if (flags.data.empty())
+    return reportBadInput("`recover` needs --data, the data directory of a survivor");
   if (const auto problem = redis::checkLua()) return reportBadInput(*problem);
   const auto folder = runtime::openSurvivor(flags.data);
   if (!folder) return reportBadInput(folder.error().message);

@@ -215,7 +215,7 @@ Result<> resolveFirstStart(ServerSettings& settings, bool waitsForAdd) {
   }
   if (!settings.restore.empty() && (namesMembers || waitsForAdd)) {
     return notDone(
-        "--restore founds a cluster of one, so it goes with none of --cluster, --join and "
+        "--restore creates a cluster of one, so it goes with none of --cluster, --join and "
         "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
   }
   if (!namesMembers && !waitsForAdd) member.cluster = {member.address};
