@@ -89,8 +89,8 @@ struct Statistics {
   bool hasRefusedForMemory = false;  // the store has answered a client with OOM
   std::uint64_t receivedBytes = 0;
   std::uint64_t sentBytes = 0;
-  std::uint64_t limitErrors =
-      0;  // the replies of limitErrorText(), and requests that are too large
+  // The replies of limitErrorText(), and requests that are too large.
+  std::uint64_t limitErrors = 0;
   std::string lastLimitError = {};
   std::function<void()> onReset = [] {};  // for the server's own counters, at CONFIG RESETSTAT
 

@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import shutil
+import time
 
 from server.support.files import change_snapshot
 from server.support.rescue import RescueTest, flip, inspected, logged, run
@@ -134,20 +135,25 @@ class Damage(RescueTest):
             log = max(swapped.data.glob("log-*"))
             shutil.copy(log, self.folder / "copy").replace(log)
             shutil.copytree(moved.data.rename(self.folder / "moved"), moved.data)
-            os.truncate(max(cut.data.glob("log-*")), 100)
         self.assertEqual([each.call("INCR", "n") for each in cluster], [4, 5, 6])
         for member in (swapped, moved):
             until(lambda: "filesLost" in alarms_of(member), "the alarm")
         os.truncate(max(cut.data.glob("log-*")), 100)
         until(lambda: "filesLost" in alarms_of(cut), "the alarm")
+        for _ in range(3):  # until it begins the next file
+            self.assertEqual(swapped.call("SET", "large", "x" * 7_000_000), "OK")
+        time.sleep(2.5)  # two looks
+        self.assertIn("filesLost", alarms_of(swapped))
 
-    def test_a_lone_member_replaces_its_rotted_member_file(self):
-        member = self.with_owner()
-        flip(member.data / "member", 30)
-        logged(member, "writes the file again")
-        until(lambda: not alarms_of(member), "the end of the alarm")
-        member.kill()
-        self.assertEqual(member.start().call("GET", "owner"), "alice")
+    def test_a_lone_member_replaces_a_rotted_or_foreign_member_file(self):
+        member, other = self.with_owner(), self.single(*QUICK)
+        for damage in (lambda file: flip(file, 30),
+                       lambda file: shutil.copy(other.data / "member", file)):
+            damage(member.data / "member")
+            logged(member, "writes the file again")
+            until(lambda: not alarms_of(member), "the end of the alarm")
+            member.kill()
+            self.assertEqual(member.start().call("GET", "owner"), "alice")
 
     def test_a_start_needs_no_size_that_fallocate_gave(self):
         member = self.member(*QUICK)

@@ -34,12 +34,12 @@ class Identity {
   void saveIfChanged();
   // Writes the member file, although nothing has changed.
   void saveAgain() { log_.addMemberFile(saved_); }
-  void tick();
+  // `table` is the replicated one.
+  void tick(const std::vector<MemberRecord>& table);
 
   // A member at a new address may be a copy, until the replicated table has that address. A file
   // remembers this across restarts; the next sync of the folder makes it durable.
   static wal::Result<> markAsMoved(wal::Folder& folder);
-  void onTable(const std::vector<MemberRecord>& table);
 
   // For Links::Callbacks.
   bool hasMoved() const { return hasMoved_; }
@@ -54,6 +54,7 @@ class Identity {
   std::optional<Reason> checkOnlyVoter(const std::vector<MemberRecord>& table, Index lastApplied);
 
  private:
+  void confirmMove(const std::vector<MemberRecord>& table);
   void noteProgress();
   bool raise(const Watermark& mark);
   bool isPresent(std::uint64_t identity) const;

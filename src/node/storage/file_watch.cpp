@@ -15,7 +15,7 @@ namespace {
 
 struct FoundFiles {
   wal::Result<> log = {};
-  wal::Result<std::optional<RosterFile>> memberFile = {};
+  wal::Result<> memberFile = {};
   wal::Result<> snapshot = {};
 };
 
@@ -38,6 +38,14 @@ wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity, wal::RecordP
   return wal::checkSegments(folder, identity, last);
 }
 
+wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
+  const auto file = readRosterFile(folder);
+  if (!file) return std::unexpected(file.error());
+  const std::optional<RosterFile>& found = *file;
+  if (!found || found->roster.self.identity == identity) return {};
+  return wal::damage(folder.pathOf(wal::memberFileName), 0, "it belongs to another member");
+}
+
 // A file that cannot be opened may be whole: the process may be out of descriptors.
 wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look) {
   const std::string name = wal::numberedName(wal::snapshotPrefix, index.value);
@@ -57,9 +65,10 @@ void FileWatch::tick(std::uint64_t identity) {
   lookAt_ = Time::max();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
-  const auto work = [this, found, identity, snapshot, last = log_.lastRecord(), look = looks_++] {
+  if (!isSuspect_) record_ = log_.lastRecord();  // a later segment does not mend this one
+  const auto work = [this, found, identity, snapshot, last = record_, look = looks_++] {
     found->log = checkLog(folder_, identity, last);
-    if (found->log) found->memberFile = readRosterFile(folder_);
+    if (found->log) found->memberFile = checkMemberFile(folder_, identity);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {

@@ -138,6 +138,11 @@ void Census::onReport(Args words) {
                     : void(table[std::string(pair[0])] = pair[1]);
   }
   if (words[3] != "ask") return;
+  // The asker cannot report a dead member as lost, since it will never hear of its clients. One
+  // that lives answers, too.
+  for (const auto& [other, isConnected] : view_.others) {
+    if (!isConnected && other != member) reported_[other].clear();
+  }
   if (member == view_.self && isWaiting_) {
     asks_ = false;
   } else {

@@ -81,6 +81,17 @@ TEST_F(Censuses, CountAMemberWhileTheLeaderReachesIt) {
   }
 }
 
+TEST_F(Censuses, CountNoDeadMemberUnderALeaderThatHasLoadedASnapshot) {
+  members[2].talk(two, "subscribe a\n");
+  exchange();
+  census(2).setView({.self = 2});  // it reports no more
+  census(0).setView({.self = 0, .others = {{1, true}, {2, false}}, .leader = 1});
+  census(1).onSnapshotLoaded();
+  census(1).setView({.self = 1, .others = {{0, true}, {2, false}}});
+  exchange();
+  EXPECT_EQ(ask("publish a x"), ":0\r\n");
+}
+
 TEST_F(Censuses, ReportNothingUntilTheDisksHaveSpace) {
   census(2).setView({.self = 2, .others = {{0, true}, {1, true}}, .areDisksFull = true});
   members[2].talk(two, "subscribe a\n");
