@@ -69,7 +69,8 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "stores set back across a version",
                                    "recoveries from a store",
                                    "stamps despite a wrong clock"};
-  for (std::uint64_t seed = 1; seed <= 100 && (seed <= 20 || !lacking.empty()); ++seed) {
+  // The rarest of these happens in one run of fifteen.
+  for (std::uint64_t seed = 1; seed <= 300 && (seed <= 20 || !lacking.empty()); ++seed) {
     for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;
     std::erase_if(lacking, std::not_fn(lacks));
   }
