@@ -58,7 +58,7 @@ void Links::decideClaim(LinkId id, Link& link) {
         hello.from.address, words("member ", hello.from.id, " answers at another address")});
   }
   link.claim.reset();
-  // A copy with a password must not join a cluster that has none, and so asks for no proof.
+  // A cluster without a password asks for no proof, so a copy with a password must refuse it.
   const bool mayBeCopy =
       callbacks_.hasMoved() && !link.hasPassword && link.version >= passwordProtocol;
   if ((hasMoved(hello.from) || mayBeCopy) && host_.hasPassword() && !link.hasProved)
