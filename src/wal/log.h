@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <vector>
 
 #include "raft/effects.h"
 #include "raft/start.h"
@@ -14,15 +15,16 @@ namespace raft::wal {
 // Nothing tells which, so only a recovery accepts it.
 enum class ShortSegments : std::uint8_t { Refuse, Accept };
 
-// Where a record begins. Both are 0 if there is none.
+// Where a record begins. The offset is 0 if the segment has none.
 struct RecordPlace {
   std::uint64_t segment = 0;
   std::uint64_t offset = 0;
 };
 
-// Checks the names and the headers of the segments that a start would read, and that they reach
-// the record `last`. While the log is being written, a single failure proves nothing.
-Result<> checkSegments(Folder& folder, std::uint64_t identity, RecordPlace last);
+// Checks the names and the headers of the segments that a start would read, and that they have
+// these records. While the log is being written, a single failure proves nothing.
+Result<> checkSegments(Folder& folder, std::uint64_t identity,
+                       std::span<const RecordPlace> records);
 
 // One thread at a time uses it. The folder must outlive it.
 class Log {
@@ -50,7 +52,8 @@ class Log {
   Result<> seal();
   // What its last file has allocated beyond the records.
   std::uint64_t spareBytes() const;
-  RecordPlace lastRecord() const;
+  // The last record of each segment that it has written since its latest checkpoint.
+  const std::vector<RecordPlace>& lastRecords() const;
 
  private:
   struct State;

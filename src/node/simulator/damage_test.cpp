@@ -93,5 +93,20 @@ TEST_F(Damage, TheLossOfAnyNeededFileRaisesAnAlarm) {
   }
 }
 
+TEST_F(Damage, AnOlderCopyOfASegmentRaisesAnAlarmAfterTheLogHasMovedOn) {
+  SimulatedMember& member = follower();
+  const std::string name = "log-0000000002";
+  fillUntil([&] { return member.folder.files().contains(name); });
+  const std::string older = member.folder.files().at(name);
+  fillUntil([&] { return member.folder.files().contains("log-0000000003"); });
+  timeline.run(10s);
+  ASSERT_TRUE(member.folder.files().contains(name));
+  ASSERT_FALSE(hasLostFiles(member));
+  member.folder.erase(name);
+  member.folder.put(name, older);
+  timeline.run(3s);
+  EXPECT_TRUE(hasLostFiles(member));
+}
+
 }  // namespace
 }  // namespace raft::node::simulator::damage_test

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "node/limits.h"
@@ -28,14 +29,15 @@ bool lacksFile(wal::Folder& folder, const std::string& name) {
   return names && std::ranges::count(*names, name) == 0;
 }
 
-wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity, wal::RecordPlace last) {
+wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity,
+                       std::span<const wal::RecordPlace> records) {
   if (folder.hasMoved()) {
     return std::unexpected(wal::Error(
         wal::Error::Code::Damaged,
         words("The data directory ", folder.pathOf(""), " was moved, replaced or deleted.")));
   }
   if (lacksFile(folder, wal::memberFileName)) return lostFile(folder, wal::memberFileName);
-  return wal::checkSegments(folder, identity, last);
+  return wal::checkSegments(folder, identity, records);
 }
 
 wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
@@ -65,9 +67,9 @@ void FileWatch::tick(std::uint64_t identity) {
   lookAt_ = Time::max();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
-  if (!isSuspect_) record_ = log_.lastRecord();  // a later segment does not mend this one
-  const auto work = [this, found, identity, snapshot, last = record_, look = looks_++] {
-    found->log = checkLog(folder_, identity, last);
+  const auto work = [this, found, identity, snapshot, records = log_.lastRecords(),
+                     look = looks_++] {
+    found->log = checkLog(folder_, identity, records);
     if (found->log) found->memberFile = checkMemberFile(folder_, identity);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
   };

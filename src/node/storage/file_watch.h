@@ -45,7 +45,6 @@ class FileWatch {
   Callbacks callbacks_;
   Time lookAt_ = {};  // Time::max() while it looks
   std::uint64_t looks_ = 0;
-  wal::RecordPlace record_ = {};  // that the last look has checked
   bool isSuspect_ = false;
 };
 

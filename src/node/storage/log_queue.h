@@ -41,7 +41,7 @@ class LogQueue {
   // The last included index of the snapshot that the log on the disk names.
   Index durableSnapshot() const { return durableSnapshot_; }
   // As of the end of the last job.
-  wal::RecordPlace lastRecord() const { return lastRecord_; }
+  const std::vector<wal::RecordPlace>& lastRecords() const { return lastRecords_; }
   // As wal::Log::spareBytes(). Requires that it is not busy.
   std::uint64_t spareBytes() const { return log_.spareBytes(); }
   // About the size of the writes that no job has begun.
@@ -67,7 +67,7 @@ class LogQueue {
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;
   Index durableSnapshot_;
-  wal::RecordPlace lastRecord_ = log_.lastRecord();
+  std::vector<wal::RecordPlace> lastRecords_ = log_.lastRecords();
   std::uint64_t jobsBegun_ = 0;
   bool isBusy_ = false;
   bool isSealed_ = false;
