@@ -24,7 +24,9 @@ ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& s
 
 // A stamp from before a SetTime entry would undo that entry, if it followed it in the log.
 Duration ClusterClock::now() const {
-  return isBeingSet() ? majorityClock() : std::max(majorityClock(), runningTime());
+  if (isBeingSet()) return majorityClock();
+  const Duration running = runningTime();
+  return std::max(majorityClock(), running);
 }
 
 Duration ClusterClock::corrected() const {
@@ -137,7 +139,8 @@ std::string ClusterClock::whyWrong() const {
   std::string difference;
   for (const auto& [id, peer] : peers_) {
     if (!voters.contains(id) || !isRecent(peer, host_.now())) continue;
-    const Duration lead = ownClock() - earliestOf(peer, host_.now());
+    const Duration theirs = earliestOf(peer, host_.now());
+    const Duration lead = ownClock() - theirs;
     if (-lead > maxClockSkew) {
       difference = words(spanText(-lead), " behind that of member ", id);
     } else if (lead - peer.roundTrip > maxClockSkew) {
@@ -153,7 +156,9 @@ std::string ClusterClock::whyWrong() const {
 
 // Without a leader, it may not know the others' clocks, and its own may be behind.
 std::string ClusterClock::whyAhead() const {
-  const Duration lead = runningTime() - std::max(ownClock(), majorityClock());
+  const Duration ofMajority = majorityClock();
+  const Duration latest = std::max(ownClock(), ofMajority);
+  const Duration lead = runningTime() - latest;
   if (lead <= maxClockSkew || isBeingSet() || !server_.leader()) return {};
   return words("The cluster's time is ", spanText(lead), " ahead of the members' clocks, and runs ",
                "on from there. If the clocks are right, set it back with ", settings_.names.setTime,

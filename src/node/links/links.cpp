@@ -180,8 +180,9 @@ void Links::sendHello(Link& link, const Hello& hello) {
 void Links::sendVersions(Link& link) const {
   if (link.version >= identityProtocol) appendPacket(process_, link.out);
   if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
-  if (link.version >= clockProtocol)
-    appendPacket(clockReport(host_.wallTime(), host_.now()), link.out);
+  if (link.version < clockProtocol) return;
+  const Time now = host_.now();
+  appendPacket(clockReport(host_.wallTime(), now), link.out);
 }
 
 VersionReport Links::ownVersions() const {

@@ -126,7 +126,10 @@ void Faults::start(SimulatedMember& member) {
   }
   if (member.status().problemCode == Error::Code::NeedsUpgrade) upgrade(member);
   const bool crashes = !isOver() && timeline_.oneIn(8);
-  if (crashes) member.crashAfter(1 + timeline_.random.below(40), anyCrash());
+  if (crashes) {
+    const Crash crash = anyCrash();
+    member.crashAfter(1 + timeline_.random.below(40), crash);
+  }
   const Result<> started = member.start();
   if (started) state.hasOpened = true;
   if (started) return;
@@ -225,7 +228,8 @@ void Faults::crashInJob() {
       worker == Worker::Transfer ? timeline_.oneOf(cluster_.members) : victim();
   if (worker == Worker::Transfer) leaveBehind(member);
   timeline_.note(member.name() + " will crash in a job");
-  member.crashAfter(1 + timeline_.random.below(timeline_.oneIn(2) ? 4 : 20), anyCrash(), worker);
+  const Crash crash = anyCrash();
+  member.crashAfter(1 + timeline_.random.below(timeline_.oneIn(2) ? 4 : 20), crash, worker);
 }
 
 // While the member is down, the leader compacts its log. So the member needs a snapshot.

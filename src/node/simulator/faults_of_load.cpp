@@ -13,9 +13,10 @@ void Faults::slowLinks() {
   for (std::uint64_t left = timeline_.random.below(3); left > 0; --left) {
     SimulatedMember* member = awakeMember();
     if (member == nullptr) continue;
+    const Duration timeout = timeline_.upTo(4s);
     member->call({.kind = ClientRequest::Kind::CompareAndSet,
                   .expected = std::string(1 + timeline_.random.below(rate), '#')},
-                 timeline_.upTo(4s));
+                 timeout);
   }
 }
 

@@ -23,7 +23,8 @@ class LogTail : public Simulated {
     timeline.run(5s);
     for (SimulatedMember& member : cluster.members) {
       if (!member.isUp()) continue;
-      ASSERT_GT(cluster.await(member.snapshot(5s)).value_or(0), late->status().commitIndex);
+      const Index saved = cluster.await(member.snapshot(5s)).value_or(0);
+      ASSERT_GT(saved, late->status().commitIndex);
     }
   }
   bool fetchesOnItsReturn() {

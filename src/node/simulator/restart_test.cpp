@@ -48,7 +48,8 @@ TEST_F(Restart, ARequestedSnapshotOutlastsAPowerCutAndNeedsNoLeader) {
   ASSERT_TRUE(write(member, "kept"));
   cluster.isolate(member, 60s);
   timeline.run(2s);
-  EXPECT_EQ(cluster.await(member.snapshot(5s)).value_or(0), member.status().lastApplied);
+  const Index saved = cluster.await(member.snapshot(5s)).value_or(0);
+  EXPECT_EQ(saved, member.status().lastApplied);
   member.crash(Crash::PowerCut);
   ASSERT_TRUE(member.start());
   EXPECT_EQ(member.contents.values[0], "kept");
