@@ -211,6 +211,8 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     write();
   }
 
+  // Asio tries each read at once, so a drained socket costs a recv() that finds nothing. Waiting
+  // for readiness first saves nothing: async_wait() calls epoll_ctl(), which takes as long.
   void read() {
     if (isPaused_ || isBroken_ || std::exchange(isReading_, true)) return;
     auto done = [self = shared_from_this()](std::error_code error, std::size_t size) {
