@@ -64,8 +64,8 @@ scenario::Parsed<std::uint32_t> parseBound(std::uint32_t min, std::uint32_t max,
                                            const std::string& given) {
   const std::optional<std::uint64_t> bound = scenario::parseCount(given);
   if (bound && min <= *bound && *bound <= max) return {static_cast<std::uint32_t>(*bound)};
-  return scenario::Wrong("'{}' is no possible bound: expected a whole number from {} to {}", given,
-                         min, max);
+  return scenario::Wrong("'{}' is not allowed: expected a whole number from {} to {}", given, min,
+                         max);
 }
 
 }  // namespace raft::cli

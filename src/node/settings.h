@@ -35,7 +35,7 @@ struct OptionNames {
   std::string founders = "The cluster";  // "The cluster names a:1 twice."
   std::string ownAddress = "address";    // "... does not name this member's address"
   std::string waitForAdd =
-      "without `cluster`";                 // "... with an empty folder, and without `cluster`"
+      "without `cluster`";  // "... with an empty data directory, and without `cluster`"
   std::string manual = "docs/runtime.md";  // it has the section "Replace a member"
   std::string maxVersion = "`maxVersion`";
   std::string recover = "recover()";  // "Run recover() again."

@@ -31,8 +31,9 @@ void RunningNode::yieldId() {
     saveRosterIfChanged();
   }
   close({Error::Code::Replaced,
-         words("This member has ", isAlone ? "founded its cluster a second time" : "an empty log",
-               ", and ", links_.rejectionReason(), ". ",
+         words("This member has ",
+               isAlone ? "bootstrapped its cluster a second time" : "an empty log", ", and ",
+               links_.rejectionReason(), ". ",
                (isAlone ? howToResolveSecondFounding : howToReplace)(settings_.names))});
 }
 

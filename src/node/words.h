@@ -49,7 +49,7 @@ inline std::string howToReplace(const OptionNames& names) {
 
 inline std::string howToResolveSecondFounding(const OptionNames& names) {
   return words(howToReplace(names),
-               " But if this folder has the right data, stop the other members, ", "and run ",
+               " But if this directory has the right data, stop the other members, ", "and run ",
                names.recover, " on it.");
 }
 

@@ -20,7 +20,7 @@ inline Result<> checkAddresses(const std::string& option, const std::vector<std:
 
 inline Result<> checkOptions(const Options& options) {
   if (options.data.empty()) {
-    return notDone(Error::Code::BadOption, "The option `data` is empty. Name a folder.");
+    return notDone(Error::Code::BadOption, "The option `data` is empty. Name a directory.");
   }
   const node::OptionNames& names = options.names;
   Result<> checked = checkAddresses(names.cluster, options.cluster, names);

@@ -64,7 +64,7 @@ TEST_F(OnDisk, AnErrorNamesThePathTheActionAndTheCause) {
             "Cannot open " + path + "/none: No such file or directory.");
   ASSERT_TRUE(folder->create("file"));
   EXPECT_EQ(PosixFolder::open(path + "/file").error().message,
-            "Cannot open the folder " + path + "/file: Not a directory.");
+            "Cannot open the directory " + path + "/file: Not a directory.");
 }
 
 TEST_F(OnDisk, AnAbandonedFolderStillRemovesFiles) {

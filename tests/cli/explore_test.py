@@ -70,7 +70,7 @@ class Explore(Cli):
     def test_mistakes_are_refused_before_the_search(self):
         for flag, value, words in (
                 ("--terms", "0", "from 1 to 20"), ("--terms", "4294967298", "from 1 to 20"),
-                ("--commands", "two", "no possible bound"), ("--crashes", "-1", "from 0 to 20"),
+                ("--commands", "two", "a whole number"), ("--crashes", "-1", "from 0 to 20"),
                 ("--heartbeats", "6", "from 0 to 5"), ("--in-flight", "0", "from 1 to 20"),
                 ("--judge", "specification", "properties or invariants"),
                 ("--until", "D is leader", "'D'"), ("--until", "A crashes", "roles, terms"),

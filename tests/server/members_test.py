@@ -39,7 +39,7 @@ class Members(WatchedTest, RescueTest):
         for code in (1, 2):
             done = subprocess.run(founder.command, capture_output=True, text=True,
                                   timeout=PATIENCE, check=False)
-            self.expect(done, code, "founded its cluster a second time", "Replace a member")
+            self.expect(done, code, "its cluster a second time", "Replace a member")
         self.assertEqual(others[1].call("GET", "x"), "1")
 
     def test_spares_that_vanish_leave_a_cluster_that_serves(self):

@@ -195,7 +195,7 @@ class LocalCluster(ClusterProgram):
             self.assertIn("The data stays in raftlab-cluster", self.ends(run, 0))
             self.assertFalse(any(is_alive(pid) for _, pid in members.values()))
         self.refused(("cluster", "--servers", 3), "has a cluster of 2, not 3")
-        self.refused(("cluster", "--data", "raftlab-cluster/member-1"), "the folder of one member")
+        self.refused(("cluster", "--data", "raftlab-cluster/member-1"), "directory of one member")
 
     def test_a_taken_port_is_refused_before_anything_is_made(self):
         first = self.ports(3)

@@ -84,7 +84,7 @@ void Bootstrapper::watchContacts() {
   }
   if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
     sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
-                     "founded with an empty directory. Stop the members of that one.");
+                     "bootstrapped with an empty directory. Stop the members of that one.");
   }
   alarms_.set(Error::Code::OtherCluster, std::move(sentence));
 }
@@ -101,7 +101,7 @@ void Bootstrapper::watchOwnAddress() {
   alarms_.set(
       Error::Code::AddressTaken,
       settings_.bootstrap.empty()
-          ? words("This member cannot join: ", taken, "If that folder is lost, remove member ",
+          ? words("This member cannot join: ", taken, "If that directory is lost, remove member ",
                   *holder, " at another member; this one then joins by itself (", names.manual,
                   ", \"Replace a member\").")
           : words("This member is empty, and ", taken,

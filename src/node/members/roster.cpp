@@ -53,7 +53,7 @@ std::string whyIncompatible(const Roster& roster, const Hello& hello) {
     return "it belongs to another cluster, which comes from a recovery or a backup. To become its "
            "member, join it with an empty directory";
   }
-  return "it belongs to another cluster. All founders need the same list of addresses";
+  return "it belongs to another cluster. All initial members need the same list of addresses";
 }
 
 // A member that has lost its folder has forgotten its votes and entries, so it must not keep its id

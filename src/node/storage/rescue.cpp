@@ -65,7 +65,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
     return std::unexpected(wal::Error(
         wal::Error::Code::Refused,
         "The state machine's save() gives no bytes, so a recovery would lose its commands. Nothing "
-        "was changed. Implement save(), or found a new cluster if the state is empty."));
+        "was changed. Implement save(), or bootstrap a new cluster if the state is empty."));
   }
 
   Write write{.id = 0, .currentTerm = term};
@@ -95,7 +95,7 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
   if (file && (file->marker == Marker::Restore || file->roster.self.id == ServerId{0})) return file;
   const std::string refusal =
       words(folder.pathOf(""), " is not empty: it has ", std::ranges::min(*names),
-            ". Nothing was changed. Restore into a new folder");
+            ". Nothing was changed. Restore into a new directory");
   return std::unexpected(
       words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
 }
@@ -203,7 +203,7 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
   }
   if (restore.time) machine.onTimeSet(*restore.time, *restore.time);
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
-  if (!log) return std::unexpected(log.error().followedBy("Restore into a new folder."));
+  if (!log) return std::unexpected(log.error().followedBy("Restore into a new directory."));
   Survivor founder{roster, std::move(*log), machine::ReplicatedState(machine)};
   const std::uint64_t cluster =
       std::uint64_t{restore.backupHash} << 32 | (drawCluster(restore.seed) & UINT32_MAX);

@@ -78,9 +78,10 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   if (hasYieldedId(file.roster)) {
-    return words(path,
-                 ": this folder has founded its cluster a second time, and other members know ",
-                 "another folder as member 1. ", howToResolveSecondFounding(names));
+    return words(
+        path,
+        ": this directory has bootstrapped its cluster a second time, and other members know ",
+        "another directory as member 1. ", howToResolveSecondFounding(names));
   }
   return words(path, ": member ", file.roster.self.id,
                " was removed from its cluster. To return, let it join with an empty directory.");

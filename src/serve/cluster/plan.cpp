@@ -93,8 +93,9 @@ Result<ClusterOptions> previousOptions(const std::string& data) {
   ClusterOptions last;
   std::error_code ignored;  // opening the folder reports it
   if (std::filesystem::is_regular_file(folder / "member", ignored)) {
-    return notDone("'" + data + "' is the folder of one member. Start that with `raftlab serve`, " +
-                   "or name another folder with --data.");
+    return notDone("'" + data +
+                   "' is the data directory of one member. Start that with `raftlab serve`, " +
+                   "or name another directory with --data.");
   }
   const std::string path = folder / planFile;
   if (std::filesystem::exists(path, ignored)) {
@@ -106,7 +107,7 @@ Result<ClusterOptions> previousOptions(const std::string& data) {
   }
   if (!last.servers && std::filesystem::exists(memberFolder(data, 1), ignored)) {
     return notDone("'" + data + "' has members, but '" + path + "' does not say how many. Write " +
-                   "a line such as `servers = 3` there, or name another folder with --data.");
+                   "a line such as `servers = 3` there, or name another directory with --data.");
   }
   return last;
 }
@@ -221,7 +222,7 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
   if (const std::uint64_t before = last->servers.value_or(servers); before != servers) {
     return notDone(node::words(
         "--servers: '", options.data, "' has a cluster of ", before, ", not ", servers,
-        ". Leave out --servers to start that one, or name another ", "folder with --data."));
+        ". Leave out --servers to start that one, or name another directory with --data."));
   }
   const ClusterLayout layout = {servers, port,
                                 options.peerPort ? options.peerPort : last->peerPort};
@@ -232,7 +233,7 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
   if (!folder && folder.error().code == Error::Code::FolderInUse) {
     return notDone("'" + options.data +
                    "' is in use by a cluster that runs. Stop that one, or name " +
-                   "another folder with --data.");
+                   "another directory with --data.");
   }
   if (!folder) return std::unexpected(folder.error());
   if (auto written = writePlan(**folder, layout); !written) return notDone(written.error().message);
