@@ -7,15 +7,19 @@ import contextlib
 import errno
 import json
 import os
+import pathlib
 import re
 import subprocess
 import time
 import unittest
 
+from runtime.support import Process
 from server.support.http import WatchedTest, get, metrics
-from server.support.rescue import inspected, run
+from server.support.npm import PACKAGES, need_npm_packages
+from server.support.rescue import inspected, logged, run
 from server.support.servers import PATIENT, encode
 from support import manual
+from support.marks import SLOW, mark
 from support.process import ROOT, isolate, until
 
 TRY_AGAIN = 75
@@ -46,7 +50,9 @@ class Names(WatchedTest):
                                          get(self.single(), "/metrics")[1], re.M), labels)
 
 
-class Isolated(WatchedTest):
+class SmallDisks(WatchedTest):
+    SIZE = "size=8m"
+
     @classmethod
     def setUpClass(cls):
         if not isolate():
@@ -54,7 +60,7 @@ class Isolated(WatchedTest):
 
     def disk(self, path):
         path.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", path], check=True)
+        subprocess.run(["mount", "-t", "tmpfs", "-o", self.SIZE, "tmpfs", path], check=True)
         self.mounts.callback(subprocess.run, ["umount", "--lazy", path], check=True)
         return path
 
@@ -77,6 +83,35 @@ class Isolated(WatchedTest):
             until((member.data / "reserve").exists, "a reserve")
         return cluster
 
+    def fill_all(self, cluster):
+        for member in cluster:
+            fill(member.data)
+        until(lambda: all("noRoom" in alarms(each) for each in cluster), "the alarms")
+
+
+@mark(tier=SLOW, sanitizers=False)
+class BullMQ(SmallDisks):
+    SIZE = "size=64m"  # the reserve, an eighth of it, must hold scripts of 40 KB
+
+    @classmethod
+    def setUpClass(cls):
+        need_npm_packages()  # while it has a network
+        super().setUpClass()
+
+    def test_a_worker_completes_its_jobs_on_full_disks(self):
+        cluster = self.small_cluster()
+        queue = Process(["node", ROOT / "tests/server/applications/bullmq.mjs", PACKAGES,
+                         str(cluster[0].port)], self.folder, self.next_log())
+        self.processes.append(queue)
+        self.assertEqual(queue.ask("add 20"), "20")
+        self.fill_all(cluster)
+        self.assertEqual(queue.ask("work"), "true")
+        until(lambda: queue.ask("completed") == "20", "20 completed jobs")
+        self.assertRegex(cluster[0].call("SET", "k", 1), "^-OOM .* disks are full")
+        self.assertEqual(queue.end(), 0)
+
+
+class Isolated(SmallDisks):
     def write_until_refused(self, cluster, size, pause=0):
         client = cluster.leader().client()
         for number in range(2000):
@@ -149,9 +184,7 @@ class Isolated(WatchedTest):
         # Too much for a snapshot in the reserve, so that only a deletion brings new room.
         self.assertEqual(cluster[0].call("SETRANGE", "large", 1_500_000, "x"), 1_500_001)
         self.assertEqual(cluster[0].call("SET", "lock", 1), "OK")
-        for member in cluster:
-            fill(member.data)
-        until(lambda: all("noRoom" in alarms(each) for each in cluster), "the alarms")
+        self.fill_all(cluster)
         clients = [member.client() for member in cluster]
         self.assertRegex(clients[0].call("PUBLISH", "news", "x" * 5_000_000), "^-OOM")
         self.assertRegex(clients[1].call("DEL", *range(110_000)), "^-OOM")
@@ -169,6 +202,15 @@ class Isolated(WatchedTest):
             clients[0].call("DEL", "x" * 1000)
         until(lambda: clients[0].call("FLUSHALL") == "OK", "a deletion")
         until(lambda: clients[0].call("PUBLISH", "news", "x" * 10_000) == 0, "new room")
+
+    def test_a_start_warns_of_a_cgroup_with_too_little_memory(self):
+        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/sys"], check=True)
+        self.mounts.callback(subprocess.run, ["umount", "--lazy", "/sys"], check=True)
+        groups = pathlib.Path("/sys/fs/cgroup")
+        (groups / "memory").mkdir(parents=True)
+        for name in ("memory.max", "memory/memory.limit_in_bytes"):  # versions 2 and 1
+            (groups / name).write_text(str(100 << 20), "utf-8")
+        logged(self.single(), "its cgroup allows 100 MiB")
 
     def test_a_start_whose_trouble_may_pass_has_an_exit_code_that_the_unit_restarts(self):
         disk = self.disk(self.folder / "full")

@@ -1,8 +1,10 @@
-"""A server whose Lua differs refuses to start, before it touches its folder."""
+"""A server whose Lua differs refuses to start, or gets no entries from the others."""
 
 import subprocess
 
+from server.support.rescue import logged
 from server.support.servers import PROGRAM, ServerTest
+from support.marks import mark
 from support.process import PATIENCE
 
 
@@ -34,3 +36,15 @@ class AnotherLua(ServerTest):
         program = self.program_with(b"Expected %s but found", b"Expected %s and found")
         self.expect_refusal(program, "recover", "--data", member.data, "--yes")
         self.assertTrue(before == {path: path.read_bytes() for path in member.data.iterdir()})
+
+
+@mark(sanitizers=False)  # their library must be the first
+class AnotherProcessor(ServerTest):
+    def test_a_joiner_whose_arithmetic_differs_stays_out(self):
+        first = self.single()
+        joiner = self.member("--join", first.peer, "--timeout", "1s")
+        self.preload(joiner, 'extern "C" double ldexp(double, int) { return 1; }')
+        self.assertRegex(str(joiner.start().call("DBSIZE")), "^-CLUSTERDOWN")
+        for member in (first, joiner):
+            logged(member, "the same kind of processor")
+        self.assertEqual(first.info()["raft_members"], "1")

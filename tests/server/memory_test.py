@@ -73,6 +73,21 @@ class Garbage(ServerTest):
         until(lambda: int(self.server.info()["raft_snapshot_index"]) > filled, "a snapshot")
 
 
+class LargeRequests(ServerTest):
+    def test_idle_connections_keep_none(self):
+        member = self.single(*PATIENT)
+        empty = resident(member)
+        for _ in range(20):
+            self.assertEqual(member.client().call("STRLEN", bytes(7 * MIB)), 0)
+        self.assertLess(resident(member), empty + 64)
+
+    def test_a_burst_of_writes_waits_for_its_turn(self):
+        leader, value = self.cluster(*PATIENT).leader(), bytes(7 * MIB)
+        with concurrent.futures.ThreadPoolExecutor(30) as pool:
+            replies = pool.map(lambda _: leader.call("SET", "k", value), range(30))
+            self.assertEqual(list(replies), ["OK"] * 30)
+
+
 @mark(tier=THOROUGH, timeout=900)
 class ManyKeys(ServerTest):
     def test_an_idle_member_returns_the_memory(self):

@@ -7,7 +7,9 @@ import json
 import shutil
 import subprocess
 import threading
+import time
 
+from server.support.http import get
 from server.support.servers import PATIENT, PROGRAM, Cluster, ServerTest, paused
 from support.marks import mark
 from support.process import PATIENCE, until
@@ -30,6 +32,9 @@ class VolumeTest(ServerTest):
 
     def expect_refusal(self, member, words):
         member.launch()
+        self.expect_end(member, words)
+
+    def expect_end(self, member, words):
         member.run.asked_to_end = True
         self.assertEqual(member.run.child.wait(PATIENCE), 2)
         self.assertIn(words, log_of(member))
@@ -37,6 +42,14 @@ class VolumeTest(ServerTest):
     def wipe(self, member):
         member.kill()
         shutil.rmtree(member.data)
+
+    def roll_back(self, member):
+        shutil.rmtree(member.data)
+        shutil.copytree(f"{member.data}.old", member.data)
+
+    def start_watched(self, member):
+        member.http = self.port()
+        return member.start("--http", f"127.0.0.1:{member.http}")
 
     def machines(self, count, *flags):
         """Members that have not started, and that take their list from intend()."""
@@ -75,6 +88,19 @@ class Copies(VolumeTest):
         clone.password = "staging"
         self.assertEqual([clone.start().call("GET", "n"), clone.call("FLUSHALL")], ["3", "OK"])
         self.assertEqual([each.call("GET", "n") for each in members], ["3"] * 3)
+
+    def test_clones_of_all_members_stop_and_the_originals_serve(self):
+        members = self.cluster(*PATIENT, password="production")
+        self.assertEqual([each.call("INCR", "n") for each in members], [1, 2, 3])
+        (self.folder / "staging").write_text("staging\n", "utf-8")
+        clones = [self.member("--password-file", "staging", *PATIENT) for _ in members]
+        for original, clone in zip(members, clones):
+            self.copy(original, clone.data)
+        for clone in clones:
+            clone.launch()
+        for clone in clones:
+            self.expect_end(clone, "another process is running as member")
+        self.assertEqual([each.call("INCR", "n") for each in members], [4, 5, 6])
 
     def test_a_clone_with_another_password_cannot_use_the_address_of_a_stopped_member(self):
         members = self.cluster(*PATIENT, password="production")
@@ -129,15 +155,11 @@ class Copies(VolumeTest):
             self.assertEqual(member.call("INCR", "n"), number)
             self.copy(member, f"{member.data}.old")
 
-        def roll_back(member):
-            shutil.rmtree(member.data)
-            shutil.copytree(f"{member.data}.old", member.data)
-
         stale = members.followers()[0]
         for _ in range(50):
             stale.call("INCR", "n")
         stale.stop()
-        roll_back(stale)
+        self.roll_back(stale)
         self.expect_refusal(stale, "Replace a member")
         until(lambda: any(self.run_program("admin", "--server", f"127.0.0.1:{each.port}", "status")
                           .returncode == 1 and "stale copy" in each.info()["raft_problem"]
@@ -148,9 +170,24 @@ class Copies(VolumeTest):
             member.kill()
         self.expect_refusal(stale, "stale copy")
         for member in members:
-            roll_back(member)
+            self.roll_back(member)
         self.start_all(members)
         self.assertIn({each.call("GET", "n") for each in members}, ({"2"}, {"3"}))
+
+    def test_a_stale_copy_does_not_vote_while_the_leader_is_down(self):
+        members = self.cluster(*PATIENT)
+        leader, (stale, witness) = members.leader(), members.followers()
+        self.assertEqual(stale.call("INCR", "n"), 1)
+        self.copy(stale, f"{stale.data}.old")
+        self.assertEqual(stale.call("INCR", "n"), 2)
+        time.sleep(2)  # nothing shows when the witness learns what the others have stored
+        with paused(witness):
+            self.assertEqual(leader.call("INCR", "n"), 3)
+            leader.kill()
+        stale.kill()
+        self.roll_back(stale)
+        self.expect_refusal(stale, "stale copy")
+        self.assertEqual(leader.start().call("GET", "n"), "3")
 
 
 class EmptyMembers(VolumeTest):
@@ -158,9 +195,10 @@ class EmptyMembers(VolumeTest):
         real = self.single(*PATIENT)
         self.assertEqual(real.call("SET", "lock", 1, "NX"), "OK")
         peers = [self.address(), self.address()]
-        empty = [self.member("--cluster", ",".join([real.peer, *peers]), "--timeout", "2s",
-                             peer=peer).start() for peer in peers]
+        flags = ("--cluster", ",".join([real.peer, *peers]), "--timeout", "2s")
+        empty = [self.start_watched(self.member(*flags, peer=peer)) for peer in peers]
         self.assertRegex(empty[0].call("SET", "lock", 2, "NX"), "^-CLUSTERDOWN .*another cluster")
+        self.assertEqual([get(each, "/readyz")[0] for each in empty], [503, 503])
         self.assertEqual(real.call("GET", "lock"), "1")
 
     def test_two_lost_volumes_wait_until_the_survivor_is_recovered(self):
@@ -172,15 +210,38 @@ class EmptyMembers(VolumeTest):
         for member in (first, second):
             self.wipe(member)
         for member in (first, second):
-            member.start()
+            self.start_watched(member)
         until(lambda: f"{survivor.peer} does not answer" in first.info()["raft_problem"], "a wait")
         survivor.start()
         until(lambda: "raftlab recover" in first.info()["raft_problem"], "the remedy")
+        self.assertEqual([get(each, "/readyz")[0] for each in (first, second)], [503, 503])
         survivor.stop()
         self.run_program("recover", "--yes", "--data", survivor.data).check_returncode()
         survivor.start()
         self.await_voters(members)
         self.assertEqual(first.call("GET", "lock"), "1")
+
+    def test_a_removed_member_returns_with_a_new_volume_and_the_list_may_shrink(self):
+        *others, last = members = self.machines(3, *PATIENT)
+
+        def remove_last():
+            last.run.asked_to_end = True
+            self.assertEqual(others[0].call("RAFT", "REMOVE", last.info()["raft_id"]), "OK")
+            self.assertEqual(last.run.child.wait(PATIENCE), 0)
+            shutil.rmtree(last.data)
+
+        self.intend(members)
+        self.start_all(members)
+        self.assertEqual(last.call("INCR", "n"), 1)
+        remove_last()
+        self.assertEqual(last.start().call("INCR", "n"), 2)
+        self.await_voters(members)
+        remove_last()
+        self.intend(others)
+        for member in others:
+            member.stop()
+        self.start_all(others)
+        self.assertEqual(others[1].call("INCR", "n"), 3)
 
     def test_a_restore_happens_once(self):
         source = self.single(*PATIENT)

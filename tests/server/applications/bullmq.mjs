@@ -1,7 +1,8 @@
-// A queue of BullMQ. tests/server/applications_test.py runs this.
+// A queue of BullMQ. applications_test.py and disk_test.py of tests/server run this.
 //
 // usage: node bullmq.mjs PACKAGES PORT
-// It answers each line of its input with JSON: `add COUNT`, `drain`, `work` or `workers`.
+// It answers each line of its input with JSON: `add COUNT`, `drain`, `work`, `workers` or
+// `completed`.
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
@@ -32,6 +33,7 @@ const actions = {
     return true;
   },
   workers: () => queue.getWorkersCount(),
+  completed: () => queue.getCompletedCount(),
 };
 
 for await (const line of createInterface({ input: process.stdin })) {
