@@ -8,10 +8,10 @@ import shutil
 import subprocess
 
 from support.cli import PROGRAM, ROOT, Cli
-from support.marks import SLOW, mark
+from support.marks import THOROUGH, mark
 from support.programs import compiler
 
-MARK = mark(tier=SLOW, needs=("raftlab",))
+MARK = mark(tier=THOROUGH, needs=("raftlab",))
 
 
 class Mutants(Cli):
