@@ -125,6 +125,10 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     pollfd state = {.fd = socket_.native_handle(), .events = POLLRDHUP, .revents = 0};
     return isBroken_ || ::poll(&state, 1, 0) > 0;
   }
+  bool hasUnread() override {
+    std::error_code ignored;
+    return socket_.available(ignored) != 0;
+  }
   std::uint64_t unsentBytes() const override { return unsentBytes_; }
   std::uint64_t heldBytes() const override { return unsentBytes_ + sentOfFirst_; }
   std::uint64_t queuedBytes() const override { return writtenBytes_ + unsentBytes_; }

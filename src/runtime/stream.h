@@ -47,6 +47,8 @@ class Stream {
   // Whether it is broken, or the other side has closed. It asks the system, so it knows that before
   // the handlers do, and while reading is paused.
   virtual bool hasEnded() = 0;
+  // Whether bytes have arrived that no handler has got yet. It asks the system.
+  virtual bool hasUnread() = 0;
   // Whether this side has closed it, so that acknowledgedBytes() is final.
   virtual bool isClosed() const = 0;
 

@@ -156,8 +156,8 @@ void ClientConnection::resume() {
 
 bool ClientConnection::waitsForMember() const {
   if (isInBlockingCommand_ && shared_.service.waiters->isBlocked(session_.client.id)) return false;
-  return unsentBytes() == 0 &&
-         (session_.isWaiting() || session_.canProcessInput() || pressure_ == Pressure::InputHeld);
+  return unsentBytes() == 0 && (session_.isWaiting() || session_.canProcessInput() ||
+                                pressure_ == Pressure::InputHeld || connection_->hasUnread());
 }
 
 void ClientConnection::drop(std::string_view lastWords) {

@@ -134,6 +134,13 @@ TEST_F(Clients, FullBuffersHoldLargeRequestsAndRepliesButNoSmallOnes) {
   EXPECT_TRUE(!writer.isPaused && reader.received.ends_with("xy\r\n"));
 }
 
+TEST_F(Clients, OneIsNotSlowWhileTheMemberHasNotReadWhatItSent) {
+  FakeStream& stream = connect(inResp({"set", "k", megabytes(1)}).substr(0, 500'000));
+  EXPECT_FALSE(clients.at(1).waitsForMember());
+  stream.hasSentMore = true;
+  EXPECT_TRUE(clients.at(1).waitsForMember());
+}
+
 TEST_F(Clients, OneThatClosesItsSideStillGetsItsReplies) {
   FakeStream& stream = connect("incr n\r\nselect 0\r\nincr n\r\n");
   stream.handlers.ended();

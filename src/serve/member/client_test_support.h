@@ -23,6 +23,7 @@ struct FakeStream final : runtime::Stream {
   bool isWatched = false;
   bool hasEndedSending = false;
   bool isBroken = false;
+  bool hasSentMore = false;  // the client, than the member has read
 
   void accept() override { handlers.opened(); }
   void send(std::string bytes) override { unsent += isBroken ? "" : bytes; }
@@ -35,6 +36,7 @@ struct FakeStream final : runtime::Stream {
   void drop() override { isBroken = true; }
   bool hasOpened() const override { return true; }
   bool hasEnded() override { return isBroken; }
+  bool hasUnread() override { return hasSentMore; }
   bool isClosed() const override { return isBroken; }
   std::uint64_t unsentBytes() const override { return unsent.size(); }
   std::uint64_t heldBytes() const override { return unsent.size(); }
