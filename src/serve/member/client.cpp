@@ -57,6 +57,7 @@ void ClientConnection::noteLogin() {
 
 void ClientConnection::receive(std::string_view bytes) {
   activeAt_ = Clock::now();
+  receivedSinceRequest_ += bytes.size();
   session_.receive(bytes);
   proceed();
 }
@@ -156,8 +157,12 @@ void ClientConnection::resume() {
 
 bool ClientConnection::waitsForMember() const {
   if (isInBlockingCommand_ && shared_.service.waiters->isBlocked(session_.client.id)) return false;
-  return unsentBytes() == 0 && (session_.isWaiting() || session_.canProcessInput() ||
-                                pressure_ == Pressure::InputHeld || connection_->hasUnread());
+  if (unsentBytes() != 0) return false;
+  if (session_.isWaiting() || session_.canProcessInput() || pressure_ == Pressure::InputHeld)
+    return true;
+  // A busy member reads late. But input that never completes a request is no excuse.
+  return !session_.isClosed() && receivedSinceRequest_ <= shared_.service.limits.requestBytes &&
+         connection_->hasUnread();
 }
 
 void ClientConnection::drop(std::string_view lastWords) {
@@ -187,6 +192,7 @@ redis::ConnectionInfo ClientConnection::describe() const {
 }
 
 void ClientConnection::submit(redis::PendingRequest request) {
+  receivedSinceRequest_ = 0;
   if (!request.adminCommand.empty()) {
     const auto finish = [this](const AdminOperation::Write& write) {
       std::string answer;

@@ -166,6 +166,7 @@ class ClientConnection {
   std::string replies_ = {};
   redis::PendingRequest request_ = {};
   std::optional<std::string> readResult_ = {};
+  std::uint64_t receivedSinceRequest_ = 0;  // in bytes
   int stalledSeconds_ = 0;  // for which the client has neither read its replies nor closed
   int idleSeconds_ = 0;
   Link link_ = Link::Open;

@@ -141,6 +141,15 @@ TEST_F(Clients, OneIsNotSlowWhileTheMemberHasNotReadWhatItSent) {
   EXPECT_TRUE(clients.at(1).waitsForMember());
 }
 
+TEST_F(Clients, AnEndlessTransactionIsSlowAndHoldsNoMoreThanARequest) {
+  FakeStream& stream = connect("multi\r\n");
+  stream.hasSentMore = true;
+  for (int i = 0; i < 10; ++i) stream.handlers.received(inResp({"set", "k", megabytes(5)}));
+  run();
+  EXPECT_FALSE(clients.at(1).waitsForMember());
+  EXPECT_LE(budget.holders().at(1).bytes, shared.service.limits.requestBytes);
+}
+
 TEST_F(Clients, OneThatClosesItsSideStillGetsItsReplies) {
   FakeStream& stream = connect("incr n\r\nselect 0\r\nincr n\r\n");
   stream.handlers.ended();
