@@ -38,7 +38,7 @@ class AnotherLua(ServerTest):
         self.assertTrue(before == {path: path.read_bytes() for path in member.data.iterdir()})
 
 
-@mark(sanitizers=False)  # their library must be the first
+@mark(sanitizers=False)  # AddressSanitizer refuses to follow a preloaded library
 class AnotherProcessor(ServerTest):
     def test_a_joiner_whose_arithmetic_differs_stays_out(self):
         first = self.single()

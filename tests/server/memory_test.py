@@ -74,7 +74,7 @@ class Garbage(ServerTest):
 
 
 class LargeRequests(ServerTest):
-    def test_idle_connections_keep_none(self):
+    def test_idle_connections_keep_no_buffers(self):
         member = self.single(*PATIENT)
         empty = resident(member)
         for _ in range(20):

@@ -183,10 +183,12 @@ class Copies(VolumeTest):
         time.sleep(2)  # nothing shows when the witness learns what the others have stored
         with paused(witness):
             self.assertEqual(leader.call("INCR", "n"), 3)
+            stale.kill()
             leader.kill()
-        stale.kill()
+        term = witness.info()["raft_term"]
         self.roll_back(stale)
         self.expect_refusal(stale, "stale copy")
+        self.assertEqual(witness.info()["raft_term"], term)  # not even a pre-vote
         self.assertEqual(leader.start().call("GET", "n"), "3")
 
 
