@@ -143,7 +143,11 @@ if(TARGET raftlab)
   endif()
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
-    raftlab_script_test(NAME lab/${name} SLOW NEEDS ${product}
+    set(tier SLOW)
+    if(name MATCHES "^(dead-ends|long)$")
+      set(tier THOROUGH)
+    endif()
+    raftlab_script_test(NAME lab/${name} ${tier} NEEDS ${product}
                         COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
                                 $<TARGET_FILE:raftlab> ${subject})
   endforeach()

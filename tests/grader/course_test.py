@@ -45,6 +45,7 @@ class Course(unittest.TestCase):
 
 
 class Gaps(Course):
+    @mark(tier=THOROUGH)
     def test_each_fails_by_its_rule(self):
         for name, (rule, test, words, *_) in gaps.GAPS.items():
             with self.subTest(name):
@@ -113,9 +114,11 @@ grader: {{rules: strict}}
                 with self.subTest(name):
                     self.fails(program("parts.py", name), rule, test, words)
 
+    @mark(tier=THOROUGH)
     def test_each_mistake_with_snapshots_fails_by_its_rule(self):
         self.check_mistakes(("snapshot", "stored first"))
 
+    @mark(tier=THOROUGH)
     def test_a_store_that_grows_fails(self):
         self.check_mistakes(("size",))
 

@@ -24,7 +24,9 @@ REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
 FEW_SEEDS = ("--seeds", "1..2") if EFFORT <= 100 else ()
 SEEDS_AT_ONCE = 25  # so that no call comes near the patience of grade()
 # These take long, and CI keeps another mistake for each of their rules.
-SLOW_MISTAKES = ("7", "10", "15", "16", "23", "25", "26", "31", "32b", "34b")
+SLOW_MISTAKES = ("7", "10", "15", "16", "18", "20", "23", "25", "26", "31", "32b", "34", "34b")
+# CI runs two of each level.
+VARIATIONS_OF_CI = ("bare", "slow", "queued-awkward", "pre-candidate", "heartbeats", "pre-vote-key")
 
 
 def program(script, *arguments):
@@ -111,11 +113,15 @@ class Challenge(Verdicts):
 def add_a_test_for_each_program():
     for name, options in variations.VARIATIONS.items():
         if options.reusable:
-            add_case(Variations, f"{name} passes", Variations.check, name)
+            case = add_case(Variations, f"{name} passes", Variations.check, name)
+            if name not in VARIATIONS_OF_CI:
+                mark(tier=THOROUGH)(case)
             continue
         for topic in ("challenge", "paper"):  # each run starts new processes, which takes long
-            add_case(Variations, f"{name} passes the {topic}", Variations.check, name,
-                     "--topic", topic)
+            case = add_case(Variations, f"{name} passes the {topic}", Variations.check, name,
+                            "--topic", topic)
+            if name not in VARIATIONS_OF_CI or topic == "paper":
+                mark(tier=THOROUGH)(case)
     for number in mistakes.MISTAKES:
         case = add_case(Mistakes, f"{number} fails by its rule and replays", Mistakes.check, number)
         if number in SLOW_MISTAKES:
