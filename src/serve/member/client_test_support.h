@@ -23,7 +23,7 @@ struct FakeStream final : runtime::Stream {
   bool isWatched = false;
   bool hasEndedSending = false;
   bool isBroken = false;
-  bool hasSentMore = false;  // the client, than the member has read
+  bool hasSentMore = false;  // the client has sent bytes that the member has not read
 
   void accept() override { handlers.opened(); }
   void send(std::string bytes) override { unsent += isBroken ? "" : bytes; }
