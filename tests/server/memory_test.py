@@ -114,8 +114,6 @@ class MixedLoad(ServerTest):
     FLAGS = ("--max-memory", "64MiB", "--snapshot-after", "32MiB", "--max-reply", "16MiB",
              "--script-memory", "32MiB")
     BOUND = 768
-    # The load saturates the members' one disk, so a member may lag until it needs a snapshot.
-    OUTCOMES = "^OK$|^-.*OOM|^-UNKNOWN The command was applied, but its reply is lost"
 
     def work(self, member, seed, end):
         """Returns the number of commands that have succeeded."""
@@ -131,7 +129,7 @@ class MixedLoad(ServerTest):
                     (3, ("SELECT", key % 4)), (2, ("FLUSHDB",)), (0.5, ("FLUSHALL",)))
                 reply = client.typed(*chance.choices(commands, weights)[0])
                 if reply.kind == "-":
-                    self.assertRegex(reply.plain(), self.OUTCOMES)
+                    self.assertIn("OOM", reply.plain())
                 done += reply.kind != "-"
         return done
 
@@ -143,14 +141,13 @@ class MixedLoad(ServerTest):
             workers = [pool.submit(self.work, cluster[seed % 3], seed, end) for seed in range(6)]
             while time.monotonic() < end:
                 for member in cluster:  # these clients stay, and are idle
-                    reply = member.client().call("SET", "idle", bytes(7 * MIB))
-                    self.assertRegex(reply, self.OUTCOMES)
+                    self.assertRegex(member.client().call("SET", "idle", bytes(7 * MIB)), "OK|OOM")
                 time.sleep(2)
             done = sum(each.result() for each in workers)
         with concurrent.futures.ThreadPoolExecutor(30) as pool:  # a burst that fills all buffers
             value = bytes(7 * MIB)
             for reply in pool.map(lambda i: cluster[i % 3].call("SET", 0, value), range(seconds)):
-                self.assertRegex(reply, self.OUTCOMES)
+                self.assertRegex(reply, "OK|OOM")
         peaks = [peak(each) for each in cluster]
         cluster[0].kill()
         self.assertIsInstance(cluster[0].start().call("DBSIZE"), int)
