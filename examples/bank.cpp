@@ -44,7 +44,7 @@ std::string answer(raft::Replica<Bank>& bank, const std::string& line) {
 int main(int argc, char** argv) {
   const std::string mode = argc > 4 ? argv[3] : "";
   if (argc != 3 && mode != "cluster" && mode != "join") {
-    std::cerr << "usage: bank FOLDER ADDRESS [cluster ADDRESS... | join ADDRESS...]\n";
+    std::cerr << "usage: bank DIR ADDRESS [cluster ADDRESS... | join ADDRESS...]\n";
     return 2;
   }
   raft::Options options{.data = argv[1], .address = argv[2], .snapshotAfterBytes = 100'000};

@@ -28,7 +28,7 @@ std::string answer(raft::Replica<Bank2>& bank, const std::string& line) {
 int main(int argc, char** argv) {
   const bool holds = argc == 4 && std::string_view(argv[3]) == "hold";
   if (argc != 3 && !holds) {
-    std::cerr << "usage: bank2 FOLDER ADDRESS [hold]\n";
+    std::cerr << "usage: bank2 DIR ADDRESS [hold]\n";
     return 2;
   }
   raft::Options options{.data = argv[1], .address = argv[2]};

@@ -28,7 +28,7 @@ int main(int argc, char** argv) try {
   const std::string mode = argc > 3 ? argv[3] : "";
   const bool hasPeers = argc > 4 && (mode == "cluster" || mode == "join");
   if (!hasPeers && argc != (mode == "restore" ? 5 : mode == "recover" ? 4 : 3)) {
-    std::cerr << "usage: database FOLDER ADDRESS "
+    std::cerr << "usage: database DIR ADDRESS "
                  "[cluster ADDRESS... | join ADDRESS... | restore FILE | recover]\n";
     return 2;
   }

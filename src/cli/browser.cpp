@@ -82,7 +82,7 @@ std::optional<std::string> privatePath(const std::string& name) {
   std::string folder = shared / "raftlab-XXXXXX";
   if (mkdtemp(folder.data())) return folder + "/" + name;
   const std::string reason = std::generic_category().message(errno);
-  refuse("cannot make a folder for the page in {}: {}; name a file with --html",
+  refuse("cannot create a directory for the page in {}: {}; name a file with --html",
          printable(shared.string()), reason);
   return std::nullopt;
 }

@@ -20,7 +20,7 @@ int show(const Options& options) {
 int list(const Options& options) {
   const ShippedFiles files = shippedFiles();
   if (files.empty()) {
-    return refuse("there are no scenarios in {} (RAFTLAB_SCENARIOS names another folder)",
+    return refuse("there are no scenarios in {} (RAFTLAB_SCENARIOS names another directory)",
                   shippedScenarios().string());
   }
   const std::size_t longest =

@@ -42,8 +42,8 @@ grade::Replayed runGrader(const Options& options, const std::optional<std::strin
     if (error.code() == std::errc::resource_unavailable_try_again) throw;  // catchLackOfMemory()
     out.report.cannotStart = {
         .rule = "protocol",
-        .sentence = fmt::format("The servers get no temporary folders: {}.", error.what()),
-        .advice = "Set TMPDIR to a folder that you may write to, on a disk that has room."};
+        .sentence = fmt::format("The servers get no temporary directories: {}.", error.what()),
+        .advice = "Set TMPDIR to a writable directory on a disk with free space."};
   }
   return out;
 }
@@ -74,7 +74,7 @@ void explainFailure(const grade::Failure& failure, Graded& graded, const Options
   graded.file = repeats ? writeFailureFile(failure.scenario, ".yaml", options)
                         : writeFailureFile(grade::transcriptOf(failure.record), ".txt", options);
   if (graded.file.empty()) {
-    graded.fileNotes.emplace_back("The failure cannot be written into the current folder.");
+    graded.fileNotes.emplace_back("The failure cannot be written into the current directory.");
   }
   if (repeats && !graded.file.empty()) {
     const std::string page = std::filesystem::path(graded.file).replace_extension(".html");

@@ -84,7 +84,7 @@ void addHunt(CLI::App& hunt, Options& options) {
             "Look only for violations of properties, invariants or the specification")
       ->excludes("--conformance");
   addOption(hunt, "--out", "DIR", options.out,
-            "A folder for the findings, as scenarios, and the record");
+            "A directory for the findings, as scenarios, and the record");
   hunt.add_flag("--json", options.json, "Print the result and the findings as one JSON object");
   addAscii(hunt, options);
 }
@@ -118,7 +118,7 @@ void addExplore(CLI::App& app, Options& options) {
 }
 
 void addReport(CLI::App& report, Options& options) {
-  addOption(report, "folder", "DIR", options.files, "Folders that `hunt --out` has filled");
+  addOption(report, "folder", "DIR", options.files, "Directories that `hunt --out` has filled");
   addAscii(report, options);
 }
 

@@ -124,7 +124,7 @@ bool Nemesis::flipBit(ActiveFault& active) {
   run_.sleep(active.fault.length);
   testbed_.release({server});
 
-  run_.await(letterOf(server) + " refuses its folder or answers a read", [&] {
+  run_.await(letterOf(server) + " refuses its data directory or answers a read", [&] {
     return testbed_.exitOf(server) || callServer(testbed_, server, {"GET", "none"});
   });
   testbed_.allowExit(server, false);
@@ -139,7 +139,7 @@ bool Nemesis::flipBit(ActiveFault& active) {
 // It is stopped before its removal, as the manual says. After that it could join by itself.
 bool Nemesis::wipe(ActiveFault& active) {
   const std::size_t server = active.victims[0];
-  announce(active, fmt::format("{} returns with an empty folder, {}", active.victimNames,
+  announce(active, fmt::format("{} returns with an empty data directory, {}", active.victimNames,
                                forHowLong(active.fault)));
   testbed_.hold({server});
   testbed_.awaitEnd(testbed_.kill({server}));
@@ -157,7 +157,7 @@ bool Nemesis::wipe(ActiveFault& active) {
   testbed_.retire(server);
   const Testbed::LogCounts after = testbed_.logCounts(server);
   if (serves || after.votes > before.votes) {
-    run_.fail(fmt::format("{} has lost its folder as member {}, and {} all the same.",
+    run_.fail(fmt::format("{} has lost its data directory as member {}, and {} all the same.",
                           letterOf(server), numbers_[server], serves ? "answers a read" : "votes"));
   }
   if (run_.isAborted()) return true;

@@ -292,7 +292,8 @@ void Testbed::install(std::size_t server, std::vector<std::string> flags) {
   if (Result<> removed = removeDurably(slot.data); !removed) {
     return run_.markInconclusive(removed.error().message);
   }
-  slot.log << secondsOf(run_.now()) << "  --- an empty folder, with " << flags.at(0) << '\n';
+  slot.log << secondsOf(run_.now()) << "  --- an empty data directory, with " << flags.at(0)
+           << '\n';
   slot.flags = std::move(flags);
   slot.hasMember = true;
   slot.mayExit = false;

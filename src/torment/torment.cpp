@@ -91,7 +91,7 @@ Result<std::filesystem::path> makeRunFolder(const TormentFlags& flags) {
   std::string path = parent / fmt::format("raftlab-torment-{}-XXXXXX", flags.seed);
   if (!error && ::mkdtemp(path.data()) == nullptr) error = {errno, std::generic_category()};
   if (!error) return std::filesystem::path(path);
-  return notDone(fmt::format("Cannot make a folder in {}: {}. Name another with --out.",
+  return notDone(fmt::format("Cannot create a directory in {}: {}. Name another with --out.",
                              flags.out.empty() ? "$TMPDIR" : text::quoted(flags.out),
                              error.message()));
 }
@@ -151,7 +151,7 @@ void printResult(const RunRecord& record, const std::string& kept) {
   log("\n" + tablesOf(record.summary));
   for (const std::string& note : notesOf(record.summary)) log(note);
   log("\n" + text::printable(conclusionOf(record.summary).text()));
-  if (!kept.empty()) log("The histories, logs and folders stay in " + kept + ".");
+  if (!kept.empty()) log("The histories, logs and data directories stay in " + kept + ".");
   if (!record.commandToCheck.empty()) log("To see it again: " + record.commandToCheck);
 }
 

@@ -383,5 +383,5 @@ class FailureFiles(Grading):
         code, report = grade(self.idle(), "--seeds", 4, folder="/proc")
         failure = report["failure"]
         self.assertEqual((code, failure["file"]), (1, None))
-        self.assertIn("The failure cannot be written into the current folder.", report["notes"])
+        self.assertIn("The failure cannot be written into the current directory.", report["notes"])
         self.assertIn(f" --topic {failure['test']} --seeds 4 -- ", failure["repeat"])

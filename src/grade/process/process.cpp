@@ -63,7 +63,7 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
   } else if (error == ENOENT) {
     cause = isPath ? "there is no file " + shown : "there is no program " + shown + " in PATH";
   } else if (error == EACCES && std::filesystem::is_directory(name, ignored)) {
-    cause = shown + " is a folder; name the program in it";
+    cause = shown + " is a directory; name the program in it";
   } else if (error == EACCES && isFile) {
     cause = shown + " is not executable; put its interpreter before it, or use chmod +x";
   } else if (error == ENOEXEC) {

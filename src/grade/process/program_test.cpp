@@ -99,7 +99,7 @@ TEST(Program, ACommandThatCannotStartGetsAHint) {
       {"no-such-raft", "no program 'no-such-raft' in PATH"},
       {"./no-such-raft", "no file './no-such-raft'"},
       {"python3 raft.py", "without quotes"},
-      {folder.path(), "is a folder"},
+      {folder.path(), "is a directory"},
       {file("plain", "", false), "chmod +x"},
       {file("bare", "print()\n", true), "#!"},
       {file("lost", "#!/no/such/python\n", true), "an interpreter that does not exist"}};

@@ -34,7 +34,7 @@ TempFolder::TempFolder() {
   std::string name = parent / "raftlab-grade-XXXXXX";
   if (!mkdtemp(name.data())) {
     const std::error_code error(errno, std::generic_category());
-    throw std::system_error(error, "cannot make a folder in " + parent.string());
+    throw std::system_error(error, "cannot create a directory in " + parent.string());
   }
   path_ = name;
 }
