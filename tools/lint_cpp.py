@@ -1,9 +1,9 @@
 """Runs every check of .clang-tidy on C++ files, and remembers clean results.
 
-The checks spend much of their time in the standard library and GoogleTest. So they read many files
-as one translation unit. The static analyzer begins at no function of an included header, so it
-also reads each header alone. It runs in its shallow mode, which follows only small calls: the deep
-one takes about 20 s a file. Even so it takes half of the time, and CI leaves it out.
+Parsing the standard library and GoogleTest takes most of the time, so the checks read many files
+as one translation unit. The static analyzer reads each file alone: it begins at no function of an
+included file, and a missing #include shows only then. It runs in its shallow mode, which follows
+only small calls: the deep one takes about 20 s a file. Even so it is slow, and CI leaves it out.
 """
 
 from __future__ import annotations
@@ -21,15 +21,13 @@ import tempfile
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-TIDY = "clang-tidy-19"
+TIDY = "clang-tidy-22"  # earlier ones also check system headers, which takes four times as long
 # The build gives these to some sources. Their values do not matter here.
 MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
 # A result depends on these, besides the file and what it includes.
 SETTINGS = (".clang-tidy", "tools/lint_cpp.py", "tools/lint_exempt.txt")
-ALL_CHECKS = ""  # clang-tidy appends this to the checks of .clang-tidy
-NO_ANALYZER = "-clang-analyzer-*"
+NO_ANALYZER = "-clang-analyzer-*"  # clang-tidy appends this to the checks of .clang-tidy
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=25000"]
-UNIT_PREFIX = "UnifiedSource"  # by this name, the analyzer looks into included sources
 SOURCES_OF_A_UNIT = 24  # more would take gigabytes of memory
 
 Command = list[str]
@@ -98,7 +96,7 @@ class Linter:
 
     def inputs_of(self, path: str) -> str | None:
         """All that a result depends on, equal in each checkout. None if an include is missing."""
-        done = run(["clang++-19", "-M", "-w", *self.flags(path), path])
+        done = run(["clang++-22", "-M", "-w", *self.flags(path), path])
         words = re.findall(r"(?:\\ |[^\s\\])+", done.stdout.partition(": ")[2])
         files = [*SETTINGS, *(word.replace("\\ ", " ") for word in words)]
         if done.returncode != 0 or not words or not all((ROOT / each).is_file() for each in files):
@@ -126,8 +124,7 @@ class Linter:
     def tidy(self, paths: list[str], checks: str) -> str:
         # As one regular expression, these names would take clang-tidy minutes.
         shown = json.dumps([{"name": path} for path in self.headers + paths])
-        with tempfile.NamedTemporaryFile("w", prefix=UNIT_PREFIX, suffix=".cpp",
-                                         encoding="utf-8") as unit:
+        with tempfile.NamedTemporaryFile("w", suffix=".cpp", encoding="utf-8") as unit:
             unit.writelines(f'#include "{ROOT / path}"  // NOLINT(bugprone-suspicious-include)\n'
                             for path in paths)
             unit.flush()
@@ -151,10 +148,8 @@ class Linter:
              with_analyzer: bool) -> Iterator[str]:
         """What each run of clang-tidy finds. The long runs begin first."""
         self.inputs = dict(zip(paths, pool.map(self.inputs_of, paths)))
-        checks = ALL_CHECKS if with_analyzer else NO_ANALYZER
-        runs = [(unit, checks) for unit in units(self.unchecked(paths, checks))]
+        runs = [(unit, NO_ANALYZER) for unit in units(self.unchecked(paths, NO_ANALYZER))]
         if with_analyzer:
             analyzer = analyzer_checks()
-            headers = [path for path in paths if path.endswith(".h")]
-            runs += [([path], analyzer) for path in self.unchecked(headers, analyzer)]
+            runs += [([path], analyzer) for path in self.unchecked(paths, analyzer)]
         return pool.map(lambda each: self.check(*each), runs)

@@ -104,10 +104,13 @@ class Findings(unittest.TestCase):
         self.write("src/b.cpp", "static int one() { return 2; }\n" + UNCHECKED_RESULT)
         self.expect(1, "src/b.cpp:3:.*cert-err33-c")
 
-    def test_a_header_must_compile_alone(self):
+    def test_a_file_must_compile_alone(self):
         self.write("src/a.h", "using Number = int;\n")
-        self.write("src/b.h", "Number one();\n")
-        self.expect(1, "src/b.h:1:.*unknown type name")
+        for name in ("src/b.h", "src/b.cpp"):
+            with self.subTest(name):
+                self.write(name, "Number one();\n")
+                self.expect(1, f"{name}:1:.*unknown type name")
+                (self.root / name).unlink()
 
     def test_a_clean_result_holds_until_an_include_or_the_checks_change(self):
         def marks():
@@ -159,7 +162,7 @@ class Findings(unittest.TestCase):
         self.write("src/new.js", "")
         programs = self.root / "build" / "bin"
         programs.mkdir(parents=True)
-        for name in ("git", "clang-tidy-19"):
+        for name in ("git", "clang-tidy-22"):
             (programs / name).symlink_to(shutil.which(name))
         with mock.patch.dict(os.environ, PATH=str(programs)):
             self.expect(1, "without node and npm.*apt-get install nodejs npm")

@@ -219,7 +219,7 @@ int run(const Json& options) {
 
 template <class Raft>
 int run() {
-  return run<Raft>(Json::object());
+  return run<Raft>(Json::object_t());
 }
 
 }  // namespace raftlab

@@ -78,7 +78,7 @@ bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr
   if constexpr (std::is_void_v<Returned> || isItself) {
     load();
     return true;
-  } else if constexpr (std::same_as<Returned, bool>) {
+  } else if constexpr (std::same_as<Returned, bool>) {  // NOLINT(bugprone-branch-clone)
     return load();
   } else if constexpr (std::integral<Returned>) {
     const Returned result = load();

@@ -29,6 +29,7 @@ TEST(TormentClock, TheWallClockOfARunningProcessJumpsAndItsMonotonicOneDoesNot) 
   const WallClock clock = WallClock::make(scratch / "clock").value();
   std::string command = "exec env";
   for (const std::string& variable : clock.environment()) command += " '" + variable + "'";
+  // NOLINTNEXTLINE(bugprone-command-processor): the watcher is a shell script
   FILE* const output = ::popen(command.append(watcher).c_str(), "r");
   ASSERT_NE(output, nullptr);
   const auto line = [&] {

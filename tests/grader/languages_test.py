@@ -28,7 +28,7 @@ class Language:
         install, self.build, last = (
             shlex.split(line) for line in done.stdout.splitlines() if line.startswith("  "))
         for package in install[3:]:
-            self.assertIn(f" {package} ", (ROOT / "tools" / "setup.sh").read_text("utf-8"))
+            self.assertIn(f" {package} ", (ROOT / "tools" / "needs.sh").read_text("utf-8"))
         self.program = last[last.index("--") + 1:]
         self.source = self.folder / self.SKELETON
         for text in (self.source, ROOT / "docs" / "grading.md"):

@@ -111,11 +111,12 @@ void Judge::blameStoredSnapshot(const Step& step, const Step& crashed) {
       earlier.snapshotIndex.value_or(0) == 0)
     return;
   if (crashed.linesBeforeCrash && crashed.before.snapshotIndex == step.after.snapshotIndex) return;
+  const Finding found = *finding_;
   const std::size_t kept = commonLength(*earlier.log, *step.after.log);
   if (kept == step.after.log->size() && kept >= historyOf(step.server).lengthAtSnapshot) return;
   finding_ = findingOf(
-      *std::ranges::find(rule::all, finding_->rule, &Rule::name), finding_->time, finding_->servers,
-      fmt::format("{} Before its crash, {} had {}. Now it has {}.", finding_->sentence, step.server,
+      *std::ranges::find(rule::all, found.rule, &Rule::name), found.time, found.servers,
+      fmt::format("{} Before its crash, {} had {}. Now it has {}.", found.sentence, step.server,
                   snapshotAndLogText(earlier), snapshotAndLogText(step.after)),
       "A server restarts with its snapshot and exactly the entries after it. Store both whenever "
       "they change, and read both at a start.");

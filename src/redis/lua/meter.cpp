@@ -223,6 +223,7 @@ void Meter::pushAtFixedPrice(lua_State* state, std::string_view text) {
   strings.count = count + 1;
   if (std::exchange(reservedBlock_, nullptr) != nullptr) return;
   auto* string = static_cast<layout::String*>(block);
+  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): allocate() throws if it has no memory
   string->keyword = fixedPriceMark;
   // An error may quote a script's words. So a script that makes many errors collide pays for that.
   std::uint64_t length = 0;
@@ -253,8 +254,9 @@ std::uint64_t Meter::chargeLookup(const layout::Table& table, Value key) {
 void Meter::chargeLength(const layout::Table& table) {
   charge(1);
   if (table.arraySize > 0 && table.array[table.arraySize - 1].type == LUA_TNIL) return;
-  for (double index = table.arraySize + 1;
-       holdsValueAt(table, chargeLookup(table, Value::of(index))); index *= 2) {
+  for (std::int64_t index = table.arraySize + 1;
+       holdsValueAt(table, chargeLookup(table, Value::of(static_cast<double>(index))));
+       index *= 2) {
     if (2 * index > std::numeric_limits<int>::max() - 2) return charge(table.slots());
     charge(1);
   }

@@ -195,8 +195,8 @@ StateReading bestOf(const std::vector<std::string>& statements, const Cast& cast
   for (const std::string& each : statements) {
     std::optional<Condition> read = parseSentence(each, cast).value;
     if (!read || doubtAbout(*read, cast) >= best.doubt) continue;
+    read->text = textOf(*read, cast.servers);
     best = {read, doubtAbout(*read, cast)};
-    best.condition->text = textOf(*read, cast.servers);
   }
   return best;
 }

@@ -173,4 +173,5 @@ class MyRaft : public raftlab::Node {
   }
 };
 
+// NOLINTNEXTLINE(bugprone-exception-escape): these options are valid JSON
 int main() { return raftlab::run<MyRaft>({{"messages", "paper"}}); }
