@@ -24,14 +24,16 @@ PORTS_ABOVE = (0, 100, 1000)  # for clients, for HTTP and for members
 SECONDS_TO_STOP = 60
 
 
-def free_shift() -> int:
-    """A number to add to each port. The system hands out no ports in this range by itself."""
+def reserve_shift() -> tuple[int, contextlib.ExitStack]:
+    """A number to add to each port, and the sockets that keep those ports from other tests."""
     while True:
         shift = random.randrange(10_000, 20_000)
-        with contextlib.suppress(OSError), contextlib.ExitStack() as probes:
+        with contextlib.suppress(OSError), contextlib.ExitStack() as holders:
             for port in (each + above for each in PORTS for above in PORTS_ABOVE):
-                probes.enter_context(socket.socket()).bind(("127.0.0.1", port + shift))
-            return shift
+                holder = holders.enter_context(socket.socket())
+                holder.bind(("127.0.0.1", port + shift))  # fails if another test has reserved it
+                holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # a member may listen
+            return shift, holders.pop_all()
 
 
 def listens(port: int) -> bool:
@@ -43,7 +45,7 @@ class Cluster:
     """It runs from its construction until stop()."""
 
     def __init__(self, command: str, folder: str, environment: Mapping[str, str]) -> None:
-        self.shift = free_shift()
+        self.shift, self.holders = reserve_shift()
         place = pathlib.Path(tempfile.mkdtemp(dir=folder))
         self.log = place / "log"
         flags = f"--port {PORTS[0] + self.shift} --data {place.name}/data"
@@ -74,5 +76,6 @@ class Cluster:
             self.process.wait(SECONDS_TO_STOP)
         except subprocess.TimeoutExpired:
             os.killpg(self.process.pid, signal.SIGKILL)
+        self.holders.close()
         return subprocess.CompletedProcess(self.process.args, self.process.wait(),
                                            self.log.read_text("utf-8"), "")

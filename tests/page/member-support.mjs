@@ -13,21 +13,24 @@ export const browser = await load("playwright-core").chromium.launch({
   executablePath: process.env.CHROMIUM, args: ["--disable-gpu"],
 });
 
-/** Free addresses below the ports that the system hands out by itself, in the order of texts. */
-async function freeAddresses(count) {
-  const addresses = new Set();
-  while (addresses.size < count) {
-    const port = 10_000 + Math.floor(Math.random() * 7000);
-    const probe = createServer().listen(port, "127.0.0.1");
-    if (await once(probe, "listening").catch(() => null)) addresses.add(`127.0.0.1:${port}`);
-    await new Promise((done) => { probe.close(done); });
-  }
-  return [...addresses].sort();
+/**
+ * A free address on loopback. An open connection keeps it reserved, also while its member is down:
+ * Linux gives its port to nobody who asks for any port, but a member may listen there.
+ */
+async function reserveAddress() {
+  const server = createServer((accepted) => accepted.unref()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address();
+  connect(port, "127.0.0.1").unref();
+  await once(server, "connection");
+  server.close();
+  return `127.0.0.1:${port}`;
 }
 
 /** Starts the members of a new cluster. They and the browser end with the test. */
 export async function startCluster(context, size) {
-  const addresses = await freeAddresses(3 * size);
+  // Members get their numbers in the order of their addresses.
+  const addresses = (await Promise.all(Array.from({ length: 3 * size }, reserveAddress))).sort();
   const peers = addresses.slice(0, size);
   const members = peers.map((peer, i) => {
     const [http, clients] = [addresses[size + i], addresses[2 * size + i]];
