@@ -144,7 +144,7 @@ if(TARGET raftlab)
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
     set(tier SLOW)
-    if(name MATCHES "^(dead-ends|long)$")
+    if(name MATCHES "^(course|dead-ends|inevitability|keys|long|measures|too-late)$")
       set(tier THOROUGH)
     endif()
     raftlab_script_test(NAME lab/${name} ${tier} NEEDS ${product}

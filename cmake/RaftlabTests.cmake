@@ -6,9 +6,16 @@
 
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
+# Under ThreadSanitizer the server is `thorough`, too.
 set(RAFTLAB_SANITIZED_IN_CI
-    "^(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
+    "^(posix|kv|machine|wal|node|runtime)/"
     "^raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
+set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
+if(RAFTLAB_THREADED_TESTS)
+  string(APPEND RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "|raftlab-server")
+else()
+  list(APPEND RAFTLAB_SANITIZED_IN_CI "^(redis|serve|torment)/")
+endif()
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 
 # Compiles a target of the tests, at this level in a release. __FILE__ is a path from the root, so a
@@ -205,9 +212,9 @@ function(raftlab_script_test)
     ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
 
   # See RAFTLAB_SANITIZED_IN_CI.
-  set(laboratory "^grade/|<TARGET_FILE:(raftlab|raftlab-small|own_rules|bank_hunt)>")
+  set(left_out "^grade/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")
   if(test_THOROUGH OR
-     (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${laboratory}"))
+     (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${left_out}"))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)
   elseif(test_SLOW)
     set_tests_properties(${test_NAME} PROPERTIES LABELS slow)

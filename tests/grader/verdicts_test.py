@@ -24,9 +24,15 @@ REFERENCE = [sys.executable, GRADING / "python" / "reference.py"]
 FEW_SEEDS = ("--seeds", "1..2") if EFFORT <= 100 else ()
 SEEDS_AT_ONCE = 25  # so that no call comes near the patience of grade()
 # These take long, and CI keeps another mistake for each of their rules.
-SLOW_MISTAKES = ("7", "10", "15", "16", "18", "20", "23", "25", "26", "31", "32b", "34", "34b")
+SLOW_MISTAKES = ("7", "7b", "10", "15", "16", "18", "20", "23", "25", "26", "31", "32b", "34",
+                 "34b")
+# For these, CI runs only the first test that finds them, and a greater effort runs all.
+FOUND_BY = {"9": "disorder", "13": "log-check", "14": "log-check", "17": "last-term",
+            "19": "log-check", "22": "log-check", "29": "figure-8", "30": "stale-tail",
+            "32": "restart", "33": "restart", "35": "last-term"}
 # CI runs two of each level.
 VARIATIONS_OF_CI = ("bare", "slow", "queued-awkward", "pre-candidate", "heartbeats", "pre-vote-key")
+CHALLENGES_OF_CI = ("literal", "stair-3", "stair-4")
 
 
 def program(script, *arguments):
@@ -93,8 +99,9 @@ class Variations(Verdicts):
 class Mistakes(Verdicts):
     def check(self, number):
         command, mistake = program("mistakes.py", number), mistakes.MISTAKES[number]
+        topic = ("--topic", FOUND_BY[number]) if number in FOUND_BY and EFFORT <= 100 else ()
         with tempfile.TemporaryDirectory() as folder:
-            failure = self.fails(mistake.rules, command, folder=folder)["failure"]
+            failure = self.fails(mistake.rules, command, *topic, folder=folder)["failure"]
             self.assertEqual(failure["section"].lstrip("§"), mistake.section)
             self.assertEqual(failure["file"], "failure.yaml")
             self.fails([failure["rule"]], command, "--replay", failure["file"], folder=folder)
@@ -126,11 +133,12 @@ def add_a_test_for_each_program():
         case = add_case(Mistakes, f"{number} fails by its rule and replays", Mistakes.check, number)
         if number in SLOW_MISTAKES:
             mark(tier=THOROUGH)(case)
-    for name in challenge.FLAVOURS:
-        add_case(Challenge, f"{name} is told the log check in votes", Challenge.check, name,
-                 ["up to date"])
-    for name, (_, rules, _) in challenge.STAIRS.items():
-        add_case(Challenge, f"{name} is told its next rule", Challenge.check, name, rules)
+    told = [(name, "the log check in votes", ["up to date"]) for name in challenge.FLAVOURS]
+    told += [(name, "its next rule", rules) for name, (_, rules, _) in challenge.STAIRS.items()]
+    for name, what, rules in told:
+        case = add_case(Challenge, f"{name} is told {what}", Challenge.check, name, rules)
+        if name not in CHALLENGES_OF_CI:
+            mark(tier=THOROUGH)(case)
 
 
 @mark(tier=QUICK, sanitizers=True, each_alone=False)
