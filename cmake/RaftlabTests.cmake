@@ -6,7 +6,7 @@
 
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
-# Under ThreadSanitizer the server is `thorough`, too.
+# Under ThreadSanitizer the server and torment are `thorough`, too.
 set(RAFTLAB_SANITIZED_IN_CI
     "^(posix|kv|machine|wal|node|runtime)/"
     "^raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")

@@ -32,6 +32,7 @@ FOUND_BY = {"9": "disorder", "13": "log-check", "14": "log-check", "17": "last-t
             "32": "restart", "33": "restart", "35": "last-term"}
 # CI runs two of each level.
 VARIATIONS_OF_CI = ("bare", "slow", "queued-awkward", "pre-candidate", "heartbeats", "pre-vote-key")
+# The quickest of the solutions that lack a rule.
 CHALLENGES_OF_CI = ("literal", "stair-3", "stair-4")
 
 

@@ -18,7 +18,8 @@ COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928"}
 OPTIONS = ("-GNinja", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-w",
            "-DCMAKE_EXE_LINKER_FLAGS=-s", "-DRAFTLAB_BUILD_PROGRAM=OFF",
            "-DRAFTLAB_BUILD_RUNTIME=ON", "-DRAFTLAB_BUILD_SERVER=ON")
-if shutil.which("clang++-19"):  # without optimisation, it compiles faster than GCC
+# Without optimisation, clang compiles faster than GCC.
+if shutil.which("clang++-19") and "CXX" not in os.environ:
     OPTIONS += ("-DCMAKE_CXX_COMPILER=clang++-19",)
 
 
