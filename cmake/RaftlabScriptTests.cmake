@@ -53,8 +53,8 @@ raftlab_script_test(NAME house/lint SLOW COMMAND ${lint} --no-analyzer)
 raftlab_script_test(NAME house/lint_with_the_analyzer THOROUGH COMMAND ${lint})
 if(TEST house/lint)
   # They keep all processors busy for minutes: beside them, other tests would run out of time.
-  set_tests_properties(
-    house/lint house/lint_with_the_analyzer PROPERTIES RUN_SERIAL ON TIMEOUT 7200)
+  set_tests_properties(house/lint PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
+  set_tests_properties(house/lint_with_the_analyzer PROPERTIES RUN_SERIAL ON TIMEOUT 7200)
 endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
