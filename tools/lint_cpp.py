@@ -21,7 +21,7 @@ import tempfile
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-TIDY = "clang-tidy-22"  # earlier ones also check system headers, which takes four times as long
+TIDY = "clang-tidy-22"  # earlier ones also check system headers, which is much slower
 # The build gives these to some sources. Their values do not matter here.
 MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
 # A result depends on these, besides the file and what it includes.
