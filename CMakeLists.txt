@@ -62,22 +62,22 @@ include_directories(BEFORE "${PROJECT_SOURCE_DIR}/src")
 
 # The tower. A floor names all floors below it along the lines of the design, and links those that
 # have sources; tools/tidy.py holds the includes to the same lines.
-raftlab_floor(raft INSTALL HOT server.cpp rules.cpp append_entries.cpp hooks.cpp durability.cpp
-              HEADERS server.h codec.h fields.h invariants.h)
-raftlab_floor(kv INSTALL HEADERS machine.h LINKS raft)
+raftlab_floor(raft INSTALL HOT server.cpp rules.cpp append_entries.cpp hooks.cpp durability.cpp)
+raftlab_floor(kv INSTALL LINKS raft)
 raftlab_floor(text INSTALL COMPONENT linear)
 # Headers alone, which no installed header includes: nobody links it, and it is not installed.
 raftlab_floor(posix)
-raftlab_floor(linear INSTALL COMPONENT linear HEADERS client_history.h LINKS text)
-raftlab_floor(trace INSTALL LINKS text raft
-              HEADERS json.h narrator.h notation.h observer.h story.h)
+raftlab_floor(linear INSTALL COMPONENT linear LINKS text)
+raftlab_floor(trace INSTALL LINKS text raft)
 # It takes long to compile, and runs as fast so. Under sanitizers, tests spend much of their time
 # here and in history/, so both stay optimised.
 raftlab_cold(raftlab_trace -O2 -O1)
-raftlab_floor(explain INSTALL COLD HEADERS journal.h why.h LINKS trace raft)
-raftlab_floor(spec INSTALL HEADERS raft.h)
-raftlab_floor(sim INSTALL HEADERS world.h LINKS trace raft)
-raftlab_floor(check INSTALL HEADERS checkers.h LINKS trace spec raft)
+raftlab_floor(explain INSTALL COLD LINKS trace raft)
+raftlab_floor(spec INSTALL)
+raftlab_floor(sim INSTALL LINKS trace raft)
+# The simulator takes the runtime's state machines, also where the runtime is not built.
+raftlab_publish_headers(machine Unspecified)
+raftlab_floor(check INSTALL LINKS trace spec raft)
 include(RaftlabRuntime)
 if(RAFTLAB_BUILD_PROGRAM)
   raftlab_floor(history INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
@@ -101,7 +101,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   if(RAFTLAB_BUILD_LAB)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
-  raftlab_floor(cli PROGRAM raftlab INSTALL COLD UNITS 2 HEADERS app.h
+  raftlab_floor(cli PROGRAM raftlab INSTALL COLD UNITS 2
                 LINKS grade page hunt explore measure scenario sim check history linear explain
                       trace kv raft
                 PACKAGES CLI11 fmt nlohmann_json)

@@ -87,10 +87,10 @@ endfunction()
 
 # raftlab_floor(<name> [INSTALL] [COMPONENT <component>] [EXPORT <set>] [PROGRAM <name>]
 #               [COLD] [UNITS <count>]
-#               [HOT <source>...] [HEADERS <header>...] [LINKS <floor below>...]
+#               [HOT <source>...] [LINKS <floor below>...]
 #               [TEST_LINKS <floor>...] [PACKAGES <package>...] [REQUIRES <module>...])
 #
-# HEADERS: others include these. What they include is installed with them; all else is internal.
+# INSTALL: the library is installed, with those of its headers that installed_headers.txt names.
 # COMPONENT: a part that can be installed by itself, for it needs no floor outside.
 # EXPORT: find_package(raftlab) loads this set of floors only if it is asked for one of them, and an
 # installation leaves them out if they are not built.
@@ -101,7 +101,7 @@ endfunction()
 # for the rest alone. A floor below that has no source yet is not linked.
 function(raftlab_floor name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "UNITS;COMPONENT;EXPORT;PROGRAM"
-                        "HOT;HEADERS;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
+                        "HOT;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
   set(folder "${PROJECT_SOURCE_DIR}/src/${name}")
   file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.cpp" "${folder}/*/*.cpp")
   file(GLOB headers CONFIGURE_DEPENDS "${folder}/*.h" "${folder}/*/*.h")
@@ -206,8 +206,7 @@ function(raftlab_floor name)
     endif()
     install(TARGETS ${library} EXPORT ${export} ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}
                                                         COMPONENT ${component} ${optional})
-    list(TRANSFORM floor_HEADERS PREPEND "${name}/")
-    raftlab_publish_headers(${component} ${floor_HEADERS})
+    raftlab_publish_headers(${name} ${component})
     raftlab_publish_pkgconfig(${name} ${component} LINKS ${floor_LINKS}
                               PACKAGES ${floor_PACKAGES} ${floor_REQUIRES})
   endif()

@@ -1,30 +1,26 @@
 # What others see of a floor: its headers, and a file for pkg-config.
 
-# raftlab_publish_headers(<component> <header>...): these headers, and those that they include.
+# raftlab_publish_headers(<floor> <component>): those that installed_headers.txt names.
 #
 # In the sources, raft/server.h includes "raft/log.h". Copies in the build's include/ say
 # <raftlab/raft/log.h>, so that no folder `raft` stands on the include path of others. These copies
 # are installed, and add_subdirectory() uses them, too.
-function(raftlab_publish_headers component)
-  set(headers ${ARGN})
-  while(headers)
-    list(POP_FRONT headers header)
-    get_property(published GLOBAL PROPERTY RAFTLAB_HEADERS)
-    if(header IN_LIST published)
-      continue()
-    endif()
-    set_property(GLOBAL APPEND PROPERTY RAFTLAB_HEADERS "${header}")
+function(raftlab_publish_headers floor component)
+  set(list "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/installed_headers.txt")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${list}")
+  file(STRINGS "${list}" headers REGEX "^${floor}/")
+  get_property(published GLOBAL PROPERTY RAFTLAB_HEADERS)
+  list(REMOVE_ITEM headers ${published})
+  set_property(GLOBAL APPEND PROPERTY RAFTLAB_HEADERS ${headers})
+  foreach(header IN LISTS headers)
     set(source "${PROJECT_SOURCE_DIR}/src/${header}")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${source}")
     file(READ "${source}" text)
-    string(REGEX MATCHALL "#include \"[^\"]+" included "${text}")
-    list(TRANSFORM included REPLACE "#include \"" "")
-    list(APPEND headers ${included})
     string(REGEX REPLACE "#include \"([^\"]+)\"" "#include <raftlab/\\1>" text "${text}")
     string(REPLACE "#pragma once\n" "#pragma once\n#include <raftlab/needs_cxx23.h>\n" text
                    "${text}")
     raftlab_publish("${component}" "${header}" "${text}")
-  endwhile()
+  endforeach()
 endfunction()
 
 # raftlab_publish(<component> <header> <text>): write it into the build, if it changed; install it.

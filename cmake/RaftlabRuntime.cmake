@@ -44,10 +44,7 @@ find_package(Threads REQUIRED)
 raftlab_floor(machine INSTALL EXPORT runtime LINKS raft)
 raftlab_floor(wal INSTALL EXPORT runtime LINKS raft)
 raftlab_floor(node INSTALL EXPORT runtime LINKS machine wal raft TEST_LINKS check linear trace text)
-file(GLOB replica CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/runtime"
-     "${PROJECT_SOURCE_DIR}/src/runtime/replica.h")
-raftlab_floor(runtime INSTALL EXPORT runtime HEADERS ${replica} LINKS node machine wal raft
-              REQUIRES openssl)
+raftlab_floor(runtime INSTALL EXPORT runtime LINKS node machine wal raft REQUIRES openssl)
 
 foreach(floor IN ITEMS wal node runtime)
   foreach(target IN ITEMS raftlab_${floor} raftlab_${floor}_test_support_code ${floor}_test)

@@ -19,6 +19,7 @@ from tower import (ALLOWED, BANNED_HEADERS, BANNED_WORDS, BELOW, BELOW_TESTS, LI
                    NO_THREADS, ROOMS, allows)
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+INSTALLED = (ROOT / "cmake" / "installed_headers.txt").read_text("utf-8").splitlines()
 
 # Words that the page does not contain, and what to do instead.
 BANNED_ON_PAGE = [
@@ -84,6 +85,16 @@ def check_includes(path, text, _code):
                     yield line, f"<{name}>", BANNED_HEADERS[name]
             elif (folder or "." in name) and name not in LIBRARIES.get(floor, ()):
                 yield line, f"<{name}>", f"{room}/ uses the C++ standard library alone"
+
+
+def check_installed(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    """An installed header includes only installed headers."""
+    if path.removeprefix("src/") not in INSTALLED:
+        return
+    for match in re.finditer(r'^#include "([^"]+)"', text, re.M):
+        if match[1] not in INSTALLED:
+            yield (line_of(text, match.start()), f'"{match[1]}" in an installed header',
+                   "a header of cmake/installed_headers.txt")
 
 
 def check_words(path, _text, code):
@@ -269,6 +280,7 @@ def check_prose(path, text, _code):
 
 RULES = [
     (CPP, check_includes),
+    (CPP, check_installed),
     (CPP, check_words),
     (CPP, check_sentences),
     (CPP, check_outline),

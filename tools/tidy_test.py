@@ -24,6 +24,12 @@ class Layers(unittest.TestCase):
         self.assertEqual(
             found("src/raft/log.cpp", '#include "trace/fact.h"\n'), ['1: "trace/fact.h" in raft/'])
 
+    def test_an_installed_header_includes_no_internal_one(self):
+        text = HEADER + '#include "node/status.h"\n#include "node/node.h"\n'
+        self.assertEqual(found("src/runtime/replica.h", text),
+                         ['4: "node/node.h" in an installed header'])
+        self.assertEqual(found("src/runtime/loop_service.h", text), [])
+
     def test_the_imports_of_the_page_form_no_circle(self):
         text = 'import type { Library } from "./library";\n'
         self.assertIn("1: the circle free-play -> library -> free-play",
