@@ -69,9 +69,8 @@ raftlab_floor(text INSTALL COMPONENT linear)
 raftlab_floor(posix)
 raftlab_floor(linear INSTALL COMPONENT linear LINKS text)
 raftlab_floor(trace INSTALL LINKS text raft)
-# It takes long to compile, and runs as fast so. Under sanitizers, tests spend much of their time
-# here and in history/, so both stay optimised.
-raftlab_cold(raftlab_trace -O2 -O1)
+# It takes long to compile, and runs as fast so.
+raftlab_cold(raftlab_trace -O2 -O0)
 raftlab_floor(explain INSTALL COLD LINKS trace raft)
 raftlab_floor(spec INSTALL)
 raftlab_floor(sim INSTALL LINKS trace raft)
@@ -81,8 +80,10 @@ raftlab_floor(check INSTALL LINKS trace spec raft)
 include(RaftlabRuntime)
 if(RAFTLAB_BUILD_PROGRAM)
   raftlab_floor(history INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
+  # Under sanitizers, tests spend much of their time here.
   raftlab_cold(raftlab_history -O1 -O1)
-  raftlab_floor(scenario INSTALL COLD UNITS 2 LINKS sim check history linear explain trace kv raft
+  raftlab_floor(scenario INSTALL COLD SPLIT language
+                LINKS sim check history linear explain trace kv raft
                 PACKAGES yaml-cpp fmt nlohmann_json)
   raftlab_floor(hunt INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
@@ -93,7 +94,7 @@ if(RAFTLAB_BUILD_PROGRAM)
                 PACKAGES fmt nlohmann_json)
   raftlab_floor(page INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES nlohmann_json ZLIB)
-  raftlab_floor(grade INSTALL COLD UNITS 2
+  raftlab_floor(grade INSTALL COLD SPLIT cases judge story
                 LINKS page hunt scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
   include(RaftlabPage)
@@ -101,7 +102,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   if(RAFTLAB_BUILD_LAB)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
-  raftlab_floor(cli PROGRAM raftlab INSTALL COLD UNITS 2
+  raftlab_floor(cli PROGRAM raftlab INSTALL COLD
                 LINKS grade page hunt explore measure scenario sim check history linear explain
                       trace kv raft
                 PACKAGES CLI11 fmt nlohmann_json)

@@ -52,12 +52,13 @@ function(raftlab_link_package target package)
     target_include_directories(${target} SYSTEM PUBLIC "$<BUILD_INTERFACE:${directories}>")
   endif()
   # Each release of Debian has other shared libraries of yaml-cpp and fmt. Our programs contain
-  # both, so that a package which was made on one release installs on the next.
+  # both, so that a package which was made on one release installs on the next. Under sanitizers
+  # nobody makes one, and fmt's library saves compiling it in each unit.
   set(contained "")
   if(package STREQUAL yaml-cpp)
     get_target_property(library ${package_target} LOCATION)
     raftlab_archive_beside(contained "${library}")
-  elseif(TARGET ${package_target}-header-only)
+  elseif(TARGET ${package_target}-header-only AND NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
     set(contained ${package_target}-header-only)
   endif()
   if(contained AND PROJECT_IS_TOP_LEVEL)
@@ -86,7 +87,7 @@ function(raftlab_cold target release sanitizers)
 endfunction()
 
 # raftlab_floor(<name> [INSTALL] [COMPONENT <component>] [EXPORT <set>] [PROGRAM <name>]
-#               [COLD] [UNITS <count>]
+#               [COLD] [SPLIT <room>...]
 #               [HOT <source>...] [LINKS <floor below>...]
 #               [TEST_LINKS <floor>...] [PACKAGES <package>...] [REQUIRES <module>...])
 #
@@ -95,13 +96,13 @@ endfunction()
 # EXPORT: find_package(raftlab) loads this set of floors only if it is asked for one of them, and an
 # installation leaves them out if they are not built.
 # TEST_LINKS: only its tests link these. REQUIRES: more modules for its file of pkg-config.
-# COLD: no benchmark depends on its speed. UNITS: into how many the sources are divided, so that all
-# processors have work; 1 if it is not given. HOT: these are compiled as one and the rest as
-# another, so that what is called rarely is not inlined into what is called always; COLD then holds
-# for the rest alone. A floor below that has no source yet is not linked.
+# COLD: no benchmark depends on its speed. SPLIT: these rooms are compiled as one and the rest as
+# another, so that two processors have work. HOT: the same for these sources, so that what is called
+# rarely is not inlined into what is called always; COLD then holds for the rest alone. So a new
+# file moves no other into another unit. A floor below that has no source yet is not linked.
 function(raftlab_floor name)
-  cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "UNITS;COMPONENT;EXPORT;PROGRAM"
-                        "HOT;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
+  cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "COMPONENT;EXPORT;PROGRAM"
+                        "HOT;SPLIT;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
   set(folder "${PROJECT_SOURCE_DIR}/src/${name}")
   file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.cpp" "${folder}/*/*.cpp")
   file(GLOB headers CONFIGURE_DEPENDS "${folder}/*.h" "${folder}/*/*.h")
@@ -130,19 +131,19 @@ function(raftlab_floor name)
   raftlab_warnings(${library})
   # Assertions name their source as src/raft/log.cpp, wherever the sources stand.
   target_compile_options(${library} PRIVATE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
-  set(batch 0)
-  if(floor_UNITS)
-    list(LENGTH sources count)
-    math(EXPR batch "(${count} + ${floor_UNITS} - 1) / ${floor_UNITS}")
-  endif()
   set(as_one ON)
   if(name IN_LIST RAFTLAB_APART)
     set(as_one OFF)
   endif()
-  set_target_properties(${library} PROPERTIES UNITY_BUILD ${as_one} UNITY_BUILD_BATCH_SIZE ${batch})
-  if(floor_HOT)
-    set_target_properties(${library} PROPERTIES UNITY_BUILD_MODE GROUP)
+  set_target_properties(${library} PROPERTIES UNITY_BUILD ${as_one} UNITY_BUILD_MODE GROUP)
+  if(sources)
     set_source_files_properties(${sources} PROPERTIES UNITY_GROUP rest)
+  endif()
+  foreach(room IN LISTS floor_SPLIT)
+    file(GLOB of_room "${folder}/${room}/*.cpp")
+    set_source_files_properties(${of_room} PROPERTIES UNITY_GROUP split)
+  endforeach()
+  if(floor_HOT)
     list(TRANSFORM floor_HOT PREPEND "${folder}/")
     set_source_files_properties(${floor_HOT} PROPERTIES UNITY_GROUP hot)
   endif()

@@ -47,7 +47,7 @@ if(lacks OR NOT RAFTLAB_BUILD_RUNTIME)
   return()
 endif()
 
-raftlab_floor(redis UNITS 3 LINKS machine raft TEST_LINKS text)
+raftlab_floor(redis SPLIT commands LINKS machine raft TEST_LINKS text)
 file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/serve"
      "${PROJECT_SOURCE_DIR}/src/serve/member/*.cpp")
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix

@@ -6,17 +6,17 @@
 
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
-# Under ThreadSanitizer the server and torment are `thorough`, too.
 set(RAFTLAB_SANITIZED_IN_CI
-    "^(posix|kv|machine|wal|node|runtime)/"
+    "^(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
     "^raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
 set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
-if(RAFTLAB_THREADED_TESTS)
-  string(APPEND RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "|raftlab-server")
-else()
-  list(APPEND RAFTLAB_SANITIZED_IN_CI "^(redis|serve|torment)/")
-endif()
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
+
+# The tests of these floors use no support of those below, such as the node's simulator.
+set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve torment)
+
+# A test that computes takes so many of ctest's slots, and one that waits takes one (see ./dev).
+set(RAFTLAB_SLOTS_OF_A_CORE 3)
 
 # Compiles a target of the tests, at this level in a release. __FILE__ is a path from the root, so a
 # compiler cache serves the same object in any checkout.
@@ -64,10 +64,14 @@ endif()
 # raftlab_link_first(<program> <floor>...): the libraries and the support of these floors stand
 # before the program's own objects. Of an inline function or a template, the linker keeps the first
 # copy. With the tests' copies at -O0, seeded tests would take two or three times as long.
-function(raftlab_link_first program)
-  list(REVERSE ARGN)  # the lower floors are optimised most
-  list(TRANSFORM ARGN REPLACE ".+" "raftlab_\\0" OUTPUT_VARIABLE libraries)
-  list(TRANSFORM libraries APPEND _test_support_code OUTPUT_VARIABLE supports)
+function(raftlab_link_first program floor)
+  set(floors ${floor} ${ARGN})
+  list(REVERSE floors)  # the lower floors are optimised most
+  list(TRANSFORM floors REPLACE ".+" "raftlab_\\0" OUTPUT_VARIABLE libraries)
+  set(supports "")
+  if(NOT floor IN_LIST RAFTLAB_WITHOUT_SUPPORT)
+    list(TRANSFORM libraries APPEND _test_support_code OUTPUT_VARIABLE supports)
+  endif()
   set(files "")
   foreach(library IN LISTS libraries supports)
     if(TARGET ${library})
@@ -118,7 +122,8 @@ function(raftlab_test_program program floor)
     EXTRA_ARGS --gtest_brief=1
     WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
     TEST_LIST found)
-  set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}> PROCESSORS 2)
+  set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}>
+                                           PROCESSORS ${RAFTLAB_SLOTS_OF_A_CORE})
   if(test_THOROUGH)
     set_tests_properties(${found} PROPERTIES LABELS thorough)
   endif()
@@ -135,7 +140,9 @@ function(raftlab_floor_tests name)
   add_library(${support} INTERFACE)
   target_link_libraries(${support} INTERFACE raftlab_${name} GTest::gmock GTest::gtest)
   foreach(below IN LISTS floor_LINKS)
-    if(TARGET raftlab_${below}_test_support)
+    if(name IN_LIST RAFTLAB_WITHOUT_SUPPORT)
+      target_link_libraries(${support} INTERFACE raftlab_${below})
+    elseif(TARGET raftlab_${below}_test_support)
       target_link_libraries(${support} INTERFACE raftlab_${below}_test_support)
     endif()
   endforeach()
@@ -176,7 +183,7 @@ function(raftlab_floor_tests name)
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [NEEDS <file>...]
+# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [ALONE] [NEEDS <file>...]
 #                     COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
@@ -184,9 +191,9 @@ endfunction()
 # names, and the files of NEEDS.
 # SLOW: it opens a browser, compiles or takes long. THOROUGH: it takes too long for what it adds
 # to CI. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
-# WAITS: it mostly waits, so it takes one of ctest's slots and not two.
+# WAITS: it mostly waits, so more tests run beside it. ALONE: it judges time, so none does.
 function(raftlab_script_test)
-  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS;WAITS" "NAME" "NEEDS;COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS;WAITS;ALONE" "NAME" "NEEDS;COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
@@ -205,11 +212,11 @@ function(raftlab_script_test)
   string(REGEX MATCHALL "\\$<TARGET_FILE:[^>]+>" files "${test_COMMAND}")
   list(APPEND files ${test_NEEDS})
   if(NOT test_WAITS)
-    set_tests_properties(${test_NAME} PROPERTIES PROCESSORS 2)
+    set_tests_properties(${test_NAME} PROPERTIES PROCESSORS ${RAFTLAB_SLOTS_OF_A_CORE})
   endif()
   # COST: they are the longest, so they begin first, and all processors have work to the end.
-  set_tests_properties(
-    ${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}" COST 100)
+  set_tests_properties(${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}"
+                                               COST 100 RUN_SERIAL ${test_ALONE})
 
   # See RAFTLAB_SANITIZED_IN_CI.
   set(left_out "^grade/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")

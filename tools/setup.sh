@@ -245,7 +245,7 @@ tell_failure() {
 configure() {
   local folder=$root/build/$1 log=$root/build/$1/configure.log tools
   # g++, which is what was looked for, even where c++ is something else.
-  if [[ -z ${CXX:-} ]]; then export CXX=g++; fi
+  local -x CXX=${CXX:-g++}
   check_versions || return
   set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)"
   # CMake would refuse a checkout that was moved, and keep to the compiler and libraries it knows.
