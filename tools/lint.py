@@ -3,8 +3,8 @@
 usage: lint.py INCLUDE [COMMIT] [--no-analyzer]
 
 INCLUDE is the folder `include` of a configured build. A file is new unless lint_exempt.txt names
-it. With COMMIT, only the new files that differ from it are checked. --no-analyzer leaves out
-the checks of clang's static analyzer.
+it. Each C++ file is also compiled alone, under clang's static analyzer: with COMMIT only those that
+differ from it, and with --no-analyzer none.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ import re
 import subprocess
 import sys
 
-from lint_cpp import ROOT, Command, Linter, findings
+from lint_cpp import ROOT, Command, Linter, Unit, alone, findings, in_groups
 from lint_js import eslint
 
 CPP = (".cpp", ".h")
@@ -57,29 +57,52 @@ def python_commands(paths: list[str]) -> list[Command]:
     python = [path for path in paths if path.endswith(".py")]
     if python:
         found.append([sys.executable, "-m", "flake8", *python])
-    # One by one, since mypy refuses two modules of one name. They may call exempt modules.
+    # By directory, since mypy refuses two modules of one name. They may call exempt modules.
+    typed = sorted((path for path in python if not is_test(path)), key=os.path.dirname)
     found += [[sys.executable, "-m", "mypy", "--strict", "--allow-untyped-calls",
-               "--follow-imports=silent", "--cache-dir=build/mypy", path]
-              for path in python if not is_test(path)]
+               "--follow-imports=silent", "--cache-dir=build/mypy", *together]
+              for _, together in itertools.groupby(typed, os.path.dirname)]
     return found
+
+
+def announce(what: str, units: list[Unit]) -> None:
+    total = sum(len(unit.paths) for unit in units)
+    cached = sum(len(unit.paths) for unit in units if unit.has_passed())
+    counts = f"{total - cached} to check, {cached} with a cached pass" if total else "none"
+    print(f"lint: {what}: {counts}", flush=True)
+
+
+def cpp_units(linter: Linter, paths: list[str], commit: str | None,
+              with_analyzer: bool) -> list[Unit]:
+    """Those that have no cached pass. Says how many files that are."""
+    groups = in_groups([path for path in paths if path.endswith(CPP)])
+    singles = alone([path for path in new_files(commit) if with_analyzer and path.endswith(CPP)])
+    linter.find_marks(groups + singles)
+    announce("C++ files by directory", groups)
+    announce(f"C++ files alone, changed since {commit}" if commit else "C++ files alone", singles)
+    return [unit for unit in groups + singles if not unit.has_passed()]
 
 
 def main(include: str, commit: str | None = None, *, with_analyzer: bool) -> int:
     os.environ["CPLUS_INCLUDE_PATH"] = f"{LUA_HEADERS}:{GRADING_MODULE}"
-    paths = new_files(commit)
-    which = f" that differ from {commit}" if commit else ""
-    print(f"lint: new files{which}: {len(paths)}", flush=True)
-    headers = [path for path in new_files(None) if path.endswith(".h")]
-    cpp = [path for path in paths if path.endswith(CPP)]
-    scripts = [path for path in paths if path.endswith(SCRIPTS)]
+    paths = new_files(None)
+    linter = Linter(os.path.abspath(include), [path for path in paths if path.endswith(".h")])
+    units = cpp_units(linter, paths, commit, with_analyzer)
+    others = [path for path in paths if not path.endswith(CPP)]
+    print(f"lint: Python, JavaScript and TypeScript files: {len(others) or 'none'}", flush=True)
     failed = False
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        of_cpp = Linter(os.path.abspath(include), headers).lint(cpp, pool, with_analyzer)
-        of_python = pool.map(findings, python_commands(paths))
-        for said in itertools.chain(of_cpp, of_python, pool.map(eslint, [scripts])):
+        for said in itertools.chain(
+                pool.map(eslint, [[path for path in others if path.endswith(SCRIPTS)]]),
+                pool.map(findings, python_commands(others)), pool.map(linter.check, units)):
             print(said, end="", flush=True)
             failed = failed or said != ""
-    print("lint: correct the findings above" if failed else "lint: no findings")
+    if failed:
+        again = "./dev test house/lint_with_the_analyzer" if with_analyzer else "./dev lint"
+        print("lint: correct the findings above, then run:",
+              f"./dev lint {commit}" if commit else again)
+    else:
+        print("lint: no findings" if units or others else "lint: no file was examined")
     return 1 if failed else 0
 
 

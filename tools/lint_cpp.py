@@ -1,36 +1,49 @@
 """Runs every check of .clang-tidy on C++ files, and remembers clean results.
 
-Parsing the standard library and GoogleTest takes most of the time, so the checks read many files
-as one translation unit. The static analyzer reads each file alone: it begins at no function of an
-included file, and a missing #include shows only then. It runs in its shallow mode, which follows
-only small calls: the deep one takes about 20 s a file. Even so it is slow, and CI leaves it out.
+Parsing the standard library and GoogleTest takes most of the time, so the checks read the files of
+a directory as one translation unit. They always read all of them, since a finding may depend on the
+others. The static analyzer reads a file alone: it begins at no function of an included file, and a
+missing #include shows only then. It runs in its shallow mode, which follows only small calls: the
+deep one takes about 20 s a file.
 """
 
 from __future__ import annotations
 
-import concurrent.futures
 import contextlib
+import dataclasses
 import functools
 import hashlib
 import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
-from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TIDY = "clang-tidy-22"  # earlier ones also check system headers, which is much slower
 # The build gives these to some sources. Their values do not matter here.
 MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
-# A result depends on these, besides the file and what it includes.
+# A result depends on these, besides the files and what they include.
 SETTINGS = (".clang-tidy", "tools/lint_cpp.py", "tools/lint_exempt.txt")
 NO_ANALYZER = "-clang-analyzer-*"  # clang-tidy appends this to the checks of .clang-tidy
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=25000"]
-SOURCES_OF_A_UNIT = 24  # more would take gigabytes of memory
 
 Command = list[str]
+
+
+@dataclasses.dataclass
+class Unit:
+    """Files that clang-tidy reads together."""
+
+    paths: list[str]
+    checks: str
+    # This file exists if the checks have passed with the same inputs. None: these are unknown.
+    mark: pathlib.Path | None = None
+
+    def has_passed(self) -> bool:
+        return self.mark is not None and os.path.exists(self.mark)
 
 
 def run(command: Command) -> subprocess.CompletedProcess[str]:
@@ -52,31 +65,35 @@ def digest(path: str) -> str:
     return hashlib.sha256((ROOT / path).read_bytes()).hexdigest()
 
 
-def analyzer_checks() -> str:
-    return ",".join(["-*", *re.findall(r"clang-analyzer-\S+", run([TIDY, "--list-checks"]).stdout)])
-
-
-def unit_of(path: str) -> str:
-    """Files with the same answer are read together."""
-    if re.search(r"\bint main\(", (ROOT / path).read_text("utf-8", errors="replace")):
+def group_of(path: str) -> str:
+    """The directory, which below src/ includes its subdirectories. A program stands alone."""
+    text = (ROOT / path).read_text("utf-8", errors="replace")
+    if re.search(r"\bint (main|LLVMFuzzerTestOneInput)\(", text):
         return path
-    if not path.startswith("src/"):
-        return os.path.dirname(path)
-    return "tests of src" if re.search(r"_test(_support)?\.|/simulator/", path) else "src"
+    folders = path.split("/")[:-1]
+    return "/".join(folders[:2] if path.startswith("src/") else folders)
 
 
-def units(paths: list[str]) -> list[list[str]]:
-    """The largest first. Headers do not count: the sources beside them include them anyway."""
-    together: dict[str, list[list[str]]] = {}
-    for path in paths:
-        batches = together.setdefault(unit_of(path), [[]])
-        # Each fuzzer defines the same function, and a unit that does not compile is read again.
-        fuzzers = sum(each.endswith("_fuzz.cpp") for each in (*batches[-1], path))
-        if sum(each.endswith(".cpp") for each in batches[-1]) == SOURCES_OF_A_UNIT or fuzzers > 1:
-            batches.append([])
-        batches[-1].append(path)
-    return sorted((unit for batches in together.values() for unit in batches),
-                  key=len, reverse=True)
+def is_test(path: str) -> bool:
+    return re.search(r"_test(_support)?\.|/simulator/", path) is not None
+
+
+def in_groups(paths: list[str]) -> list[Unit]:
+    """The largest first. In each the tests come last, so that no source sees their names."""
+    groups: dict[str, list[str]] = {}
+    for path in sorted(paths, key=is_test):
+        groups.setdefault(group_of(path), []).append(path)
+    return [Unit(group, NO_ANALYZER) for group in sorted(groups.values(), key=len, reverse=True)]
+
+
+def alone(paths: list[str]) -> list[Unit]:
+    analyzer = re.findall(r"clang-analyzer-\S+", run([TIDY, "--list-checks"]).stdout)
+    return [Unit([path], ",".join(["-*", *analyzer])) for path in paths]
+
+
+def source_of(paths: list[str]) -> str:
+    return "".join(f'#include "{ROOT / path}"  // NOLINT(bugprone-suspicious-include)\n'
+                   for path in paths)
 
 
 class Linter:
@@ -86,7 +103,6 @@ class Linter:
         self.include = include
         self.headers = headers
         self.version = run([TIDY, "--version"]).stdout
-        self.inputs: dict[str, str | None] = {}
         cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
         self.cache = pathlib.Path(cache, "raftlab", "lint")
 
@@ -94,32 +110,34 @@ class Linter:
         return ["-x", "c++-header" if path.endswith(".h") else "c++", "-std=c++23", "-Isrc", "-I.",
                 "-isystem", self.include, *(f'-DRAFTLAB_{name}="x"' for name in MACROS)]
 
-    def inputs_of(self, path: str) -> str | None:
-        """All that a result depends on, equal in each checkout. None if an include is missing."""
-        done = run(["clang++-22", "-M", "-w", *self.flags(path), path])
-        words = re.findall(r"(?:\\ |[^\s\\])+", done.stdout.partition(": ")[2])
-        files = [*SETTINGS, *(word.replace("\\ ", " ") for word in words)]
-        if done.returncode != 0 or not words or not all((ROOT / each).is_file() for each in files):
-            return None
-        return self.version + "".join(f"{each.removeprefix(self.include)} {digest(each)}\n"
-                                      for each in files)
+    def scan(self, units: list[Unit]) -> dict[int, list[str]]:
+        """The files that each unit reads, by its index. One that misses an include is left out."""
+        # The scanner looks for clang's own headers beside the compiler.
+        compiler = os.path.realpath(shutil.which("clang++-22") or "clang++-22")
+        with tempfile.TemporaryDirectory() as folder:
+            commands = []
+            for index, unit in enumerate(units):
+                main = f"{folder}/{index}.cpp"
+                pathlib.Path(main).write_text(source_of(unit.paths), "utf-8")
+                commands.append({"directory": str(ROOT), "file": main, "arguments": [
+                    compiler, "-w", *self.flags(main), "-c", main, f"-o{index}.o"]})
+            database = pathlib.Path(folder, "compile_commands.json")
+            database.write_text(json.dumps(commands), "utf-8")
+            rules = subprocess.run(["clang-scan-deps-22", f"-compilation-database={database}"],
+                                   capture_output=True, text=True, check=False).stdout
+        return {int(index): [word.replace("\\ ", " ")
+                             for word in re.findall(r"(?:\\ |[^\s\\])+", files)[1:]]
+                for index, files in re.findall(r"^(\d+)\.o:(.*)", rules.replace("\\\n", ""), re.M)}
 
-    def mark(self, path: str, checks: str) -> pathlib.Path | None:
-        """The file that exists if these checks have found nothing with the same inputs."""
-        inputs = self.inputs[path]
-        if inputs is None:
-            return None
-        return self.cache / hashlib.sha256(f"{checks}\n{inputs}".encode()).hexdigest()
-
-    def unchecked(self, paths: list[str], checks: str) -> list[str]:
-        return [path for path in paths
-                if not ((mark := self.mark(path, checks)) and os.path.exists(mark))]
-
-    def remember(self, path: str, checks: str) -> None:
-        if mark := self.mark(path, checks):
-            with contextlib.suppress(OSError):  # without a cache, the next run only takes longer
-                self.cache.mkdir(parents=True, exist_ok=True)
-                mark.touch()
+    def find_marks(self, units: list[Unit]) -> None:
+        """A mark's name stands for all that a result depends on, and is equal in each checkout."""
+        for index, files in (self.scan(units) if units else {}).items():
+            unit = units[index]
+            with contextlib.suppress(OSError):
+                inputs = [(each.removeprefix(self.include).removeprefix(str(ROOT)), digest(each))
+                          for each in (*SETTINGS, *files)]
+                key = json.dumps([self.version, unit.checks, unit.paths, inputs])
+                unit.mark = self.cache / hashlib.sha256(key.encode()).hexdigest()
 
     def tidy(self, paths: list[str], checks: str) -> str:
         if all(path.startswith("tests/released/") for path in paths):
@@ -128,31 +146,27 @@ class Linter:
         # As one regular expression, these names would take clang-tidy minutes.
         shown = json.dumps([{"name": path} for path in self.headers + paths])
         with tempfile.NamedTemporaryFile("w", suffix=".cpp", encoding="utf-8") as unit:
-            unit.writelines(f'#include "{ROOT / path}"  // NOLINT(bugprone-suspicious-include)\n'
-                            for path in paths)
+            unit.write(source_of(paths))
             unit.flush()
             main = paths[0] if len(paths) == 1 else unit.name
             return findings([TIDY, "--quiet", "--config-file=.clang-tidy", f"--checks={checks}",
                              "--header-filter=.*", f"--line-filter={shown}", main, "--",
                              *self.flags(main), *SHALLOW])
 
-    def check(self, paths: list[str], checks: str) -> str:
+    def tidy_or_split(self, paths: list[str], checks: str) -> str:
+        """Files that do not compile together are read in two parts: they may define one name."""
         said = self.tidy(paths, checks)
-        if "[clang-diagnostic-error]" in said and len(paths) > 1:
-            # Two files may define one name.
-            half = len(paths) // 2
-            return self.check(paths[:half], checks) + self.check(paths[half:], checks)
-        if not said:
-            for path in paths:
-                self.remember(path, checks)
-        return said
+        if "[clang-diagnostic-error]" not in said or len(paths) == 1:
+            return said
+        sources = sum(not is_test(path) for path in paths)
+        cut = sources if 0 < sources < len(paths) else len(paths) // 2
+        return self.tidy_or_split(paths[:cut], checks) + self.tidy_or_split(paths[cut:], checks)
 
-    def lint(self, paths: list[str], pool: concurrent.futures.Executor,
-             with_analyzer: bool) -> Iterator[str]:
-        """What each run of clang-tidy finds. The long runs begin first."""
-        self.inputs = dict(zip(paths, pool.map(self.inputs_of, paths)))
-        runs = [(unit, NO_ANALYZER) for unit in units(self.unchecked(paths, NO_ANALYZER))]
-        if with_analyzer:
-            analyzer = analyzer_checks()
-            runs += [([path], analyzer) for path in self.unchecked(paths, analyzer)]
-        return pool.map(lambda each: self.check(*each), runs)
+    def check(self, unit: Unit) -> str:
+        """The findings. If there are none, that is remembered."""
+        said = self.tidy_or_split(unit.paths, unit.checks)
+        if not said and unit.mark:
+            with contextlib.suppress(OSError):  # without a cache, the next run only takes longer
+                self.cache.mkdir(parents=True, exist_ok=True)
+                unit.mark.touch()
+        return said

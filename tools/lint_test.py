@@ -119,7 +119,7 @@ class Findings(unittest.TestCase):
         self.write("src/new.cpp", '#include "old.h"\nint share() { return 6 / parts(); }\n')
         self.expect(0, "no findings")
         first = marks()
-        self.expect(0, "no findings")
+        self.expect(0, "(?s)0 to check, 1 with a cached pass.*no file was examined")
         self.assertTrue(first)
         self.assertEqual(marks(), first)
 
@@ -133,14 +133,14 @@ class Findings(unittest.TestCase):
 
     def test_a_test_needs_no_types(self):
         self.write("new_test.py", UNTYPED)
-        self.expect(0, "new files: 1\nlint: no findings")
+        self.expect(0, "files: 1\nlint: no findings")
 
     def test_exempt_files_are_left_alone_also_where_a_new_one_includes_them(self):
         self.write("src/old.cpp", UNCHECKED_RESULT)
         self.write("src/old.h", UNCHECKED_RESULT)
         self.write("old.py", UNUSED_IMPORT)
         self.write("src/new.cpp", '#include "old.h"\n')
-        self.expect(0, "new files: 1\nlint: no findings")
+        self.expect(0, "(?s)by directory: 1 to check.*no findings")
 
     def test_new_scripts_are_linted_with_the_globals_of_their_place(self):
         # One test, since each small repository installs ESLint anew.
@@ -167,12 +167,21 @@ class Findings(unittest.TestCase):
         with mock.patch.dict(os.environ, PATH=str(programs)):
             self.expect(1, "without node and npm.*apt-get install nodejs npm")
 
-    def test_with_a_commit_only_what_differs_is_linted(self):
+    def test_a_new_file_changes_no_other_group(self):
+        for name in ("a/one", "b/two", "b/room/three"):
+            self.write(f"src/{name}.cpp", "")
+        self.expect(0, "by directory: 3 to check, 0 with", "--no-analyzer")
+        self.write("src/a/four.cpp", "")
+        self.expect(0, "by directory: 2 to check, 2 with", "--no-analyzer")
+
+    def test_a_commit_only_limits_what_is_compiled_alone(self):
+        self.write("src/new.cpp", DIVISION)
+        self.commit()
+        self.expect(0, "alone, changed since HEAD: none", "HEAD")
+        self.expect(1, "(?s)DivideZero.*then run: ./dev lint HEAD~", "HEAD~")
         self.write("new_test.py", UNUSED_IMPORT)
         self.commit()
-        self.expect(0, "differ from HEAD: 0", "HEAD")
-        self.expect(1, "F401", "HEAD~")
-        self.expect(1, "F401")
+        self.expect(1, "F401", "HEAD")
         self.expect(2, "git diff failed.*nonsense", "nonsense")
 
 
