@@ -49,15 +49,19 @@ raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requ
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
 raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
 set(lint tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+# `./dev test --all` lints first, so this finds cached passes. Without the linters, it is the skip.
 raftlab_script_test(NAME house/lint SLOW COMMAND ${lint} --no-analyzer)
 raftlab_script_test(NAME house/lint_with_the_analyzer THOROUGH COMMAND ${lint})
 if(TEST house/lint)
-  # They keep all processors busy for minutes: beside them, other tests would run out of time.
-  set_tests_properties(house/lint PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
+  set_tests_properties(house/lint PROPERTIES TIMEOUT 3600)
+  # It keeps all processors busy for minutes: beside it, other tests would run out of time.
   set_tests_properties(house/lint_with_the_analyzer PROPERTIES RUN_SERIAL ON TIMEOUT 7200)
 endif()
 raftlab_script_test(
   NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
+raftlab_script_test(NAME house/check_refuses SLOW
+                    COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/check_test.py)
+raftlab_script_test(NAME house/nightly WAITS COMMAND ${RAFTLAB_PYTHON} tools/nightly_test.py)
 raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
 raftlab_script_test(
   NAME house/install SLOW NEEDS ${product}
@@ -191,7 +195,8 @@ function(raftlab_found_test name)
     NAME ${name} ${found_UNPARSED_ARGUMENTS} NEEDS ${needs}
     COMMAND ${RAFTLAB_PYTHON} tests/run.py --build "${PROJECT_BINARY_DIR}" ${places} ${found_RUN})
   if(found_TIMEOUT AND TEST ${name})
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${found_TIMEOUT})
+    # The longest tests begin first.
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${found_TIMEOUT} COST ${found_TIMEOUT})
   endif()
 endfunction()
 

@@ -324,7 +324,8 @@ class Dev(Checkout):
         self.with_tests(good="", bad="five")
         told = run(self.root / "dev", "test", "--standard")
         self.assertEqual(told.returncode, 1, told.stderr)
-        self.assertRegex(told.stdout, r"\nFAILED: bad\nleft out: .*\n1 passed, 1 failed\n$")
+        self.assertRegex(told.stdout, r"\nFAILED: bad\n.*: RAFTLAB_EFFORT=\d+ ./dev test '\^bad\$'"
+                                      r"\nleft out: .*\n1 passed, 1 failed\n$")
         self.assertIn("one <five>", told.stdout)
         told = run(self.root / "dev", "test", "go+d")
         self.assertEqual(told.returncode, 0)
@@ -360,11 +361,16 @@ class Dev(Checkout):
             {"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
             for name in ("release", "sanitizers", "threads")]}))
         dev = self.root / "dev"
-        for command in ((dev, "test", "--all"), (dev, "check"), ("env", "CI=true", dev, "test")):
+        self.write("tools/lint.py", "raise SystemExit(1)\n")
+        self.assertEqual(run(dev, "test", "--all").stdout, "0 passed, 1 failed\n")
+        self.assertFalse((self.root / "build/release/good").exists())
+        self.write("tools/lint.py", "")
+        for command in ((dev, "test", "--all"), ("env", "CI=true", dev, "test")):
             self.assertRegex(run(*command).stdout,
                              r"^left out: .*; \./dev test --thorough runs .*\n6 passed, 0 failed")
         self.assertEqual(run(dev, "test", "--thorough").stdout,
                          "left out: nothing\n9 passed, 0 failed\n")
+        self.assertIn("\n1 passed, 0 failed", run(dev, "thorough", "threads", "o").stdout)
         self.assertIn("\n1 passed, 0 failed", run("env", "CI=true", dev, "test", "--quick").stdout)
 
 

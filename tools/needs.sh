@@ -51,6 +51,7 @@ clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
 clang llvm-19              llvm-symbolizer-19       the symbolizer of LLVM 19
 format clang-format-19    clang-format-19          clang-format 19
 lint  clang-tidy-22       clang-tidy-22            clang-tidy 22
+lint  clang-tools-22      clang-scan-deps-22       clang-scan-deps 22
 lint  libclang-rt-22-dev  $FUZZER_HEADER           the libFuzzer headers of clang 22
 lint  python3-flake8      module:flake8            flake8
 lint  python3-mypy        module:mypy              mypy
@@ -64,7 +65,7 @@ lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
 bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 codemirror npm            npm                      npm
-dev   ccache              ccache                   ccache
+cache ccache              ccache                   ccache
 dev   strace              strace                   strace
 dev   shellcheck          shellcheck               ShellCheck
 dev   parallel            parallel                 GNU parallel

@@ -104,6 +104,14 @@ def cases_of(path, out):
         return [ElementTree.fromstring('<testcase name="ctest" status="fail"/>')]
 
 
+def command_for(name: str, folder: pathlib.Path) -> str:
+    """Repeats a test of this build. Its seeds follow from the effort, which ./dev has noted."""
+    noted = folder / "effort"
+    effort = f"RAFTLAB_EFFORT={noted.read_text('utf-8').strip()} " if noted.exists() else ""
+    subcommand = "test" if folder.name == "release" else "sanitize"
+    return f"{effort}./dev {subcommand} '^{name.replace('+', '[+]')}$'"
+
+
 def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=False):
     """Prints what did not pass or was left out, and last the counts. Returns the exit code."""
     cases = [(path, case) for path in paths for case in cases_of(path, out)]
@@ -114,7 +122,9 @@ def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=Fals
         has_passed, skips, failure = outcome(case)
         passed += has_passed
         if failure:
-            failed.append(prefix + failure)
+            name = case.get("name")
+            again = "" if name == "ctest" else f"\n  to repeat it: {command_for(name, path.parent)}"
+            failed.append(prefix + failure + again)
         for name, reason in skips:
             if in_ci and not may_skip(name, build, has_systemd):
                 failed.append(f"{prefix}{name}: skipped, and not in tools/{ALLOWED_SKIPS.name}: "

@@ -22,6 +22,10 @@ SKIPPED_SCRIPT = ('<testcase name="house/x" status="notrun">'
 DISABLED = '<testcase name="raft/A.E" status="disabled"><system-out/></testcase>'
 
 
+def again(name, subcommand="test"):
+    return f"  to repeat it: ./dev {subcommand} '^{name}$'"
+
+
 def ended(name, output, status="run"):
     """A test with this output. `notrun`: it has exited with 77."""
     note = '<skipped message="SKIP_RETURN_CODE=77"/>' if status == "notrun" else ""
@@ -44,8 +48,8 @@ def summary(*cases, code=0, build="release", **options):
 class Summary(unittest.TestCase):
     def test_the_last_line_counts(self):
         self.assertEqual(summary(PASSED, PASSED), (0, ["2 passed, 0 failed"]))
-        self.assertEqual(
-            summary(PASSED, FAILED, code=8), (1, ["FAILED: raft/A.C", "1 passed, 1 failed"]))
+        self.assertEqual(summary(PASSED, FAILED, code=8),
+                         (1, ["FAILED: raft/A.C", again("raft/A.C"), "1 passed, 1 failed"]))
 
     def test_what_was_skipped_says_why(self):
         self.assertEqual(
@@ -56,7 +60,8 @@ class Summary(unittest.TestCase):
     def test_a_test_without_program_has_failed(self):
         self.assertEqual(
             summary(PASSED, MISSING, code=8),
-            (1, ["FAILED: sim_test_NOT_BUILT: Unable to find executable", "1 passed, 1 failed"]))
+            (1, ["FAILED: sim_test_NOT_BUILT: Unable to find executable",
+                 again("sim_test_NOT_BUILT"), "1 passed, 1 failed"]))
 
     def test_a_run_that_left_nothing_has_failed(self):
         code, lines = summary(code=8)
@@ -80,7 +85,8 @@ class Summary(unittest.TestCase):
             out = io.StringIO()
             self.assertEqual(test_report.summary(8, paths, out), 1)
         self.assertEqual(out.getvalue().splitlines(),
-                         ["FAILED: raft/A.C", "FAILED: other: raft/A.C", "2 passed, 2 failed"])
+                         ["FAILED: raft/A.C", again("raft/A.C"), "FAILED: other: raft/A.C",
+                          again("raft/A.C", "sanitize"), "2 passed, 2 failed"])
 
 
 class Skips(unittest.TestCase):
@@ -97,7 +103,8 @@ class Skips(unittest.TestCase):
 
     def test_a_script_that_fails_tells_its_skips_too(self):
         self.assertEqual(summary(ended("server/x", self.TWO, "fail"), code=8),
-                         (1, [*self.TOLD, "FAILED: server/x", "0 passed, 1 failed, 2 skipped"]))
+                         (1, [*self.TOLD, "FAILED: server/x", again("server/x"),
+                              "0 passed, 1 failed, 2 skipped"]))
 
     def test_a_googletest_that_ctest_takes_for_a_pass_is_skipped(self):
         none = "[==========] 1 test ran.\n[  PASSED  ] 0 tests.\n"

@@ -1,0 +1,184 @@
+"""Looks for new faults for a given time (docs/testing.md).
+
+usage: nightly.py SECONDS
+
+The simulators and torment get new seeds for a third of the time. The other jobs of nightly_jobs.py
+get the rest, least recently run first. Exit code 1: a job has failed, or none has passed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import enum
+import itertools
+import json
+import os
+import pathlib
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import nightly_jobs
+from nightly_jobs import ROOT
+
+GRACE = 20  # seconds in which an interrupted job may clean up
+SEEDS_OF_A_BATCH = 1000
+INCONCLUSIVE = 3  # torment's exit code
+
+
+class Outcome(enum.Enum):
+    """In the order of the summary."""
+
+    PASSED = "passed"
+    NOT_REACHED = "not reached"
+    UNFINISHED = "unfinished"
+    SKIPPED = "skipped"
+    FAILED = "failed"
+
+
+class Job:
+    """A running command, in a process group of its own."""
+
+    def __init__(self, command: str, log: pathlib.Path) -> None:
+        self.command = command
+        self.log = log
+        self.began = time.monotonic()
+        with log.open("wb") as output:
+            # With CI=true, a skip would be a failure.
+            self.child = subprocess.Popen(
+                ["bash", "-c", command], cwd=ROOT, env={**os.environ, "CI": ""},
+                stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+
+    def lines(self) -> list[str]:
+        return self.log.read_text("utf-8", "replace").splitlines()
+
+    def wait(self, deadline: float) -> Outcome:
+        try:
+            code = self.child.wait(max(0, deadline - time.monotonic()))
+        except subprocess.TimeoutExpired:
+            # A test that has failed counts, although ctest has not run all.
+            has_failed = any("***" in line and " Test " in line for line in self.lines())
+            return Outcome.FAILED if has_failed else Outcome.UNFINISHED
+        if code == INCONCLUSIVE and " torment " in self.command:
+            return Outcome.SKIPPED
+        if code != 0:
+            return Outcome.FAILED
+        has_run_none = any(line.startswith("0 passed") for line in self.lines()[-1:])
+        return Outcome.SKIPPED if has_run_none else Outcome.PASSED
+
+    def stop(self) -> None:
+        """As Ctrl-C does, so that tests stop their servers and unmount their disks."""
+        end = time.monotonic() + GRACE
+        with contextlib.suppress(ProcessLookupError):  # the group is empty
+            os.killpg(self.child.pid, signal.SIGINT)
+            while time.monotonic() < end:
+                self.child.poll()
+                os.killpg(self.child.pid, 0)
+                time.sleep(0.05)
+            os.killpg(self.child.pid, signal.SIGKILL)
+        self.child.wait()
+
+
+class Night:
+    def __init__(self, seconds: float, logs: pathlib.Path) -> None:
+        self.deadline = time.monotonic() + seconds
+        self.logs = (logs / f"{number}.log" for number in itertools.count(1))
+        self.outcomes: dict[str, Outcome] = {}
+
+    def seconds_left(self) -> float:
+        return max(0, self.deadline - time.monotonic())
+
+    def run(self, *commands: str) -> bool:
+        """Runs these side by side, until the deadline at most. Returns whether all have passed."""
+        if not self.seconds_left():
+            self.outcomes |= dict.fromkeys(commands, Outcome.NOT_REACHED)
+            return False
+        self.outcomes |= dict.fromkeys(commands, Outcome.UNFINISHED)
+        print(*(f"running: {command}" for command in commands), sep="\n", flush=True)
+        jobs = [Job(command, next(self.logs)) for command in commands]
+        try:
+            for job in jobs:
+                self.record(job, job.wait(self.deadline))
+        except KeyboardInterrupt:
+            self.deadline = 0
+        finally:
+            for job in jobs:
+                job.stop()
+        return all(self.outcomes[command] == Outcome.PASSED for command in commands)
+
+    def record(self, job: Job, outcome: Outcome) -> None:
+        self.outcomes[job.command] = outcome
+        skips = [line for line in job.lines() if line.startswith("skipped: ")]
+        for line in job.lines()[-40:] if outcome == Outcome.FAILED else skips:
+            print(f"  | {line}")
+        print(f"  {outcome.value} after {time.monotonic() - job.began:.0f} s; its output is in "
+              f"{os.path.relpath(job.log)}", flush=True)
+
+    def search(self, seed: int) -> None:
+        """Gives the simulators and torment the seeds from this one on."""
+        if not self.run(nightly_jobs.BUILD) and self.seconds_left():
+            print("no new seeds are tried, since that has failed")
+            return
+        share = max(1, int(self.seconds_left() / 15))
+        self.run(nightly_jobs.hunt(seed, share))
+        self.run(nightly_jobs.torment(seed, max(60, share)))  # a minute covers each kind of fault
+        batches = (nightly_jobs.node_seeds(first, SEEDS_OF_A_BATCH)
+                   for first in itertools.count(seed, SEEDS_OF_A_BATCH))
+        end = time.monotonic() + 3 * share
+        while self.run(*itertools.islice(batches, len(os.sched_getaffinity(0)))):
+            if time.monotonic() > end:
+                break
+
+    def rotate(self, commands: list[str], record: pathlib.Path) -> None:
+        """Runs the least recently run first. `record` keeps when each had its turn."""
+        turns = read_turns(record)
+        for place, command in enumerate(sorted(commands, key=lambda each: turns.get(each, 0))):
+            self.run(command)
+            outcome = self.outcomes[command]
+            # An unfinished job begins the next night, but one that fits into none must not block.
+            if outcome != Outcome.NOT_REACHED and (outcome != Outcome.UNFINISHED or place == 0):
+                turns[command] = time.time()
+                record.parent.mkdir(parents=True, exist_ok=True)
+                record.write_text(json.dumps(turns, indent=1), "utf-8")
+
+    def summary(self) -> int:
+        """Names each job that has not passed, by the command that repeats it. The exit code."""
+        jobs = {outcome: [command for command, its in self.outcomes.items() if its == outcome]
+                for outcome in Outcome}
+        for outcome, commands in jobs.items():
+            for command in commands if outcome != Outcome.PASSED else ():
+                print(f"{outcome.value}: {command}")
+        if not jobs[Outcome.PASSED] and not jobs[Outcome.FAILED]:
+            print("nightly: nothing was examined; give it more minutes")
+        print("nightly:", ", ".join(f"{len(each)} {its.value}" for its, each in jobs.items()))
+        return 1 if jobs[Outcome.FAILED] or not jobs[Outcome.PASSED] else 0
+
+
+def read_turns(record: pathlib.Path) -> dict[str, float]:
+    """Without a readable record, the rotation starts anew."""
+    try:
+        return {job: float(at) for job, at in dict(json.loads(record.read_bytes())).items()}
+    except (OSError, ValueError, TypeError):
+        return {}
+
+
+def main(seconds: int) -> int:
+    # A shell that starts this in the background has it ignore SIGINT, and the jobs would, too.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.default_int_handler)
+    logs = ROOT / "build" / "nightly"
+    shutil.rmtree(logs, ignore_errors=True)
+    logs.mkdir(parents=True)
+    night = Night(seconds - GRACE - 5, logs)
+    commands = nightly_jobs.in_rotation()
+    night.search(random.randrange(10**6, 10**12))
+    cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    night.rotate(commands, pathlib.Path(cache, "raftlab", "nightly.json"))
+    return night.summary()
+
+
+if __name__ == "__main__":
+    sys.exit(main(int(sys.argv[1])))
