@@ -81,6 +81,12 @@ def check_data(commands, prefix, _compiler, scratch):
     yield from check_schema(prefix / "share/doc/raftlab/docs/trace.schema.json", facts)
 
 
+def check_headers(names, prefix, _compiler, _scratch):
+    for name in names.read_text("utf-8").split():
+        if not (prefix / "include" / name).is_file():
+            yield f"<{name}> is not installed"
+
+
 class Installed(unittest.TestCase):
     def check_releases(self, name, check):
         """`check` gets the file or folder with this name, of each release that has one."""
@@ -99,6 +105,11 @@ class Installed(unittest.TestCase):
     def test_data(self):
         """Runs the command lines of each release on its files, and compares the JSON facts."""
         self.check_releases("commands.json", check_data)
+
+    @mark(needs=("raftlab", "raftlab_runtime", "installation"))
+    def test_headers(self):
+        """Looks for each header that a release installed."""
+        self.check_releases("headers.txt", check_headers)
 
     @mark(tier=SLOW)
     def test_bytes(self):

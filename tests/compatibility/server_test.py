@@ -16,9 +16,9 @@ import urllib.request
 
 from compatibility.support import (CORRECT, RELEASES, broken_promises, fits, json_lines,
                                    releases_with, run)
-from server.support.servers import PROGRAM, Server, ServerTest, needs
+from server.support.servers import PROGRAM, Client, Server, ServerTest, listens, needs
 from support.marks import mark
-from support.process import PATIENCE
+from support.process import PATIENCE, until
 
 MARK = mark(needs=("raftlab-server",), computes=False)
 
@@ -62,9 +62,19 @@ class Released(ServerTest):
                         "subjectAltName=IP:127.0.0.1", "-keyout", "key.pem", "-out", "cert.pem"],
                        cwd=self.folder, check=True, capture_output=True)
 
+    def port_of(self, name):
+        return int(self.addresses[name].split(":")[1])
+
+    def reply(self, name, words):
+        """The name is that of a server, or of a further port, which may still be closed."""
+        if name in self.servers:
+            return self.servers[name].call(*words)
+        until(lambda: listens(self.port_of(name)), f"the port ${name}")
+        with Client(self.port_of(name)) as client:
+            return client.call(*words)
+
     def start(self, step):
-        port = int(self.addresses[step["start"]].split(":")[1])
-        server = Server(self, port, [PROGRAM, *shlex.split(step["run"])])
+        server = Server(self, self.port_of(step["start"]), [PROGRAM, *shlex.split(step["run"])])
         if step.get("secured"):
             server.password = (self.folder / "password").read_text("utf-8").strip()
             server.tls = ssl.create_default_context(cafile=self.folder / "cert.pem")
@@ -81,10 +91,12 @@ class Released(ServerTest):
             wrong = "".join(wrong_replies(self.servers[step["at"]], self.folder / step["holds"]))
             return subprocess.CompletedProcess([], 1 if wrong else 0, wrong, "")
         if "call" in step:
-            output = str(self.servers[step["at"]].call(*step["call"]))
+            output = str(self.reply(step["at"], step["call"]))
         elif "get" in step:
             direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-            with direct.open(f"http://{step['get']}", timeout=PATIENCE) as response:
+            headers = {"Host": step["host"]} if "host" in step else {}
+            request = urllib.request.Request(f"http://{step['get']}", headers=headers)
+            with direct.open(request, timeout=PATIENCE) as response:
                 output = response.read().decode()
         else:
             log = self.servers[step["log"]].run.log.read_text("utf-8")

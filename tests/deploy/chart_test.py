@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import unittest
 
+from compatibility.support import CORRECT, fits, releases_with
 from deploy.support.helm import CHART, installed
 from support import manual, programs
 from support.marks import SLOW, mark
@@ -26,9 +27,9 @@ def helm(*words, image="image.repository=raftlab"):
                           env={"KUBECONFIG": os.devnull}, capture_output=True, check=False)
 
 
-def render(values, flag="--set"):
+def render(values, flag="--set", **options):
     """The objects by their kind."""
-    done = helm("template", "store", CHART, flag, values)
+    done = helm("template", "store", CHART, flag, values, **options)
     assert done.returncode == 0, done.stderr
     return {each["kind"]: each for each in yaml.safe_load_all(done.stdout) if each}
 
@@ -36,6 +37,14 @@ def render(values, flag="--set"):
 def settings(objects):
     annotations = objects["StatefulSet"]["spec"]["template"]["metadata"]["annotations"]
     return dict(re.findall("(.*) = (.*)", annotations["raftlab/settings"]))
+
+
+def has_part(value, part):
+    """Whether the value, or one within it, fits the pattern or contains the text."""
+    if isinstance(value, (dict, list)):
+        inner = value.values() if isinstance(value, dict) else value
+        return fits(value, part) or any(has_part(each, part) for each in inner)
+    return isinstance(part, str) and part in str(value)
 
 
 class Chart(unittest.TestCase):
@@ -55,6 +64,19 @@ class Chart(unittest.TestCase):
         chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
         self.assertEqual((chart["version"], chart["appVersion"]), (version, version))
         self.assertIn(f"$IMAGE:{version}", manual.page("server/kubernetes"))
+
+    def test_the_values_of_each_release_keep_their_effects(self):
+        for release in releases_with("helm"):
+            objects = render(release / "helm/values.yaml", "--values", image="")
+            promised = yaml.safe_load((release / "helm/objects.yaml").read_text("utf-8"))
+            advice = f"release {release.name}. {CORRECT}"
+            self.assertFalse(objects.keys() & promised["absent"], advice)
+            for found, wanted in ((settings(objects), promised["settings"]),
+                                  (objects["StatefulSet"]["spec"], promised["immutable"])):
+                self.assertEqual({key: found.get(key) for key in wanted}, wanted, advice)
+            missing = [(kind, part) for kind, parts in promised["parts"].items()
+                       for part in parts if not has_part(objects.get(kind), part)]
+            self.assertEqual(missing, [], advice)
 
     def test_options_add_their_objects(self):
         usual, full = render(""), render(ALL_OPTIONS)
