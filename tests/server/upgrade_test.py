@@ -1,19 +1,18 @@
-"""Upgrades clusters of the latest real release, which it builds from git's history."""
+"""Upgrades clusters of recent real releases, which it builds from git's history."""
 
 from server.support.rescue import RescueTest, files_of, run
 from server.support.servers import PROGRAM
 from server.support.upgrade import Upgrade
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 from support.process import until
 
-# Its first run builds that release, on all processors.
+# Its first run builds a release, on all processors.
 MARK = mark(tier=SLOW, sanitizers=False, computes=True, timeout=1800)
 
 
-class FromTheLatestRelease(Upgrade, RescueTest):
-    RELEASE = "0.13.0"
-
+class RecentUpgrade(Upgrade):
     def test_a_mixed_cluster_fails_over_from_either_release(self):
+        self.old_version = self.release_version
         cluster = self.old_cluster()
         count = 0
         for upgraded in cluster[:2]:
@@ -28,7 +27,7 @@ class FromTheLatestRelease(Upgrade, RescueTest):
                     self.assertEqual(survivor.call("INCR", "n"), count)
                 self.assertEqual(self.start(victim, victim.command[0]).call("GET", "n"), str(count))
 
-    def test_only_a_rise_of_the_version_closes_the_way_back(self):
+    def test_only_a_version_that_the_release_lacks_closes_the_way_back(self):
         cluster = self.old_cluster()
         last = cluster[2]
         for member in cluster:
@@ -37,10 +36,23 @@ class FromTheLatestRelease(Upgrade, RescueTest):
         self.await_version(cluster, self.new_version)
         self.assertEqual(last.call("SET", "x", 1), "OK")
         last.stop()
-        if self.new_version == self.old_version:
+        if self.new_version == self.release_version:
             self.assertEqual(cluster[0].call("INCR", "x"), 2)
             self.assertEqual(self.start(last, self.old).call("INCR", "x"), 3)
         else:
             before = files_of(last.data)
             self.expect(run(*last.command[1:], executable=self.old), 2, self.refusal())
             self.assertEqual(files_of(last.data), before)
+
+
+class FromTheLatestRelease(RecentUpgrade, RescueTest):
+    RELEASE = "0.14.0"
+
+    def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
+        self.old_version = self.release_version
+        self.check_way_back()
+
+
+@mark(tier=THOROUGH)
+class FromVersion2(RecentUpgrade, RescueTest):
+    RELEASE = "0.13.0"

@@ -13,13 +13,13 @@ import unittest
 
 from support.process import ROOT
 
-COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928"}
+COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928", "0.14.0": "5ee2e9ea"}
 # No optimisation and no symbols, since the build takes far longer than the test.
 OPTIONS = ("-GNinja", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-w",
            "-DCMAKE_EXE_LINKER_FLAGS=-s", "-DRAFTLAB_BUILD_PROGRAM=OFF",
            "-DRAFTLAB_BUILD_RUNTIME=ON", "-DRAFTLAB_BUILD_SERVER=ON")
 # Without optimisation, clang compiles faster than GCC.
-if shutil.which("clang++-19") and "CXX" not in os.environ:
+if shutil.which("clang++-19") and not os.environ.get("CXX"):
     OPTIONS += ("-DCMAKE_CXX_COMPILER=clang++-19",)
 
 

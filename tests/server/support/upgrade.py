@@ -99,7 +99,8 @@ class Load:
 class Upgrade:
     """For a RescueTest that names a RELEASE. `old` is that release's program.
 
-    The version of the store rises if `new_version` is above `old_version`. The programs tell both.
+    The store rises from `old_version` to `new_version`. If the release knows that version already,
+    its members are held one below it.
     """
 
     @classmethod
@@ -108,9 +109,13 @@ class Upgrade:
 
     def setUp(self):
         super().setUp()
-        self.old_version, self.new_version = map(self.known_version, (self.old, PROGRAM))
-        self.assertLessEqual(self.old_version, self.new_version)
-        self.hold = ("--max-version", self.old_version)
+        self.release_version, self.new_version = map(self.known_version, (self.old, PROGRAM))
+        self.assertLessEqual(self.release_version, self.new_version)
+        self.old_version = min(self.release_version, self.new_version - 1)
+
+    @property
+    def hold(self):
+        return "--max-version", self.old_version
 
     def known_version(self, program):
         member = self.start(self.member(), program)
@@ -131,7 +136,7 @@ class Upgrade:
         cluster = Cluster(self.member("--cluster", ",".join(peers), *FLAGS, peer=peer)
                           for peer in peers)
         for member in cluster:
-            self.start(member, self.old)
+            self.start_old(member)
         cluster.leader()
         if self.old_version > 1:  # a new cluster begins with version 1
             self.await_version(cluster, self.old_version)
@@ -141,6 +146,10 @@ class Upgrade:
     def start(member, program, *flags):
         member.command[0] = str(program)
         return member.start(*flags, *(() if "--timeout" in (*member.command, *flags) else PATIENT))
+
+    def start_old(self, member, *flags):
+        is_held = self.old_version < self.release_version
+        return self.start(member, self.old, *flags, *(self.hold if is_held else ()))
 
     def load(self, cluster):
         load = Load(cluster)
@@ -178,7 +187,7 @@ class Upgrade:
         load.goes_on()
 
     def test_pipelines_of_the_load_are_cut(self):
-        member = self.start(self.member(*FLAGS), self.old)
+        member = self.start_old(self.member(*FLAGS))
         load = Load([member])
         before = int(member.info()["raft_commit_index"])
         load.pipeline(member.client(), "count")
@@ -194,7 +203,7 @@ class Upgrade:
         self.check_mixed(cluster, load, behind=[has_snapshot, last])
 
         has_snapshot.stop()
-        self.start(has_snapshot, self.old, "--snapshot-after", "16KiB")
+        self.start_old(has_snapshot, "--snapshot-after", "16KiB")
         until(lambda: inspected(has_snapshot.data)[1]["snapshot"], "a snapshot of the old release")
         has_snapshot.stop()
         self.start(has_snapshot, PROGRAM)
@@ -220,6 +229,9 @@ class Upgrade:
         self.check_data(cluster, load)
 
     def test_while_the_version_is_held_the_way_back_is_open(self):
+        self.check_way_back()
+
+    def check_way_back(self):
         cluster = self.old_cluster()
         load = self.load(cluster)
         for member in cluster:
@@ -229,7 +241,7 @@ class Upgrade:
         self.check_mixed(cluster, load, behind=cluster)
         for member in cluster:
             logged(member, "Saved a snapshot")
-        joiner = self.start(self.member("--join", cluster[0].peer, *FLAGS), self.old)
+        joiner = self.start_old(self.member("--join", cluster[0].peer, *FLAGS))
         self.assertEqual(cluster[0].call("RAFT", "ADD", joiner.peer), 4)
         logged(joiner, "Loaded")
 
@@ -238,7 +250,7 @@ class Upgrade:
             getattr(member, end)()
             found = inspected(member.data)[1]
             self.assertEqual((found["version"], bool(found["snapshot"])), (self.old_version, True))
-            self.start(member, self.old)
+            self.start_old(member)
             load.goes_on()
         load.stop()
         self.check_scripts(load, self.old_version)
@@ -254,7 +266,7 @@ class Upgrade:
         self.start(member, PROGRAM)
         self.await_version([member], self.new_version)
         self.expect(run(*backup), 0)
-        if self.new_version == self.old_version:
+        if self.new_version == self.release_version:
             self.check_restores(file)
         else:
             restore = (*self.plain_member().command[1:], "--restore", file)
