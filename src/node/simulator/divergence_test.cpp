@@ -1,17 +1,17 @@
 // Members whose states differ, on the simulator.
 #include <algorithm>
 
-#include "node/simulator/fixture.h"
+#include "node/simulator/members_fixture.h"
 
 namespace raft::node::simulator::divergence_test {
 namespace {
 
 using testing::HasSubstr;
 
-class Divergence : public Simulated {
+class Divergence : public Members {
  protected:
   void SetUp() override {
-    Simulated::SetUp();
+    Members::SetUp();
     for (SimulatedMember& member : cluster.members) member.mayDiffer = true;
   }
   void corrupt(SimulatedMember& member) {
@@ -83,6 +83,25 @@ TEST_F(Divergence, ARestartThatGetsTheRightStateServesAgain) {
   EXPECT_TRUE(read(wrong));
   timeline.run(1s);
   EXPECT_EQ(leader().status().problem, "");
+}
+
+TEST_F(Divergence, AnEarlierDifferenceDoesNotReturnWhenAWitnessOfTheRepairLeaves) {
+  SimulatedMember& repaired = follower();
+  SimulatedMember& witness = besides(repaired);
+  const std::vector others{&joiner(), &joiner()};
+  for (SimulatedMember* member : others) {
+    member->mayDiffer = true;
+    ASSERT_TRUE(member->start() && votes(*member));
+  }
+  corrupt(repaired);
+  repaired.contents.flaw = 0;
+  for (SimulatedMember* member : others) member->contents.flaw = member->number();
+  ASSERT_TRUE(eventually([&] { return !repaired.knowsItIsWrong(); }));
+  timeline.run(100ms);
+  witness.crash(Crash::Kill);
+  timeline.run(1s);
+  EXPECT_TRUE(write(repaired));
+  for (const SimulatedMember* member : others) EXPECT_TRUE(member->knowsItIsWrong());
 }
 
 TEST_F(Divergence, TheAlarmEndsWhenTheWrongMemberIsRemoved) {

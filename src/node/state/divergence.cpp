@@ -102,6 +102,7 @@ void DivergenceDetector::followConnections() {
     return each.first != self && links_.to(each.first) == 0;
   };
   std::erase_if(connections_, isGone);
+  std::erase_if(judgedAt_, isGone);
   std::erase_if(outvoted_, isGone);
   std::erase_if(disputed_, isGone);
   hasNews_ |= std::erase_if(digests_, isGone) != 0;
@@ -162,9 +163,12 @@ DivergenceDetector::Comparison DivergenceDetector::compare(ServerId member,
   return {};
 }
 
-// An agreement before the difference proves nothing.
+// An agreement before the difference proves nothing. A comparison loses its majority when a witness
+// leaves, and an earlier one must not take its place.
 void DivergenceDetector::judge(ServerId member) {
   const Comparison last = compare(member, [this](Index index) { return majorityAt(index); });
+  if (last.index < judgedAt_[member]) return;
+  judgedAt_[member] = last.index;
   if (last.agrees && member == roster_.self.id) provenance_.confirm(last.index);
   if (!last.agrees) {
     outvoted_.try_emplace(member, last.index);
