@@ -104,6 +104,13 @@ void RunningNode::withdraw() {
   if (server_.isLeader()) inbox_.transferLeadership(0);
 }
 
+// The others may need a diverged member's vote, and lack entries of its log. That log is right,
+// so as a last resort the member wins an election, passes the entries on, and withdraws.
+bool RunningNode::mayAskForVotes() const {
+  return !detector_.hasDiverged() ||
+         host_.now() - hadLeaderAt_ >= timeoutsUntilDivergedStands * settings_.electionTimeout;
+}
+
 // It precedes a new leader's first commands. So if all founders are there, version 1 applies none.
 void RunningNode::proposeRaise() {
   if (!server_.isLeader() || roster_.version >= links_.ownVersions().allowed) return;

@@ -20,7 +20,7 @@ const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std
   return found == members.end() ? nullptr : &*found;
 }
 
-// A member that has diverged does not count: it never leads, and its log may keep others from that.
+// A member that has diverged does not count: it serves nobody, and its log may delay elections.
 ServerSet reachable(const ClusterView& view) {
   return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
 }
@@ -52,7 +52,7 @@ bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
   return versions && versions->known >= view.roster.version;
 }
 
-// A voter that has diverged never leads, and its log may keep the others from that.
+// A voter that has diverged serves nobody, and its log may delay elections.
 bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
   return member.state == State::Present && view.server.configuration.learners.contains(member.id) &&
          knowsVersionInForce(view, member.id) && isCatchingUpByLog(view.server, member.id) &&

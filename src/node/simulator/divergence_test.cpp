@@ -48,7 +48,7 @@ TEST_F(Divergence, AWrongLeaderServesNobodyAndGivesUpTheLead) {
   EXPECT_FALSE(cluster.await(besides(wrong).transfer(wrong.status().id, 5s)));
 }
 
-TEST_F(Divergence, AWrongMemberVotesButNeverStands) {
+TEST_F(Divergence, AWrongMemberVotesAndLetsTheOthersStand) {
   SimulatedMember& wrong = follower();
   corrupt(wrong);
   for (int round = 0; round < 10; ++round) {
@@ -60,6 +60,20 @@ TEST_F(Divergence, AWrongMemberVotesButNeverStands) {
     ASSERT_TRUE(old.start());
     EXPECT_TRUE(write(old));
   }
+}
+
+TEST_F(Divergence, AWrongMemberWithTheLongestLogPassesItOnAndWithdraws) {
+  SimulatedMember& wrong = follower();
+  SimulatedMember& right = besides(wrong);
+  SimulatedMember& old = leader();
+  corrupt(wrong);
+  right.crash(Crash::Kill);
+  ASSERT_TRUE(write(old, "latest"));
+  old.crash(Crash::Kill);
+  ASSERT_TRUE(right.start());
+  ASSERT_TRUE(eventually([&] { return cluster.leader() == &right; }));
+  EXPECT_EQ(read(right).value_or(""), "latest");
+  expectRefusals(wrong);
 }
 
 TEST_F(Divergence, ARestartFromAWrongSnapshotServesNobody) {
