@@ -22,6 +22,8 @@ class Faults {
   // After the faults, all members know this version and allow it.
   MachineVersion newestVersion() const { return newestVersion_; }
   void endRestarts() { restarts_ = false; }
+  // Replaces a member that has `bootstrap` with an empty one at its address.
+  void restartEmpty(SimulatedMember& old);
   // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has
   // tried to remove it.
   static bool mustBeMember(const SimulatedMember& member);
@@ -67,7 +69,6 @@ class Faults {
   void wipeDisk();
   void wipeDuringBootstrap();
   void emptyStrandedFounders();
-  void restartEmpty(SimulatedMember& old);
   void addVanishingSpares();
   void addVanishingSpare(std::uint32_t left);
   bool mayLoseMembers(std::uint64_t fewest) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "node/simulator/faults.h"
+#include "wal/format.h"
 
 namespace raft::node::simulator {
 
@@ -69,6 +70,7 @@ void Faults::wipeDisk() {
 }
 
 void Faults::wipeDuringBootstrap() {
+  if (isOver()) return;
   SimulatedMember& old = timeline_.oneIn(2) ? cluster_.members.front() : victim();
   const bool isRemoving = std::ranges::any_of(cluster_.members, &SimulatedMember::mayStop);
   if (old.settings.bootstrap.size() < 3 || hasLosses_ || hasCorrupted_ || isRemoving ||
@@ -92,8 +94,10 @@ void Faults::emptyStrandedFounders() {
   }
 }
 
-// With `bootstrap`, no operator has to act.
+// With `bootstrap`, no operator has to act, unless the cluster has not recorded the member's move.
+// It then admits the successor as a further member.
 void Faults::restartEmpty(SimulatedMember& old) {
+  const bool isMoving = old.folder.files().contains(wal::movedFileName);
   lose(old);
   old.isChecked = false;
   SimulatedMember& successor = cluster_.newMember();
@@ -107,6 +111,10 @@ void Faults::restartEmpty(SimulatedMember& old) {
   }
   manage(successor);
   if (isOver()) endFaultsOf(successor);
+  if (!isMoving) return;
+  keepRemoving([&successor, id = old.status().id](const MemberStatus& each) {
+    return each.id == id && successor.status().id != ServerId{0};
+  });
 }
 
 // As pods without a volume do. Nobody removes them before the faults end.

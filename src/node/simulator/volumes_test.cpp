@@ -1,4 +1,5 @@
 // Cloned, stale and empty volumes.
+#include "node/simulator/faults.h"
 #include "node/simulator/members_fixture.h"
 
 namespace raft::node::simulator::volumes_test {
@@ -82,6 +83,18 @@ TEST_F(Volumes, EachLostVolumeIsReplacedInTurn) {
     EXPECT_EQ(read(member).value_or(""), "kept");
     EXPECT_EQ(member.status().members.size(), 3U);
   }
+}
+
+TEST_F(Volumes, TheOperatorRemovesAMemberThatIsWipedBeforeItsMoveIsRecorded) {
+  Faults faults(cluster, timeline.now(), [](SimulatedMember&) {});
+  timeline.run(5s);
+  SimulatedMember& old = follower();
+  old.settings.address = cluster.newAddress();
+  restart(old);
+  faults.restartEmpty(old);
+  EXPECT_TRUE(votes(cluster.members.back()));
+  timeline.run(1s);
+  EXPECT_EQ(leader().status().members.size(), 3U);
 }
 
 TEST_F(Volumes, AnEmptyMemberThatIsGoneReplacesNobody) {
