@@ -249,6 +249,19 @@ TEST_F(Members, SparesThatVanishInTurnLeaveAClusterThatServesAndRemovesThem) {
   EXPECT_EQ(leader().status().members.size(), 3U);
 }
 
+TEST_F(Members, OnlyAMemberThatHasStoredEntriesMustBeRecoverable) {
+  SimulatedMember& member = joiner();
+  member.keepsState = true;
+  ASSERT_TRUE(member.start());
+  ASSERT_TRUE(eventually([&] { return member.status().id != ServerId{0}; }));
+  member.crash(Crash::Kill);
+  member.checkRecovery();
+  ASSERT_TRUE(member.start() && votes(member));
+  member.crash(Crash::Kill);
+  member.checkRecovery();
+  EXPECT_EQ(timeline.counters["recoveries from a store"], 1U);
+}
+
 TEST_F(Members, WhileAVoterIsSilentOnlyAddPromotes) {
   SimulatedMember& silent = follower();
   SimulatedMember& other = cluster.members[silent.number() % 3];
