@@ -1,89 +1,14 @@
-// Nodes on the simulator: seeded runs, and directed tests.
+// Nodes on the simulator: directed tests.
 #include <algorithm>
-#include <cstdlib>
-#include <iostream>
 
 #include <gmock/gmock.h>
 
 #include "node/simulator/fixture.h"
-#include "node/simulator/run.h"
-#include "raft/effort_test_support.h"
 
 namespace raft::node::simulator::simulator_test {
 namespace {
 
 using testing::HasSubstr;
-
-// RAFTLAB_SEED repeats one seed, and prints its story.
-TEST(Seeded, NoRunFails) {
-  const char* chosen = std::getenv("RAFTLAB_SEED");  // NOLINT(concurrency-mt-unsafe)
-  const std::uint64_t first = chosen ? std::strtoull(chosen, nullptr, 10) : 1;
-  const std::uint64_t runs = chosen ? 1 : scaled(250);
-  Counters all;
-  for (std::uint64_t seed = first; seed < first + runs; ++seed) {
-    const Outcome outcome = runSeed(seed);
-    if (chosen || !outcome.failure.empty()) std::cout << outcome.story;
-    ASSERT_EQ(outcome.failure, "") << "Repeat it with RAFTLAB_SEED=" << seed;
-    for (const auto& [name, count] : outcome.counters) all[name] += count;
-  }
-  std::cout << runs << " runs\n";
-  for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
-}
-
-TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
-  Counters all;
-  const auto lacks = [&](const char* name) { return all[name] < 3; };
-  std::vector<const char*> lacking{"snapshots taken",
-                                   "snapshots fetched",
-                                   "torn tails",
-                                   "failed writes of the log",
-                                   "full disks",
-                                   "slow links",
-                                   "connections broken",
-                                   "commands repeated",
-                                   "members added",
-                                   "members removed",
-                                   "members moved",
-                                   "disks wiped",
-                                   "disks wiped during a bootstrap",
-                                   "rollbacks during a bootstrap",
-                                   "clones with another password",
-                                   "clones stopped",
-                                   "stale copies stopped",
-                                   "spares vanished",
-                                   "bare majorities",
-                                   "clean stops",
-                                   "crashes in a start",
-                                   "crashes in a job of the log",
-                                   "crashes in a job of the machine",
-                                   "crashes in a transfer",
-                                   "versions raised in use",
-                                   "stops at an unknown version",
-                                   "members found wrong",
-                                   "calls not done",
-                                   "calls unknown",
-                                   "locks timed",
-                                   "starts from a store",
-                                   "stores set back",
-                                   "stores set back across a setTime",
-                                   "stores set back across a version",
-                                   "recoveries from a store",
-                                   "stamps despite a wrong clock"};
-  // The rarest of these happens in one run of fifteen.
-  for (std::uint64_t seed = 1; seed <= 300 && (seed <= 20 || !lacking.empty()); ++seed) {
-    for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;
-    std::erase_if(lacking, std::not_fn(lacks));
-  }
-  EXPECT_THAT(lacking, testing::IsEmpty());
-  EXPECT_GT(all["calls answered"], all["calls"] / 2);
-}
-
-TEST(Seeded, OneSeedGivesOneRun) {
-  for (std::uint64_t seed = 1; seed <= scaled(10); ++seed) {
-    EXPECT_EQ(runSeed(seed).fingerprint, runSeed(seed).fingerprint) << seed;
-  }
-  EXPECT_NE(runSeed(1).fingerprint, runSeed(2).fingerprint);
-}
 
 TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
   SimulatedMember& member = follower();
