@@ -154,6 +154,8 @@ class SimulatedMember final : private Host, private Endpoint {
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();
   void loseCommits();
+  // With `hasLongTurns`, time may pass.
+  void linger();
   // Schedules an event for the current process. A pause delays it, and a crash drops it.
   void post(Time time, std::function<void()> event);
   void postWork(Worker worker);

@@ -10,6 +10,7 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     if (applied.context.version > known) timeline_.fail(name() + " applies an unknown version");
     if (isChecked) checks_.applied(applied);
     timeline_.skip(applyTime);
+    linger();
     if (longApplies.empty()) return;
     beBusy(longApplies.front());
     longApplies.pop_front();

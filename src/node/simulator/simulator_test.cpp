@@ -10,6 +10,15 @@ namespace {
 
 using testing::HasSubstr;
 
+TEST_F(Simulated, ALookAtAMemberDoesNotChangeTheRun) {
+  SimulatedMember& member = leader();
+  member.hasLongTurns = true;
+  const std::uint64_t draws = timeline.random.counter;
+  EXPECT_EQ(member.status().problem, "");  // it reads the clock
+  EXPECT_EQ(timeline.random.counter, draws);
+  ASSERT_TRUE(eventually([&] { return timeline.skipped() > 0s; }));
+}
+
 TEST_F(Simulated, AMemberWithAWipedFolderIsRefusedAndSaysSo) {
   SimulatedMember& member = follower();
   member.crash(Crash::Kill);
