@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/event.h"
+#include "node/service_settings.h"
 #include "raft/server.h"
 #include "wal/error.h"
 
@@ -70,6 +71,9 @@ class Host {
   virtual std::string sign(std::string_view /*text*/) { return {}; }
   // Bytes that nobody can predict. With a password, they must not be empty.
   virtual std::string nonce() { return {}; }
+
+  // The host sets these before it opens the node.
+  ServiceSettings serviceSettings;
 };
 
 inline void reportDiskFailure(Host& host, event::DiskFailed::Operation operation,

@@ -64,7 +64,7 @@ struct Error {
     Stale,      // a member has lost a term or entries that it had stored
     // Of the member.
     CorruptState,  // save() has set SnapshotSink::isCorrupt; the data folder is not harmed
-    RestoreDue,    // see node::Settings::bootstrapsFromBackup
+    RestoreDue,    // only in the server, which then restores its backup
     // Of an alarm.
     StateNotFresh,  // a new object of the class has another state than at the first start
   };

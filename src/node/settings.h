@@ -77,15 +77,12 @@ struct Settings {
   std::string metadata = {};                               // for MemberDetails
   std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
   std::vector<std::string> bootstrap = {};                 // see Options
-  // Where it would create an empty cluster, it stops with RestoreDue: its host then restores.
+  // Of the rest, a node reads only `fingerprint` (see Options). The others stay because this header
+  // is installed; what only the server needs belongs in ServiceSettings, which is not.
   bool bootstrapsFromBackup = false;
-  // The reserve has room for so much of the entries that are on their way when the disk fills up,
-  // unless the disk is small.
   std::uint64_t reservedEntryBytes = 0;
-  std::uint64_t fingerprint = 0;  // see Options
-  // Whether a short command surely takes far less than a heartbeat interval. Null: none does.
+  std::uint64_t fingerprint = 0;
   bool (*isQuick)(std::string_view command) = nullptr;
-  // Whether clients without a call wait for this member to apply entries, as subscribers do.
   std::function<bool()> hasWatchers = {};
 };
 

@@ -48,7 +48,7 @@ Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersio
       random_{.seed = seed},
       callbacks_(std::move(callbacks)),
       process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
-               settings.bootstrapsFromBackup, settings.fingerprint} {}
+               host.serviceSettings.bootstrapsFromBackup, settings.fingerprint} {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 

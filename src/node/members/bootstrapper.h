@@ -29,7 +29,7 @@ class Bootstrapper {
   bool mayStand() const { return mayStand_; }
   // It has no text while this member may serve clients.
   const Reason& whyNotServing() const { return whyNotServing_; }
-  // Whether the host must create the cluster now, by Settings::bootstrapsFromBackup.
+  // Whether the host must create the cluster now, by ServiceSettings::bootstrapsFromBackup.
   bool isRestoreDue() const { return isRestoreDue_; }
   // Whether this folder must give way to another one, which its peers know under its id.
   bool mustYieldId() const;

@@ -12,8 +12,9 @@ namespace raft::node::simulator {
 class Cluster {
  public:
   // The founders are not started. `settings` are those of all members, without addresses.
-  Cluster(std::uint64_t seed, std::uint32_t founders, Settings settings = small())
-      : timeline(seed), settings_(std::move(settings)) {
+  Cluster(std::uint64_t seed, std::uint32_t founders, Settings settings = small(),
+          ServiceSettings service = {})
+      : timeline(seed), settings_(std::move(settings)), service_(std::move(service)) {
     for (std::uint32_t i = 0; i < founders; ++i) newMember();
     const std::vector<std::string> all = addresses();
     for (SimulatedMember& member : members) member.settings.cluster = all;
@@ -31,6 +32,7 @@ class Cluster {
     settings.address = newAddress();
     const auto number = static_cast<std::uint32_t>(members.size() + 1);
     SimulatedMember& member = members.emplace_back(number, settings, timeline, network, checks);
+    member.serviceSettings = service_;
     member.password = password_;
     return member;
   }
@@ -41,6 +43,7 @@ class Cluster {
     SimulatedMember& copy =
         copies_.emplace_back(number, original.settings, timeline, network, checks);
     for (const auto& [name, bytes] : original.folder.files()) copy.folder.put(name, bytes);
+    copy.serviceSettings = original.serviceSettings;
     copy.password = original.password;
     copy.knownVersion = original.knownVersion;
     copy.hasDigest = original.hasDigest;
@@ -103,6 +106,7 @@ class Cluster {
 
  private:
   Settings settings_;
+  ServiceSettings service_;
   std::deque<SimulatedMember> copies_ = {};
   std::string password_ = {};
   std::uint32_t addresses_ = 0;

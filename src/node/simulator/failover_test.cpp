@@ -14,8 +14,10 @@ class Failover : public Simulated {
     cluster.network.latency = 200us;
     for (SimulatedMember& member : cluster.members) {
       member.settings.snapshotAfterBytes = 1'000'000;
-      member.settings.isQuick = [](std::string_view command) { return !command.contains("slow"); };
-      member.settings.hasWatchers = [this] { return hasWatchers; };
+      member.serviceSettings.isQuick = [](std::string_view command) {
+        return !command.contains("slow");
+      };
+      member.serviceSettings.hasWatchers = [this] { return hasWatchers; };
       member.onSend = [this](std::string_view bytes) { count(bytes); };
     }
     Simulated::SetUp();

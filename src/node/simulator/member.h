@@ -71,6 +71,7 @@ class SimulatedMember final : private Host, private Endpoint {
   bool knowsItIsWrong() const { return isUp() && process_->knowsItIsWrong; }
   const std::vector<Event>& events() const { return events_; }
 
+  using Host::serviceSettings;
   Settings settings;                // of its next start
   MachineVersion knownVersion = 1;  // of its next start
   bool hasDigest = true;            // from its next start on

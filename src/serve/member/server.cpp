@@ -236,7 +236,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     return {};
   }
 
-  void adjust(node::Settings& settings) const override {
+  void adjust(node::ServiceSettings& settings) const override {
     settings.bootstrapsFromBackup = !settings_.restore.empty();
     settings.reservedEntryBytes = node::maxCommandBytes;
     settings.isQuick = redis::isQuickRequest;

@@ -1,0 +1,22 @@
+// The settings of a node that only the server needs. Unlike settings.h, this header is not
+// installed, so it may change in any release.
+#pragma once
+#include <cstdint>
+#include <functional>
+#include <string_view>
+
+namespace raft::node {
+
+struct ServiceSettings {
+  // Where the node would create an empty cluster, it stops with RestoreDue: its host then restores.
+  bool bootstrapsFromBackup = false;
+  // The reserve has room for so much of the entries that are on their way when the disk fills up,
+  // unless the disk is small.
+  std::uint64_t reservedEntryBytes = 0;
+  // Whether a short command surely takes far less than a heartbeat interval. Null: none does.
+  bool (*isQuick)(std::string_view command) = nullptr;
+  // Whether clients without a call wait for this member to apply entries, as subscribers do.
+  std::function<bool()> hasWatchers = {};
+};
+
+}  // namespace raft::node
