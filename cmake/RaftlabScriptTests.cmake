@@ -95,6 +95,14 @@ if(TARGET raftlab_sim)
   endforeach()
 endif()
 
+if(TARGET node_test)
+  # clang has compiled the one under sanitizers.
+  raftlab_script_test(
+    NAME determinism/node SLOW
+    COMMAND ${RAFTLAB_PYTHON} tests/determinism/node_test.py $<TARGET_FILE:node_test>
+            "${PROJECT_BINARY_DIR}/../sanitizers/node_test")
+endif()
+
 raftlab_script_test(NAME scenario/schema_fits_what_ships
                     COMMAND ${RAFTLAB_PYTHON} tests/scenario_schema.py)
 
