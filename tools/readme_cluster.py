@@ -8,32 +8,22 @@ from __future__ import annotations
 import contextlib
 import os
 import pathlib
-import random
 import re
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from collections.abc import Mapping
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+from tests.support.ports import reserve  # noqa: E402 (it needs the path above)
+
 COMMAND = "./raftlab cluster"
 CLIENT = "redis-cli "
 PORTS = range(7001, 7004)
-PORTS_ABOVE = (0, 100, 1000)  # for clients, for HTTP and for members
 SECONDS_TO_STOP = 60
-
-
-def reserve_shift() -> tuple[int, contextlib.ExitStack]:
-    """A number to add to each port, and the sockets that keep those ports from other tests."""
-    while True:
-        shift = random.randrange(10_000, 20_000)
-        with contextlib.suppress(OSError), contextlib.ExitStack() as holders:
-            for port in (each + above for each in PORTS for above in PORTS_ABOVE):
-                holder = holders.enter_context(socket.socket())
-                holder.bind(("127.0.0.1", port + shift))  # fails if another test has reserved it
-                holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # a member may listen
-            return shift, holders.pop_all()
 
 
 def listens(port: int) -> bool:
@@ -45,7 +35,8 @@ class Cluster:
     """It runs from its construction until stop()."""
 
     def __init__(self, command: str, folder: str, environment: Mapping[str, str]) -> None:
-        self.shift, self.holders = reserve_shift()
+        self.holders = contextlib.ExitStack()
+        self.shift = reserve(self.holders, len(PORTS)) - PORTS[0]
         place = pathlib.Path(tempfile.mkdtemp(dir=folder))
         self.log = place / "log"
         flags = f"--port {PORTS[0] + self.shift} --data {place.name}/data"

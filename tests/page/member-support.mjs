@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { folder, isAccessible, load } from "./support.mjs";
@@ -13,24 +13,11 @@ export const browser = await load("playwright-core").chromium.launch({
   executablePath: process.env.CHROMIUM, args: ["--disable-gpu"],
 });
 
-/**
- * A free address on loopback. An open connection keeps it reserved, also while its member is down:
- * Linux gives its port to nobody who asks for any port, but a member may listen there.
- */
-async function reserveAddress() {
-  const server = createServer((accepted) => accepted.unref()).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  connect(port, "127.0.0.1").unref();
-  await once(server, "connection");
-  server.close();
-  return `127.0.0.1:${port}`;
-}
-
 /** Starts the members of a new cluster. They and the browser end with the test. */
 export async function startCluster(context, size) {
   // Members get their numbers in the order of their addresses.
-  const addresses = (await Promise.all(Array.from({ length: 3 * size }, reserveAddress))).sort();
+  const addresses = process.env.ADDRESSES.split(",").sort();
+  assert.ok(3 * size <= addresses.length, "tests/page/run.py reserves too few addresses");
   const peers = addresses.slice(0, size);
   const members = peers.map((peer, i) => {
     const [http, clients] = [addresses[size + i], addresses[2 * size + i]];

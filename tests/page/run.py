@@ -7,6 +7,7 @@ build, into which npm puts what package-lock.json names, once for all tests.
 Exit code 77: something that the test needs is missing, and the last line says what.
 """
 
+import contextlib
 import fcntl
 import os
 import pathlib
@@ -47,6 +48,14 @@ def exit_code_after(wrong):
     return 1 if re.search(r"\bcode (EUSAGE|EINTEGRITY)\b", wrong) else SKIPPED
 
 
+def addresses_for_members(holders):
+    """Reserves three addresses for each of three members (member-support.mjs)."""
+    sys.path.append(str(HERE.parent))  # only here, since the linter imports this file alone
+    from support.ports import reserve
+    first = reserve(holders, 9, above=[0])
+    return ",".join(f"127.0.0.1:{first + each}" for each in range(9))
+
+
 def main(packages, raftlab, states, test):
     missing = [name for command, name in PROGRAMS.items() if shutil.which(command) is None]
     # The one without windows opens a page in half the time.
@@ -64,7 +73,10 @@ def main(packages, raftlab, states, test):
     environment = dict(os.environ, RAFTLAB=raftlab, STATES=states, PACKAGES=str(packages),
                        CHROMIUM=chromium)
     runner = ["node", "--test"] if test.endswith(".test.mjs") else ["node"]
-    return subprocess.run([*runner, test], env=environment, check=False).returncode
+    with contextlib.ExitStack() as holders:
+        if raftlab.endswith("raftlab-server"):
+            environment["ADDRESSES"] = addresses_for_members(holders)
+        return subprocess.run([*runner, test], env=environment, check=False).returncode
 
 
 if __name__ == "__main__":

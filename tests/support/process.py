@@ -13,6 +13,7 @@ import tempfile
 import time
 import unittest
 
+from support.ports import ABOVE, reserve
 from support.programs import ROOT
 
 __all__ = ["PATIENCE", "ROOT", "ProcessTest", "isolate", "terminal", "until"]
@@ -82,16 +83,15 @@ class ProcessTest(unittest.TestCase):
         if len(result.failures) + len(result.errors) > before:
             print(self.logs)
 
-    def address(self):
-        """A free address on loopback. It stays reserved, also while its member is down.
+    def ports(self, count, above=ABOVE):
+        """The first of so many ports, with those above them. They are reserved for this case."""
+        return reserve(self.enterContext(contextlib.ExitStack()), count, above)
 
-        Linux gives the port of a bound socket to nobody who asks for any port. With SO_REUSEADDR,
-        a server that asks for this port may still listen there.
-        """
-        holder = self.enterContext(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return f"127.0.0.1:{holder.getsockname()[1]}"
+    def port(self):
+        return self.ports(1, above=[0])
+
+    def address(self):
+        return f"127.0.0.1:{self.port()}"
 
     def next_log(self):
         return self.folder / f"log-{len(self.processes)}"

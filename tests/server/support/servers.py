@@ -221,24 +221,6 @@ class ServerTest(ProcessTest):
         super().tearDown()
         self.assertEqual(ended, [], "servers have ended unasked")
 
-    def port(self):
-        return int(self.address().split(":")[1])
-
-    def ports(self, count):
-        """The first of so many ports that are reserved, with those 100 and 1000 above them."""
-        def reserve():
-            with socket.socket() as probe:
-                probe.bind(("127.0.0.1", 0))
-                first = probe.getsockname()[1]
-            with contextlib.suppress(OSError, OverflowError):
-                for port in (first + each + up for each in range(count) for up in (0, 100, 1000)):
-                    holder = self.enterContext(socket.socket())
-                    holder.bind(("127.0.0.1", port))  # fails if another test has reserved it
-                    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-                return first
-            return None
-        return until(reserve, "free ports")
-
     def member(self, *flags, peer=None, alone=True):
         """A member that has not started. With `alone`, --cluster is its own by default."""
         port, peer = self.port(), peer or self.address()
