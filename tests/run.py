@@ -4,6 +4,7 @@
   run.py --list
   run.py --script tools/tidy_test.py [ARGUMENT...]
 
+A test with servers (a ProcessTest) gets a network of its own, where that is allowed.
 Each case that is skipped gets a line `SKIPPED: CASE: REASON`, which tools/test_report.py reads.
 The exit code is 0 if the cases pass, 77 if all are skipped, and 1 if one fails.
 """
@@ -17,7 +18,7 @@ import signal
 import sys
 import unittest
 
-from support import marks, programs, skips
+from support import marks, process, programs, skips
 
 TESTS = pathlib.Path(__file__).resolve().parent
 ALL_SKIPPED = 77
@@ -105,6 +106,8 @@ def run_file(file, wanted):
         if not found:
             sys.exit(f"{file} has no case {word}".rstrip())
         chosen |= found
+    if any(isinstance(case, process.ProcessTest) for case in chosen.values()):
+        process.isolate()
     # A shell that starts this in the background has it ignore Ctrl-C, and the children would, too.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     return int(not unittest.TextTestRunner().run(unittest.TestSuite(chosen.values()))

@@ -1,5 +1,6 @@
 """tests/run.py finds tests, runs them and tells their skips. It runs here beside small tests."""
 
+import os
 import pathlib
 import shutil
 import subprocess
@@ -31,6 +32,19 @@ class Absent(unittest.TestCase):
 
 if __name__ == "__main__":
     unittest.main()
+"""
+NETWORKS = """\
+import os, socket
+from support.process import OWN_NETWORK, ProcessTest, isolate, outside
+
+class Some(ProcessTest):
+    def test_it(self):
+        print(os.readlink(OWN_NETWORK))
+        with outside(): print(os.readlink(OWN_NETWORK))
+        print(os.readlink(OWN_NETWORK))
+        address = ("127.0.0.1", self.port())
+        with socket.create_server(address), socket.create_connection(address): pass
+        if not isolate(): self.skipTest("no namespaces")
 """
 FILE = "tests/server/new_test.py"
 
@@ -71,6 +85,14 @@ class EntryPoint(unittest.TestCase):
                             (("--program", "raftlab-server=other"), "other")]:
             self.assertEqual(self.call(*flags, FILE, "Some.test_passes"),
                              (0, [str(self.root / path)]))
+
+    def test_servers_get_their_own_network_and_downloads_get_the_machines(self):
+        (self.root / FILE).write_text(NETWORKS, "utf-8")
+        code, (before, outside, after, *_) = self.call(FILE)
+        if code == 77:
+            self.skipTest("this process may not make namespaces")
+        self.assertEqual((code, outside, after), (0, os.readlink("/proc/self/ns/net"), before))
+        self.assertNotEqual(before, outside)
 
     def test_skips_are_told_and_are_no_pass(self):
         case, whole = "SKIPPED: Some.test_skips: no terminal", "SKIPPED: Absent: not installed: Go"

@@ -49,9 +49,11 @@ def exit_code_after(wrong):
 
 
 def addresses_for_members(holders):
-    """Reserves three addresses for each of three members (member-support.mjs)."""
+    """Reserves three addresses for each of three members, in a new network if it may."""
     sys.path.append(str(HERE.parent))  # only here, since the linter imports this file alone
     from support.ports import reserve
+    from support.process import isolate
+    isolate()
     first = reserve(holders, 9, above=[0])
     return ",".join(f"127.0.0.1:{first + each}" for each in range(9))
 

@@ -95,7 +95,7 @@ class BullMQ(SmallDisks):
 
     @classmethod
     def setUpClass(cls):
-        need_npm_packages()  # while it has a network
+        need_npm_packages()
         super().setUpClass()
 
     def test_a_worker_completes_its_jobs_on_full_disks(self):

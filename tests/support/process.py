@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import fcntl
+import functools
 import os
 import pathlib
 import pty
@@ -16,9 +17,11 @@ import unittest
 from support.ports import ABOVE, reserve
 from support.programs import ROOT
 
-__all__ = ["PATIENCE", "ROOT", "ProcessTest", "isolate", "terminal", "until"]
+__all__ = ["PATIENCE", "ROOT", "ProcessTest", "isolate", "outside", "terminal", "until"]
 
 PATIENCE = 90  # seconds; only a test that fails waits so long
+NEW_MOUNTS, NEW_NETWORK = 0x20000, 0x40000000
+OWN_NETWORK = "/proc/self/ns/net"
 
 
 def until(condition, what):
@@ -31,14 +34,36 @@ def until(condition, what):
     return result
 
 
+@functools.cache
+def first_network():
+    """A descriptor of the namespace in which this process began."""
+    return os.open(OWN_NETWORK, os.O_RDONLY)
+
+
+def enter(network):
+    return ctypes.CDLL(None).setns(network, NEW_NETWORK) == 0
+
+
 def isolate():
     """Moves this process into new namespaces for mounts and the network, if it may."""
-    new_mounts, new_network, set_flags, up = 0x20000, 0x40000000, 0x8914, 1
-    if ctypes.CDLL(None).unshare(new_mounts | new_network) != 0:
+    set_flags, up = 0x8914, 1
+    may_return = enter(first_network())
+    if not may_return or ctypes.CDLL(None).unshare(NEW_MOUNTS | NEW_NETWORK) != 0:
         return False
     with socket.socket() as handle:
         fcntl.ioctl(handle, set_flags, struct.pack("16sH22x", b"lo", up))
     return subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode == 0
+
+
+@contextlib.contextmanager
+def outside():
+    """Gives this block the machine's network, for a download. Without isolate(), it has that."""
+    with open(OWN_NETWORK, "rb") as own:
+        enter(first_network())
+        try:
+            yield
+        finally:
+            enter(own.fileno())
 
 
 @contextlib.contextmanager
