@@ -8,6 +8,7 @@ version 7.0 on. The folder agreement/ has the tables of commands, and the allowe
 import contextlib
 import os
 import random
+import sys
 import types
 
 from server.agreement.dialogues import subscribe
@@ -17,7 +18,7 @@ from server.agreement.families import FAMILIES, KEYS, SUBJECTS
 from server.agreement.generator import WRAPPERS, Generator, split
 from server.agreement.mirrors import mirror_maker, text
 from server.agreement.pair import Pair, Record
-from server.support.servers import ServerTest
+from server.support.servers import PROGRAM, ServerTest
 from support.marks import mark
 
 MARK = mark(computes=True)
@@ -164,6 +165,11 @@ class Agreement(ServerTest):
         if seeds >= DEFAULT_SEEDS:
             self.assertEqual(EVENTS - seen, set(), "each event must occur once")
 
+    def how_to_repeat(self, seed):
+        case = self.id().removeprefix(f"{__name__}.")
+        return (f"Repeat it with: RAFTLAB_SEEDS={seed}..{seed} {sys.executable} tests/run.py "
+                f"--program raftlab-server={PROGRAM} tests/server/agreement_test.py {case} ")
+
     def run_seeds(self, make_seed):
         """Returns our server, the Record, and the number of seeds."""
         servers = [self.single(), self.redis("--hz", 500)]  # so that short timeouts are short
@@ -171,7 +177,7 @@ class Agreement(ServerTest):
         first, last = map(int, os.environ.get("RAFTLAB_SEEDS", f"1..{DEFAULT_SEEDS}").split(".."))
         record = Record()
         for seed in range(first, last + 1):
-            with self.subTest(seed=seed), contextlib.ExitStack() as stack:
+            with self.subTest(self.how_to_repeat(seed)), contextlib.ExitStack() as stack:
                 def connect(protocol):
                     pair = Pair(servers, protocol, version, record)
                     return stack.enter_context(contextlib.closing(pair))

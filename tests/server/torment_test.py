@@ -20,6 +20,11 @@ KINDS = {"kill", "pause", "partition", "one-way", "delay", "reset", "members", "
 
 
 class TormentTest(ProcessTest):
+    def tearDown(self):
+        if self.processes and (told := re.search(r"torment --time \S+ --seed .*", self.output())):
+            self.logs += f"Repeat the last run with: {PROGRAM} {told[0]}\n"
+        super().tearDown()
+
     def start(self, *flags, **options):
         """Returns when it runs. Its folder is in self.out."""
         self.out = self.folder / "out"
@@ -57,6 +62,8 @@ class TormentTest(ProcessTest):
 
 @mark(sanitizers=False)
 class HalfAMinute(TormentTest):
+    has_judged_a_mix = False
+
     def passes(self, *flags):
         """Returns the kinds of faults that it could draw and that had no effect."""
         code = self.end(self.start(*flags))
@@ -74,6 +81,7 @@ class HalfAMinute(TormentTest):
         self.assertRegex(output, r"Consumers got [1-9][\d,]* jobs")
         self.assertRegex(output, r"Subscribers got [1-9][\d,]* messages")
         self.assertEqual(list(self.out.iterdir()), [])
+        self.has_judged_a_mix |= sum(effective != "0" for _, effective in rows) > 1
         return {kind for kind, effective in rows if effective == "0"}
 
     def test_it_finds_nothing_and_each_fault_takes_effect(self):
@@ -89,6 +97,8 @@ class HalfAMinute(TormentTest):
         # One fault may spoil another, and a busy machine gets through fewer of them.
         if len(missed) > 1:
             missed = self.passes("--faults", ",".join(sorted(missed)), "--time", "8s")
+        if not self.has_judged_a_mix:
+            skips.report("mixed faults", "the machine is too busy for a conclusive run")
         for kind in sorted(missed):
             until(lambda: not self.passes("--faults", kind, "--time", "8s"), f"a {kind}")
 
