@@ -17,6 +17,7 @@ import time
 import unittest
 
 from cli_test_support import PROGRAM, ROOT, Cli
+from support.process import await_work
 
 HISTORIES = ROOT / "histories"
 sys.path.insert(0, str(ROOT / "tools"))
@@ -296,7 +297,7 @@ class Mistakes(Cli):
     def test_an_interrupt_ends_it_with_what_is_known(self):
         path = self.file("hard.edn", hard_history(80))
         child = subprocess.Popen([PROGRAM, "check", path], stdout=subprocess.PIPE, text=True)
-        time.sleep(0.5)
+        await_work(child, signal.SIGINT, 0.5)
         child.send_signal(signal.SIGINT)
         out, _ = child.communicate(timeout=60)
         self.assertEqual(child.returncode, 130, out)
@@ -304,6 +305,7 @@ class Mistakes(Cli):
         # While it waits for standard input, too.
         child = subprocess.Popen([PROGRAM, "check", "-"], stdin=subprocess.PIPE,
                                  stdout=subprocess.PIPE, text=True)
+        await_work(child, signal.SIGINT, 0)
         time.sleep(0.5)
         child.send_signal(signal.SIGINT)
         self.assertEqual(child.wait(timeout=60), 130)

@@ -6,10 +6,10 @@ Usage: measure_test.py <path of raftlab> [unittest arguments]
 import json
 import signal
 import subprocess
-import time
 import unittest
 
 from cli_test_support import PROGRAM, Cli, run
+from support.process import await_work
 
 MEASURE = """\
 servers: 5
@@ -124,7 +124,7 @@ measure: {backwards: {from: B crashes, until: A crashes}}
         path = self.file("m.yaml", MEASURE)
         with subprocess.Popen([PROGRAM, "measure", path, "--seeds", "1..100000000"],
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
-            time.sleep(1)
+            await_work(process, signal.SIGINT, 1)
             process.send_signal(signal.SIGINT)
             out, error = process.communicate(timeout=60)
         self.assertEqual(process.returncode, 130)

@@ -1,13 +1,12 @@
 """Gives the program too large a run, too little memory, SIGTERM, and hunts that lack parts."""
 import json
-import pathlib
 import resource
 import signal
 import subprocess
-import time
 
 from support.cli import PROGRAM, Cli, run
 from support.marks import mark
+from support.process import await_work
 
 MARK = mark(threads=True)
 MEASURE = "measure: {all: {count: messages}}\n"
@@ -26,11 +25,6 @@ def run_in_little_memory(*arguments):
         resource.setrlimit(resource.RLIMIT_AS, (32 << 20, 32 << 20))
     return subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True,
                           preexec_fn=limit, timeout=120, check=False)
-
-
-def catches_sigterm(child):
-    status = pathlib.Path(f"/proc/{child.pid}/status").read_text("utf-8")
-    return int(status.split("SigCgt:")[1].split()[0], 16) >> (signal.SIGTERM - 1) & 1
 
 
 class Limits(Cli):
@@ -67,11 +61,7 @@ class Terminated(Cli):
         with subprocess.Popen([PROGRAM, *map(str, arguments)], stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True) as child:
             try:
-                for _ in range(3000):
-                    if catches_sigterm(child):
-                        break
-                    time.sleep(0.01)
-                time.sleep(0.3)
+                await_work(child, signal.SIGTERM, 0.3)
                 child.terminate()
                 child.terminate()  # as `timeout` does
                 out, _ = child.communicate(timeout=60)

@@ -17,7 +17,8 @@ import unittest
 from support.ports import ABOVE, reserve
 from support.programs import ROOT
 
-__all__ = ["PATIENCE", "ROOT", "ProcessTest", "isolate", "outside", "terminal", "until"]
+__all__ = ["PATIENCE", "ROOT", "ProcessTest", "await_work", "isolate", "outside", "terminal",
+           "until"]
 
 PATIENCE = 90  # seconds; only a test that fails waits so long
 NEW_MOUNTS, NEW_NETWORK = 0x20000, 0x40000000
@@ -32,6 +33,20 @@ def until(condition, what):
             raise AssertionError(f"waited in vain for {what}")
         time.sleep(0.02)
     return result
+
+
+def await_work(child, caught, seconds):
+    """Waits until the child catches that signal and has then computed so long, or has ended."""
+    def field(number):  # as proc(5) counts them
+        stat = pathlib.Path(f"/proc/{child.pid}/stat").read_text("utf-8")
+        return int(stat.rpartition(")")[2].split()[number - 3])
+
+    def computed():
+        return (field(14) + field(15)) / os.sysconf("SC_CLK_TCK")
+    until(lambda: child.poll() is not None or field(34) >> (caught - 1) & 1, "a signal handler")
+    if child.poll() is None:
+        end = computed() + seconds
+        until(lambda: child.poll() is not None or computed() >= end, "the child's work")
 
 
 @functools.cache
