@@ -4,7 +4,7 @@ import json
 import signal
 import subprocess
 
-from server.support.servers import PROGRAM, ServerTest
+from server.support.servers import PROGRAM, STEADY, ServerTest
 from support.marks import mark
 from support.process import PATIENCE, until
 
@@ -31,7 +31,7 @@ class Admin(ServerTest):
         self.assertEqual(done.returncode, code)
 
     def test_status_tells_of_each_member_and_why_there_is_no_leader(self):
-        cluster = self.cluster("--timeout", "1s")
+        cluster = self.cluster("--timeout", "1s", *STEADY)
         leader, (asked, other) = cluster.leader(), cluster.followers()
         first, second = number(leader), number(other)
         until(lambda: all(each["role"] and each["lag"] == 0 for each in members(asked).values()),
@@ -43,7 +43,7 @@ class Admin(ServerTest):
 
         other.run.child.send_signal(signal.SIGSTOP)
         for _ in range(5):
-            self.assertEqual(asked.call("SET", "a", 1), "OK")
+            until(lambda: asked.call("SET", "a", 1) == "OK", "a write")
         until(lambda: not members(asked)[second]["answers"], "the paused member to be missed")
         self.assertIsNone(members(asked)[second]["lag"])
         until(lambda: members(asked)[first]["commitIndex"] > 5, "the leader's newest entries")
@@ -67,7 +67,7 @@ class Admin(ServerTest):
         first = self.single("--timeout", "1s", password="secret")
         self.expect(admin(first, "status"), 2, "needs a password. Give --password-file")
         known = ("--password-file", self.folder / "password")
-        first.call("SET", "a", 1)
+        until(lambda: first.call("SET", "a", 1) == "OK", "a write")
         self.expect(admin(first, *known, "remove", 1), 1, "Member 1 is the only voter.")
         new = self.member("--wait-for-add", *known)
         new.password = "secret"

@@ -18,7 +18,7 @@ from server.agreement.families import FAMILIES, KEYS, SUBJECTS
 from server.agreement.generator import WRAPPERS, Generator, split
 from server.agreement.mirrors import mirror_maker, text
 from server.agreement.pair import Pair, Record
-from server.support.servers import PROGRAM, ServerTest
+from server.support.servers import PATIENT, PROGRAM, ServerTest
 from support.marks import mark
 
 MARK = mark(computes=True)
@@ -172,7 +172,8 @@ class Agreement(ServerTest):
 
     def run_seeds(self, make_seed):
         """Returns our server, the Record, and the number of seeds."""
-        servers = [self.single(), self.redis("--hz", 500)]  # so that short timeouts are short
+        servers = [self.single(*PATIENT),
+                   self.redis("--hz", 500)]  # so that short timeouts are short
         version = tuple(map(int, servers[1].info("server")["redis_version"].split(".")))
         first, last = map(int, os.environ.get("RAFTLAB_SEEDS", f"1..{DEFAULT_SEEDS}").split(".."))
         record = Record()

@@ -14,11 +14,8 @@ import types
 
 from server.support.http import get
 from server.support.program import ClusterProgram, call
-from server.support.servers import PROGRAM, Client, Run, listens
+from server.support.servers import PROGRAM, STEADY, Client, Run, listens
 from support.process import terminal, until
-
-# On a busy machine, too, the leader stays until it is killed.
-STEADY = ("--election-timeout", "1s")
 
 
 class Story(ClusterProgram):

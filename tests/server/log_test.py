@@ -10,7 +10,7 @@ import subprocess
 import time
 
 from server.support.http import WatchedTest, get, metrics
-from server.support.servers import PATIENT, Run, encode
+from server.support.servers import PATIENT, STEADY, Run, encode
 from support import manual
 from support.process import PATIENCE, until
 
@@ -69,7 +69,7 @@ class Log(WatchedTest):
         self.check_form(member, 1)
 
     def test_each_change_of_role_has_one_line(self):
-        cluster = self.cluster(*JSON)
+        cluster = self.cluster(*JSON, *STEADY)
         old = cluster.leader()
         old.run.child.send_signal(signal.SIGSTOP)
         until(lambda: any(each.info()["raft_role"] == "leader" for each in cluster

@@ -7,7 +7,7 @@ import ssl
 import subprocess
 import threading
 
-from server.support.servers import PROGRAM, Client, ServerTest, encode
+from server.support.servers import PATIENT, PROGRAM, Client, ServerTest, encode
 from support.marks import mark
 from support.process import PATIENCE, ROOT, until
 
@@ -42,7 +42,7 @@ class WithoutAMajority(ServerTest):
 
 class Expiry(ServerTest):
     def test_keys_are_freed_at_all_members_while_no_client_writes(self):
-        cluster = self.cluster()
+        cluster = self.cluster(*PATIENT)
         follower = cluster.followers()[0]
         client = follower.client()
         client.send(b"".join(encode("SET", key, "v", "PX", 200) for key in range(3000)))

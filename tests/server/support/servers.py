@@ -15,6 +15,8 @@ from support.programs import compiler, program
 PROGRAM = program("raftlab-server")
 # With these flags, no request runs out of time on a busy machine.
 PATIENT = ("--timeout", f"{PATIENCE}s")
+# On a busy machine, too, the leader stays until it is killed.
+STEADY = ("--election-timeout", "1s")
 
 
 @dataclasses.dataclass(frozen=True)
