@@ -108,7 +108,7 @@ class Tools(Clients):
         self.assertEqual(self.tool("redis-cli", self.follower, "set", "lock", "b", "nx"), "\n")
 
 
-@mark(threads=True)
+@mark(threads=True, computes=False)
 class Python(Clients):
     def client(self, member):
         return self.enterContext(redis.Redis("127.0.0.1", member.port, decode_responses=True,

@@ -14,7 +14,7 @@ MARK = mark(computes=True)
 MIB = 1 << 20
 
 
-@mark(threads=True)
+@mark(threads=True, computes=False)
 class LongStart(WatchedTest):
     @contextlib.contextmanager
     def held_up(self, path):

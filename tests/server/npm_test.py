@@ -6,7 +6,7 @@ from server.support.servers import PATIENT, ServerTest
 from support.marks import SLOW, mark
 from support.process import PATIENCE
 
-MARK = mark(tier=SLOW, sanitizers=False)
+MARK = mark(tier=SLOW, sanitizers=False, computes=True)
 
 
 class Npm(ServerTest):

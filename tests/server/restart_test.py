@@ -65,7 +65,7 @@ class Snapshots(RescueTest):
         self.assertEqual(member.start().call("GET", "x"), "1")
 
 
-@mark(sanitizers=False)
+@mark(sanitizers=False, computes=True)
 class Lag(WatchedTest):
     def test_it_is_not_0_before_a_restarted_member_has_applied_its_log(self):
         cluster = self.cluster(*PATIENT)
