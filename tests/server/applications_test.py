@@ -17,6 +17,7 @@ from support.process import PATIENCE, ROOT, until
 from support.skips import need
 
 MARK = mark(tier=SLOW, sanitizers=False, computes=True)
+PART = 10_000  # jobs that a driver adds within PATIENCE, also on a busy machine
 DRIVERS = ROOT / "tests/server/applications"
 
 
@@ -87,7 +88,9 @@ class Laravel(ApplicationTest):
 
     def fall_due(self, count, size):
         self.start_cluster()
-        self.assertEqual(self.laravel("later", count, size), count)
+        for first in range(0, count, PART):
+            part = min(PART, count - first)
+            self.assertEqual(self.laravel("later", part, size, first), part)
         with self.without_election():
             self.assertEqual(self.laravel("pop"), {"got_job": True, "error": None})
         self.assertEqual(self.counts(), [0, count - 1, 1])
@@ -108,7 +111,7 @@ class Laravel(ApplicationTest):
 
     def test_a_pop_that_reaches_a_limit_fails_and_leaves_all_jobs(self):
         self.start_cluster("--script-instructions", 10_000)
-        self.assertEqual(self.laravel("later", 750, 2400), 750)
+        self.assertEqual(self.laravel("later", 750, 2400, 0), 750)
         popped = self.laravel("pop")
         self.assertFalse(popped["got_job"])
         self.assertIn("--script-instructions", popped["error"])
@@ -141,7 +144,8 @@ class Bull(NodeTest):
 class BullMQ(NodeTest):
     def drain(self, count):
         queue = self.node("bullmq.mjs", self.home)
-        self.assertEqual(self.ask(queue, f"add {count}"), count)
+        for added in range(PART, count + 1, PART):
+            self.assertEqual(self.ask(queue, f"add {PART}"), added)
         with self.without_election():
             self.assertEqual(self.ask(queue, "drain"), 0)
         self.assertEqual(len(self.home.call("KEYS", "bull:email-notifications:[0-9]*")), 0)

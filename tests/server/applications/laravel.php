@@ -1,8 +1,8 @@
 <?php
 // Laravel's queue, with phpredis. tests/server/applications_test.py runs this.
 //
-// usage: php laravel.php PORT later COUNT BYTES    adds delayed jobs that are due
-//        php laravel.php PORT pop                  takes one job, as a worker does
+// usage: php laravel.php PORT later COUNT BYTES FIRST    adds delayed jobs that are due
+//        php laravel.php PORT pop                        takes one job, as a worker does
 // It prints its result as JSON.
 
 require_once 'Illuminate/Events/autoload.php';
@@ -27,9 +27,10 @@ $client = $redis->connection()->client();
 
 if ($action === 'later') {
     $padding = str_repeat('x', (int) $argv[4]);
+    $first = (int) $argv[5];
     $added = 0;
     // Without a pipeline, each job would wait for the disk.
-    foreach (array_chunk(range(0, (int) $argv[3] - 1), 500) as $numbers) {
+    foreach (array_chunk(range($first, $first + (int) $argv[3] - 1), 500) as $numbers) {
         $client->pipeline();
         foreach ($numbers as $number) {
             $queue->later(-60, 'SendMail', ['number' => $number, 'text' => $padding]);
