@@ -185,7 +185,7 @@ class PipedProcess final : public Process {
     for (bool hasEnded = false;;) {
       if (!step.unwritten.empty()) {
         const ssize_t count =
-            write(step.tree.input(), step.unwritten.data(), step.unwritten.size());
+            ::write(step.tree.input(), step.unwritten.data(), step.unwritten.size());
         if (count > 0) step.unwritten.remove_prefix(static_cast<std::size_t>(count));
       }
       if (std::string problem = readLines(step); !problem.empty())

@@ -197,7 +197,7 @@ int killCommandAndOrphans(pid_t command) {
     awaitEndOfCommand(command);
     exitStatus.status = killCommandAndOrphans(command);
   }
-  _exit(write(supervisorSocket, &exitStatus, sizeof exitStatus) < 0 ? 1 : 0);
+  _exit(::write(supervisorSocket, &exitStatus, sizeof exitStatus) < 0 ? 1 : 0);
 }
 
 // What /proc says of a process or a thread.
