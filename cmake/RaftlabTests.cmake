@@ -183,8 +183,8 @@ function(raftlab_floor_tests name)
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [ALONE] [NEEDS <file>...]
-#                     COMMAND <command> [<argument>...])
+# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [ALONE]
+#                     [NEEDS <file>...] COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
 # (the command says why), all else is failed. `./dev test` builds the programs that the command

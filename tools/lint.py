@@ -58,10 +58,12 @@ def python_commands(paths: list[str]) -> list[Command]:
     if python:
         found.append([sys.executable, "-m", "flake8", *python])
     # By directory, since mypy refuses two modules of one name. They may call exempt modules.
-    typed = sorted((path for path in python if not is_test(path)), key=os.path.dirname)
+    typed: dict[str, list[str]] = {}
+    for path in itertools.filterfalse(is_test, python):
+        typed.setdefault(os.path.dirname(path), []).append(path)
     found += [[sys.executable, "-m", "mypy", "--strict", "--allow-untyped-calls",
                "--follow-imports=silent", "--cache-dir=build/mypy", *together]
-              for _, together in itertools.groupby(typed, os.path.dirname)]
+              for together in typed.values()]
     return found
 
 
