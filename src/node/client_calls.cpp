@@ -98,7 +98,7 @@ void RunningNode::setTime(Time deadline, Callback<> done) {
   calls_.times.add(deadline, std::move(done));
 }
 
-// A member whose state has diverged gives no reply that comes from it, and does not lead.
+// A member whose state has diverged gives no reply that comes from it, and steps down.
 void RunningNode::withdraw() {
   calls_.failClients(reporter_.whyDiverged());
   if (server_.isLeader()) inbox_.transferLeadership(0);

@@ -152,7 +152,7 @@ std::string say(const StateDiverged& it) {
                  " member is stopped for that. The state machine must depend on its commands "
                  "alone, and be the same on all members.");
   }
-  return words(difference, "Such a member serves no client, and does not lead. Check that it runs ",
+  return words(difference, "Such a member serves no client, and steps down. Check that it runs ",
                "the right program. Then remove it, and let it join with an empty directory (",
                it.manual, ", \"Replace a member\").");
 }

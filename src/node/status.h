@@ -49,7 +49,7 @@ struct MemberStatus {
   // higher. Nothing while it is not connected.
   std::optional<MachineVersion> knownVersion = {};
   std::optional<MachineVersion> allowedVersion = {};
-  // Whether its digest differs from that of a majority. It then serves nobody, and does not lead.
+  // Whether its digest differs from that of a majority. It then serves nobody, and steps down.
   bool hasDiverged = false;
   // The last that it has told, also if it is silent now. Null if none have come since this member's
   // start, or its release sends none.

@@ -76,6 +76,24 @@ TEST_F(Divergence, AWrongMemberWithTheLongestLogPassesItOnAndWithdraws) {
   expectRefusals(wrong);
 }
 
+TEST_F(Divergence, AWrongLeaderPassesOnNoSnapshotAndYieldsToAMemberThatReturns) {
+  SimulatedMember& wrong = follower();
+  SimulatedMember& behind = besides(wrong);
+  SimulatedMember& old = leader();
+  corrupt(wrong);
+  behind.crash(Crash::Kill);
+  for (int i = 0; i < 100; ++i) ASSERT_TRUE(write(old, std::string(100, 'x')));
+  ASSERT_TRUE(write(old, "latest"));
+  old.crash(Crash::Kill);
+  ASSERT_TRUE(behind.start());
+  ASSERT_TRUE(eventually([&] { return cluster.leader() == &wrong; }));
+  EXPECT_FALSE(read(behind));
+  EXPECT_LT(behind.status().snapshotIndex, wrong.status().snapshotIndex);
+  ASSERT_TRUE(old.start());
+  ASSERT_TRUE(eventually([&] { return cluster.leader() == &old; }));
+  EXPECT_EQ(read(behind).value_or(""), "latest");
+}
+
 TEST_F(Divergence, ARestartFromAWrongSnapshotServesNobody) {
   SimulatedMember& wrong = follower();
   corrupt(wrong);

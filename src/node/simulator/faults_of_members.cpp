@@ -113,7 +113,8 @@ void Faults::restartEmpty(SimulatedMember& old) {
   if (isOver()) endFaultsOf(successor);
   if (!isMoving) return;
   keepRemoving([&successor, id = old.status().id](const MemberStatus& each) {
-    return each.id == id && successor.status().id != ServerId{0};
+    return each.id == id && successor.status().id != ServerId{0} &&
+           each.address != successor.settings.address;
   });
 }
 
