@@ -16,7 +16,7 @@ import re
 import subprocess
 import sys
 
-from lint_cpp import ROOT, Command, Linter, Unit, alone, findings, in_groups
+from lint_cpp import COMPILE_ONLY, ROOT, Command, Linter, Unit, alone, findings, in_groups
 from lint_js import eslint
 
 CPP = (".cpp", ".h")
@@ -40,12 +40,16 @@ def git(command: str, *arguments: str) -> list[str]:
     return done.stdout.split("\0")[:-1]
 
 
-def new_files(commit: str | None) -> list[str]:
-    """All of them, or those that differ from the commit."""
+def files(commit: str | None) -> list[str]:
+    """All of the linters' languages, or those that differ from the commit."""
     known = git("diff", "--name-only", commit, "--") if commit else git("ls-files")
-    paths = {*known, *git("ls-files", "--others", "--exclude-standard")} - exempt()
+    paths = {*known, *git("ls-files", "--others", "--exclude-standard")}
     return sorted(path for path in paths
                   if path.endswith((*CPP, *SCRIPTS, ".py")) and (ROOT / path).is_file())
+
+
+def new_files(commit: str | None) -> list[str]:
+    return sorted(set(files(commit)) - exempt())
 
 
 def is_test(path: str) -> bool:
@@ -79,6 +83,10 @@ def cpp_units(linter: Linter, paths: list[str], commit: str | None,
     """Those that have no cached pass. Says how many files that are."""
     groups = in_groups([path for path in paths if path.endswith(CPP)])
     singles = alone([path for path in new_files(commit) if with_analyzer and path.endswith(CPP)])
+    if commit:
+        # An exempt file gets no lint, but the build's units must not hide what it lacks.
+        singles += [Unit([path], COMPILE_ONLY) for path in sorted(exempt() & set(files(commit)))
+                    if path.startswith("src/") and path.endswith(CPP)]
     linter.find_marks(groups + singles)
     announce("C++ files by directory", groups)
     announce(f"C++ files alone, changed since {commit}" if commit else "C++ files alone", singles)

@@ -20,6 +20,7 @@ import re
 import shutil
 import subprocess
 import tempfile
+import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TIDY = "clang-tidy-22"  # earlier ones also check system headers, which is much slower
@@ -28,6 +29,7 @@ MACROS = ("VERSION", "INSTALLED_SCENARIOS_DIR", "SOURCE_DIR", "SCENARIOS_DIR")
 # A result depends on these, besides the files and what they include.
 SETTINGS = (".clang-tidy", "tools/lint_cpp.py", "tools/lint_exempt.txt")
 NO_ANALYZER = "-clang-analyzer-*"  # clang-tidy appends this to the checks of .clang-tidy
+COMPILE_ONLY = "-*"
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=25000"]
 
 Command = list[str]
@@ -41,6 +43,7 @@ class Unit:
     checks: str
     # This file exists if the checks have passed with the same inputs. None: these are unknown.
     mark: pathlib.Path | None = None
+    inputs: tuple[str, ...] = ()
 
     def has_passed(self) -> bool:
         return self.mark is not None and os.path.exists(self.mark)
@@ -100,6 +103,7 @@ class Linter:
     """Also reports on the new `headers`, whose templates are complete only where they are used."""
 
     def __init__(self, include: str, headers: list[str]) -> None:
+        self.began = time.time()
         self.include = include
         self.headers = headers
         self.version = run([TIDY, "--version"]).stdout
@@ -133,13 +137,16 @@ class Linter:
         """A mark's name stands for all that a result depends on, and is equal in each checkout."""
         for index, files in (self.scan(units) if units else {}).items():
             unit = units[index]
+            unit.inputs = (*SETTINGS, *files)
             with contextlib.suppress(OSError):
                 inputs = [(each.removeprefix(self.include).removeprefix(str(ROOT)), digest(each))
-                          for each in (*SETTINGS, *files)]
+                          for each in unit.inputs]
                 key = json.dumps([self.version, unit.checks, unit.paths, inputs])
                 unit.mark = self.cache / hashlib.sha256(key.encode()).hexdigest()
 
     def tidy(self, paths: list[str], checks: str) -> str:
+        if checks == COMPILE_ONLY:
+            return findings(["clang++-22", "-fsyntax-only", "-w", *self.flags(paths[0]), *paths])
         if all(path.startswith("tests/released/") for path in paths):
             # These files must not be edited, and an exception that leaves main() fails their test.
             checks += ",-bugprone-exception-escape"
@@ -163,10 +170,11 @@ class Linter:
         return self.tidy_or_split(paths[:cut], checks) + self.tidy_or_split(paths[cut:], checks)
 
     def check(self, unit: Unit) -> str:
-        """The findings. If there are none, that is remembered."""
+        """The findings. If there are none, that is remembered, unless a file has changed."""
         said = self.tidy_or_split(unit.paths, unit.checks)
         if not said and unit.mark:
             with contextlib.suppress(OSError):  # without a cache, the next run only takes longer
                 self.cache.mkdir(parents=True, exist_ok=True)
-                unit.mark.touch()
+                if all((ROOT / each).stat().st_mtime < self.began for each in unit.inputs):
+                    unit.mark.touch()
         return said

@@ -112,6 +112,12 @@ class Findings(unittest.TestCase):
                 self.expect(1, f"{name}:1:.*unknown type name")
                 (self.root / name).unlink()
 
+    def test_a_changed_exempt_file_must_compile_alone_and_no_more(self):
+        self.write("src/old.cpp", "Number one();\n")
+        self.expect(1, "src/old.cpp:1:.*unknown type name", "HEAD")
+        self.write("src/old.cpp", DIVISION + UNCHECKED_RESULT)
+        self.expect(0, "no findings", "HEAD")
+
     def test_a_clean_result_holds_until_an_include_or_the_checks_change(self):
         def marks():
             return {path: path.stat().st_mtime_ns for path in self.root.glob("build/*/lint/*")}
