@@ -12,9 +12,11 @@ import contextlib
 import enum
 import itertools
 import json
+import math
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -25,8 +27,11 @@ import nightly_jobs
 from nightly_jobs import ROOT
 
 GRACE = 20  # seconds in which an interrupted job may clean up
+HANG = 900  # a search that takes so many seconds more than its share has failed
 SEEDS_OF_A_BATCH = 1000
 INCONCLUSIVE = 3  # torment's exit code
+# ctest and the node's simulator print this about a failure, and go on.
+FAILURE = re.compile(r"Test +#\d+: .*\*\*\*|^Repeat it with: ")
 
 
 class Outcome(enum.Enum):
@@ -46,6 +51,7 @@ class Job:
         self.command = command
         self.log = log
         self.began = time.monotonic()
+        self.code: int | None = None  # unless it has ended by itself
         with log.open("wb") as output:
             # With CI=true, a skip would be a failure.
             self.child = subprocess.Popen(
@@ -55,16 +61,16 @@ class Job:
     def lines(self) -> list[str]:
         return self.log.read_text("utf-8", "replace").splitlines()
 
-    def wait(self, deadline: float) -> Outcome:
-        try:
-            code = self.child.wait(max(0, deadline - time.monotonic()))
-        except subprocess.TimeoutExpired:
-            # A test that has failed counts, although ctest has not run all.
-            has_failed = any("***" in line and " Test " in line for line in self.lines())
-            return Outcome.FAILED if has_failed else Outcome.UNFINISHED
-        if code == INCONCLUSIVE and " torment " in self.command:
+    def wait(self, deadline: float) -> None:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self.code = self.child.wait(max(0, deadline - time.monotonic()))
+
+    def outcome(self) -> Outcome:
+        if self.code is None:
+            return Outcome.FAILED if any(map(FAILURE.search, self.lines())) else Outcome.UNFINISHED
+        if self.code == INCONCLUSIVE and " torment " in self.command:
             return Outcome.SKIPPED
-        if code != 0:
+        if self.code != 0:
             return Outcome.FAILED
         has_run_none = any(line.startswith("0 passed") for line in self.lines()[-1:])
         return Outcome.SKIPPED if has_run_none else Outcome.PASSED
@@ -91,25 +97,33 @@ class Night:
     def seconds_left(self) -> float:
         return max(0, self.deadline - time.monotonic())
 
-    def run(self, *commands: str) -> bool:
-        """Runs these side by side, until the deadline at most. Returns whether all have passed."""
+    def run(self, *commands: str, limit: float = math.inf) -> bool:
+        """Runs these side by side, until the deadline at most. Returns whether all have passed.
+
+        One that runs for `limit` seconds has failed.
+        """
         if not self.seconds_left():
             self.outcomes |= dict.fromkeys(commands, Outcome.NOT_REACHED)
             return False
-        self.outcomes |= dict.fromkeys(commands, Outcome.UNFINISHED)
         print(*(f"running: {command}" for command in commands), sep="\n", flush=True)
         jobs = [Job(command, next(self.logs)) for command in commands]
         try:
             for job in jobs:
-                self.record(job, job.wait(self.deadline))
+                job.wait(min(self.deadline, job.began + limit))
         except KeyboardInterrupt:
             self.deadline = 0
-        finally:
+        with contextlib.ExitStack() as running:
             for job in jobs:
-                job.stop()
+                running.callback(job.stop)
+            for job in jobs:
+                self.record(job)
         return all(self.outcomes[command] == Outcome.PASSED for command in commands)
 
-    def record(self, job: Job, outcome: Outcome) -> None:
+    def record(self, job: Job) -> None:
+        outcome = job.outcome()
+        if outcome == Outcome.UNFINISHED and self.seconds_left():
+            print(f"  it does not end: {job.command}")
+            outcome = Outcome.FAILED
         self.outcomes[job.command] = outcome
         skips = [line for line in job.lines() if line.startswith("skipped: ")]
         for line in job.lines()[-40:] if outcome == Outcome.FAILED else skips:
@@ -119,27 +133,34 @@ class Night:
 
     def search(self, seed: int) -> None:
         """Gives the simulators and torment the seeds from this one on."""
-        if not self.run(nightly_jobs.BUILD) and self.seconds_left():
+        if self.run(nightly_jobs.BUILD):
+            del self.outcomes[nightly_jobs.BUILD]  # it has examined nothing new
+        elif self.seconds_left():
             print("no new seeds are tried, since that has failed")
             return
         share = max(1, int(self.seconds_left() / 15))
-        self.run(nightly_jobs.hunt(seed, share))
-        self.run(nightly_jobs.torment(seed, max(60, share)))  # a minute covers each kind of fault
+        self.run(nightly_jobs.hunt(seed, share), limit=share + HANG)
+        # A minute covers each kind of fault.
+        self.run(nightly_jobs.torment(seed, max(60, share)), limit=share + HANG)
         batches = (nightly_jobs.node_seeds(first, SEEDS_OF_A_BATCH)
                    for first in itertools.count(seed, SEEDS_OF_A_BATCH))
         end = time.monotonic() + 3 * share
-        while self.run(*itertools.islice(batches, len(os.sched_getaffinity(0)))):
+        while self.run(*itertools.islice(batches, len(os.sched_getaffinity(0))), limit=HANG):
             if time.monotonic() > end:
                 break
 
     def rotate(self, commands: list[str], record: pathlib.Path) -> None:
         """Runs the least recently run first. `record` keeps when each had its turn."""
         turns = read_turns(record)
-        for place, command in enumerate(sorted(commands, key=lambda each: turns.get(each, 0))):
+        is_first = True
+        for command in sorted(commands, key=lambda each: turns.get(each, 0)):
             self.run(command)
             outcome = self.outcomes[command]
-            # An unfinished job begins the next night, but one that fits into none must not block.
-            if outcome != Outcome.NOT_REACHED and (outcome != Outcome.UNFINISHED or place == 0):
+            # The next night begins with the jobs that failed or did not finish. But one that fits
+            # into no night must not block the others.
+            is_too_long = outcome == Outcome.UNFINISHED and is_first
+            if outcome in (Outcome.PASSED, Outcome.SKIPPED) or is_too_long:
+                is_first = False
                 turns[command] = time.time()
                 record.parent.mkdir(parents=True, exist_ok=True)
                 record.write_text(json.dumps(turns, indent=1), "utf-8")
@@ -169,6 +190,8 @@ def main(seconds: int) -> int:
     # A shell that starts this in the background has it ignore SIGINT, and the jobs would, too.
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
+        signal.signal(signal.SIGHUP, signal.default_int_handler)
     logs = ROOT / "build" / "nightly"
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)

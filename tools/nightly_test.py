@@ -6,6 +6,7 @@ import pathlib
 import re
 import signal
 import tempfile
+import time
 import unittest
 from unittest import mock
 
@@ -26,7 +27,9 @@ class Nights(unittest.TestCase):
         night, wait = nightly.Night(seconds, self.folder), nightly.Job.wait
 
         def wait_briefly(job, _):
-            if job.command == ENDLESS:
+            if job.command.endswith(ENDLESS):
+                while job.command != ENDLESS and not job.lines():
+                    time.sleep(0.01)
                 night.deadline = 0
             return wait(job, night.deadline)
         with mock.patch.object(nightly.Job, "wait", wait_briefly), \
@@ -49,6 +52,19 @@ class Nights(unittest.TestCase):
         code, began, out = self.night("echo seed 7; false", "true")
         self.assertEqual((code, len(began)), (1, 2))
         self.assertRegex(out, r"(?s)\| seed 7\n.*\nfailed: echo seed 7; false\nnightly: 1 passed")
+
+    def test_a_failed_job_begins_the_next_night(self):
+        self.night("true", "false")
+        self.assertEqual(self.night("true", "false")[1], ["false", "true"])
+
+    def test_a_failure_counts_although_its_job_is_interrupted(self):
+        for line in ("Repeat it with: RAFTLAB_SEED=7", "1/9 Test  #2: a/b ...***Failed"):
+            self.assertRegex(self.night(f"echo '{line}'; {ENDLESS}")[2], "1 failed\n$")
+
+    def test_a_search_that_hangs_has_failed(self):
+        night = nightly.Night(600, self.folder)
+        night.run(ENDLESS, limit=0)
+        self.assertEqual(night.outcomes, {ENDLESS: nightly.Outcome.FAILED})
 
     def test_a_night_that_examined_nothing_fails(self):
         for job, seconds in (("true", 0), ("echo 0 passed, 0 failed, 1 skipped", 600),
