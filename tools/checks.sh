@@ -15,7 +15,12 @@ could_not_begin() {
   exit 1
 }
 
-want_ccache() { install_missing cache || say "going on without: builds are not cached"; }
+# Tries once for each checkout, so that nobody waits for a missing network at each run.
+want_ccache() {
+  if [[ -e $root/build/no-ccache ]] || install_missing cache; then return; fi
+  say "going on without: builds are not cached until you install ccache"
+  { mkdir -p "$root/build" && : >"$root/build/no-ccache"; } 2>/dev/null || true
+}
 
 # need_for_tests <group>...
 need_for_tests() {

@@ -266,7 +266,7 @@ configure() {
 
 # build <preset> <target>...: builds these in build/<preset>, which is configured. If the program is
 # among them, the file `built` is newer than all that it was built of, and names this checkout: by
-# that ./raftlab knows. The same holds for `built.server` and `built.small`.
+# that ./raftlab knows. The same holds for `built.server`, `built.small` and `built.node_test`.
 build() {
   local folder=$root/build/$1 log=$root/build/$1/build.log seconds code=0 watcher target
   shift
@@ -287,6 +287,7 @@ build() {
   for target in "$@"; do
     case $target in
       raftlab) cp -p "$folder/built.new" "$folder/built" ;;
+      node_test) cp -p "$folder/built.new" "$folder/built.$target" ;;
       raftlab-server | raftlab-small) cp -p "$folder/built.new" "$folder/built.${target#*-}" ;;
     esac
   done

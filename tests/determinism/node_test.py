@@ -4,16 +4,19 @@
 usage: node_test.py NODE_TEST OTHER_NODE_TEST [FIRST..LAST]
 
 Compares the story, the counters and the fingerprint of each run. The fingerprint covers each byte
-that a member sends, with its time. Skipped (exit 77) if the other program is missing. If it is
-older than the sources, it is built again.
+that a member sends, with its time. Skipped (exit 77) if the other program is missing, or is not of
+these sources.
 """
 
 import itertools
 import os
+import pathlib
 import re
 import shlex
 import subprocess
 import sys
+
+from program_test import is_of_these_sources
 
 RUN = re.compile(r"^0 ms: seed .* fingerprint \d+$", re.M | re.S)
 
@@ -33,11 +36,9 @@ def main(one, other, seeds="1..30"):
     ends = re.fullmatch(r"(\d+)\.\.(\d+)", seeds)
     if not ends or int(ends[1]) > int(ends[2]):
         sys.exit(f"the seeds are '{seeds}': expected a rising range such as 1..500")
-    if not os.path.exists(other):
-        print(f"{other} is missing: `./dev sanitize '^node/'` builds it")
+    if not is_of_these_sources(pathlib.Path(other), "built.node_test"):
+        print(f"{other} is missing, or older than the sources: `./dev sanitize` builds it")
         return 77
-    folder, target = os.path.split(os.path.normpath(other))
-    subprocess.run(["cmake", "--build", folder, "--target", target], check=True)
     for seed in range(int(ends[1]), int(ends[2]) + 1):
         for a, b in itertools.zip_longest(run(one, seed), run(other, seed)):
             if a != b:

@@ -26,9 +26,9 @@ HOW_LONG_IT_TOOK = re.compile(r", in .* \(\d+ runs? a second\)")
 DIFFERENCES_SHOWN = 5
 
 
-def is_of_these_sources(program):
+def is_of_these_sources(program, stamp="built"):
     """Whether no source has changed since its build began (tools/setup.sh)."""
-    built = program.parent / "built"
+    built = program.parent / stamp
     if not program.exists() or not built.exists():
         return False
     return all(file.stat().st_mtime <= built.stat().st_mtime for file in (ROOT / "src").rglob("*"))
