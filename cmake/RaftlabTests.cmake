@@ -183,7 +183,7 @@ function(raftlab_floor_tests name)
   endif()
 endfunction()
 
-# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [ALONE]
+# raftlab_script_test(NAME <name> [SLOW | THOROUGH] [THREADS] [WAITS] [SERIAL]
 #                     [NEEDS <file>...] COMMAND <command> [<argument>...])
 #
 # A test that is a command, run in the root of the sources. Exit code 0 is passed, 77 is skipped
@@ -191,9 +191,10 @@ endfunction()
 # names, and the files of NEEDS.
 # SLOW: it opens a browser, compiles or takes long. THOROUGH: it takes too long for what it adds
 # to CI. THREADS: its programs start threads, so it also runs under ThreadSanitizer.
-# WAITS: it mostly waits, so more tests run beside it. ALONE: it judges time, so none does.
+# WAITS: it mostly waits, so more tests run beside it. SERIAL: it judges time, so none does.
 function(raftlab_script_test)
-  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS;WAITS;ALONE" "NAME" "NEEDS;COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 0 test "SLOW;THOROUGH;THREADS;WAITS;SERIAL" "NAME"
+                        "NEEDS;COMMAND")
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
@@ -216,7 +217,7 @@ function(raftlab_script_test)
   endif()
   # COST: they are the longest, so they begin first, and all processors have work to the end.
   set_tests_properties(${test_NAME} PROPERTIES SKIP_RETURN_CODE 77 REQUIRED_FILES "${files}"
-                                               COST 100 RUN_SERIAL ${test_ALONE})
+                                               COST 100 RUN_SERIAL ${test_SERIAL})
 
   # See RAFTLAB_SANITIZED_IN_CI.
   set(left_out "^grade/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")

@@ -21,7 +21,7 @@ MARK = mark(threads=True)
 class Some(unittest.TestCase):
     def test_passes(self): print(program("raftlab-server"))
     def test_skips(self): self.skipTest("no\\nterminal")
-    @mark(tier=THOROUGH, alone=True, timeout=9)
+    @mark(tier=THOROUGH, serial=True, timeout=9)
     def test_fails(self): self.fail()
 
 @mark(tier=SLOW, sanitizers=False, computes=True)
@@ -67,7 +67,7 @@ class EntryPoint(unittest.TestCase):
     def test_a_new_file_is_listed_with_its_marks(self):
         run = f"PROGRAMS raftlab-server RUN {FILE}"
         self.assertEqual(self.call("--list"), (0, [
-            f"server/new.Some.fails THOROUGH THREADS WAITS ALONE TIMEOUT 9 {run} Some.test_fails",
+            f"server/new.Some.fails THOROUGH THREADS WAITS SERIAL TIMEOUT 9 {run} Some.test_fails",
             f"server/new THREADS WAITS {run} Some.test_passes Some.test_skips",
             f"server/new.Absent SLOW THREADS NO_SANITIZERS {run} Absent"]))
 

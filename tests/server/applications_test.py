@@ -105,7 +105,7 @@ class Laravel(ApplicationTest):
     def test_10000_large_jobs_fall_due(self):
         self.fall_due(10_000, 2400)
 
-    @mark(alone=True)  # its long script must fit the default timeouts
+    @mark(serial=True)  # its long script must fit the default timeouts
     def test_50000_small_jobs_fall_due(self):
         self.fall_due(50_000, 1000)
 
@@ -154,7 +154,7 @@ class BullMQ(NodeTest):
     def test_a_drain_of_10000_leaves_no_job(self):
         self.drain(10_000)
 
-    @mark(alone=True)  # its long script must fit the default timeouts
+    @mark(serial=True)  # its long script must fit the default timeouts
     def test_a_drain_of_100000_leaves_no_job(self):
         self.drain(100_000)
 

@@ -85,7 +85,7 @@ class LongReads(ServerTest):
         self.server.stop()
 
 
-@mark(tier=THOROUGH, sanitizers=False, alone=True)
+@mark(tier=THOROUGH, sanitizers=False, serial=True)
 class Elections(ServerTest):
     KEYS = 300000
 

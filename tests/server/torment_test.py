@@ -84,7 +84,7 @@ class HalfAMinute(TormentTest):
         self.has_judged_a_mix |= sum(effective != "0" for _, effective in rows) > 1
         return {kind for kind, effective in rows if effective == "0"}
 
-    @mark(alone=True)  # torment judges no election while other programs load the machine
+    @mark(serial=True)  # torment judges no election while other programs load the machine
     def test_it_finds_nothing_and_each_fault_takes_effect(self):
         page = self.folder / "run.html"
         missed = self.passes("--time", "30s", "--seed", "7", "--html", page)

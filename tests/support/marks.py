@@ -14,7 +14,7 @@ USUAL = {
     "threads": False,  # it also runs under ThreadSanitizer
     "sanitizers": True,  # False: they would say no more than they do in another test
     "computes": True,  # False: it mostly waits, so ctest runs more tests beside it
-    "alone": False,  # its verdict depends on real time, so ctest runs nothing beside it
+    "serial": False,  # its verdict depends on real time, so ctest runs nothing beside it
     "each_alone": False,  # each case is a test of its own, so that none takes long
     "timeout": None,  # in seconds, if ctest's usual one is too short
 }
@@ -49,6 +49,6 @@ def words_of(values):
     """A whole mark, as CMake reads it."""
     words = [values["tier"], values["threads"] and "THREADS",
              not values["sanitizers"] and "NO_SANITIZERS", not values["computes"] and "WAITS",
-             values["alone"] and "ALONE", values["timeout"] and f"TIMEOUT {values['timeout']}",
+             values["serial"] and "SERIAL", values["timeout"] and f"TIMEOUT {values['timeout']}",
              values["needs"] and f"PROGRAMS {' '.join(values['needs'])}"]
     return [word for word in words if word]
