@@ -98,6 +98,15 @@ build_tests() {
   unlock
 }
 
+# with_quick_python <command>...: the grader's tests start Python thousands of times. So it keeps
+# what it compiles, and `python3` is no version manager's script, which takes ten times as long.
+with_quick_python() {
+  mkdir -p "$root/build/python"
+  if [[ $PYTHON == /* ]]; then ln -sf "$PYTHON" "$root/build/python/python3"; fi
+  PATH=$root/build/python:$PATH PYTHONDONTWRITEBYTECODE='' PYTHONPYCACHEPREFIX=$root/build/pycache \
+    "$@"
+}
+
 # run_tests <tier> <preset>: leaves its report in tests.xml of the build folder.
 run_tests() {
   local folder=$root/build/$2 effort=100 seconds=600 slots
@@ -113,9 +122,7 @@ run_tests() {
   echo "$effort" >"$folder/effort"  # for the command that repeats a failure
   say "running the tests in build/$2"
   # Only what did not pass is shown: ctest's own lines for the rest would bury it.
-  # The grader's tests start Python thousands of times, which should not compile anything again.
-  PYTHONDONTWRITEBYTECODE='' PYTHONPYCACHEPREFIX=$root/build/pycache RAFTLAB_EFFORT=$effort \
-    ctest --test-dir "$folder" --parallel "$slots" \
+  RAFTLAB_EFFORT=$effort with_quick_python ctest --test-dir "$folder" --parallel "$slots" \
     "${chosen[@]}" --no-tests=error --timeout "$seconds" --output-on-failure \
     --output-junit "$folder/tests.xml" --test-output-size-passed 100000 \
     --test-output-size-failed 1000000 </dev/null 2>&1 |

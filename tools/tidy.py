@@ -6,6 +6,7 @@ Every complaint is a line `file:line: what stands there; expected: what should`.
 tools/tidy_test.py shows each rule refusing something.
 """
 
+import concurrent.futures
 import pathlib
 import re
 import shutil
@@ -332,13 +333,15 @@ def formatting(paths):
 def main(arguments):
     given = [pathlib.Path(path).resolve().relative_to(ROOT).as_posix() for path in arguments]
     paths = given or files()
+    formatted = concurrent.futures.ThreadPoolExecutor().submit(
+        formatting, [path for path in paths if path.endswith(CPP)])
     count = 0
     for path in paths:
         text = (ROOT / path).read_text(encoding="utf-8")
         for line, found, expected in complaints(path, text):
             print(f"{path}:{line}: {found}; expected: {expected}")
             count += 1
-    places = formatting([path for path in paths if path.endswith(CPP)])
+    places = formatted.result()
     for place in places or []:
         print(f"{place}: not formatted; expected: what `./dev format` makes of it")
         count += 1

@@ -14,7 +14,9 @@ PATIENCE = 1200  # seconds; only a grader that hangs needs them
 
 def run(*arguments, folder, **environment):
     """The finished process of `raftlab grade ARGUMENTS` in `folder`. Its output must be UTF-8."""
-    env = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", **environment}
+    # Python must not compile its modules at each start, nor leave them beside a test's files.
+    env = {**os.environ, "PYTHONDONTWRITEBYTECODE": "",
+           "PYTHONPYCACHEPREFIX": str(ROOT / "build" / "pycache"), **environment}
     return subprocess.run([PROGRAM, "grade", *map(str, arguments)], cwd=folder, env=env,
                           stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8",
                           timeout=PATIENCE, check=False)

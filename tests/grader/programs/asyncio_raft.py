@@ -11,7 +11,6 @@ import random
 import sys
 from typing import Any
 
-sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "grading" / "python"))
 import raftlab  # noqa: E402
 
