@@ -56,7 +56,7 @@ class Released(ServerTest):
         release = ROOT / "tests" / "released" / "server-folder-1"
         shutil.unpack_archive(release / "store.tar.gz", self.folder)
         expected = json.loads((release / "contents.json").read_text("utf-8"))
-        member = self.member()
+        member = self.member(*PATIENT)  # the log has a script that runs until its limit
         (self.folder / "store").rename(member.data)
         client = member.start().client()
         self.assertEqual([[key, client.call("GET", key), client.call("PEXPIRETIME", key)]
