@@ -72,7 +72,7 @@ class Job:
             return Outcome.SKIPPED
         if self.code != 0:
             return Outcome.FAILED
-        has_run_none = any(line.startswith("0 passed") for line in self.lines()[-1:])
+        has_run_none = any(line.startswith(("0 passed", "skipped: ")) for line in self.lines()[-1:])
         return Outcome.SKIPPED if has_run_none else Outcome.PASSED
 
     def stop(self) -> None:
@@ -152,15 +152,14 @@ class Night:
     def rotate(self, commands: list[str], record: pathlib.Path) -> None:
         """Runs the least recently run first. `record` keeps when each had its turn."""
         turns = read_turns(record)
-        is_first = True
+        half = self.seconds_left() / 2
         for command in sorted(commands, key=lambda each: turns.get(each, 0)):
+            began = time.monotonic()
             self.run(command)
-            outcome = self.outcomes[command]
-            # The next night begins with the jobs that failed or did not finish. But one that fits
-            # into no night must not block the others.
-            is_too_long = outcome == Outcome.UNFINISHED and is_first
-            if outcome in (Outcome.PASSED, Outcome.SKIPPED) or is_too_long:
-                is_first = False
+            # The next night begins with the jobs that failed or did not finish. But one that takes
+            # most of a night must not block the others.
+            is_long = half > 0 and time.monotonic() - began > half
+            if self.outcomes[command] in (Outcome.PASSED, Outcome.SKIPPED) or is_long:
                 turns[command] = time.time()
                 record.parent.mkdir(parents=True, exist_ok=True)
                 record.write_text(json.dumps(turns, indent=1), "utf-8")

@@ -14,6 +14,8 @@ import nightly
 import nightly_jobs
 
 ENDLESS = "sleep 600"
+LONG = ": most of the night"
+INTERRUPTED = "sleep 599"  # by Ctrl-C
 
 
 class Nights(unittest.TestCase):
@@ -24,15 +26,22 @@ class Nights(unittest.TestCase):
 
     def night(self, *commands, seconds=600):
         """The exit code, the jobs that began, and the output. Time is up when ENDLESS begins."""
-        night, wait = nightly.Night(seconds, self.folder), nightly.Job.wait
+        night, wait, clock = nightly.Night(seconds, self.folder), nightly.Job.wait, time.monotonic
+        skipped = 0
 
-        def wait_briefly(job, _):
+        def wait_briefly(job, deadline):
+            nonlocal skipped
+            if job.command == INTERRUPTED:
+                raise KeyboardInterrupt
+            if job.command == LONG:
+                skipped += 0.6 * seconds
             if job.command.endswith(ENDLESS):
                 while job.command != ENDLESS and not job.lines():
                     time.sleep(0.01)
-                night.deadline = 0
-            return wait(job, night.deadline)
+                skipped += night.seconds_left()
+            return wait(job, deadline)
         with mock.patch.object(nightly.Job, "wait", wait_briefly), \
+                mock.patch("time.monotonic", lambda: clock() + skipped), \
                 contextlib.redirect_stdout(io.StringIO()) as out:
             night.rotate(list(commands), self.record)
             code = night.summary()
@@ -43,10 +52,19 @@ class Nights(unittest.TestCase):
         self.assertEqual(self.night(": a", ": b", ": new")[:2], (0, [": new", ": b", ": a"]))
 
     def test_it_names_what_it_did_not_reach_and_an_endless_job_blocks_no_other(self):
-        jobs = (": a", ENDLESS, ": b")
+        jobs = (LONG, ENDLESS, ": b")
         self.assertIn(f"\nnot reached: : b\nunfinished: {ENDLESS}\n", self.night(*jobs)[2])
         self.assertEqual(self.night(*jobs)[1], [ENDLESS])
-        self.assertEqual(self.night(*jobs)[1], [": b", ": a", ENDLESS])
+        self.assertEqual(self.night(*jobs)[1], [": b", LONG, ENDLESS])
+
+    def test_an_endless_job_blocks_no_other_although_it_has_failed(self):
+        jobs = (f"echo 'Repeat it with: RAFTLAB_SEED=7'; {ENDLESS}", ": a")
+        self.night(*jobs)
+        self.assertEqual(self.night(*jobs)[1][0], ": a")
+
+    def test_an_interrupted_job_begins_the_next_night(self):
+        self.night(INTERRUPTED, ": a")
+        self.assertEqual(self.night(INTERRUPTED, ": a")[1], [INTERRUPTED])
 
     def test_a_failure_shows_its_output_and_its_command_and_the_night_goes_on(self):
         code, began, out = self.night("echo seed 7; false", "true")
@@ -68,7 +86,7 @@ class Nights(unittest.TestCase):
 
     def test_a_night_that_examined_nothing_fails(self):
         for job, seconds in (("true", 0), ("echo 0 passed, 0 failed, 1 skipped", 600),
-                             (": torment ; exit 3", 600)):
+                             ("echo skipped: a: no root", 600), (": torment ; exit 3", 600)):
             code, _, out = self.night(job, seconds=seconds)
             self.assertEqual(code, 1)
             self.assertIn("nothing was examined", out)

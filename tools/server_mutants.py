@@ -5,7 +5,7 @@ usage: server_mutants.py [NAME...] [--seed N] [--time TIME]    build and torment
 
 The mutants are the files of mutants/server/, and two of mutants/runtime/. Torment draws all kinds
 of faults. A mistake counts as found only if the run fails with its symptom. One needs power cuts,
-and so root. Exit code 1: a mutant is not found, or a patch does not apply.
+and is skipped without root. Exit code 1: a mutant is not found, or a patch does not apply.
 """
 import argparse
 import os
@@ -24,6 +24,7 @@ PATCHES = [*sorted((mutants.PATCHES / "server").glob("*.patch")),
 # In torment's verdict. For the other mutants, a history is not linearizable.
 SYMPTOMS = {"job-stays-with-a-client-that-left": "Failed. In queue:",
             "subscriber-survives-a-snapshot": "Failed. The subscription"}
+NEEDS_POWER_CUTS = "reply-before-the-sync"
 TREE = mutants.WORK / "server"  # a copy of the sources, with its own build folder
 BUILD = TREE / "build" / "release"
 RUNS = mutants.WORK / "server-runs"  # what torment keeps
@@ -40,7 +41,7 @@ def build(patch: pathlib.Path) -> None:
     runtime_mutants.cmake("--build", str(BUILD), "--target", "raftlab-server", tree=TREE)
 
 
-def is_found(patch: pathlib.Path, seed: str, length: str) -> bool:
+def is_missed(patch: pathlib.Path, seed: str, length: str) -> bool:
     build(patch)
     out = RUNS / patch.stem
     shutil.rmtree(out, ignore_errors=True)
@@ -50,10 +51,13 @@ def is_found(patch: pathlib.Path, seed: str, length: str) -> bool:
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
     found = done.returncode == 1 and SYMPTOMS.get(patch.stem, "is not linearizable") in done.stdout
     left_out = {line for line in done.stdout.splitlines() if line.startswith("Left out")}
+    if patch.stem == NEEDS_POWER_CUTS and not found and "power" in "".join(left_out):
+        print(*left_out, f"skipped: {patch.stem}: it needs power cuts", sep="\n", flush=True)
+        return False
     print(f"{patch.stem}: {'found' if found else 'NOT FOUND'} with seed {seed}, after "
           f"{time.monotonic() - began:.0f} s", *left_out, done.stdout.rpartition("\n\n")[2],
           sep="\n", flush=True)
-    return found
+    return not found
 
 
 def main() -> None:
@@ -70,8 +74,8 @@ def main() -> None:
     chosen = [known[name] for name in arguments.names or known]
     if arguments.check:
         sys.exit(0 if runtime_mutants.check(chosen) else 1)
-    found = [is_found(patch, arguments.seed, arguments.time) for patch in chosen]
-    sys.exit(0 if all(found) else 1)
+    missed = [is_missed(patch, arguments.seed, arguments.time) for patch in chosen]
+    sys.exit(1 if any(missed) else 0)
 
 
 if __name__ == "__main__":
