@@ -15,7 +15,8 @@ list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 # The tests of these floors use no support of those below, such as the node's simulator.
 set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve torment)
 
-# A test that computes takes so many of ctest's slots, and one that waits takes one (see ./dev).
+# A test that computes takes so many of ctest's slots, and one that waits takes one
+# (tools/checks.sh).
 set(RAFTLAB_SLOTS_OF_A_CORE 3)
 
 # Compiles a target of the tests, at this level in a release. __FILE__ is a path from the root, so a

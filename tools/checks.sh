@@ -6,6 +6,7 @@
 # Set by choose(): ctest's arguments that choose the tests, and a sentence about the other tests.
 chosen=()
 left_out=
+timeout=600  # seconds, for a test that has no limit of its own
 readonly CHECKED=$root/build/checked  # names the last commit on which `check` passed
 
 # The last line of a test run, for whoever counts: what could not even begin is one failure.
@@ -18,7 +19,7 @@ could_not_begin() {
 # Tries once for each checkout, so that nobody waits for a missing network at each run.
 want_ccache() {
   if [[ -e $root/build/no-ccache ]] || install_missing cache; then return; fi
-  say "going on without: builds are not cached until you install ccache"
+  say "going on without: builds are not cached until you install ccache, or ./dev test --all does"
   { mkdir -p "$root/build" && : >"$root/build/no-ccache"; } 2>/dev/null || true
 }
 
@@ -32,7 +33,7 @@ need_for_tests() {
 need_developer_tools() {
   # Not every system has this clang-tidy. With CI=true, the skipped lint fails the run.
   need lint || say "going on without: lint is skipped"
-  need dev bare bench peers format clang lab ||
+  need dev bare bench peers format clang lab cache ||
     say "going on without: tests that need these are skipped"
   if [[ -n $(missing name clang) ]]; then
     could_not_begin "clang 19 is missing, so the tests cannot run under sanitizers"
@@ -67,6 +68,7 @@ choose() {
     thorough) left_out=nothing ;;
   esac
   if [[ -n $2 ]]; then
+    timeout=3600  # a thorough test may compile the whole project
     chosen+=(--tests-regex "$2")
     left_out="the tests that were not asked for; ./dev test --all runs what CI runs"
   fi
@@ -109,7 +111,7 @@ with_quick_python() {
 
 # run_tests <tier> <preset>: leaves its report in tests.xml of the build folder.
 run_tests() {
-  local folder=$root/build/$2 effort=100 seconds=600 slots
+  local folder=$root/build/$2 effort=100 seconds=$timeout slots
   # A test that computes takes three slots, and one that mostly waits takes one. Under sanitizers,
   # those compute more, too.
   slots=$((3 * $(cores) + 5))
@@ -117,7 +119,7 @@ run_tests() {
   if [[ $1 == thorough ]]; then effort=10000; fi
   if [[ $2 != release ]]; then effort=$((effort / 10)); fi
   effort=${RAFTLAB_EFFORT:-$effort}
-  if [[ $effort -gt 200 ]]; then seconds=$((3 * effort)); fi
+  if [[ $((3 * effort)) -gt $seconds ]]; then seconds=$((3 * effort)); fi
   rm -f "$folder/tests.xml"
   echo "$effort" >"$folder/effort"  # for the command that repeats a failure
   say "running the tests in build/$2"
