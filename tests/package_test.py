@@ -19,7 +19,7 @@ import tempfile
 import types
 import unittest
 
-from support.process import PATIENCE, ProcessTest, until
+from support.process import PATIENCE, ProcessTest, isolate, until
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SHARE = pathlib.Path("usr", "share")
@@ -386,4 +386,5 @@ if __name__ == "__main__":
         if not shutil.which(tool):
             print(f"{tool} is not installed, so no package is made")
             sys.exit(77)
+    isolate()
     unittest.main()

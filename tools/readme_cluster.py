@@ -1,6 +1,7 @@
 """Runs the `./raftlab cluster` of a page beside the commands that follow it (readme_test.py).
 
-It gets free ports and a new folder, so that the test never meets a cluster of its user.
+It gets a network of its own where that is allowed, free ports and a new folder, so that the test
+never meets a cluster of its user.
 """
 
 from __future__ import annotations
@@ -17,8 +18,10 @@ import tempfile
 import time
 from collections.abc import Mapping
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+ROOT = pathlib.Path(__file__).resolve().parents[1]
+sys.path += [str(ROOT), str(ROOT / "tests")]
 from tests.support.ports import reserve  # noqa: E402 (it needs the path above)
+from tests.support.process import isolate, outside  # noqa: E402
 
 COMMAND = "./raftlab cluster"
 CLIENT = "redis-cli "
@@ -36,6 +39,8 @@ class Cluster:
 
     def __init__(self, command: str, folder: str, environment: Mapping[str, str]) -> None:
         self.holders = contextlib.ExitStack()
+        self.holders.enter_context(outside())  # its end gives later commands the network back
+        isolate()
         self.shift = reserve(self.holders, len(PORTS)) - PORTS[0]
         place = pathlib.Path(tempfile.mkdtemp(dir=folder))
         self.log = place / "log"
