@@ -23,7 +23,7 @@ struct ClusterView {
   Index lastApplied;
   const Server& server;
   const Links& links;
-  const ServerSet& diverged;  // the members that must not lead
+  const ServerSet& diverged;  // the members that serve nobody
 };
 
 // The next change of the table that this member must propose: the founders, its own address, a

@@ -180,7 +180,6 @@ class SimulatedMember final : private Host, private Endpoint {
   std::uint64_t calls_ = 0;
   ServerId id_ = 0;  // of its last server
   bool hasStartedServer_ = false;
-  bool hasStoredEntries_ = false;  // in any of its processes
   Time pausedUntil_ = {};
   Time busyUntil_ = {};  // its own clock is there already
   Crash nextCrash_ = Crash::PowerCut;

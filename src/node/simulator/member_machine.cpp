@@ -44,7 +44,6 @@ void SimulatedMember::loseCommits() {
 }
 
 void SimulatedMember::checkRecovery() {
-  if (!hasStoredEntries_) return;  // it has just been admitted, and has nothing to recover
   const auto recoveredWith = [&](StoreFile file) {
     Contents found;
     machine::MachineOf<OnDisk<Store>> machine(

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "node/simulator/members_fixture.h"
+#include "node/storage/rescue.h"
 
 namespace raft::node::simulator::members_test {
 namespace {
@@ -249,13 +250,17 @@ TEST_F(Members, SparesThatVanishInTurnLeaveAClusterThatServesAndRemovesThem) {
   EXPECT_EQ(leader().status().members.size(), 3U);
 }
 
-TEST_F(Members, OnlyAMemberThatHasStoredEntriesMustBeRecoverable) {
+TEST_F(Members, ANewMemberIsRecoverableOnceItHasStoredEntries) {
   SimulatedMember& member = joiner();
   member.keepsState = true;
   ASSERT_TRUE(member.start());
   ASSERT_TRUE(eventually([&] { return member.status().id != ServerId{0}; }));
   member.crash(Crash::Kill);
-  member.checkRecovery();
+  Contents contents;
+  machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
+  const auto survivor = readSurvivor(member.folder, machine);
+  ASSERT_FALSE(survivor);
+  EXPECT_THAT(survivor.error().message, HasSubstr("has no entries"));
   ASSERT_TRUE(member.start() && votes(member));
   member.crash(Crash::Kill);
   member.checkRecovery();

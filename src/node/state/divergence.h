@@ -41,7 +41,7 @@ class DivergenceDetector {
 
   // Judges what has arrived, and reports each change of the alarm.
   void update(Time now);
-  // The members that must not serve or lead: this one, and connected ones.
+  // The members that must not serve, and step down: this one, and connected ones.
   const ServerSet& diverged() const { return diverged_; }
   bool hasDiverged() const { return roster_.divergedAt != Index{0}; }
   const std::optional<event::StateDiverged>& alarm() const { return alarm_; }
