@@ -3,7 +3,7 @@
 from server.support.rescue import RescueTest, files_of, run
 from server.support.servers import PROGRAM
 from server.support.upgrade import Upgrade
-from support.marks import SLOW, THOROUGH, mark
+from support.marks import SLOW, mark
 from support.process import until
 
 # Its first run builds a release, on all processors.
@@ -53,6 +53,6 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
         self.check_way_back()
 
 
-@mark(tier=THOROUGH)
+@mark(tier=SLOW)
 class FromVersion2(RecentUpgrade, RescueTest):
     RELEASE = "0.13.0"
