@@ -326,7 +326,7 @@ def judge(mutant, seeds, digest):
     result = known.setdefault(key, {})
     if "test" in result and (mutant.of_checker or mutant.of_timing or
                              all(is_over(result, judges, seeds) for judges in HUNTS)):
-        return {**result, "recalled": True}
+        return {**result, "note": f"\nskipped: {mutant.name}: an earlier run gave that result"}
     floor = mutant.header["Test"].partition("/")[0] if mutant.of_checker else None
     folder, wrong = build(mutant, *([f"{floor}_test"] if floor else
                                     ["raftlab"] if mutant.of_timing else ["raftlab", *TESTS]))
@@ -386,9 +386,7 @@ def main():
         result = judge(mutant, arguments.seeds, digest)
         results.append((mutant, result))
         if result:
-            print(told(mutant, result), flush=True)
-        if result and result.pop("recalled", False):
-            print(f"skipped: {mutant.name}: that is the result of an earlier run on these sources")
+            print(told(mutant, result) + result.pop("note", ""), flush=True)
     if arguments.write:
         measured = {mutant.name: result for mutant, result in results if result}
         unknown = mutants_page.write(ROOT, list(known.values()), measured, SCENARIO_SEEDS)
