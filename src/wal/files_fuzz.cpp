@@ -56,7 +56,8 @@ void readMember(FuzzedDataProvider& input) {
   folder.put("member", file);
   const auto contents = readMemberFile(folder);
   if (!contents) return;
-  const bool isWritten = writeMemberFile(folder, contents->value_or("none")).has_value();
+  const std::uint64_t format = readPreamble(file, "RAFT-MBR", "", latestMemberFormat).value_or(0);
+  const bool isWritten = writeMemberFile(folder, contents->value_or("none"), format).has_value();
   RAFT_ASSERT(isWritten && folder.files().at("member") == file, "contents have one form");
 }
 
