@@ -108,7 +108,8 @@ SUBTLE = {
     "request-across-a-snapshot-is-shifted": (
         "agreement", "snapshot", "at index", ("[covered:]", "[covered + 1:]")),
     "request-inside-a-snapshot-is-refused": (
-        "progress", "late-snapshot", "begins inside", ("if covered > 0:", "if False:")),
+        "progress", "late-snapshot", "begins inside",
+        ('"prevLogTerm": self.snapshot_term}', '"prevLogTerm": None}')),
     "snapshot-is-matched-one-entry-early": (
         "snapshot", "late-snapshot", "and deleted entry",
         ("matches = self.term_at(index)", "matches = self.term_at(index - 1)")),
