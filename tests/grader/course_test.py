@@ -127,7 +127,8 @@ grader: {{rules: strict}}
 
 
 def add_a_test_for_each_subtle_mistake():
-    quick = ("own-snapshot-not-stored", "read-counts-copies")
+    quick = ("own-snapshot-not-stored", "read-counts-copies",
+             "request-across-a-snapshot-is-shifted")
     for name, (rule, test, words, *_) in parts.SUBTLE.items():
         case = add_case(Parts, name, Parts.fails, program("parts.py", name), rule, test, words)
         if name not in quick:

@@ -169,8 +169,10 @@ void overtakeSnapshot(Trial& trial) {
 // Requests then overlap each other, and the snapshots of their receivers.
 void offerInDisorder(Trial& trial) {
   const ServerId leader = replicate(trial);
-  trial.changeLinks(
-      {.latencyMax = trial.ms(40), .lossPerMillion = 100'000, .duplicatePerMillion = 100'000});
+  trial.changeLinks({.latencyMin = trial.latency(),  // a failure file can only name both ends
+                     .latencyMax = trial.ms(40),
+                     .lossPerMillion = 100'000,
+                     .duplicatePerMillion = 100'000});
   for (int i = 0; i < 40; ++i) {
     trial.propose(leader);
     trial.wait(trial.ms(15));
