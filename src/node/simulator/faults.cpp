@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "node/words.h"
+
 namespace raft::node::simulator {
 
 namespace {
@@ -122,7 +124,10 @@ void Faults::start(SimulatedMember& member) {
     member.settings.join = cluster_.addresses();
     std::erase(member.settings.join, member.settings.address);
   } else if (state.hasOpened && !freeAddresses_.empty() && member.status().id != ServerId{0}) {
-    member.settings.cluster = cluster_.addresses();
+    // A joiner may have lost its id with the power, and then needs a list that stays current.
+    const bool wasAdded = member.settings.cluster.empty() && member.settings.bootstrap.empty();
+    (wasAdded ? member.settings.join : member.settings.cluster) = cluster_.addresses();
+    std::erase(member.settings.join, member.settings.address);
   }
   if (member.status().problemCode == Error::Code::NeedsUpgrade) upgrade(member);
   const bool crashes = !isOver() && timeline_.oneIn(8);
@@ -274,9 +279,10 @@ void Faults::pause() {
 
 void Faults::jumpClock() {
   SimulatedMember& member = victim();
-  timeline_.note(member.name() + "'s wall clock jumps");
   const Duration farthest = timeline_.oneIn(2) ? 8h : Duration(3s);
   member.wallOffset = timeline_.upTo(2 * farthest) - farthest;
+  timeline_.note(words(member.name(), "'s wall clock jumps to ", member.wallOffset / 1ms,
+                       " ms from the true time"));
   if (timeline_.oneIn(2))
     timeline_.after(timeline_.upTo(1s), [&member] { member.wallOffset = {}; });
   if (timeline_.oneIn(2)) return;

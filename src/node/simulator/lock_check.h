@@ -5,7 +5,8 @@
 namespace raft::node::simulator {
 
 // Has the leader apply two commands, half a second apart, and fails the timeline unless their times
-// agree with that. It judges only if one member leads throughout.
+// agree with that. It judges only if one member leads the same voters throughout: among wrong
+// clocks, another voter makes another majority.
 inline void checkThatALockEndsOnTime(Cluster& cluster) {
   constexpr Duration lock = 500ms;
   Timeline& timeline = cluster.timeline;
@@ -15,11 +16,12 @@ inline void checkThatALockEndsOnTime(Cluster& cluster) {
     return leader != nullptr && leader->isAwake() && cluster.await(leader->call({}, 1s));
   };
   const Time began = timeline.now();
+  const ServerSet voters = cluster.checks.time.voters();
   if (!write()) return;
   const Term term = leader->status().term;
   const Duration granted = cluster.checks.time.lastTime();
   timeline.run(lock);
-  if (!write() || leader->status().term != term) return;
+  if (!write() || leader->status().term != term || cluster.checks.time.voters() != voters) return;
   const Duration passed = cluster.checks.time.lastTime() - granted;
   const Duration writes = timeline.now() - began - lock;
   ++timeline.counters["locks timed"];

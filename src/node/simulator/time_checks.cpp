@@ -12,11 +12,19 @@ namespace raft::node::simulator {
 
 void TimeChecks::clockIsAhead(ServerId member) {
   if (member != ServerId{0}) everAhead_.insert(member);
+  noteMisledMajority();
+}
+
+void TimeChecks::led(const Server& leader) {
+  voters_ = leader.configuration.allVoters();
+  noteMisledMajority();
+}
+
+void TimeChecks::noteMisledMajority() {
+  hasMisledMajority_ |= (everAhead_ & voters_).size() >= majority(voters_.size());
 }
 
 void TimeChecks::proposed(const Propose& propose, const Server& leader) {
-  const ServerSet voters = leader.configuration.allVoters();
-  hasMisledMajority_ |= (everAhead_ & voters).size() >= majority(voters.size());
   for (const Command& entry : propose.commands) {
     if (machine::holds<machine::SetTime>(entry.bytes()))
       setTimeEntries_.insert(leader.log.lastIndex());

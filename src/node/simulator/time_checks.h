@@ -16,16 +16,23 @@ class TimeChecks {
   Duration trueTime() const { return 500'000h + timeline_.now().sinceOrigin(); }
   // That member has read a clock that is ahead. 0: it has no id yet.
   void clockIsAhead(ServerId member);
+  // Call it after each step of a leader. A stamp may wait in a queue while the voters change.
+  void led(const Server& leader);
   // No stamp is ahead of the true time, unless the clocks of a majority have been.
   void proposed(const Propose& propose, const Server& leader);
   // For each command, in order. The time falls only by a SetTime entry.
   void applied(const Context& context);
   // Of the last command.
   Duration lastTime() const { return last_.time; }
+  // Of the leader that has made the last step.
+  ServerSet voters() const { return voters_; }
 
  private:
+  void noteMisledMajority();
+
   Timeline& timeline_;
   ServerSet everAhead_ = {};
+  ServerSet voters_ = {};
   bool hasMisledMajority_ = false;
   std::set<Index> setTimeEntries_ = {};
   Context last_ = {};
