@@ -17,6 +17,7 @@ class PosixFolder final : public wal::Folder {
  public:
   // Creates the folder and its parents if they are missing, durably and for their owner alone.
   // Locks the folder until the destructor or the end of the process. Refuses one that is locked.
+  // It also locks a file there, since a lock on a folder of NFS holds at one client only.
   // The error is FolderInUse, DiskFull or FolderUnusable.
   static Result<std::unique_ptr<PosixFolder>> open(const std::string& path);
   // Creates nothing, and takes no lock. An empty path is the working folder.
@@ -50,10 +51,13 @@ class PosixFolder final : public wal::Folder {
  private:
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
+  bool lockFile();
 
   std::string path_;
   std::string absolutePath_;  // the program may change its working folder
   int descriptor_;
+  int lockDescriptor_ = -1;
+  bool removesLockFile_ = false;  // it has created that, and leaves the folder as it was
   std::atomic<bool> isAbandoned_ = false;
   std::mutex reserveMutex_;
 };

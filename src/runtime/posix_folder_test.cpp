@@ -4,14 +4,17 @@
 #include <filesystem>
 #include <string>
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 namespace raft::runtime::posix_folder_test {
 
 namespace fs = std::filesystem;
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::IsEmpty;
+using testing::UnorderedElementsAre;
 
 struct OnDisk : testing::Test {
   std::string root = fs::temp_directory_path() / "raftlab-folder-XXXXXX";
@@ -35,9 +38,29 @@ TEST_F(OnDisk, ASecondMemberIsRefusedUntilTheFirstHasGone) {
   EXPECT_EQ(PosixFolder::open(path).error().code, Error::Code::FolderInUse);
   EXPECT_THAT(PosixFolder::open(path + "/").error().message,
               HasSubstr("is in use by another member"));
-  EXPECT_TRUE(fs::is_empty(path));
   folder.reset();
+  EXPECT_TRUE(fs::is_empty(path));
   EXPECT_TRUE(PosixFolder::open(path));
+}
+
+// Another client of NFS sees only the lock on the file.
+TEST_F(OnDisk, TheLockOnTheFileAloneKeepsOthersOut) {
+  const int other = ::open((path + "/lock").c_str(), O_RDWR | O_CLOEXEC);
+  ASSERT_GE(other, 0);
+  EXPECT_NE(::flock(other, LOCK_EX | LOCK_NB), 0);
+  fs::create_hard_link(path + "/lock", root + "/lock");
+  folder.reset();
+  ASSERT_EQ(::flock(other, LOCK_EX | LOCK_NB), 0);
+  EXPECT_EQ(PosixFolder::open(root).error().code, Error::Code::FolderInUse);
+  EXPECT_TRUE(PosixFolder::openUnlocked(root).value()->isLockedByAnother());
+  ::close(other);
+  EXPECT_FALSE(PosixFolder::openUnlocked(root).value()->isLockedByAnother());
+  EXPECT_TRUE(PosixFolder::open(root));
+}
+
+TEST_F(OnDisk, ALockFileThatCannotBeOpenedPreventsNoStart) {
+  fs::create_directory(root + "/lock");
+  EXPECT_TRUE(PosixFolder::open(root));
 }
 
 TEST_F(OnDisk, AnOpenFileKeepsItsBytesWhenItIsRenamedAndReplaced) {
@@ -45,7 +68,7 @@ TEST_F(OnDisk, AnOpenFileKeepsItsBytesWhenItIsRenamedAndReplaced) {
   const auto file = folder->create("new").value();
   ASSERT_TRUE(file->write(far, "abc") && file->sync());
   ASSERT_TRUE(folder->rename("new", "old") && folder->sync());
-  EXPECT_THAT(folder->list().value(), ElementsAre("old"));
+  EXPECT_THAT(folder->list().value(), UnorderedElementsAre("old", "lock"));
   const auto reader = folder->openToRead("old").value();
   EXPECT_EQ(folder->create("old").value()->size().value(), 0U);
   EXPECT_EQ(reader->size().value(), far + 3);
@@ -73,7 +96,7 @@ TEST_F(OnDisk, AnAbandonedFolderStillRemovesFiles) {
   EXPECT_THAT(file->write(0, "a").error().message, HasSubstr("the member is stopping"));
   EXPECT_FALSE(file->read(0, 1) || file->sync() || folder->sync());
   EXPECT_TRUE(folder->remove("file") && folder->remove("file"));
-  EXPECT_THAT(folder->list().value(), IsEmpty());
+  EXPECT_THAT(folder->list().value(), ElementsAre("lock"));
 }
 
 }  // namespace raft::runtime::posix_folder_test

@@ -103,9 +103,10 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (!backup) return refusedBy(backup.error().followedBy("Nothing was restored."));
   const std::vector<std::filesystem::path> missing = missingFolders(member.data);
+  NewFolders made;  // it outlives the lock's file
   const auto folder = PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
-  const NewFolders made{missing};
+  made.paths = missing;
   const bool hadMember = hasFinishedMember(**folder);
   const wal::Result<std::uint64_t> cluster = node::restoreAlone(
       **folder, machine,

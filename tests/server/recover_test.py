@@ -21,7 +21,7 @@ class FolderTest(RescueTest):
         until(lambda: inspected(member.data)[1]["snapshot"], "a snapshot in the log")
         for number in range(3):
             member.call("SET", "late", f"value-{number}" * 3)
-        until(lambda: len(list(member.data.iterdir())) == 4, "the removal of old files")
+        until(lambda: len(list(member.data.iterdir())) == 5, "the removal of old files")
         member.kill()  # a clean stop would save another snapshot
         (self.segment,) = member.data.glob("log-*")
         (self.snapshot,) = member.data.glob("snapshot-*")

@@ -92,6 +92,7 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Unfinished) return "unfinished; a start does not read it";
   if (file.kind == Reserve) return "room for the time when the disk is full";
   if (file.name.starts_with("initial-")) return "names the state before the first command";
+  if (file.name == "lock") return "a running member locks it";
   if (file.kind == Other) return "no file of a member";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
