@@ -78,12 +78,27 @@ TEST_F(Damage, AnIdleMemberReplacesARottedOrDeletedSnapshot) {
   EXPECT_EQ(member.status().problem, "");
 }
 
-TEST_F(Damage, TheLossOfAnyNeededFileRaisesAnAlarm) {
+TEST_F(Damage, ADeletedMemberFileIsWrittenAgainOnlyBesideTheMembersLog) {
+  SimulatedMember& member = follower();
+  timeline.run(10s);
+  const std::string segment = fileOf(member, "log-");
+  const std::string bytes = member.folder.files().at(segment);
+  member.folder.erase("member");
+  member.folder.put(segment, leader().folder.files().at(fileOf(leader(), "log-")));
+  timeline.run(5s);
+  EXPECT_EQ(fileOf(member, "member"), "");
+  member.folder.put(segment, bytes);
+  timeline.run(5s);
+  EXPECT_FALSE(hasLostFiles(member));
+  restart(member);
+}
+
+TEST_F(Damage, TheLossOfAnySegmentRaisesAnAlarm) {
   SimulatedMember& member = follower();
   fillUntil([&] { return member.folder.files().contains("log-0000000003"); });
   timeline.run(10s);
   for (const auto& [name, bytes] : member.folder.files()) {
-    if (name != "member" && !name.starts_with("log")) continue;
+    if (!name.starts_with("log")) continue;
     member.folder.erase(name);
     timeline.run(3s);
     EXPECT_TRUE(hasLostFiles(member)) << name;

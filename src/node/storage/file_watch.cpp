@@ -36,7 +36,6 @@ wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity,
         wal::Error::Code::Damaged,
         words("The data directory ", folder.pathOf(""), " was moved, replaced or deleted.")));
   }
-  if (lacksFile(folder, wal::memberFileName)) return lostFile(folder, wal::memberFileName);
   return wal::checkSegments(folder, identity, records);
 }
 
@@ -70,6 +69,7 @@ void FileWatch::tick(std::uint64_t identity) {
   const auto work = [this, found, identity, snapshot, records = log_.lastRecords(),
                      look = looks_++] {
     found->log = checkLog(folder_, identity, records);
+    // A folder whose log is not this member's may be another's, so nothing is written there.
     if (found->log) found->memberFile = checkMemberFile(folder_, identity);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
   };
