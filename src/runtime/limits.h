@@ -49,6 +49,10 @@ constexpr Duration maxTrimDelay = std::chrono::minutes(10);
 // processors, and costs nothing: only the pages that a thread touches take memory.
 constexpr std::size_t threadStackBytes = std::size_t{32} << 20;
 
+// O_DIRECT needs offsets, sizes and addresses that are multiples of a block or a page. This is the
+// largest of those.
+constexpr std::uint64_t directReadAlignment = std::uint64_t{64} << 10;
+
 constexpr std::uint64_t backupBlockBytes = std::uint64_t{1} << 20;
 // Each backup that waits for the disk holds a frozen state, or a copy.
 constexpr std::size_t maxBackups = 4;

@@ -47,6 +47,7 @@ class PosixFolder final : public wal::Folder {
   std::string pathOf(const std::string& name) const override;
   wal::Result<std::uint64_t> resizeReserve(const SizeFor& sizeFor) override;
   bool hasMoved() const override;
+  wal::Result<std::unique_ptr<wal::File>> openUncached(const std::string& name) override;
 
  private:
   class OpenFile;

@@ -3,10 +3,12 @@
 #include <cstdlib>
 #include <filesystem>
 #include <string>
+#include <utility>
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace raft::runtime::posix_folder_test {
@@ -73,6 +75,35 @@ TEST_F(OnDisk, AnOpenFileKeepsItsBytesWhenItIsRenamedAndReplaced) {
   EXPECT_EQ(folder->create("old").value()->size().value(), 0U);
   EXPECT_EQ(reader->size().value(), far + 3);
   EXPECT_EQ(reader->read(far + 1, 10).value(), "bc");
+}
+
+TEST_F(OnDisk, AnUncachedReadGivesTheSameBytesFromTheDisk) {
+  std::string bytes;
+  for (int i = 0; bytes.size() < 200'000; ++i) bytes += std::to_string(i);
+  const auto blocks = [] {
+    rusage usage = {};
+    ::getrusage(RUSAGE_THREAD, &usage);
+    return std::pair(usage.ru_inblock, usage.ru_oublock);
+  };
+  const auto [read, written] = blocks();
+  const auto file = folder->create("file").value();
+  ASSERT_TRUE(file->write(0, bytes) && file->sync());
+  const auto uncached = folder->openUncached("file").value();
+  for (const std::uint64_t offset : {0, 1, 65'535, 65'536, 199'999}) {
+    for (const std::uint64_t size : {0, 1, 65'536, 300'000}) {
+      EXPECT_TRUE(uncached->read(offset, size).value() == bytes.substr(offset, size)) << offset;
+    }
+  }
+  EXPECT_EQ(uncached->read(bytes.size() + 1, 10).value(), "");
+  if (blocks().second == written) GTEST_SKIP() << "this file system counts no blocks";
+  EXPECT_GE(blocks().first - read, std::ssize(bytes) / 512);
+}
+
+// A process has no memory at address 0, so that read gives EIO.
+TEST_F(OnDisk, AnInputErrorIsDamageAndAMissingFileIsNot) {
+  fs::create_symlink("/proc/self/mem", path + "/file");
+  EXPECT_TRUE(folder->openUncached("file").value()->read(0, 1).error().isDamage());
+  EXPECT_FALSE(folder->openUncached("none").error().isDamage());
 }
 
 TEST_F(OnDisk, AnAllocationKeepsTheBytesAndAddsZeros) {

@@ -19,6 +19,7 @@ struct Error {
     Refused,       // the contents are whole, and their reader does not accept them
     TooNew,        // the contents are whole, and only a later program can read them
     CorruptState,  // the contents were wrong in memory, so the file was not written
+    Unreadable,    // the disk or its file system reports a fault, such as EIO
   };
 
   // Implicit, so that an error about no particular file is std::unexpected("A sentence.").
@@ -32,6 +33,9 @@ struct Error {
     longer.message.append(" ").append(sentence);
     return longer;
   }
+
+  // Whether stored bytes are lost. Another error, such as a lack of descriptors, shows no loss.
+  bool isDamage() const { return code == Code::Damaged || code == Code::Unreadable; }
 
   std::string message;                       // names the file and the cause
   std::string path = {};                     // of that file, as Folder::pathOf() gives it, or empty

@@ -50,6 +50,8 @@ class Log {
   // Appends an empty record if the last one holds writes. Damage to that one is then detected, and
   // not mistaken for a torn tail. Call it when the log has been idle for a moment, and at shutdown.
   Result<> seal();
+  // Lets the next append() or seal() write a checkpoint, which replaces all present segments.
+  void abandonSegments();
   // What its last file has allocated beyond the records.
   std::uint64_t spareBytes() const;
   // The last record of each segment that it has written since its latest checkpoint.

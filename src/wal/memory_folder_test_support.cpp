@@ -121,6 +121,11 @@ Result<std::unique_ptr<File>> MemoryFolder::openToRead(const std::string& name) 
   return std::make_unique<OpenFile>(*this, name, names_.at(name));
 }
 
+Result<std::unique_ptr<File>> MemoryFolder::openUncached(const std::string& name) {
+  if (!names_.contains(name) || !names_.at(name)->isUnreadable) return openToRead(name);
+  return fileError(pathOf(name), {}, "Cannot read " + pathOf(name) + ".", Error::Code::Unreadable);
+}
+
 Result<std::unique_ptr<File>> MemoryFolder::create(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
   change({"", name, std::make_shared<Inode>()});

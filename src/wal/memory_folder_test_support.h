@@ -29,6 +29,7 @@ class MemoryFolder final : public Folder {
   Result<> sync() override;
   std::string pathOf(const std::string& name) const override;
   Result<std::uint64_t> resizeReserve(const SizeFor& sizeFor) override;
+  Result<std::unique_ptr<File>> openUncached(const std::string& name) override;
 
   // A power cut, and the return of the power. Keeps, loses or tears each unsynced write, and keeps
   // or undoes each unsynced change of a name. Files that were open fail from now on.
@@ -45,6 +46,8 @@ class MemoryFolder final : public Folder {
   void failNextSync(std::uint64_t skipped = 0) { syncsUntilFailure_ = skipped; }
   // The removal of that file fails, until another name is given.
   void keepFile(std::string name) { keptFile_ = std::move(name); }
+  // From now on, only the cache can read that file: openUncached() fails.
+  void makeUnreadable(const std::string& name) { names_.at(name)->isUnreadable = true; }
   // Takes back the failures that have not yet happened.
   void cancelFailures() { writesUntilFailure_ = syncsUntilFailure_ = std::nullopt; }
 
@@ -80,6 +83,7 @@ class MemoryFolder final : public Folder {
     std::string cached = {};
     std::string durable = {};
     std::vector<UnsyncedWrite> unsynced = {};
+    bool isUnreadable = false;
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
   // A creation has no `from`, and a removal no `to`.

@@ -78,6 +78,31 @@ TEST_F(Damage, AnIdleMemberReplacesARottedOrDeletedSnapshot) {
   EXPECT_EQ(member.status().problem, "");
 }
 
+TEST_F(Damage, AnIdleMemberReplacesARottedLog) {
+  SimulatedMember& member = follower();
+  ASSERT_TRUE(write(member, "precious"));
+  timeline.run(10s);
+  const std::string segment = fileOf(member, "log-", "precious");
+  member.folder.flipBit(segment, 8 * member.folder.files().at(segment).find("precious"));
+  ASSERT_TRUE(timeline.runUntil([&] { return hasLostFiles(member); }, 100s));
+  timeline.run(3s);
+  EXPECT_FALSE(hasLostFiles(member));
+  restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, EachFileThatOnlyTheCacheCanReadIsWrittenAgain) {
+  SimulatedMember& member = follower();
+  timeline.run(10s);
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  for (const char* kind : {"member", "log-", "snapshot-"}) {
+    timeline.run(10s);
+    member.folder.makeUnreadable(fileOf(member, kind));
+    const auto isReadable = [&] { return !!member.folder.openUncached(fileOf(member, kind)); };
+    EXPECT_TRUE(eventually(isReadable)) << kind;
+  }
+}
+
 TEST_F(Damage, ADeletedMemberFileIsWrittenAgainOnlyBesideTheMembersLog) {
   SimulatedMember& member = follower();
   timeline.run(10s);

@@ -4,6 +4,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "node/limits.h"
 #include "node/words.h"
@@ -17,7 +18,31 @@ namespace {
 struct FoundFiles {
   wal::Result<> log = {};
   wal::Result<> memberFile = {};
+  wal::Result<> records = {};
   wal::Result<> snapshot = {};
+};
+
+// The page cache would hide damage on the disk until the machine restarts.
+class UncachedFolder final : public wal::Folder {
+ public:
+  explicit UncachedFolder(wal::Folder& folder) : folder_(folder) {}
+
+  wal::Result<std::vector<std::string>> list() override { return folder_.list(); }
+  wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override {
+    return folder_.openUncached(name);
+  }
+  wal::Result<std::unique_ptr<wal::File>> create(const std::string& name) override {
+    return folder_.create(name);
+  }
+  wal::Result<> rename(const std::string& from, const std::string& to) override {
+    return folder_.rename(from, to);
+  }
+  wal::Result<> remove(const std::string& name) override { return folder_.remove(name); }
+  wal::Result<> sync() override { return folder_.sync(); }
+  std::string pathOf(const std::string& name) const override { return folder_.pathOf(name); }
+
+ private:
+  wal::Folder& folder_;
 };
 
 std::unexpected<wal::Error> lostFile(const wal::Folder& folder, const std::string& name) {
@@ -55,7 +80,7 @@ wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look
     const wal::Result<std::string> block = (*reader)->block(look % (*reader)->blocks());
     return block ? wal::Result<>() : std::unexpected(block.error());
   }
-  if (reader.error().code == wal::Error::Code::Damaged) return std::unexpected(reader.error());
+  if (reader.error().isDamage()) return std::unexpected(reader.error());
   return lacksFile(folder, name) ? lostFile(folder, name) : wal::Result<>();
 }
 
@@ -68,14 +93,18 @@ void FileWatch::tick(std::uint64_t identity) {
   const Index snapshot = log_.durableSnapshot();
   const auto work = [this, found, identity, snapshot, records = log_.lastRecords(),
                      look = looks_++] {
+    UncachedFolder disk(folder_);
+    if (snapshot != Index{0}) found->snapshot = scrubSnapshot(disk, snapshot, look);
     found->log = checkLog(folder_, identity, records);
-    // A folder whose log is not this member's may be another's, so nothing is written there.
-    if (found->log) found->memberFile = checkMemberFile(folder_, identity);
-    if (snapshot != Index{0}) found->snapshot = scrubSnapshot(folder_, snapshot, look);
+    if (!found->log) return;  // the folder may be another member's, so these are not written there
+    found->memberFile = checkMemberFile(disk, identity);
+    found->records = logScrub_.step(disk, identity, records, settings_.blockBytes);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
-    found->memberFile ? judgeLog(found->log) : replaceMemberFile(found->memberFile.error());
+    if (reportIfDamaged(found->memberFile)) callbacks_.memberFileDamaged();
+    if (reportIfDamaged(found->records)) log_.rewrite();
+    if (found->memberFile && found->records) judgeLog(found->log);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
 }
@@ -87,17 +116,17 @@ void FileWatch::judgeLog(const wal::Result<>& checked) {
     return alarms_.set(Error::Code::FilesLost, "");
   }
   const wal::Error& error = checked.error();
-  if (error.code != wal::Error::Code::Damaged || !std::exchange(isSuspect_, true)) return;
+  if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;
   alarms_.set(Error::Code::FilesLost,
               words(error.message, " This member would lose its data at a restart. Take a backup ",
                     "now, while it runs. ", howToReplace(settings_.names)));
 }
 
-void FileWatch::replaceMemberFile(const wal::Error& damage) {
-  if (damage.code != wal::Error::Code::Damaged) return;
+bool FileWatch::reportIfDamaged(const wal::Result<>& scrubbed) {
+  if (scrubbed || !scrubbed.error().isDamage()) return false;
   alarms_.set(Error::Code::FilesLost,
-              damage.message + " This member writes the file again. Check its disk.");
-  callbacks_.memberFileDamaged();
+              scrubbed.error().message + " This member writes the file again. Check its disk.");
+  return true;
 }
 
 }  // namespace raft::node

@@ -1,7 +1,8 @@
 // Finds files that are deleted or damaged under a running member, while its memory has the data.
 //
 // A write to a deleted or replaced file succeeds, so only a look at the folder shows the loss. Each
-// look also reads the member file, and one block of the snapshot.
+// look also scrubs: it reads the member file, a block of the snapshot and as much of the log from
+// the disk itself. The member writes again what is damaged.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -10,6 +11,7 @@
 #include "node/alarms.h"
 #include "node/settings.h"
 #include "node/storage/log_queue.h"
+#include "wal/log_scrub.h"
 
 namespace raft::node {
 
@@ -21,7 +23,7 @@ class FileWatch {
     std::function<void()> memberFileDamaged;
   };
 
-  FileWatch(Host& host, const Settings& settings, wal::Folder& folder, const LogQueue& log,
+  FileWatch(Host& host, const Settings& settings, wal::Folder& folder, LogQueue& log,
             Alarms& alarms, Callbacks callbacks)
       : host_(host),
         settings_(settings),
@@ -35,14 +37,15 @@ class FileWatch {
 
  private:
   void judgeLog(const wal::Result<>& checked);
-  void replaceMemberFile(const wal::Error& damage);
+  bool reportIfDamaged(const wal::Result<>& scrubbed);
 
   Host& host_;
   const Settings& settings_;
   wal::Folder& folder_;
-  const LogQueue& log_;
+  LogQueue& log_;
   Alarms& alarms_;
   Callbacks callbacks_;
+  wal::LogScrub logScrub_ = {};  // only the worker touches it
   Time lookAt_ = {};  // Time::max() while it looks
   std::uint64_t looks_ = 0;
   bool isSuspect_ = false;

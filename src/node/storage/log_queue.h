@@ -24,6 +24,8 @@ class LogQueue {
   void add(Write write) { queued_.push_back(std::move(write)); }
   // Writes the member file, before the writes that are added later.
   void addMemberFile(RosterFile file) { memberFile_ = std::move(file); }
+  // Writes the whole log again from memory, because a segment is damaged.
+  void rewrite() { isDamaged_ = true; }
 
   // Holds the message back, and returns true, if the write that it depends on is not durable yet.
   // takeReleased() returns it once that write is.
@@ -71,6 +73,7 @@ class LogQueue {
   std::uint64_t jobsBegun_ = 0;
   bool isBusy_ = false;
   bool isSealed_ = false;
+  bool isDamaged_ = false;
   Time lastJobEndedAt_ = {};
   std::string problem_ = {};
 };

@@ -1,0 +1,33 @@
+// Verifies the records of a log that is being written, a piece at a time.
+#pragma once
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string_view>
+
+#include "wal/log.h"
+#include "wal/segment.h"
+
+namespace raft::wal {
+
+class LogScrub {
+ public:
+  // Reads about the next `bytes`, even of a larger record. It reads no record after `lastRecords`
+  // (Log::lastRecords()), so a write in progress never looks like damage. It begins again after
+  // the last of them, after a checkpoint and after an error.
+  Result<> step(Folder& folder, std::uint64_t identity, std::span<const RecordPlace> lastRecords,
+                std::uint64_t bytes);
+
+ private:
+  struct Body;
+  Result<> checkPiece(Folder& folder, std::uint64_t identity, std::uint64_t last,
+                      std::uint64_t bytes);
+  bool checkRecords(std::string_view piece, const SegmentHeader& segment, std::uint64_t last);
+
+  std::uint64_t segment_ = 0;
+  std::uint64_t record_ = SegmentHeader::bytes;  // its offset
+  std::uint64_t chain_ = 0;                      // of the record before
+  std::shared_ptr<Body> body_ = {};              // null until the record's header is read
+};
+
+}  // namespace raft::wal
