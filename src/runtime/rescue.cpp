@@ -16,6 +16,7 @@
 #include "runtime/option_checks.h"
 #include "runtime/system.h"
 #include "runtime/threads.h"
+#include "wal/format.h"
 
 namespace raft::runtime {
 namespace {
@@ -44,6 +45,17 @@ std::unexpected<Error> refusedBy(const wal::Error& error) {
 bool hasFinishedMember(wal::Folder& folder) {
   const auto file = node::readRosterFile(folder).value_or(std::nullopt);
   return file && file->marker == node::Marker::None && file->roster.self.id != ServerId{0};
+}
+
+// The owner of the member file, or else of the log. It is this process if there is neither.
+uid_t ownerOf(wal::Folder& folder) {
+  struct stat file = {};
+  if (::stat(folder.pathOf(wal::memberFileName).c_str(), &file) == 0) return file.st_uid;
+  for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
+    if (!wal::numberInName(wal::segmentPrefix, name)) continue;
+    if (::stat(folder.pathOf(name).c_str(), &file) == 0) return file.st_uid;
+  }
+  return ::geteuid();
 }
 
 // It is stored data, as a part of a cluster's id.
@@ -131,9 +143,8 @@ Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
     return notDone(FolderUnusable, path + " is read-only. Recover a copy of it.");
   }
   // The new files are for their owner alone, so the member could not read those of another user.
-  struct stat member = {};
-  if (::stat((*folder)->pathOf("member").c_str(), &member) == 0 && member.st_uid != ::geteuid()) {
-    return notDone(FolderUnusable, node::words(path, " belongs to user ", member.st_uid,
+  if (const uid_t owner = ownerOf(**folder); owner != ::geteuid()) {
+    return notDone(FolderUnusable, node::words(path, " belongs to user ", owner,
                                                ". Run this as that user, or chown it."));
   }
   return PosixFolder::open(path);

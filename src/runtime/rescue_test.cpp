@@ -180,4 +180,18 @@ TEST(Recover, KeepsTheStateWhenTwoDisksOfThreeAreLost) {
   EXPECT_EQ(cluster.textAt(1), "abc");
 }
 
+TEST(Recover, NeedsNoMemberFile) {
+  Cluster cluster(3);
+  ASSERT_EQ(shown(cluster.startFounders()[2].propose("a")), "1");
+  const ServerId id = cluster[2].status().id;
+  for (const std::size_t i : {2, 1, 0}) cluster[i].stop();
+  const Options& options = cluster.options[2];
+  fs::remove(options.data + "/member");
+  EXPECT_THAT(shown(Replica<Journal>::open(options).transform([](auto&&) {})),
+              AllOf(HasSubstr("run recover()"), HasSubstr("Replace a member")));
+  ASSERT_EQ(shown(Replica<Journal>::recover(options.data)), "ok");
+  EXPECT_EQ(shown(cluster.start(2).propose("b")), "2");
+  EXPECT_EQ(cluster[2].status().id, id);
+}
+
 }  // namespace raft::runtime::rescue_test

@@ -82,10 +82,7 @@ class Surveyor {
 
   // If the header is damaged, returns a substitute with which the records can still be found.
   SegmentHeader headerOf(SurveyedFile& file) {
-    if (!identity_) {
-      const std::string bytes = readFile(folder_, file.name, SegmentHeader::bytes).value_or("");
-      if (const auto words = checkedWords<4>(bytes, preambleBytes, 0)) identity_ = words->front();
-    }
+    if (!identity_) identity_ = identityOfSegment(folder_, file.name);
     const SegmentHeader expected{identity_.value_or(0),
                                  numberInName(segmentPrefix, file.name).value_or(0)};
     const auto header = readSegmentHeader(folder_, expected.identity, expected.number);

@@ -9,6 +9,7 @@
 #include "node/state/snapshot_stream.h"
 #include "node/words.h"
 #include "raft/random.h"
+#include "wal/format.h"
 #include "wal/member_file.h"
 
 namespace raft::node {
@@ -144,17 +145,38 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore) {
                        "data. Use the release that wrote it.")));
 }
 
-}  // namespace
-
-wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
-                                   const OptionNames& names) {
+wal::Result<RosterFile> readSurvivorsFile(wal::Folder& folder, const OptionNames& names) {
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
   if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data directory."));
-  if (stored->marker == Marker::Restore) {
-    return std::unexpected(whyNoStart(folder, *stored, names));
+  if (stored->marker != Marker::Restore) return *stored;
+  return std::unexpected(whyNoStart(folder, *stored, names));
+}
+
+// The replicated table has all of a lost member file that a new cluster needs.
+wal::Result<> completeRoster(const wal::Folder& folder, Survivor& survivor) {
+  Roster& roster = survivor.roster;
+  roster.members = survivor.state.members();
+  roster.version = survivor.state.version();
+  const auto own = std::ranges::find(roster.members, roster.self.identity, &MemberRecord::identity);
+  if (own == roster.members.end()) {
+    return wal::missingFile(folder.pathOf(wal::memberFileName),
+                            "the log ends before it says which member this is");
   }
+  roster.self = *own;
+  return {};
+}
+
+}  // namespace
+
+wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                   const OptionNames& names) {
+  const std::optional<std::uint64_t> orphan = identityWithoutMemberFile(folder);
+  const wal::Result<RosterFile> stored =
+      orphan ? RosterFile{{.starts = 1, .self = {.identity = *orphan}}}
+             : readSurvivorsFile(folder, names);
+  if (!stored) return std::unexpected(stored.error());
   const MachineVersion known = machine.knownVersion();
   if (auto fits = checkVersion(folder, stored->roster, known); !fits)
     return std::unexpected(fits.error());
@@ -163,7 +185,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (!read) return std::unexpected(read.error());
   Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
   const Log& log = survivor.log.state().log;
-  if (log.lastIndex() == Index{0} || survivor.roster.self.id == ServerId{0}) {
+  if (log.lastIndex() == Index{0} || (!orphan && survivor.roster.self.id == ServerId{0})) {
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
   }
   const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
@@ -172,6 +194,8 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   const auto replayed =
       replay(folder, log, resumed->applied.index, log.lastIndex(), survivor.state);
   if (!replayed) return std::unexpected(replayed.error());
+  const wal::Result<> completed = orphan ? completeRoster(folder, survivor) : wal::Result<>();
+  if (!completed) return std::unexpected(completed.error());
   return survivor;
 }
 

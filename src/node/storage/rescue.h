@@ -21,7 +21,8 @@ struct Survivor {
 };
 
 // Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
-// later program can apply. `machine` must be new, and outlive the result.
+// later program can apply. It needs no member file.
+// `machine` must be new, and outlive the result.
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
                                    const OptionNames& names = {});
 

@@ -9,6 +9,7 @@
 #include "node/words.h"
 #include "raft/wire.h"
 #include "wal/member_file.h"
+#include "wal/segment.h"
 
 namespace raft::node {
 
@@ -53,6 +54,22 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
     }
   }
   return damagedFolder(folder, "the member file cannot be read");
+}
+
+std::optional<std::uint64_t> identityWithoutMemberFile(wal::Folder& folder) {
+  const auto names = folder.list();
+  if (!names || std::ranges::count(*names, wal::memberFileName) != 0) return std::nullopt;
+  for (const std::string& name : *names) {
+    if (wal::numberInName(wal::segmentPrefix, name)) return wal::identityOfSegment(folder, name);
+  }
+  return std::nullopt;
+}
+
+wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
+                              const OptionNames& names) {
+  if (!identityWithoutMemberFile(folder)) return error;
+  return error.followedBy(words("If the other members are no quorum, run ", names.recover,
+                                " on this directory, which keeps its data."));
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {

@@ -24,6 +24,11 @@ struct RosterFile {
 
 // Returns nothing if the folder has no member file, log or snapshot.
 wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder);
+// The identity in the log of a folder that has lost its member file. Nothing for any other folder.
+std::optional<std::uint64_t> identityWithoutMemberFile(wal::Folder& folder);
+// Adds to an error of readRosterFile() that a recovery accepts the folder, if that may be so.
+wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
+                              const OptionNames& names);
 // Writes it durably and atomically.
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
 // Returns why a member must not start with this undamaged file, and what to do. Empty if it may.

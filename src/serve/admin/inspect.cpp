@@ -38,7 +38,8 @@ constexpr const char* adviceOnDamage =
     "Damaged: a start refuses this directory. Do not edit or delete single files. If a quorum "
     "runs, remove this member with `raftlab admin remove`, and let it join with an empty data "
     "directory. Otherwise restore a backup, or run `raftlab recover` on an intact data directory. "
-    "It also accepts one whose log merely ends early, as after a power failure on ZFS.";
+    "It also accepts one that lacks only its member file, or whose log merely ends early, as after "
+    "a power failure on ZFS.";
 
 // The result, as JSON and as text.
 struct InspectionReport {
