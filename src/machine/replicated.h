@@ -26,7 +26,10 @@ bool holds(std::string_view stamped) {
 
 // Its text is a sentence that names the machine's function, and the entry and the command if any.
 struct MachineException : std::runtime_error {
-  using std::runtime_error::runtime_error;
+  explicit MachineException(const std::string& sentence, Index at = 0)
+      : std::runtime_error(sentence), entry(at) {}
+
+  Index entry;  // whose command has thrown, or 0
 };
 
 // The state depends on the entries alone, and any bytes are a safe entry. An exception from the

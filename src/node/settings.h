@@ -43,6 +43,7 @@ struct OptionNames {
   std::string withoutRestore = "with open() alone";  // "... or start its member with open() alone"
   std::string setTime = "setTime()";
   std::string bootstrap = "`bootstrap`";
+  std::string stopBefore = "the argument `stopBefore`";  // of a recovery
 };
 
 struct Settings {

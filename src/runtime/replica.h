@@ -72,8 +72,11 @@ class Replica {
   // It cannot be undone. Commands that only the others had are lost, even acknowledged ones, and
   // all in this log take effect. Then open() the folder, and let the others join with empty ones.
   // After an Unknown, call it again. A member that has diverged keeps its wrong state.
-  static Result<> recover(const std::string& folder, std::function<M()> make) {
-    return runtime::Member::recover(folder, machineFrom(make));
+  //
+  // It refuses an entry that is damaged or whose command throws, and says which. If `stopBefore` is
+  // not 0, the entry of that index and all later ones are lost instead.
+  static Result<> recover(const std::string& folder, std::function<M()> make, Index stopBefore = 0) {
+    return runtime::Member::recover(folder, machineFrom(make), stopBefore);
   }
   static Result<> recover(const std::string& folder) {
     return recover(folder, [] { return M(); });

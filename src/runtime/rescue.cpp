@@ -64,14 +64,14 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
       hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
-Result<> recoverFolder(const std::string& path, const node::GetMachine& machine) {
+Result<> recoverFolder(const std::string& path, const node::GetMachine& machine, Index stopBefore) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
   machine::Machine& made = machine();
   if (const std::string why = InitialState(made).differenceIn(**folder); !why.empty())
     return notDone(Error::Code::StateNotFresh, why + " Nothing was changed.");
-  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, made);
-  if (!survivor) return refusedBy(survivor.error().followedBy("Nothing was changed."));
+  Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, stopBefore);
+  if (!survivor) return std::unexpected(survivor.error());
   const auto cluster = node::recoverAlone(**folder, std::move(*survivor), randomSeed());
   if (cluster) return {};
   if (cluster.error().code == wal::Error::Code::Refused) return refusedBy(cluster.error());
@@ -150,6 +150,20 @@ Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
   return PosixFolder::open(path);
 }
 
+Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                    const node::OptionNames& names, Index stopBefore) {
+  try {
+    wal::Result<node::Survivor> survivor = node::readSurvivor(folder, machine, names, stopBefore);
+    if (survivor) return std::move(*survivor);
+    return refusedBy(survivor.error().followedBy("Nothing was changed."));
+  } catch (const machine::MachineException& exception) {
+    if (exception.entry == Index{0}) throw;
+    return notDone(Error::Code::Exception,
+                   node::words(folder.pathOf(""), " was not recovered. ", exception.what(), ". ",
+                               node::howToStopBefore(exception.entry, names)));
+  }
+}
+
 Result<> Member::restore(const Options& options, const std::string& path, const MakeMachine& make) {
   Result<> checked = checkOptions(options);
   if (checked) checked = checkAddresses(options.names.address, {options.address}, options.names);
@@ -162,9 +176,9 @@ Result<> Member::restore(const Options& options, const std::string& path, const 
   return withNewMachine(make, path + " was not restored.", rescue);
 }
 
-Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
+Result<> Member::recover(const std::string& folder, const MakeMachine& make, Index stopBefore) {
   return withNewMachine(make, folder + " was not recovered.", [&](const node::GetMachine& machine) {
-    return recoverFolder(folder, machine);
+    return recoverFolder(folder, machine, stopBefore);
   });
 }
 

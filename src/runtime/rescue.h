@@ -34,5 +34,8 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
 
 // Locks the folder of a stopped member for a recovery, and creates none.
 Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);
+// As node::readSurvivor(). A command that throws is an error, too, which says how to leave it out.
+Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machine,
+                                    const node::OptionNames& names, Index stopBefore);
 
 }  // namespace raft::runtime

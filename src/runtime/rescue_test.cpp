@@ -194,4 +194,22 @@ TEST(Recover, NeedsNoMemberFile) {
   EXPECT_EQ(cluster[2].status().id, id);
 }
 
+TEST(Recover, StopsBeforeACommandThatThrowsOnlyWhenToldTo) {
+  Cluster cluster(1);
+  ASSERT_EQ(shown(cluster.start(0).propose("a")), "1");
+  ASSERT_FALSE(cluster[0].propose("throw"));
+  cluster[0].stop();
+  const std::string& data = cluster.options[0].data;
+  const Result<> refused = Replica<Journal>::recover(data);
+  ASSERT_EQ(codeOf(refused), Exception);
+  const std::string advice = "`stopBefore` to ";
+  const std::string& message = refused.error().message;
+  ASSERT_THAT(message, AllOf(HasSubstr("no such command"), HasSubstr(advice), HasSubstr("lost")));
+  const Index entry = std::stoull(message.substr(message.find(advice) + advice.size()));
+  const auto make = [] { return Journal(); };
+  EXPECT_EQ(codeOf(Replica<Journal>::recover(data, make, entry + 1)), Exception);
+  ASSERT_EQ(shown(Replica<Journal>::recover(data, make, entry)), "ok");
+  EXPECT_EQ(shown(cluster.start(0).propose("b")), "2");
+}
+
 }  // namespace raft::runtime::rescue_test

@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -14,6 +15,8 @@ namespace raft::wal {
 // A segment that is shorter than its records state may have lost only its zeros, or whole records.
 // Nothing tells which, so only a recovery accepts it.
 enum class ShortSegments : std::uint8_t { Refuse, Accept };
+// A recovery may also keep the records before a damaged or missing one.
+enum class OnDamage : std::uint8_t { Refuse, Stop };
 
 // Where a record begins. The offset is 0 if the segment has none.
 struct RecordPlace {
@@ -34,13 +37,16 @@ class Log {
   // offset. A folder without a log gives an empty state if `mayBeMissing`, or else is refused.
   static Result<Log> read(Folder& folder, std::uint64_t identity, bool mayBeMissing,
                           std::uint64_t segmentBytes,
-                          ShortSegments shortSegments = ShortSegments::Refuse);
+                          ShortSegments shortSegments = ShortSegments::Refuse,
+                          OnDamage onDamage = OnDamage::Refuse);
   Log(Log&&) noexcept;
   Log& operator=(Log&&) noexcept;
   ~Log();
 
   // The state that read() has found, with all successful appends applied.
   const Persistent& state() const;
+  // The damage at which read() has stopped, with OnDamage::Stop.
+  const std::optional<Error>& stoppedAt() const;
 
   // Makes the writes durable, in order. After a failure all of them count as failed (WriteFailed),
   // and a later call may succeed; until then, a restart may find them or not. The first call must

@@ -130,6 +130,16 @@ class Recover(FolderTest):
         self.assertEqual(member.start().call("GET", "late"), "value-2" * 3)
         self.expect(run(*words, "--yes"), 2, "is in use")
 
+    def test_it_stops_before_a_damaged_entry_when_told_to_and_says_what_is_lost(self):
+        member = self.stopped_member()
+        last = inspected(member.data)[1]["lastEntry"]
+        flip(self.segment, self.record_of(b"value-1")[1])
+        words = ("recover", "--data", member.data, "--yes")
+        self.expect(run(*words), 1, "is damaged at offset", f"set --stop-before to {last - 1}.")
+        self.expect(run(*words, "--stop-before", last - 1), 0, "Recovered",
+                    f"Entry {last - 1} and all later ones are lost", f"can be read is {last}.")
+        self.assertEqual(member.start().call("GET", "late"), "value-0" * 3)
+
     def test_a_survivor_keeps_all_and_only_empty_folders_join_it(self):
         cluster = self.cluster("--snapshot-after", "20KiB", *PATIENT)
         old, survivor, lost = cluster

@@ -54,7 +54,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
       return std::unexpected(marked.error());
     // They may have come from the page cache.
     if (auto synced = survivor.log.append({}); !synced) return std::unexpected(synced.error());
-    survivor.state.commit(markOf(roster, index - 1, survivor.log.state().log.lastTerm()));
+    survivor.state.commit(markOf(roster, survivor.last, survivor.log.state().log.term(survivor.last)));
   }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
   const bool mayBeStub = survivor.state.mayBeStub && hasCommands(survivor.log.state().log) &&
@@ -154,6 +154,32 @@ wal::Result<RosterFile> readSurvivorsFile(wal::Folder& folder, const OptionNames
   return std::unexpected(whyNoStart(folder, *stored, names));
 }
 
+// Sets Survivor::last. Refuses damage before it, and a state that is beyond it already.
+wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, Marker marker,
+                              Index stopBefore, const OptionNames& names) {
+  const Log& log = survivor.log.state().log;
+  const std::optional<wal::Error>& damage = survivor.log.stoppedAt();
+  if (damage && log.lastIndex() == Index{0}) return std::unexpected(*damage);
+  if (damage && (stopBefore == Index{0} || stopBefore > log.lastIndex() + 1)) {
+    return std::unexpected(damage->followedBy(howToStopBefore(log.lastIndex() + 1, names)));
+  }
+  if (stopBefore == Index{0}) return {};
+  // An interrupted recovery may have put its own snapshot in place of the entries.
+  if (marker == Marker::Recovery && log.lastIndex() == log.baseIndex()) return {};
+  survivor.last = std::min(log.lastIndex(), stopBefore - 1);
+  const auto refusal = [&](std::string_view holder, Index entry, std::string_view advice) {
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Refused,
+        words(folder.pathOf(""), ": ", holder, " includes entry ", entry,
+              ", so a recovery cannot stop before entry ", stopBefore, ".", advice)));
+  };
+  if (survivor.last < log.baseIndex()) return refusal("its snapshot", log.baseIndex(), "");
+  const Index stored = survivor.state.storedMark().index;
+  if (survivor.last >= stored) return {};
+  return refusal("the state machine's store", stored,
+                 " Move the store away, so that the snapshot and the log build a new one.");
+}
+
 // The replicated table has all of a lost member file that a new cluster needs.
 wal::Result<> completeRoster(const wal::Folder& folder, Survivor& survivor) {
   Roster& roster = survivor.roster;
@@ -171,7 +197,7 @@ wal::Result<> completeRoster(const wal::Folder& folder, Survivor& survivor) {
 }  // namespace
 
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
-                                   const OptionNames& names) {
+                                   const OptionNames& names, Index stopBefore) {
   const std::optional<std::uint64_t> orphan = identityWithoutMemberFile(folder);
   const wal::Result<RosterFile> stored =
       orphan ? RosterFile{{.starts = 1, .self = {.identity = *orphan}}}
@@ -181,22 +207,30 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (auto fits = checkVersion(folder, stored->roster, known); !fits)
     return std::unexpected(fits.error());
   wal::Result<wal::Log> read =
-      readLog(folder, stored->roster, Settings().segmentBytes, wal::ShortSegments::Accept);
+      readLog(folder, stored->roster, Settings().segmentBytes, wal::ShortSegments::Accept, wal::OnDamage::Stop);
   if (!read) return std::unexpected(read.error());
   Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
+  if (auto chosen = chooseLastEntry(folder, survivor, stored->marker, stopBefore, names); !chosen)
+    return std::unexpected(chosen.error());
   const Log& log = survivor.log.state().log;
-  if (log.lastIndex() == Index{0} || (!orphan && survivor.roster.self.id == ServerId{0})) {
+  if (survivor.last == Index{0} || (!orphan && survivor.roster.self.id == ServerId{0})) {
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
   }
   const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
   const auto replayed =
-      replay(folder, log, resumed->applied.index, log.lastIndex(), survivor.state);
+      replay(folder, log, resumed->applied.index, survivor.last, survivor.state);
   if (!replayed) return std::unexpected(replayed.error());
   const wal::Result<> completed = orphan ? completeRoster(folder, survivor) : wal::Result<>();
   if (!completed) return std::unexpected(completed.error());
   return survivor;
+}
+
+std::string howToStopBefore(Index entry, const OptionNames& names) {
+  return words("To recover only the entries before entry ", entry, ", set ", names.stopBefore,
+               " to ", entry, ". That entry and all later ones are then lost, even if they were ",
+               "acknowledged.");
 }
 
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,

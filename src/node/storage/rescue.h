@@ -17,14 +17,18 @@ namespace raft::node {
 struct Survivor {
   Roster roster;
   wal::Log log;
-  machine::ReplicatedState state;  // after the last entry of the log, committed or not
+  machine::ReplicatedState state;  // after `last`, committed or not
+  Index last = log.state().log.lastIndex();  // the entries after it are given up
 };
 
 // Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
 // later program can apply. It needs no member file.
-// `machine` must be new, and outlive the result.
+// `machine` must be new, and outlive the result. Unless `stopBefore` is 0, it applies only the
+// entries before that one, and accepts damage to the others.
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
-                                   const OptionNames& names = {});
+                                   const OptionNames& names = {}, Index stopBefore = 0);
+// The advice for an entry that is damaged, or whose command throws.
+std::string howToStopBefore(Index entry, const OptionNames& names);
 
 // Makes the survivor the only member of a new cluster, and returns its id. After a failure or a
 // crash, the folder is the old one, or the new one, or one with which no member starts until

@@ -87,9 +87,9 @@ Inspection inspected(MemoryFolder& folder) {
   return inspect(folder, machine).value();
 }
 
-wal::Result<std::uint64_t> recover(MemoryFolder& folder, std::uint64_t seed) {
+wal::Result<std::uint64_t> recover(MemoryFolder& folder, std::uint64_t seed, Index stopBefore = 0) {
   TextMachine machine;
-  wal::Result<Survivor> survivor = readSurvivor(folder, machine);
+  wal::Result<Survivor> survivor = readSurvivor(folder, machine, {}, stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
   return recoverAlone(folder, std::move(*survivor), seed);
 }
@@ -136,6 +136,22 @@ TEST(Recovery, ACrashAtAnyPointLeavesTheOldFolderTheNewOneOrOneThatDoesNotStart)
     }
   }
   for (const char* each : {"old", "unfinished", "new"}) EXPECT_GT(seen[each], 0) << each;
+}
+
+TEST(Recovery, ItStopsBeforeDamageOnlyWhenToldToAlsoAfterACrash) {
+  for (std::uint64_t point = 0; point < 100; ++point) {
+    MemoryFolder folder({.seed = point});
+    writeOldMember(folder);
+    folder.erase(std::prev(folder.files().find("member"))->first);  // the last segment
+    EXPECT_THAT(recover(folder, 1).error().message, HasSubstr("`stopBefore` to "));
+    EXPECT_THAT(recover(folder, 1, 9).error().message, HasSubstr("is missing"));
+    EXPECT_THAT(recover(folder, 1, 2).error().message, HasSubstr("snapshot includes entry 2"));
+    folder.cutPowerAfter(point);
+    const bool hasEnded = recover(folder, 1, 4).has_value();
+    folder.crash();
+    if (!hasEnded && !refusalOfStart(folder).empty()) ASSERT_TRUE(recover(folder, 2, 4)) << point;
+    expectNewCluster(folder, "abc");
+  }
 }
 
 TEST(Recovery, ANewcomerAtAnOldAddressDoesNotBindItselfToTheOldCluster) {

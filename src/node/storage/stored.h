@@ -39,6 +39,7 @@ wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, Mach
 
 // Refuses a log with which the member's server cannot start.
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::uint64_t segmentBytes,
-                              wal::ShortSegments shortSegments = wal::ShortSegments::Refuse);
+                              wal::ShortSegments shortSegments = wal::ShortSegments::Refuse,
+                              wal::OnDamage onDamage = wal::OnDamage::Refuse);
 
 }  // namespace raft::node

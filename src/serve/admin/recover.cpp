@@ -1,4 +1,5 @@
 // The subcommand `recover`: it makes the data directory of a survivor a new cluster of one.
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <utility>
@@ -35,7 +36,7 @@ constexpr const char* recoveryWarning = R"(
 This makes the folder a new cluster of one, with a new id. It cannot be undone.
 - Writes that only the other members had are lost, even if they were acknowledged.
 - If a log file of this folder is cut short, the writes after the cut are lost, too.
-- All entries of this log take effect, even those that were never acknowledged.
+- All entries that it keeps take effect, even those that were never acknowledged.
 - The other members can never join with their folders. Stop them first: if a majority of them
   returns, it continues as the old cluster, with other data.
 
@@ -48,6 +49,7 @@ those, the highest number (§5.4.1).
 struct RecoverFlags {
   std::string data = {};
   bool yes = false;
+  std::uint64_t stopBefore = 0;
 };
 
 bool askForConfirmation() {
@@ -62,14 +64,29 @@ int failToRecover(const std::string& sentence) {
   return exitFailure;
 }
 
+// Empty if no entry is left out. Only a survey reads the records after damage.
+std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
+  Index end = survivor.log.state().log.lastIndex();
+  if (survivor.log.stoppedAt()) {
+    const auto survey = wal::survey(folder, survivor.roster.self.identity).value_or(wal::Survey());
+    for (const wal::SurveyedFile& file : survey.files) end = std::max(end, file.last);
+  } else if (survivor.last == end) {
+    return {};
+  }
+  return fmt::format(
+      "\nEntry {} and all later ones are lost, even if they were acknowledged.\n"
+      "The last entry that can be read is {}.\n",
+      survivor.last.value + 1, end.value);
+}
+
 int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
                   std::uint64_t keys) {
   const node::MemberRecord self = survivor.roster.self;
   const bool isRemoved = self.state == node::MemberRecord::State::Removed;
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const std::string summary = fmt::format(
-      "Directory:   {}\n{}{}Keys:        {}\n{}{}{}", flags.data, rosterLines(survivor.roster),
-      logLines(node::LogSummary::of(survivor.log.state())), keys,
+      "Directory:   {}\n{}{}Keys:        {}\n{}{}{}{}", flags.data, rosterLines(survivor.roster),
+      logLines(node::LogSummary::of(survivor.log.state())), keys, warningOfLoss(folder, survivor),
       isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
@@ -99,10 +116,10 @@ int runRecover(const RecoverFlags& flags) {
                           " is no data directory: it has no member file, log or snapshot.");
   }
   CheckedStore store;
-  wal::Result<node::Survivor> survivor = node::readSurvivor(**folder, store, flagNames());
+  auto survivor = runtime::loadSurvivor(**folder, store, flagNames(), flags.stopBefore);
   if (!survivor) {
-    const bool isNewer = survivor.error().code == wal::Error::Code::TooNew;
-    return failToRecover(survivor.error().message + " Nothing was changed." +
+    const bool isNewer = survivor.error().code == Error::Code::NeedsUpgrade;
+    return failToRecover(survivor.error().message +
                          (isNewer ? "" : " Recover another survivor, or restore a backup."));
   }
   if (store.isForeign()) {
@@ -121,7 +138,9 @@ Subcommand recoverSubcommand() {
       .summary = "Force a new cluster from one member after quorum is lost",
       .footer = recoverFooter,
       .flags = {pathFlag("data", "DIR", flags->data, "Data directory of a stopped member"),
-                switchFlag("yes", flags->yes, "Do not ask for confirmation")},
+                switchFlag("yes", flags->yes, "Do not ask for confirmation"),
+                countFlag("stop-before", flags->stopBefore, {0, farthest},
+                          "Discard the entry of this index and all later ones; 0 keeps all")},
       .run = [flags] { return runtime::callWithFullStack([&] { return runRecover(*flags); }); }};
 }
 

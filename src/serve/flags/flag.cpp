@@ -197,7 +197,8 @@ node::OptionNames flagNames() {
           .restore = "`raftlab serve --restore`",
           .withoutRestore = "without --restore",
           .setTime = "`raftlab admin set-time`",
-          .bootstrap = "--bootstrap"};
+          .bootstrap = "--bootstrap",
+          .stopBefore = "--stop-before"};
 }
 
 }  // namespace raft::serve
