@@ -16,6 +16,7 @@ x-settings: &settings
   # Members talk without TLS, in a network that only the containers of this file share.
   RAFTLAB_INSECURE: "true"
 
+# Each member asks its own /readyz. The image has no curl, so bash does it.
 x-healthcheck: &healthcheck
   interval: 10s
   timeout: 10s
@@ -34,8 +35,8 @@ services:
     volumes: ["member-1:/data"]
     healthcheck:
       <<: *healthcheck
-      test: [CMD, raftlab-server, admin, --server, "127.0.0.1:7001",
-             --password-file, /run/secrets/password, status]
+      test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/7101 &&
+             printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3 | grep -q " 200 "']
 
   member-2:
     <<: *member
@@ -49,8 +50,8 @@ services:
     volumes: ["member-2:/data"]
     healthcheck:
       <<: *healthcheck
-      test: [CMD, raftlab-server, admin, --server, "127.0.0.1:7002",
-             --password-file, /run/secrets/password, status]
+      test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/7102 &&
+             printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3 | grep -q " 200 "']
 
   member-3:
     <<: *member
@@ -64,8 +65,8 @@ services:
     volumes: ["member-3:/data"]
     healthcheck:
       <<: *healthcheck
-      test: [CMD, raftlab-server, admin, --server, "127.0.0.1:7003",
-             --password-file, /run/secrets/password, status]
+      test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/7103 &&
+             printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3 | grep -q " 200 "']
 
 volumes:
   member-1:

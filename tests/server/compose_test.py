@@ -4,11 +4,12 @@ tools/containers.py runs them in the images.
 """
 
 import re
+import shutil
 import subprocess
 
-from server.support.servers import PROGRAM, Cluster, Server, ServerTest
+from server.support.servers import PROGRAM, Cluster, Server, ServerTest, paused
 from support.marks import SLOW, mark
-from support.process import ROOT, until
+from support.process import PATIENCE, ROOT, until
 from support.programs import module
 
 MARK = mark(tier=SLOW, sanitizers=False)
@@ -25,10 +26,9 @@ class Compose(ServerTest):
         return yaml.safe_load(text.replace("/run/secrets", str(self.folder)))["services"]
 
     def is_healthy(self, service):
-        kind, program, *words = service["healthcheck"]["test"]
-        self.assertEqual((kind, program), ("CMD", "raftlab-server"))
-        return subprocess.run([PROGRAM, *words], env=service["environment"],
-                              capture_output=True).returncode == 0
+        kind, *words = service["healthcheck"]["test"]
+        self.assertEqual(kind, "CMD")
+        return subprocess.run(words, capture_output=True).returncode == 0
 
     def test_its_settings_make_one_cluster_that_passes_the_health_checks(self):
         (self.folder / "password").write_text("sesame\n", "utf-8")
@@ -43,6 +43,25 @@ class Compose(ServerTest):
         self.assertEqual(len(cluster.followers()), 2)
         for service in services.values():
             until(lambda: self.is_healthy(service), "a health check")
+        self.check_with_a_stale_member(cluster, services)
+
+    def check_with_a_stale_member(self, cluster, services):
+        stale = cluster.followers()[0]
+        name = list(services)[cluster.index(stale)]
+        with paused(stale):
+            shutil.copytree(self.folder / name, self.folder / "old")
+        for _ in range(50):
+            stale.call("INCR", "n")
+        stale.stop()
+        shutil.rmtree(self.folder / name)
+        (self.folder / "old").rename(self.folder / name)
+        stale.launch()
+        stale.run.asked_to_end = True
+        self.assertEqual(stale.run.child.wait(PATIENCE), 2)
+        until(lambda: any("stale copy" in each.info()["raft_problem"]
+                          for each in cluster.running()), "the alarm")
+        for each, service in services.items():
+            until(lambda: self.is_healthy(service) == (each != name), "a health check")
 
     def test_each_advertised_address_is_published_on_loopback_alone(self):
         for service in yaml.safe_load(TEXT)["services"].values():
