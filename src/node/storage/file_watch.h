@@ -46,7 +46,7 @@ class FileWatch {
   Alarms& alarms_;
   Callbacks callbacks_;
   wal::LogScrub logScrub_ = {};  // only the worker touches it
-  Time lookAt_ = {};  // Time::max() while it looks
+  Time lookAt_ = {};             // Time::max() while it looks
   std::uint64_t looks_ = 0;
   bool isSuspect_ = false;
 };

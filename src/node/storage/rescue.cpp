@@ -54,7 +54,8 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
       return std::unexpected(marked.error());
     // They may have come from the page cache.
     if (auto synced = survivor.log.append({}); !synced) return std::unexpected(synced.error());
-    survivor.state.commit(markOf(roster, survivor.last, survivor.log.state().log.term(survivor.last)));
+    survivor.state.commit(
+        markOf(roster, survivor.last, survivor.log.state().log.term(survivor.last)));
   }
   const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
   const bool mayBeStub = survivor.state.mayBeStub && hasCommands(survivor.log.state().log) &&
@@ -168,10 +169,10 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, Mar
   if (marker == Marker::Recovery && log.lastIndex() == log.baseIndex()) return {};
   survivor.last = std::min(log.lastIndex(), stopBefore - 1);
   const auto refusal = [&](std::string_view holder, Index entry, std::string_view advice) {
-    return std::unexpected(wal::Error(
-        wal::Error::Code::Refused,
-        words(folder.pathOf(""), ": ", holder, " includes entry ", entry,
-              ", so a recovery cannot stop before entry ", stopBefore, ".", advice)));
+    return std::unexpected(
+        wal::Error(wal::Error::Code::Refused,
+                   words(folder.pathOf(""), ": ", holder, " includes entry ", entry,
+                         ", so a recovery cannot stop before entry ", stopBefore, ".", advice)));
   };
   if (survivor.last < log.baseIndex()) return refusal("its snapshot", log.baseIndex(), "");
   const Index stored = survivor.state.storedMark().index;
@@ -206,8 +207,8 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   const MachineVersion known = machine.knownVersion();
   if (auto fits = checkVersion(folder, stored->roster, known); !fits)
     return std::unexpected(fits.error());
-  wal::Result<wal::Log> read =
-      readLog(folder, stored->roster, Settings().segmentBytes, wal::ShortSegments::Accept, wal::OnDamage::Stop);
+  wal::Result<wal::Log> read = readLog(folder, stored->roster, Settings().segmentBytes,
+                                       wal::ShortSegments::Accept, wal::OnDamage::Stop);
   if (!read) return std::unexpected(read.error());
   Survivor survivor{stored->roster, std::move(*read), machine::ReplicatedState(machine)};
   if (auto chosen = chooseLastEntry(folder, survivor, stored->marker, stopBefore, names); !chosen)
@@ -219,8 +220,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
-  const auto replayed =
-      replay(folder, log, resumed->applied.index, survivor.last, survivor.state);
+  const auto replayed = replay(folder, log, resumed->applied.index, survivor.last, survivor.state);
   if (!replayed) return std::unexpected(replayed.error());
   const wal::Result<> completed = orphan ? completeRoster(folder, survivor) : wal::Result<>();
   if (!completed) return std::unexpected(completed.error());

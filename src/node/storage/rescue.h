@@ -17,7 +17,7 @@ namespace raft::node {
 struct Survivor {
   Roster roster;
   wal::Log log;
-  machine::ReplicatedState state;  // after `last`, committed or not
+  machine::ReplicatedState state;            // after `last`, committed or not
   Index last = log.state().log.lastIndex();  // the entries after it are given up
 };
 
