@@ -19,7 +19,7 @@ BUILD = "./dev test --standard '^(node/Seeded.NoRunFails|cli/command_line.Server
 
 def node_seeds(first: int, count: int) -> str:
     return (f"RAFTLAB_SEEDS={first}..{first + count - 1} "
-            "build/release/node_test --gtest_filter=Seeded.NoRunFails")
+            "build/release/node_test --gtest_filter='Seeded.NoRun*'")
 
 
 def hunt(first: int, seconds: int) -> str:

@@ -4,7 +4,7 @@ usage: runtime_mutants.py [NAME...] [--effort PERCENT]    build and run each, al
        runtime_mutants.py --check                         whether each patch still applies
 
 A mutant is a file of mutants/runtime/: a line `What:`, then a patch of the real sources. Only the
-test Seeded.NoRunFails searches for it, with RAFTLAB_EFFORT at PERCENT. Exit code 1: it does not
+tests Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. Exit code 1: they do not
 find a mutant, or a patch does not apply.
 """
 import argparse
@@ -59,7 +59,8 @@ def configure() -> None:
 def search(effort: int) -> str | None:
     """Builds the copy as it is, and returns the first failure of a seeded run."""
     cmake("--build", str(BUILD), "--target", "node_test")
-    done = subprocess.run([BUILD / "node_test", "--gtest_filter=Seeded.NoRunFails"],
+    done = subprocess.run([BUILD / "node_test", "--gtest_filter=Seeded.NoRun*",
+                           "--gtest_fail_fast"],
                           env=dict(os.environ, RAFTLAB_EFFORT=str(effort)),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
     if done.returncode == 0:

@@ -41,6 +41,7 @@ constexpr auto labels = std::to_array<Label>({
     {"timeSet", "state"},
     {"alarmRaised", "alarm"},
     {"alarmCleared", "alarm"},
+    {"memberReplaced", "membership"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -68,6 +69,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
     {Error::Code::StateNotFresh, "stateNotFresh", "The state machine begins with a fresh state."},
+    {Error::Code::MixedHistories, "mixedHistories", "No undone membership change is known now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {
@@ -163,6 +165,11 @@ std::string say(const VersionRaised& it) {
 }
 std::string say(const TimeSet& it) {
   return words("After entry ", it.index, ", the cluster's time is that of a majority's clocks.");
+}
+std::string say(const MemberReplaced& it) {
+  return words("Member ", it.member, " replaces member ", it.former, " at ", it.address,
+               ", and began with an empty data directory. If nobody has emptied that, check its ",
+               "path and its volume before you restart another member.");
 }
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }

@@ -67,6 +67,8 @@ class Host {
 
   // Whether new members must prove a password. It may change at any time.
   virtual bool hasPassword() const { return false; }
+  // Whether each connection has shown a certificate of the members' CA.
+  virtual bool checksCertificates() const { return false; }
   // A message authentication code of the text, with the password as its key. Empty without one.
   virtual std::string sign(std::string_view /*text*/) { return {}; }
   // Bytes that nobody can predict. With a password, they must not be empty.

@@ -15,6 +15,7 @@ class Reports {
     LinkId link;
     StatusReport report;
     std::optional<std::uint64_t> unapplied;  // committed entries, when the report arrived
+    Error::Code problemCode;
   };
 
   explicit Reports(const Links& links) : links_(links) {}

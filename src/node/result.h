@@ -66,7 +66,8 @@ struct Error {
     CorruptState,  // save() has set SnapshotSink::isCorrupt; the data folder is not harmed
     RestoreDue,    // only in the server, which then restores its backup
     // Of an alarm.
-    StateNotFresh,  // a new object of the class has another state than at the first start
+    StateNotFresh,   // a new object of the class has another state than at the first start
+    MixedHistories,  // the members know of membership changes that a restore has undone
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

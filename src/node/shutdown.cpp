@@ -52,6 +52,13 @@ void RunningNode::closeIfStale() {
   if (const auto why = identity_.checkOnlyVoter(table_, applier_.lastApplied())) close(*why);
 }
 
+// After a step with a message of a peer.
+void RunningNode::closeIfContradicted() {
+  const std::optional<ServerId> stranger = effects_.more->stranger;
+  if (!stranger || stranger != server_.leader() || !isActive()) return;
+  if (const std::optional<Reason> why = identity_.receive(*stranger, AheadNotice{})) close(*why);
+}
+
 // `why` has no text after stop(). A diverged state is not saved: the right program may get the
 // right one from the log.
 void RunningNode::close(const Reason& why) {

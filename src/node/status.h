@@ -54,6 +54,7 @@ struct MemberStatus {
   // The last that it has told, also if it is silent now. Null if none have come since this member's
   // start, or its release sends none.
   std::shared_ptr<const MemberDetails> details = {};
+  Error::Code problemCode = Error::Code::Other;  // of the report's problem, unless that is empty
 };
 
 namespace node {
@@ -97,6 +98,8 @@ struct Status {
   // How many bytes of entries the full disks can still take, until their next snapshots. During the
   // alarm NoRoom, all members together must propose less.
   std::uint64_t logRoom = UINT64_MAX;
+  // How many members have taken the address of a removed one since this member's start.
+  std::uint32_t replacements = 0;
 };
 
 namespace node {

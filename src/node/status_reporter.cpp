@@ -1,6 +1,7 @@
 #include "node/status_reporter.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/calls/forwarder.h"
 #include "node/limits.h"
@@ -70,8 +71,13 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
                       .lag = lagOf(member.id),
                       .hasDiverged = detector_.diverged().contains(member.id)};
   const Reports::Received* received = reports_.of(member.id);
-  if (isOwn) status.report = ownReport();
-  if (received != nullptr) status.report = received->report.own;
+  if (isOwn) {
+    status.report = ownReport();
+    status.problemCode = problem().code;
+  } else if (received != nullptr) {
+    status.report = received->report.own;
+    status.problemCode = received->problemCode;
+  }
   if (const auto told = details_.find(member.id); told != details_.end()) {
     status.details = told->second;
   }
@@ -135,7 +141,16 @@ std::optional<std::uint64_t> StatusReporter::unappliedAfter(Index lastApplied) c
 }
 
 void StatusReporter::onPeerReport(LinkId link, ServerId from, const StatusReport& report) {
-  reports_.record(from, {link, report, unappliedAfter(report.own.lastApplied)});
+  // Earlier releases send no code, and their sentences no longer change.
+  const bool cannotWrite = report.own.problem.starts_with("This member cannot write: ");
+  Error::Code code = cannotWrite ? Error::Code::CannotWrite : Error::Code::Other;
+  if (links_.speaks(from, problemProtocol)) code = problemCodes_[from];
+  reports_.record(from, {link, report, unappliedAfter(report.own.lastApplied), code});
+}
+
+void StatusReporter::onPeerReport(LinkId, ServerId from, const ProblemReport& problem) {
+  const bool isKnown = problem.code < enumeratorCount<Error::Code>;
+  problemCodes_[from] = isKnown ? static_cast<Error::Code>(problem.code) : Error::Code::Other;
 }
 
 // Under load, a report is soon stale. So it is compared with the commit index at its arrival. A
@@ -159,6 +174,7 @@ void StatusReporter::tick(Time now) {
     if (!server_.isLeader() || member.state == MemberRecord::State::Removed) continue;
     if (const auto lag = lagOf(member.id)) report.lags.push_back({member.id, *lag});
   }
+  links_.broadcast(ProblemReport{std::to_underlying(problem().code)}, problemProtocol);
   links_.broadcast(report, reportingProtocol);
   details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails());
   links_.broadcast(*details_[server_.id], detailsProtocol);
@@ -179,15 +195,17 @@ Reason StatusReporter::whyNoLeader() const {
   if (server_.id == ServerId{0}) {
     return {Error::Code::NoLeader,
             "No cluster has admitted this member yet. That needs a leader, and an address that no "
-            "other member has."};
+            "other member has. Check its list and its password, and the members' alarms."};
   }
-  if (!links_.rejectionReason().empty() && links_.connected().empty()) {
+  if (links_.isRejected() && links_.connected().empty()) {
     return {Error::Code::Replaced, words("This member has no leader: ", links_.rejectionReason(),
                                          ". ", howToReplace(settings_.names))};
   }
   const std::optional<NoQuorum> count = noQuorum(links_.answering());
+  if (!count) return {Error::Code::NoLeader, "No leader is known yet."};
   return {Error::Code::NoLeader,
-          count ? "There is no leader: " + sentenceOf(*count) : "No leader is known yet."};
+          words("There is no leader: ", sentenceOf(*count), " Bring the others back, or run ",
+                settings_.names.recover, " if their data is lost.")};
 }
 
 Reason StatusReporter::whyStopped() const {

@@ -51,6 +51,7 @@ class StatusReporter {
   // Sends this member's report to its peers, if that is due.
   void tick(Time now);
   void onPeerReport(LinkId link, ServerId from, const StatusReport& report);
+  void onPeerReport(LinkId link, ServerId from, const ProblemReport& problem);
   // Returns false if they are invalid.
   bool onPeerDetails(ServerId from, const MemberDetails& details);
 
@@ -75,6 +76,7 @@ class StatusReporter {
   const Alarms& alarms_;
   Reports reports_{links_};
   std::map<ServerId, std::shared_ptr<const MemberDetails>> details_ = {};  // also its own
+  std::map<ServerId, Error::Code> problemCodes_ = {};  // for the next report of each peer
   Time nextReportAt_ = {};
   std::optional<Reason> stopped_ = {};
   std::pair<Term, ServerId> reportedLeader_ = {};

@@ -55,8 +55,8 @@ inline std::string howToResolveSecondFounding(const OptionNames& names) {
 
 inline std::string howToUseCopy(const OptionNames& names) {
   return words("Run the member with its latest data directory, or replace it with an empty one (",
-               names.manual,
-               ", \"Replace a member\"). To make a separate cluster of this copy, run ",
+               names.manual, ", \"Replace a member\"). But if the others were restored, keep ",
+               "this directory: it may have writes that they lack. To make a cluster of it, run ",
                names.recover, " on it.");
 }
 

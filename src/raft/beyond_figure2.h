@@ -33,6 +33,9 @@ struct BeyondFigure2 : Figure2, Extensions {
   bool diskStalls(Time now) const { return stallsAt() <= now; }
   // Whether it leads, or heard from its leader within electionTimeoutMin (thesis §4.2.3).
   bool hearsLeader(Time now) const;
+  // Whether a log with an entry of that term at that index lacks or contradicts what this server
+  // has committed. No leader's log does (§5.4), unless a majority has lost entries.
+  bool contradictsCommit(Index index, Term term) const;
   // The last entry that a leader's next message to the peer carries. Requires that there is one.
   Index lastToSend(const Progress& progress) const {
     const bool one = progress.nextIndex == log.lastIndex();  // no limit delays a single entry
@@ -59,6 +62,7 @@ struct BeyondFigure2 : Figure2, Extensions {
   bool refuses(const Propose&, Effects& out);
   bool isFromLeader(ServerId from, ServerId leaderId, Effects& out);
   void refuseStranger(ServerId from, Ignored why, Effects& out) const;
+  bool refusesHistory(ServerId from, const AppendEntries::Request&, Effects& out) const;
   bool withholdsVote(ServerId from, const RequestVote::Request&, Time now) const;
   void heardLeader(Follower&, Time now);
   NewEntries inspect(ServerId from, const AppendEntries::Request&, const Entry* fresh, Index index,

@@ -168,7 +168,8 @@ struct Beyond {
   ReadId readsLost = 0;
   // The server with this id sent a message that no leader of this cluster sends: it contradicts
   // committed entries, or the receiver itself leads that term. The sender belongs to another
-  // cluster or has lost its disk, or the message is forged. Tell an operator. Nothing was stored.
+  // cluster, has lost its disk or runs from an earlier copy, or the message is forged. Nothing
+  // was stored or acknowledged. Tell an operator, and serve no client while that server leads.
   std::optional<ServerId> stranger = {};
 };
 

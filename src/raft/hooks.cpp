@@ -119,6 +119,27 @@ void BeyondFigure2::refuseStranger(ServerId from, Ignored why, Effects& out) con
   out.beyond().stranger = from;
 }
 
+// Of the entries in a snapshot, only the last term is known, and no earlier entry has a later one.
+bool BeyondFigure2::contradictsCommit(Index index, Term term) const {
+  if (index > commitIndex) return term < log.term(commitIndex);
+  return index < log.baseIndex() ? term > log.baseTerm() : term != log.term(index);
+}
+
+// Log::matches() takes the entries below the base on trust. inspect() checks those above it.
+bool BeyondFigure2::refusesHistory(ServerId from, const AppendEntries::Request& m,
+                                   Effects& out) const {
+  bool contradicts =
+      m.prevLogIndex <= commitIndex && contradictsCommit(m.prevLogIndex, m.prevLogTerm);
+  Index index = m.prevLogIndex;
+  for (const Entry* entry = m.entries.begin(); entry != m.entries.end(); ++entry) {
+    index = index + 1;
+    if (index >= log.baseIndex()) break;
+    contradicts |= contradictsCommit(index, entry->term);
+  }
+  if (contradicts) refuseStranger(from, Ignored::ContradictsCommit, out);
+  return contradicts;
+}
+
 // Whether the request is forged, or this server still hears its leader (thesis §4.2.3).
 bool BeyondFigure2::withholdsVote(ServerId from, const RequestVote::Request& m, Time now) const {
   return from != m.candidateId || disregards(m, now);

@@ -353,6 +353,25 @@ TEST(CompactedFollower, TakesEntriesThatBeginBeforeItsSnapshot) {
   EXPECT_EQ(s2.log, logAfter(3, 2, {2, 4}));
 }
 
+// A majority was restored from earlier copies, and has elected a leader.
+TEST(CompactedFollower, AcknowledgesNothingToALeaderThatLacksItsCommits) {
+  Server s2 = followerOf(2, 4, logAfter(3, 2, {}), three);
+  s2.snapshot = upTo3;
+  s2.commitIndex = s2.lastApplied = 3;
+  const std::array<Message, 6> messages = {
+      AppendEntries::Request{4, 1, 1, 1, entriesFrom(2, {4}), 0},
+      AppendEntries::Request{4, 1, 2, 3},
+      AppendEntries::Request{4, 1, 3, 1},
+      chunk(0, "x", true, {2, 4, three}),
+      chunk(0, "x", true, {3, 4, three}),
+      chunk(0, "x", true, {9, 1, three})};
+  for (const Message& message : messages) {
+    EXPECT_EQ(stepChecked(s2, ms(10), Envelope{1, 2, message}),
+              Effects{.more = Beyond{.stranger = 1}});
+    EXPECT_EQ(s2.snapshot, upTo3);
+  }
+}
+
 // §5.4.1 with a log that a snapshot stands for: its last entry is that of the snapshot.
 TEST(CompactedFollower, ComparesLogsByTheSnapshotsLastEntry) {
   Server s2 = followerOf(2, 4, logAfter(3, 2, {}), three);

@@ -27,7 +27,8 @@ class Member {
 
   static Result<std::shared_ptr<Member>> open(const Options& options, const MakeMachine& make);
   static Result<> restore(const Options& options, const std::string& path, const MakeMachine& make);
-  static Result<> recover(const std::string& folder, const MakeMachine& make, Index stopBefore = 0);
+  static Result<> recover(const std::string& folder, const MakeMachine& make);
+  static Result<> recover(const std::string& folder, const MakeMachine& make, Index stopBefore);
   virtual ~Member() = default;
 
   virtual void propose(std::string command, Callback<std::string> done, TimeLimit timeout) = 0;

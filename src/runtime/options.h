@@ -84,8 +84,9 @@ struct Options {
   // stop of any kind is a loss. It is no lock. A member that is paused or cut off learns of its
   // loss late, so two may act at once. A new leader may not have applied all commands yet.
   std::function<void(Leadership)> onLeadership = {};
-  // Without `tls`, a member talks only to those that it knows already, or that prove this password.
-  // It encrypts nothing. Empty: anybody may join.
+  // A member talks only to those that it knows already, or that prove this password. It encrypts
+  // nothing. With `tls`, a new member that has no password joins by its certificate alone.
+  // Empty: anybody may join.
   std::string password = {};
   // Up to 1,024 bytes that the status of each member shows for this one, such as an address.
   std::string metadata = {};

@@ -15,8 +15,9 @@ class HostWithPassword : public node::Host {
 
   void replacePassword(const std::string& password) { password_ = password; }
 
-  // A certificate is the better proof, so it replaces the password.
-  bool hasPassword() const override { return !hasTls_ && !password_.empty(); }
+  // Also under TLS, since one CA may sign the certificates of several clusters.
+  bool hasPassword() const override { return !password_.empty(); }
+  bool checksCertificates() const override { return hasTls_; }
   // HMAC-SHA-256. Empty if OpenSSL fails: that proves nothing.
   std::string sign(std::string_view text) override;
   std::string nonce() override;

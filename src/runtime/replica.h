@@ -75,9 +75,11 @@ class Replica {
   //
   // It refuses an entry that is damaged or whose command throws, and says which. If `stopBefore` is
   // not 0, the entry of that index and all later ones are lost instead.
-  static Result<> recover(const std::string& folder, std::function<M()> make,
-                          Index stopBefore = 0) {
+  static Result<> recover(const std::string& folder, std::function<M()> make, Index stopBefore) {
     return runtime::Member::recover(folder, machineFrom(make), stopBefore);
+  }
+  static Result<> recover(const std::string& folder, std::function<M()> make) {
+    return recover(folder, std::move(make), 0);
   }
   static Result<> recover(const std::string& folder) {
     return recover(folder, [] { return M(); });

@@ -176,6 +176,10 @@ Result<> Member::restore(const Options& options, const std::string& path, const 
   return withNewMachine(make, path + " was not restored.", rescue);
 }
 
+Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
+  return recover(folder, make, 0);
+}
+
 Result<> Member::recover(const std::string& folder, const MakeMachine& make, Index stopBefore) {
   return withNewMachine(make, folder + " was not recovered.", [&](const node::GetMachine& machine) {
     return recoverFolder(folder, machine, stopBefore);

@@ -181,13 +181,17 @@ TEST(Recover, KeepsTheStateWhenTwoDisksOfThreeAreLost) {
 }
 
 TEST(Recover, NeedsNoMemberFile) {
-  Cluster cluster(3);
-  ASSERT_EQ(shown(cluster.startFounders()[2].propose("a")), "1");
+  Cluster cluster(1);
+  cluster.startFounders();
+  cluster.options[2].join = {cluster.options[0].address};  // the log names a joiner from the start
+  ASSERT_EQ(shown(cluster.start(2).propose("a")), "1");
   const ServerId id = cluster[2].status().id;
-  for (const std::size_t i : {2, 1, 0}) cluster[i].stop();
+  for (const std::size_t i : {2, 0}) cluster[i].stop();
   const Options& options = cluster.options[2];
   fs::remove(options.data + "/member");
-  EXPECT_THAT(shown(Replica<Journal>::open(options).transform([](auto&&) {})),
+  const auto refused = Replica<Journal>::open(options);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message,
               AllOf(HasSubstr("run recover()"), HasSubstr("Replace a member")));
   ASSERT_EQ(shown(Replica<Journal>::recover(options.data)), "ok");
   EXPECT_EQ(shown(cluster.start(2).propose("b")), "2");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#define XXH_STATIC_LINKING_ONLY  // for the definition of XXH3_state_t
 #include <xxhash.h>
 
 namespace raft::wal {

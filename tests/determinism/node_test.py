@@ -18,18 +18,18 @@ import sys
 
 from program_test import is_of_these_sources
 
-RUN = re.compile(r"^0 ms: seed .* fingerprint \d+$", re.M | re.S)
+RUN = re.compile(r"^0 ms: seed .*? fingerprint \d+$", re.M | re.S)
 
 
 def run(program, seed):
     """The lines that describe the run."""
-    done = subprocess.run([program, "--gtest_filter=Seeded.NoRunFails"],
+    done = subprocess.run([program, "--gtest_filter=Seeded.NoRun*"],
                           env=dict(os.environ, RAFTLAB_SEED=str(seed)),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
-    found = RUN.search(done.stdout)
+    found = RUN.findall(done.stdout)
     if done.returncode != 0 or not found:
         sys.exit(f"{done.stdout}{program} fails with RAFTLAB_SEED={seed}, or prints no fingerprint")
-    return found[0].splitlines()
+    return "\n".join(found).splitlines()
 
 
 def main(one, other, seeds="1..30"):

@@ -140,6 +140,12 @@ class Recover(FolderTest):
                     f"Entry {last - 1} and all later ones are lost", f"can be read is {last}.")
         self.assertEqual(member.start().call("GET", "late"), "value-0" * 3)
 
+    def test_a_directory_without_its_member_file_shows_its_last_entry(self):
+        member = self.stopped_member()
+        last = inspected(member.data)[1]["lastEntry"]
+        os.remove(os.path.join(member.data, "member"))
+        self.assertEqual(inspected(member.data)[1]["lastEntry"], last)
+
     def test_a_survivor_keeps_all_and_only_empty_folders_join_it(self):
         cluster = self.cluster("--snapshot-after", "20KiB", *PATIENT)
         old, survivor, lost = cluster

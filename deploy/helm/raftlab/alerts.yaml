@@ -18,6 +18,9 @@ MemberDiverged:
 MemberDown:
   expr: raftlab_member_up{} == 0
   summary: A member is down or cut off, so the cluster survives one failure less.
+MemberReplaced:
+  expr: increase(raftlab_member_replacements_total{}[1h]) > 0
+  summary: A member has started without its data, and has replaced itself. Check its volume.
 FrequentElections:
   expr: increase(raftlab_leader_changes_total{}[15m]) > 3
   summary: The network or a disk is too slow for the election timeout.

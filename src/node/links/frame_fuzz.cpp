@@ -186,7 +186,7 @@ class FuzzedMember {
                    .from = {peer, peer.value, {static_cast<char>('a' + peer.value - 1)}}};
     // A member draws its identity in this way.
     if (waits) hello.members = {{1, Random::stream(1, 0, 0).next() | 1, "a"}};
-    node_->received(link, frameOf(hello));
+    node_->received(link, frameOf(hello) + frameOf(ProcessReport{}) + frameOf(FirstLogEnd{}));
   }
 
   void act() {

@@ -3,19 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "machine/replicated.h"
 #include "node/limits.h"
 #include "node/links/frame.h"
 #include "node/links/nested.h"
-#include "node/words.h"
 #include "raft/assert.h"
 #include "raft/wire.h"
 
 namespace raft::node {
 
 namespace {
-
-using Kind = Handshake::Kind;
 
 void appendPacket(const Packet& packet, std::string& out) {
   const std::uint64_t begin = beginFrame(out);
@@ -52,12 +48,17 @@ Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersio
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 
+void Links::sendHandshake(Link& link) {
+  for (const Packet& packet : link.handshake.takePackets()) append(link, packet);
+}
+
 LinkId Links::accept() {
-  links_[++lastId_].lastReceivedAt = host_.now();
+  links_.emplace(++lastId_,
+                 Link{Handshake(handshakes_, Handshake::Role::Acceptor), {}, host_.now()});
   // Closes the oldest unidentified connection, so that idle ones cannot lock members out.
   std::vector<LinkId> strangers;
   for (const auto& [id, link] : links_) {
-    if (link.kind != Kind::Peer && link.dialledAddress.empty()) strangers.push_back(id);
+    if (!link.handshake.isPeer() && link.dialledAddress.empty()) strangers.push_back(id);
   }
   if (strangers.size() > maxStrangerLinks) close(strangers.front(), {});
   return lastId_;
@@ -65,124 +66,62 @@ LinkId Links::accept() {
 
 void Links::receive(LinkId id, std::string_view bytes, const Deliver& deliver) {
   const auto found = links_.find(id);
-  if (found == links_.end() || found->second.kind == Kind::Refused) return;
+  if (found == links_.end() || found->second.handshake.isRefused()) return;
   Link& link = found->second;
-  if (link.peer.identity != 0)
+  if (link.handshake.isAccepted())
     link.lastReceivedAt = host_.now();  // a partial Hello is no sign of life
   const bool isBuffered = !link.in.empty();
   std::string_view rest = isBuffered ? link.in.append(bytes) : bytes;
-  while (link.kind != Kind::Refused) {
-    const auto frame = takeFrame(rest, link.kind == Kind::Peer ? maxFrameBytes : maxHelloBytes);
+  while (!link.handshake.isRefused()) {
+    const auto frame = takeFrame(rest, link.handshake.isPeer() ? maxFrameBytes : maxHelloBytes);
     if (!frame) return close(id, frame.error());
     const std::optional<std::string_view>& body = *frame;
     if (!body) break;
-    if (const char* error = handleFrame(id, link, *body, deliver)) return close(id, error);
+    if (!handleFrame(id, link, *body, deliver))
+      return close(id, "it sends a message that no member sends");
   }
   if (!isBuffered || rest.size() != link.in.size()) link.in = std::string(rest);
 }
 
-// Returns why the connection must close, or null.
-const char* Links::handleFrame(LinkId id, Link& link, std::string_view body,
-                               const Deliver& deliver) {
-  const char* const malformed = "it sends a message that no member sends";
+// Returns false if the connection must close.
+bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver) {
   const std::optional<Packet> packet = wire::valueOf<Packet>(body);
-  if (!packet) return malformed;
-  if (const auto* hello = std::get_if<Hello>(&*packet)) {
-    if (link.peer.identity != 0 && link.peer.identity != hello->from.identity) return malformed;
-    return receiveHello(id, link, *hello);
-  }
-  if (const auto* challenge = std::get_if<PasswordChallenge>(&*packet))
-    return onChallenge(link, *challenge) ? nullptr : malformed;
-  if (const auto* response = std::get_if<PasswordResponse>(&*packet))
-    return onResponse(id, link, *response) ? nullptr : malformed;
-  if (const auto* result = std::get_if<PasswordResult>(&*packet))
-    return onResult(link, *result) ? nullptr : malformed;
-  if ((link.heldHello || link.claim) && std::holds_alternative<Ping>(*packet)) return nullptr;
-  if (link.peer.identity == 0 && !link.claim) return malformed;
-  return handlePeerPacket(id, link, *packet, deliver) ? nullptr : malformed;
-}
-
-bool Links::handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver) {
-  if (const auto* process = std::get_if<ProcessReport>(&packet)) onProcessReport(link, *process);
-  decideClaim(id, link);
-  if (const auto* versions = std::get_if<VersionReport>(&packet)) link.versions = *versions;
-  if (link.kind != Kind::Peer) return true;
-  if (const auto* request = std::get_if<AliveRequest>(&packet))
-    append(link, AliveResponse{request->requestId});
-  if (const auto* response = std::get_if<AliveResponse>(&packet))
-    onAlive(link, response->requestId);
-  return deliver(id, link.peer.id, packet);
-}
-
-// Returns as handleFrame().
-const char* Links::receiveHello(LinkId id, Link& link, const Hello& hello) {
-  if (!link.dialledAddress.empty()) {
-    link.hasAnswered = true;
-    contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
-  }
-  if (link.isProbe) return "it has answered";
-  if (isFormerCluster(roster_, hello)) noteDispute(hello);
-  if (checkPassword(link, hello)) onTrustedHello(id, link, hello);
-  return nullptr;
-}
-
-// A refused connection stays open until it times out, so that the other side can read this member's
-// Hello and learn the reason.
-void Links::onHello(LinkId id, Link& link, const Hello& hello) {
-  const bool isFirst = link.peer.identity == 0;
-  const bool wasPeer = link.kind == Kind::Peer;
-  const bool wasAdmitted = roster_.self.id != ServerId{0};
-  const Handshake handshake = processHello(roster_, hello);
-  link.kind = handshake.kind == Kind::Replaced ? Kind::Refused : handshake.kind;
-  link.peer = hello.from;
-  if (link.kind == Kind::Peer || link.kind == Kind::Waiting) link.advertised = hello.members;
-  link.cluster = hello.cluster;
-  link.version = hello.version;
-  if (link.version < versionedProtocol) link.versions = VersionReport{};
-  link.codec = static_cast<std::uint8_t>(std::min<std::uint32_t>(hello.codec, codecVersion));
-  link.lastReceivedAt = host_.now();
-  if (!link.hasSentHello || (!wasAdmitted && link.kind == Kind::Peer)) {
-    const bool isStranger = hello.from.identity == 0 || isOfOtherCluster(roster_, hello);
-    sendHello(link, isStranger ? anonymousHelloOf(roster_) : helloOf(roster_));
-  } else if (isFirst) {
-    sendVersions(link);
-  }
-  if (!handshake.why.empty()) {
-    const std::string address = isPrintableAddress(hello.from.address) ? hello.from.address : "";
-    reportOnce(event::PeerRefused{address, handshake.why});
-    if (handshake.kind == Kind::Replaced) {
-      rejectionReason_ = words(address, " refuses it: ", handshake.why);
-      rejectedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+  if (!packet) return false;
+  Handshake& handshake = link.handshake;
+  const auto handle = [&]<class Kind>(const Kind& it) {
+    if constexpr (requires { handshake.receive(it); }) {
+      if constexpr (std::same_as<Kind, Hello>) noteHello(link, it);
+      const Handshake::Next next = handshake.receive(it);
+      if constexpr (std::same_as<Kind, PasswordChallenge>) {
+        contacts_.onNoAnswer(link.dialledAddress);  // only a Hello tells the cluster
+      } else if constexpr (std::same_as<Kind, PasswordResult>) {
+        if (it.isRefused) reportRefusedPassword(link);
+        selectSendLinks();
+      }
+      sendHandshake(link);
+      if (next == Handshake::Next::Decide) decide(id, link);
+      return next != Handshake::Next::Close;
+    } else {
+      if constexpr (std::same_as<Kind, VersionReport>) link.versions = it;
+      if (handshake.state() == Handshake::State::Opening) return false;
+      if (!handshake.isPeer()) return true;
+      if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
+      if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
+      return deliver(id, link.peer().id, *packet);
     }
-  }
-  if (link.kind == Kind::Peer && !wasPeer) {
-    if (to(link.peer.id) == 0) reported_.clear();
-    if (lostPeers_.contains(link.peer.id)) {
-      lostPeers_.erase(link.peer.id);
-      host_.report(event::ConnectionRestored{link.peer.id});
-    }
-    backoffs_.erase(link.dialledAddress);
-    contacts_.onAnswer(link.peer.address, false);
-    forgetAnswerAt(link.peer);
-    sendLinks_[link.peer.id] = id;  // an older one may lead to a process that is gone
-    if (link.version >= identityProtocol) append(link, callbacks_.watermarks());
-  }
-  selectSendLinks();
-}
-
-void Links::sendHello(Link& link, const Hello& hello) {
-  appendPacket(hello, link.out);
-  link.hasSentHello = true;
-  sendVersions(link);
+  };
+  return std::visit(handle, *packet);
 }
 
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
-void Links::sendVersions(Link& link) const {
-  if (link.version >= identityProtocol) appendPacket(process_, link.out);
-  if (link.version >= versionedProtocol) appendPacket(ownVersions(), link.out);
-  if (link.version < clockProtocol) return;
+std::vector<Packet> Links::reportsFor(std::uint32_t protocol) const {
+  std::vector<Packet> reports;
+  if (protocol >= identityProtocol) reports.emplace_back(process_);
+  if (protocol >= versionedProtocol) reports.emplace_back(ownVersions());
+  if (protocol < clockProtocol) return reports;
   const Time now = host_.now();
-  appendPacket(clockReport(host_.wallTime(), now), link.out);
+  reports.emplace_back(clockReport(host_.wallTime(), now));
+  return reports;
 }
 
 VersionReport Links::ownVersions() const {
@@ -194,34 +133,16 @@ VersionReport Links::ownVersions() const {
 std::optional<VersionReport> Links::versionsOf(ServerId member) const {
   if (member == roster_.self.id) return ownVersions();
   const auto found = links_.find(to(member));
-  return found == links_.end() ? std::nullopt : found->second.versions;
+  return found == links_.end() ? std::nullopt : found->second.announced();
 }
 
 MachineVersion Links::versionToJoin() const {
   MachineVersion highest = 1;
   for (const auto& [id, link] : links_) {
-    if (link.kind != Kind::Waiting || link.cluster != roster_.cluster || !link.versions) continue;
-    highest = std::max(highest, link.versions->inForce);
+    if (link.isWaiting() && link.handshake.hello().cluster == roster_.cluster && link.versions)
+      highest = std::max(highest, link.versions->inForce);
   }
   return highest;
-}
-
-void Links::broadcastHello() {
-  const Hello hello = helloOf(roster_);
-  for (auto& [id, link] : links_) {
-    if (link.hasSentHello && link.kind != Kind::Refused) sendHello(link, hello);
-    const MemberRecord* member = machine::find(roster_.members, link.peer.id);
-    const bool isGone = member && (member->state == MemberRecord::State::Removed ||
-                                   member->identity != link.peer.identity);
-    const bool isTooOld = link.version < hello.oldestVersion;
-    if (link.kind == Kind::Peer && (isGone || isTooOld)) link.kind = Kind::Refused;
-    // It has greeted before this member was admitted, and has no cause to greet again.
-    const bool asks = link.kind == Kind::Waiting && link.peer.identity != 0 &&
-                      link.peer.id == ServerId{0} &&
-                      (link.cluster == 0 || link.cluster == roster_.cluster);
-    if (asks && roster_.self.id != ServerId{0}) link.kind = Kind::Newcomer;
-  }
-  selectSendLinks();
 }
 
 // Keeps the selected connection as long as it works, because each change makes the member resend
@@ -229,15 +150,15 @@ void Links::broadcastHello() {
 void Links::selectSendLinks() {
   std::erase_if(sendLinks_, [&](const auto& choice) {
     const auto link = links_.find(choice.second);
-    return link == links_.end() || link->second.kind != Kind::Peer ||
-           link->second.peer.id != choice.first;
+    return link == links_.end() || !link->second.handshake.isPeer() ||
+           link->second.peer().id != choice.first;
   });
   std::map<ServerId, std::uint64_t> counts;
   for (auto link = links_.rbegin(); link != links_.rend(); ++link) {
-    if (link->second.kind != Kind::Peer) continue;
-    const ServerId peer = link->second.peer.id;
+    if (!link->second.handshake.isPeer()) continue;
+    const ServerId peer = link->second.peer().id;
     const bool isSendLink = sendLinks_.try_emplace(peer, link->first).first->second == link->first;
-    if (++counts[peer] > maxLinksPerPeer && !isSendLink) link->second.kind = Kind::Refused;
+    if (++counts[peer] > maxLinksPerPeer && !isSendLink) link->second.handshake.refuse();
   }
 }
 
@@ -247,12 +168,12 @@ void Links::onClosed(LinkId id, const std::string& why) {
   const Link link = std::move(found->second);
   links_.erase(found);
   selectSendLinks();
-  if (!link.hasAnswered) contacts_.onNoAnswer(link.dialledAddress);
-  if (why.empty() || link.kind == Kind::Refused || link.isProbe) return;
-  if (link.kind == Kind::Peer) {
-    if (to(link.peer.id) != 0) return;
-    lostPeers_.insert(link.peer.id);
-    reportOnce(event::ConnectionLost{link.peer.id, why});
+  if (!link.handshake.hasAnswer()) contacts_.onNoAnswer(link.dialledAddress);
+  if (why.empty() || link.handshake.isRefused() || link.isProbe()) return;
+  if (link.handshake.isPeer()) {
+    if (to(link.peer().id) != 0) return;
+    lostPeers_.insert(link.peer().id);
+    reportOnce(event::ConnectionLost{link.peer().id, why});
   } else if (link.dialledAddress.empty()) {
     reportOnce(event::StrangerDisconnected{why});
   } else {
@@ -274,6 +195,11 @@ LinkId Links::to(ServerId peer) const {
   return found == sendLinks_.end() ? 0 : found->second;
 }
 
+bool Links::carriesRpcsTo(ServerId peer) const {
+  const auto found = links_.find(to(peer));
+  return found != links_.end() && found->second.carriesRpcs();
+}
+
 ServerSet Links::connected() const {
   ServerSet peers;
   for (const auto& [peer, link] : sendLinks_) peers.insert(peer);
@@ -284,49 +210,62 @@ ServerSet Links::answering() const {
   const Time since = host_.now() - timeoutsUntilUnresponsive * settings_.electionTimeout;
   ServerSet peers;
   for (const auto& [id, link] : links_) {
-    if (link.kind == Kind::Peer && link.lastReceivedAt >= since) peers.insert(link.peer.id);
+    if (link.handshake.isPeer() && link.lastReceivedAt >= since) peers.insert(link.peer().id);
   }
   return peers;
 }
 
 std::vector<MemberRecord> Links::newcomers() const {
   std::vector<MemberRecord> all;
+  if (!contacts_.mayAdmit()) return all;
   for (const auto& [id, link] : links_) {
-    const bool isAble = link.version >= oldestProtocolOf(roster_) && link.versions &&
-                        link.versions->known >= roster_.version;
-    if (link.kind == Kind::Newcomer && isAble) all.push_back(link.peer);
+    const std::optional<VersionReport> versions = link.announced();
+    const bool isAble =
+        link.speaks(oldestProtocolOf(roster_)) && versions && versions->known >= roster_.version;
+    if (link.isNewcomer() && isAble) all.push_back(link.peer());
   }
   return all;
 }
 
+MachineVersion Links::versionOfNewcomers() const {
+  MachineVersion lowest = knownVersion_;
+  for (const auto& [id, link] : links_) {
+    if (link.isNewcomer())
+      lowest = std::min(lowest, link.announced().value_or(VersionReport()).allowed);
+  }
+  return lowest;
+}
+
 void Links::send(LinkId id, const Packet& packet) {
   const auto found = links_.find(id);
-  if (found != links_.end() && found->second.kind == Kind::Peer)
+  if (found != links_.end() && found->second.handshake.isPeer())
     appendPacket(packet, found->second.out);
 }
 
 void Links::send(const Envelope& envelope) {
   const auto found = links_.find(to(envelope.to));
-  if (found == links_.end()) return;
-  RAFT_ASSERT(found->second.kind == Kind::Peer && found->second.peer.id == envelope.to,
+  if (found == links_.end() || !found->second.carriesRpcs()) return;
+  Link& link = found->second;
+  RAFT_ASSERT(link.handshake.isPeer() && link.peer().id == envelope.to,
               "a message goes to an accepted process of its member");
   const std::optional<Envelope> heartbeat =
       sentEntries_[envelope.to].replace(found->first, envelope);
-  appendRpc(heartbeat ? *heartbeat : envelope, found->second.codec, found->second.out);
+  const auto codec = std::min<std::uint32_t>(link.handshake.hello().codec, codecVersion);
+  appendRpc(heartbeat ? *heartbeat : envelope, static_cast<std::uint8_t>(codec), link.out);
 }
 
 bool Links::isAnswering(LinkId id) const {
   const auto found = links_.find(id);
   const Time since = host_.now() - timeoutsUntilUnresponsive * settings_.electionTimeout;
-  return found != links_.end() && found->second.kind == Kind::Peer &&
+  return found != links_.end() && found->second.handshake.isPeer() &&
          found->second.lastReceivedAt >= since;
 }
 
 std::optional<ServerId> Links::largeFrameFrom(LinkId id) const {
   const auto found = links_.find(id);
-  if (found == links_.end() || found->second.kind != Kind::Peer) return std::nullopt;
+  if (found == links_.end() || !found->second.handshake.isPeer()) return std::nullopt;
   if (found->second.in.size() < largeFrameBytes) return std::nullopt;
-  return found->second.peer.id;
+  return found->second.peer().id;
 }
 
 void Links::excuseSilence(Duration stall) {
@@ -340,7 +279,7 @@ ServerSet Links::speaking(std::uint32_t protocol) const {
 
 bool Links::speaks(ServerId peer, std::uint32_t protocol) const {
   const auto found = links_.find(to(peer));
-  return found != links_.end() && found->second.version >= protocol;
+  return found != links_.end() && found->second.speaks(protocol);
 }
 
 void Links::broadcast(const Packet& packet, std::uint32_t protocol) {
@@ -357,7 +296,7 @@ void Links::flush() {
 
 // TCP may take minutes to notice a dead peer, and as long to resume after a partition.
 void Links::tick(const std::vector<std::string>& joiningAddresses) {
-  reviewClaims();
+  reviewDeferred();
   const Time now = host_.now();
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);
@@ -365,9 +304,9 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   probe(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
   for (auto& [id, link] : links_) {
-    if (!link.isProbe) missing.erase(link.dialledAddress);
+    if (!link.isProbe()) missing.erase(link.dialledAddress);
     const bool isIdle = link.out.empty() && now - link.lastSentAt >= settings_.electionTimeout;
-    if (isIdle && link.hasSentHello && link.kind != Kind::Refused) appendPacket(Ping{}, link.out);
+    if (isIdle && link.handshake.hasGreeted() && !link.handshake.isRefused()) append(link, Ping{});
     if (now - link.lastReceivedAt > timeoutsUntilDisconnect * settings_.electionTimeout)
       silent.push_back(id);
   }

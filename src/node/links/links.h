@@ -1,4 +1,4 @@
-// The connections of a member: dialling, the handshake, framing, pings and timeouts.
+// The connections of a member: dialling, framing, pings and timeouts.
 //
 // Either side may dial, since only one of them may know the other's address. So two members may
 // have two connections. Each sends on one, and reads both.
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "node/host.h"
+#include "node/links/handshake.h"
 #include "node/links/protocol.h"
 #include "node/links/sent_entries.h"
 #include "node/members/contacts.h"
@@ -27,6 +28,7 @@ class Links {
 
   struct Callbacks {
     std::function<Watermarks()> watermarks;
+    std::function<FirstLogEnd()> firstLogEnd;
     // A second process has claimed to be that member, from that address, while the first answered.
     std::function<void(const MemberRecord&)> duplicateFound;
     std::function<bool()> hasMoved;  // this member, and its cluster has not confirmed that
@@ -47,6 +49,8 @@ class Links {
   // Returns the connection for sending to that member, or 0. Packets on one connection arrive in
   // order, until it closes.
   LinkId to(ServerId peer) const;
+  // Whether Raft messages go to that member: it is connected, and has said all that precedes them.
+  bool carriesRpcsTo(ServerId peer) const;
   ServerSet connected() const;
   // The connected members from which something has arrived recently.
   ServerSet answering() const;
@@ -62,13 +66,19 @@ class Links {
   VersionReport ownVersions() const;
   // The version of the cluster that this member asks to join, as far as it has heard.
   MachineVersion versionToJoin() const;
-  // The connected peers that ask to be admitted, and know the version in force.
+  // The connected peers that ask to be admitted, and know the version in force. None while another
+  // cluster answers.
   std::vector<MemberRecord> newcomers() const;
+  // The highest version that all of those that ask allow.
+  MachineVersion versionOfNewcomers() const;
   // Only a connection that this member has dialled shows who is at an address.
   std::optional<Answer> answerAt(const std::string& address) const;
   const ProcessReport& ownProcess() const { return process_; }
   // For a member that is not admitted: whether a peer is a member of a cluster.
   bool seesCluster() const;
+  // For such a member: a peer of a cluster that it has not found through its list, but which has a
+  // member at each listed address. Empty if none has dialled it.
+  std::string unlistedOwner() const;
   // Why a peer has rejected this member's data folder. Empty if none has.
   const std::string& rejectionReason() const { return rejectionReason_; }
   // Whether a peer has done so recently.
@@ -103,69 +113,55 @@ class Links {
 
  private:
   struct Link {
+    Handshake handshake;
     std::string dialledAddress = {};  // empty for an incoming connection
-    Handshake::Kind kind = Handshake::Kind::Waiting;
-    MemberRecord peer = {};                     // identity 0: no Hello has come
-    std::vector<MemberRecord> advertised = {};  // the members in its last Hello
-    std::uint64_t cluster = 0;
-    std::uint32_t version = oldestProtocolVersion;
-    std::uint8_t codec = oldestCodecVersion;
-    std::optional<VersionReport> versions = {};
-    bool hasSentHello = false;
-    std::string in = {};  // an incomplete frame
-    std::string out = {};
     Time lastReceivedAt = {};
     Time lastSentAt = {};
-    bool isProbe = false;                 // it only asks for the cluster at the dialled address
-    bool hasAnswered = false;             // the dialled address has
-    bool isTrusted = false;               // it has passed the check of the password, or needs none
-    std::string nonce = {};               // that the peer must sign
-    std::optional<Hello> heldHello = {};  // until it has
-    bool hasPassword = false;             // the peer, as far as the handshake has shown
-    bool hasProved = false;               // the password
-    std::optional<ProcessReport> process = {};
-    std::optional<Hello> claim = {};  // to be a known member, until that is decided
+    std::optional<VersionReport> versions = {};
+    bool hasFirstLogEnd = false;  // of the peer
+    std::string in = {};          // an incomplete frame
+    std::string out = {};
+
+    const MemberRecord& peer() const { return handshake.hello().from; }
+    bool speaks(std::uint32_t protocol) const { return handshake.hello().version >= protocol; }
+    bool isProbe() const { return handshake.role() == Handshake::Role::Prober; }
+    bool isWaiting() const { return handshake.state() == Handshake::State::Waiting; }
+    bool isNewcomer() const { return handshake.state() == Handshake::State::Newcomer; }
+    bool carriesRpcs() const { return hasFirstLogEnd || !speaks(historyProtocol); }
+    std::optional<VersionReport> announced() const {
+      return speaks(versionedProtocol) ? versions : VersionReport{};
+    }
   };
   struct Backoff {
     Time notBefore = {};
     Duration delay = {};
   };
 
-  const char* handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
-  bool handlePeerPacket(LinkId id, Link& link, const Packet& packet, const Deliver& deliver);
-  void onProcessReport(Link& link, const ProcessReport& process);
-  const char* receiveHello(LinkId id, Link& link, const Hello& hello);
-  void onHello(LinkId id, Link& link, const Hello& hello);
-  void sendHello(Link& link, const Hello& hello);
-  void sendVersions(Link& link) const;
-  std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
-  void forgetAnswerAt(const MemberRecord& member);
-  void dial(const std::string& address);
-  void probe(const std::set<std::string>& dialled);
+  bool handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
+  std::vector<Packet> reportsFor(std::uint32_t protocol) const;
   void close(LinkId id, const std::string& why);
   void selectSendLinks();
   void reportOnce(const Event& event);
   static void append(Link& link, const Packet& packet);
+  static void sendHandshake(Link& link);
 
-  // links_claims.cpp
-  void onTrustedHello(LinkId id, Link& link, const Hello& hello);
-  void decideClaim(LinkId id, Link& link);
-  static bool areRivals(const Link& accepted, const Link& claimant, const MemberRecord& claimed);
-  LinkId answeringRivalOf(const Link& claimant, const MemberRecord& claimed) const;
-  bool hasMoved(const MemberRecord& claimed) const;
-  bool awaitsDial(const Link& claimant, const MemberRecord& claimed) const;
-  bool isContested(const Link& claimant, const MemberRecord& claimed) const;
-  void onAlive(const Link& first, LinkId second);
-  void reviewClaims();
+  // links_dialling.cpp
+  std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
+  void open(const std::string& address, Handshake::Role role);
+  void dial(const std::string& address);
+  void probe(const std::set<std::string>& dialled);
+
+  // links_admission.cpp
+  void noteHello(const Link& link, const Hello& hello);
+  void reportRefusedPassword(const Link& link);
+  Admission judge(const Link& link) const;
+  void decide(LinkId id, Link& link);
+  void onNewPeer(LinkId id, Link& link);
+  void onDeferred(LinkId id, const Link& link);
+  LinkId answeringRivalOf(const Link& claimant) const;
+  void onAlive(const Link& first, LinkId secondId);
+  void reviewDeferred();
   void noteDispute(const Hello& hello);
-
-  // links_password.cpp. The last three return false for a packet that is out of place.
-  bool checkPassword(Link& link, const Hello& hello);
-  void refuseStranger(Link& link, const Hello& hello);
-  bool isProof(std::string_view proof, const std::string& text);
-  bool onChallenge(Link& link, const PasswordChallenge& challenge);
-  bool onResponse(LinkId id, Link& link, const PasswordResponse& response);
-  bool onResult(Link& link, const PasswordResult& result);
 
   Host& host_;
   const Settings& settings_;
@@ -174,6 +170,7 @@ class Links {
   Random random_;
   const Callbacks callbacks_;
   const ProcessReport process_;
+  const Handshake::Context handshakes_{host_, roster_, std::bind_front(&Links::reportsFor, this)};
   const Time startedAt_ = host_.now();
   std::map<ServerId, Time> lastHeardAt_ = {};
   LinkId lastId_ = 0;

@@ -7,8 +7,6 @@
 
 namespace raft::node {
 
-using Kind = Handshake::Kind;
-
 std::set<std::string> Links::addressesToDial(
     const std::vector<std::string>& joiningAddresses) const {
   std::set<std::string> addresses(joiningAddresses.begin(), joiningAddresses.end());
@@ -19,8 +17,8 @@ std::set<std::string> Links::addressesToDial(
     addresses.insert(member.address);
     // If both have moved, only a third member may know where the other is.
     for (const auto& [id, link] : links_) {
-      const MemberRecord* advertised = machine::find(link.advertised, member.id);
-      if (advertised) addresses.insert(advertised->address);
+      const MemberRecord* advertised = machine::find(link.handshake.hello().members, member.id);
+      if (advertised && link.handshake.isPeer()) addresses.insert(advertised->address);
     }
     isAnyMissing = true;
   }
@@ -28,10 +26,17 @@ std::set<std::string> Links::addressesToDial(
     addresses.insert(contacts_.addresses().begin(), contacts_.addresses().end());
   }
   for (const auto& [id, link] : links_) {
-    if (link.kind == Kind::Peer) addresses.erase(link.peer.address);
+    if (link.handshake.isPeer()) addresses.erase(link.peer().address);
   }
   addresses.erase(settings_.address);
   return addresses;
+}
+
+void Links::open(const std::string& address, Handshake::Role role) {
+  Link link{Handshake(handshakes_, role), address, host_.now()};
+  sendHandshake(link);
+  links_.emplace(++lastId_, std::move(link));
+  host_.dial(lastId_, address);
 }
 
 // Exponential backoff with jitter.
@@ -48,14 +53,12 @@ void Links::dial(const std::string& address) {
   const Duration longest = isUrgent ? timeout / dialsPerTimeout : timeoutsBetweenDials * timeout;
   backoff.delay = std::clamp(2 * backoff.delay, timeout / heartbeatsPerTimeout, longest);
   backoff.notBefore = now + random_.between(backoff.delay / 2, backoff.delay);
-  Link& link = links_[++lastId_] = {.dialledAddress = address, .lastReceivedAt = now};
-  host_.dial(lastId_, address);
-  sendHello(link, helloOf(roster_));
+  open(address, Handshake::Role::Dialler);
 }
 
 void Links::dialNow(const std::string& address) {
   for (const auto& [id, link] : links_) {
-    if (link.dialledAddress == address && !link.isProbe) return;
+    if (link.dialledAddress == address && !link.isProbe()) return;
   }
   backoffs_.erase(address);
   if (addressesToDial({}).contains(address)) dial(address);
@@ -73,15 +76,11 @@ void Links::probe(const std::set<std::string>& dialled) {
   probeAt_ = now + timeoutsBetweenProbes * settings_.electionTimeout;
   std::set<std::string> addresses = contacts_.addresses();
   for (const auto& [id, link] : links_) {
-    if (link.isProbe) addresses.erase(link.dialledAddress);
-    if (link.kind == Kind::Peer) addresses.erase(link.peer.address);
+    if (link.isProbe()) addresses.erase(link.dialledAddress);
+    if (link.handshake.isPeer()) addresses.erase(link.peer().address);
   }
   for (const std::string& address : addresses) {
-    if (dialled.contains(address)) continue;
-    Link& link =
-        links_[++lastId_] = {.dialledAddress = address, .lastReceivedAt = now, .isProbe = true};
-    host_.dial(lastId_, address);
-    append(link, probeOf(roster_));
+    if (!dialled.contains(address)) open(address, Handshake::Role::Prober);
   }
 }
 
@@ -89,39 +88,37 @@ std::optional<Links::Answer> Links::answerAt(const std::string& address) const {
   for (const auto& [id, link] : links_) {
     const bool isRecent =
         host_.now() - link.lastReceivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
-    const bool isOpen = isRecent && (link.kind == Kind::Waiting || link.kind == Kind::Newcomer);
-    if (isOpen && link.process && link.dialledAddress == address)
-      return Answer{link.peer, *link.process};
+    const bool isOpen = isRecent && (link.isWaiting() || link.isNewcomer());
+    const std::optional<ProcessReport>& process = link.handshake.process();
+    if (isOpen && process && link.dialledAddress == address) return Answer{link.peer(), *process};
   }
   return std::nullopt;
 }
 
-// The connection to an empty member can outlast that member. It must not pass for the successor of
-// the one that has its address now.
-void Links::forgetAnswerAt(const MemberRecord& member) {
-  for (auto& [id, link] : links_) {
-    const bool isEmpty = link.peer.identity != 0 && link.peer.id == ServerId{0};
-    if (isEmpty && link.dialledAddress == member.address && link.peer.identity != member.identity)
-      link.kind = Kind::Refused;
-  }
-}
-
 bool Links::seesCluster() const {
   return std::ranges::any_of(links_, [](const auto& each) {
-    return each.second.kind == Kind::Waiting && each.second.peer.id != ServerId{0};
+    return each.second.isWaiting() && each.second.peer().id != ServerId{0};
   });
 }
 
-// A cluster that this member does not ask may dial it, too: its old one, after a recovery.
+std::string Links::unlistedOwner() const {
+  for (const auto& [id, link] : links_) {
+    const auto isTaken = [&](const std::string& address) {
+      return memberAt(link.handshake.hello().members, address) != nullptr;
+    };
+    if (link.handshake.state() == Handshake::State::Deferred &&
+        std::ranges::all_of(settings_.bootstrap, isTaken))
+      return link.peer().address;
+  }
+  return {};
+}
+
 std::optional<ServerId> Links::holderOfOwnAddress() const {
   std::optional<ServerId> holder;
   for (const auto& [id, link] : links_) {
-    const bool isAsked = !link.dialledAddress.empty() || settings_.join.empty();
-    if (link.kind != Kind::Waiting || link.advertised.empty() || !isAsked) continue;
-    for (const MemberRecord& member : link.advertised) {
-      const bool isPresent = member.state == MemberRecord::State::Present;
-      if (isPresent && member.address == settings_.address) return member.id;
-    }
+    if (!link.isWaiting() || link.peer().id == ServerId{0}) continue;
+    const MemberRecord* member = memberAt(link.handshake.hello().members, settings_.address);
+    if (member && member->state == MemberRecord::State::Present) return member->id;
     holder = ServerId{0};
   }
   return holder;

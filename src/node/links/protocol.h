@@ -19,20 +19,23 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 6;
+constexpr std::uint32_t protocolVersion = 7;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // it has brought StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
 constexpr std::uint32_t versionedProtocol = 3;
-constexpr std::uint32_t clockProtocol = 4;       // it has brought ClockReport and SetTime
-constexpr std::uint32_t diskProtocol = 4;        // it has brought DiskReport
-constexpr std::uint32_t passwordProtocol = 4;    // it has brought PasswordChallenge
-constexpr std::uint32_t promotionProtocol = 4;   // it has brought PromoteRequest
-constexpr std::uint32_t detailsProtocol = 5;     // it has brought MemberDetails
-constexpr std::uint32_t noticeProtocol = 6;      // it has brought CommitNotice
-constexpr std::uint32_t roomProtocol = 6;        // it has brought RoomReport
-constexpr std::uint32_t identityProtocol = 6;    // it has brought ProcessReport and Watermarks
-constexpr std::uint32_t provenanceProtocol = 6;  // it has brought UnconfirmedDigest
+constexpr std::uint32_t clockProtocol = 4;        // it has brought ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;         // it has brought DiskReport
+constexpr std::uint32_t passwordProtocol = 4;     // it has brought PasswordChallenge
+constexpr std::uint32_t promotionProtocol = 4;    // it has brought PromoteRequest
+constexpr std::uint32_t detailsProtocol = 5;      // it has brought MemberDetails
+constexpr std::uint32_t noticeProtocol = 6;       // it has brought CommitNotice
+constexpr std::uint32_t roomProtocol = 6;         // it has brought RoomReport
+constexpr std::uint32_t identityProtocol = 6;     // it has brought ProcessReport and Watermarks
+constexpr std::uint32_t provenanceProtocol = 6;   // it has brought UnconfirmedDigest
+constexpr std::uint32_t historyProtocol = 7;      // it has brought FirstLogEnd and AheadNotice
+constexpr std::uint32_t problemProtocol = 7;      // it has brought ProblemReport
+constexpr std::uint32_t tlsPasswordProtocol = 7;  // it asks for the password under TLS, too
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -132,7 +135,7 @@ struct PromoteRequest {  // to the leader of `term`: an add() waits for this lea
   Term term = 0;
   ServerId learner = 0;
 };
-// These three precede the acceptor's Hello (node/links/links_password.cpp).
+// These three precede the acceptor's Hello (node/links/handshake.h).
 struct PasswordChallenge {
   std::string nonce = {};
 };
@@ -153,7 +156,7 @@ struct ProcessReport {              // precedes each VersionReport
   bool bootstrapsFromBackup = false;
   std::uint64_t fingerprint = 0;  // Settings::fingerprint
 };
-// These three find a second process of one member (links_claims.cpp).
+// These three find a second process of one member (links_admission.cpp).
 struct AliveRequest {
   std::uint64_t requestId = 0;
 };
@@ -194,12 +197,25 @@ struct CommitNotice {  // from the leader of `term`; it gets no answer (commit_a
 };
 struct NoticeRequest {};  // is repeated while clients wait at the sender
 
-using Packet =
-    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
-                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
-                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
-                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest>;
+// From version 7 on.
+// The sender's last entry at its start (node/members/history_check.h). It follows the first
+// Watermarks of a connection, and the receiver sends no Rpc before it has come.
+struct FirstLogEnd {
+  Index index = 0;
+  Term term = 0;
+  Term currentTerm = 0;  // of the sender at that time
+};
+struct AheadNotice {};     // from a leader: that entry is of a history which the cluster has left
+struct ProblemReport {     // precedes each StatusReport
+  std::uint32_t code = 0;  // Status::problemCode, as a number: a later release may know more
+};
+
+using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
+                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
+                            MemberDetails, ProcessReport, AliveRequest, AliveResponse,
+                            DuplicateNotice, Watermarks, StaleNotice, UnconfirmedDigest, RoomReport,
+                            CommitNotice, NoticeRequest, FirstLogEnd, AheadNotice, ProblemReport>;
 
 }  // namespace raft::node

@@ -22,6 +22,10 @@ bool isFoundedByAddresses(const Roster& roster) {
 void Bootstrapper::tick() {
   const bool isWithoutCluster = roster_.self.id == ServerId{0} && !links_.seesCluster();
   ticksWithoutCluster_ = isWithoutCluster ? ticksWithoutCluster_ + 1 : 0;
+  if (std::string owner = isWithoutCluster ? links_.unlistedOwner() : ""; !owner.empty()) {
+    unlistedOwner_ = std::move(owner);
+    ownedUntil_ = host_.now() + timeoutsUntilDisconnect * settings_.electionTimeout;
+  }
   const bool hasWaited = ticksWithoutCluster_ / heartbeatsPerTimeout >= timeoutsUntilBootstrap;
   if (hasWaited) roster_.cluster = 0;  // the one that it has asked may be gone for good
   alarms_.set(Error::Code::BootstrapWaits,
@@ -38,6 +42,13 @@ std::string Bootstrapper::tryToCreate() {
   if (!listed.contains(settings_.address)) {
     return words(waits, option, " does not name its address, ", settings_.address,
                  ". Start the listed members, or add it to the list.");
+  }
+  // All listed members may have lost their data, and a new cluster would serve none.
+  if (host_.now() < ownedUntil_) {
+    return words(waits, "the cluster of ", unlistedOwner_, " has a member at each address of its ",
+                 option,
+                 ". To join that cluster, add that address to the list. To create a new one, ",
+                 "remove those members there, or use other addresses.");
   }
   const Links::Answer own = {roster_.self, links_.ownProcess()};
   std::vector<MemberRecord> founders;
@@ -106,7 +117,7 @@ void Bootstrapper::watchOwnAddress() {
                   ", \"Replace a member\").")
           : words("This member is empty, and ", taken,
                   "It replaces that member as soon as the others have a majority. If a majority "
-                  "has lost its data, run ",
+                  "has lost its data, or all others are being removed, run ",
                   names.recover, " at a survivor (", names.manual, ")."));
 }
 

@@ -46,6 +46,8 @@ class Bootstrapper {
   const Links& links_;
   Alarms& alarms_;
   std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
+  std::string unlistedOwner_ = {};        // see Links; it counts until the next time
+  Time ownedUntil_ = {};
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;

@@ -20,6 +20,16 @@ Contacts::Contacts(const Settings& settings, const Roster& roster)
       addresses_(contactsOf(settings)),
       untried_(addresses_) {}
 
+void Contacts::onMemberAt(const std::string& address, std::uint64_t cluster) {
+  if (addresses_.contains(address)) clusters_[address] = cluster;
+}
+
+bool Contacts::invites(std::uint64_t cluster) const {
+  if (settings_.bootstrap.empty() && settings_.cluster.empty() && settings_.join.empty())
+    return true;
+  return std::ranges::any_of(clusters_, [&](const auto& each) { return each.second == cluster; });
+}
+
 void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
   untried_.erase(address);
   if (isOtherCluster && addresses_.contains(address)) {
@@ -33,6 +43,15 @@ void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
 void Contacts::onNoAnswer(const std::string& address) {
   untried_.erase(address);
   if (!hasAlwaysBeenAlone(roster_)) ofOtherClusters_.erase(address);
+}
+
+// A recovered member serves beside its old cluster, but not beside another recovered one.
+bool Contacts::mustNotServe() const {
+  if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
+  const auto isRival = [this](const auto& each) {
+    return isRecoveredCluster(each.second) && ofOtherClusters_.contains(each.first);
+  };
+  return roster_.members.size() == 1 && (disputedBy_ || std::ranges::any_of(clusters_, isRival));
 }
 
 std::string Contacts::alarm() const {
@@ -50,11 +69,13 @@ std::string Contacts::alarm() const {
   const std::string found = words(address, " is in this member's ", option,
                                   ", but belongs to another cluster, with other data. ");
   if (!mustNotServe()) {
-    return words(found, "Stop the members of the wrong cluster, or correct ", option, ".");
+    return words(found, "No new member is admitted meanwhile. Stop the members of the wrong ",
+                 "cluster, and let them join empty. Or correct ", option, ".");
   }
   return words(
-      found, "This member has always been alone, so it serves no client. Back up what ",
-      "you need. Then keep one member's directory, and start the others with empty directories ",
+      found, "This member has always been alone, so it serves no client, and admits no member. ",
+      "Back up what you need. Then keep one member's directory, and start all others with empty "
+      "directories ",
       "and ", names.bootstrap, " or ", names.join, ". Or start this one without that address.");
 }
 

@@ -3,6 +3,8 @@
 // The folder says who a member is, so these options cannot merge clusters. An operator who has
 // started each machine alone first has several clusters, and each would grant the same lock.
 #pragma once
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,20 +21,23 @@ class Contacts {
   Contacts(const Settings& settings, const Roster& roster);
 
   const std::set<std::string>& addresses() const { return addresses_; }
-  // These two ignore other addresses.
+  // These three ignore other addresses.
+  void onMemberAt(const std::string& address, std::uint64_t cluster);
   void onAnswer(const std::string& address, bool isOtherCluster);
   void onNoAnswer(const std::string& address);
   // A peer that is not trusted knows another folder in this member's place.
   void onDispute(const std::string& address) { disputedBy_ = address; }
   void endDispute() { disputedBy_.reset(); }
 
+  // Whether an empty member may join that cluster. Being dialled is no consent: its address may
+  // have been that of a member. Without any list, it waits for an add().
+  bool invites(std::uint64_t cluster) const;
+  // Whether it may admit a newcomer. That would end mustNotServe(), perhaps in both clusters.
+  bool mayAdmit() const { return ofOtherClusters_.empty() && !mustNotServe(); }
   bool hasTriedAll() const { return untried_.empty(); }
   bool hasMetOtherCluster() const { return disputedBy_ || !ofOtherClusters_.empty(); }
   // Whether it is alone, and may be a second cluster beside the real one.
-  bool mustNotServe() const {
-    return hasAlwaysBeenAlone(roster_) ? hasMetOtherCluster()
-                                       : disputedBy_ && roster_.members.size() == 1;
-  }
+  bool mustNotServe() const;
   // The sentence of the alarm OtherCluster. Empty if it has met no other cluster.
   std::string alarm() const;
 
@@ -42,6 +47,7 @@ class Contacts {
   std::set<std::string> addresses_;
   std::set<std::string> untried_ = {};
   std::set<std::string> ofOtherClusters_ = {};
+  std::map<std::string, std::uint64_t> clusters_ = {};  // the last one found at each address
   std::optional<std::string> disputedBy_ = {};
 };
 

@@ -41,6 +41,13 @@ class Identity {
   // remembers this across restarts; the next sync of the folder makes it durable.
   static wal::Result<> markAsMoved(wal::Folder& folder);
 
+  // Raises an alarm if the roster is beyond the replicated table, although that is a leader's and
+  // has all commits. Call it with null at any other member.
+  void compareWith(const std::vector<MemberRecord>* table);
+
+  // How many it has reported.
+  std::uint32_t replacements() const { return replacements_; }
+
   // For Links::Callbacks.
   bool hasMoved() const { return hasMoved_; }
   Watermarks watermarks();
@@ -50,15 +57,25 @@ class Identity {
   std::optional<Reason> receive(ServerId from, const Watermarks& watermarks);
   std::optional<Reason> receive(ServerId from, const DuplicateNotice& notice);
   std::optional<Reason> receive(ServerId from, const StaleNotice& notice);
+  std::optional<Reason> receive(ServerId from, const AliveRequest& request);
+  std::optional<Reason> receive(ServerId from, const AheadNotice& notice);
+  std::optional<Reason> receive(ServerId from, const MemberDetails& details);
   // `table` is the replicated one, as of `lastApplied`.
   std::optional<Reason> checkOnlyVoter(const std::vector<MemberRecord>& table, Index lastApplied);
 
  private:
+  struct AliveQuestion {
+    std::uint64_t requestId;
+    std::uint64_t job;  // of the log, which writes the member file
+  };
+
+  void reportReplacements(const Roster& before);
+  void answerAliveRequests();
   void confirmMove(const std::vector<MemberRecord>& table);
   void noteProgress();
   bool raise(const Watermark& mark);
   bool isPresent(std::uint64_t identity) const;
-  Reason markAsStale(Error::Code code, const std::string& finding);
+  Reason markAsStale(Error::Code code, std::string text);
   void reportStalePeer();
 
   Host& host_;
@@ -74,7 +91,10 @@ class Identity {
   std::map<std::uint64_t, Watermark> watermarks_ = {};  // by identity
   bool hasNews_ = false;
   std::map<ServerId, Time> stalePeers_ = {};  // each with the time of its notice
+  std::map<ServerId, AliveQuestion> questions_ = {};
   Time duplicateAlarmUntil_ = {};
+  std::int64_t ticksOfMixedHistories_ = 0;
+  std::uint32_t replacements_ = 0;
 };
 
 }  // namespace raft::node

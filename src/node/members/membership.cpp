@@ -12,14 +12,6 @@ namespace {
 
 using State = MemberRecord::State;
 
-// Returns the member at that address, or null.
-const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std::string& address) {
-  const auto found = std::ranges::find_if(members, [&](const MemberRecord& each) {
-    return each.address == address && each.state != State::Removed;
-  });
-  return found == members.end() ? nullptr : &*found;
-}
-
 // A member that has diverged does not count: it serves nobody, and its log may delay elections.
 ServerSet reachable(const ClusterView& view) {
   return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
@@ -59,10 +51,12 @@ bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
          reachable(view).contains(member.id);
 }
 
-// Each new voter may raise the majority. So spares that join and vanish in turn would end the
-// cluster, unless each waits for the one before. A voter that has lost its power seems to answer
+// Every second new voter raises the majority. So spares that join and vanish in turn would end the
+// cluster, unless those wait for the ones before. A voter that has lost its power seems to answer
 // for a while, so it must also have the last configuration, which came with the learner or later.
-bool doAllVotersAnswer(const ClusterView& view) {
+bool canAffordVoter(const ClusterView& view) {
+  const std::uint32_t voters = view.server.configuration.allVoters().size();
+  if (majority(voters + 1) == majority(voters)) return true;
   const Leader& leader = *view.server.as<Leader>();
   const ServerSet answering = view.links.answering();
   const auto isSilent = [&](ServerId voter) {
@@ -131,7 +125,7 @@ std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& vi
       if (mayLeave) return ChangeConfiguration{.removed = one};
     } else if (!configuration.contains(member.id)) {
       return ChangeConfiguration{.learners = one};
-    } else if (isReadyToVote(view, member) && doAllVotersAnswer(view)) {
+    } else if (isReadyToVote(view, member) && canAffordVoter(view)) {
       return ChangeConfiguration{.voters = one};
     }
   }

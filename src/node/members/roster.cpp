@@ -12,77 +12,7 @@ namespace raft::node {
 
 namespace {
 
-using enum Handshake::Kind;
 using machine::find;
-
-bool isRemoved(const MemberRecord& member) { return member.state == MemberRecord::State::Removed; }
-
-bool hasOtherIdentity(const MemberRecord& one, const MemberRecord& other) {
-  return one.identity != 0 && other.identity != 0 && one.identity != other.identity;
-}
-
-// Ids are reused only when all are taken. Before that, a new identity under a removed id can only
-// be a founder that has lost its folder.
-bool reusesIds(const Roster& roster) { return roster.members.size() == ServerSet::maxServers; }
-
-bool isWellFormed(const Hello& hello) {
-  const auto isMember = [](const MemberRecord& each) {
-    return ServerSet::canHold(each.id) && isPrintableAddress(each.address);
-  };
-  const bool isNew = hello.from.id == ServerId{0} && isPrintableAddress(hello.from.address);
-  return hello.from.identity != 0 && (isNew || (isMember(hello.from) && hello.cluster != 0)) &&
-         std::ranges::all_of(hello.members, isMember);
-}
-
-// Returns why the protocol versions or the clusters do not match. Empty if they do.
-std::string whyIncompatible(const Roster& roster, const Hello& hello) {
-  if (hello.version < oldestProtocolVersion || hello.oldestVersion > protocolVersion) {
-    return words("it speaks versions ", hello.oldestVersion, " to ", hello.version,
-                 " of the protocol, and this member ", oldestProtocolVersion, " to ",
-                 protocolVersion);
-  }
-  if (!isOfOtherCluster(roster, hello)) {
-    if (hello.version >= oldestProtocolOf(roster)) return {};
-    return "its release knows only version 1, and this cluster has left that. Upgrade it";
-  }
-  if (isRecoveredCluster(roster.cluster)) {
-    return "it belongs to another cluster. This one comes from a recovery or a backup, and takes "
-           "only members that join it with an empty directory";
-  }
-  if (isRecoveredCluster(hello.cluster)) {
-    return "it belongs to another cluster, which comes from a recovery or a backup. To become its "
-           "member, join it with an empty directory";
-  }
-  return "it belongs to another cluster. All initial members need the same list of addresses";
-}
-
-// A member that has lost its folder has forgotten its votes and entries, so it must not keep its id
-// (thesis §3.8). Two members that know different identities for one id may have incompatible logs.
-Handshake checkIdentities(const Roster& roster, const Hello& hello) {
-  if (hello.from.id == roster.self.id) return {Refused, "it has the number of this member"};
-  const MemberRecord* sender = find(roster.members, hello.from.id);
-  const bool isReusedId = sender && hasOtherIdentity(*sender, hello.from) && reusesIds(roster);
-  if (sender && isRemoved(*sender) && !isReusedId) return {Refused};
-  Handshake handshake{Peer};
-  for (const MemberRecord& advertised : hello.members) {
-    const MemberRecord* known = find(roster.members, advertised.id);
-    if (!known || isRemoved(*known) || !hasOtherIdentity(*known, advertised)) continue;
-    if (isRemoved(advertised) && (advertised.id != roster.self.id || roster.founders == 0))
-      continue;
-    if (advertised.id == roster.self.id) {
-      return {Replaced, words("it knows member ", advertised.id, " with another data directory")};
-    }
-    handshake = {Refused, words("member ", advertised.id,
-                                " has had another data directory. Remove that member")};
-  }
-  return handshake;
-}
-
-Handshake checkAnonymous(const Roster& roster, const Hello& hello) {
-  if (hello.cluster != roster.cluster) return {Refused};
-  const Handshake handshake = checkIdentities(roster, hello);
-  return handshake.kind == Replaced ? handshake : Handshake{Refused};
-}
 
 void upsert(Roster& roster, const MemberRecord& member) {
   MemberRecord* known = find(roster.members, member.id);
@@ -103,14 +33,6 @@ void mergeMember(Roster& roster, const MemberRecord& advertised) {
   merged.identity = std::max(known->identity, advertised.identity);
   merged.state = std::max(known->state, advertised.state);
   upsert(roster, merged);
-}
-
-// A cluster admits nobody at the address of a present member. It still dials that address, for
-// example if it is the old cluster of a recovered member.
-bool mayAdmit(const Hello& hello, const MemberRecord& newcomer) {
-  return std::ranges::none_of(hello.members, [&](const MemberRecord& each) {
-    return each.address == newcomer.address && !isRemoved(each);
-  });
 }
 
 // The id that createCluster() gives to a cluster of the first `count` members.
@@ -156,7 +78,6 @@ std::string whyListsAreInvalid(const Settings& settings) {
 // A newcomer is admitted when it finds itself in the roster of a member.
 void acceptAdmission(Roster& roster, const Hello& hello) {
   const auto own = std::ranges::find(hello.members, roster.self.identity, &MemberRecord::identity);
-  if (own == hello.members.end() || own->id == hello.from.id) return;
   roster.cluster = hello.cluster;
   roster.founders = countFounders(hello, own->id);
   roster.self.id = own->id;
@@ -247,10 +168,6 @@ bool isOfSecondCluster(const Roster& roster, const Hello& hello) {
   return isAnother && (hasAlwaysBeenAlone(roster) || hello.from.id == roster.self.id);
 }
 
-bool disputesOwnId(const Roster& roster, const Hello& hello) {
-  return hello.cluster == roster.cluster && checkIdentities(roster, hello).kind == Replaced;
-}
-
 bool isFormerCluster(const Roster& roster, const Hello& hello) {
   const bool isSameBackup = backupHashOf(roster.cluster) == backupHashOf(hello.cluster);
   const auto isFormerSelf = [&](const MemberRecord& each) {
@@ -259,6 +176,13 @@ bool isFormerCluster(const Roster& roster, const Hello& hello) {
   };
   return isOfOtherCluster(roster, hello) && std::ranges::any_of(hello.members, isFormerSelf) &&
          (hasAlwaysBeenAlone(roster) || isSameBackup);
+}
+
+const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std::string& address) {
+  const auto found = std::ranges::find_if(members, [&](const MemberRecord& each) {
+    return each.address == address && !isRemoved(each);
+  });
+  return found == members.end() ? nullptr : &*found;
 }
 
 bool isPresentMember(const Roster& roster, const MemberRecord& member) {
@@ -274,27 +198,35 @@ bool hasYieldedId(const Roster& roster) {
   return hasAlwaysBeenAlone(roster) && isRemoved(roster.self);
 }
 
-Handshake processHello(Roster& roster, const Hello& hello) {
-  if (std::string why = whyIncompatible(roster, hello); !why.empty())
-    return {Refused, std::move(why)};
-  if (hello.from.identity == 0) return checkAnonymous(roster, hello);
-  if (!isWellFormed(hello)) return {Refused, "its greeting is malformed"};
-  if (hello.from.identity == roster.self.identity) return {Refused};  // it has dialled itself
-  if (hello.from.id == ServerId{0}) return {roster.self.id == ServerId{0} ? Waiting : Newcomer};
-  if (roster.self.id == ServerId{0}) {
-    // From now on it asks only this cluster for admission.
-    if (mayAdmit(hello, roster.self)) roster.cluster = hello.cluster;
-    acceptAdmission(roster, hello);
-    if (roster.self.id == ServerId{0}) return {Waiting};
+const MemberRecord* predecessorOf(const Roster& roster, const MemberRecord& member) {
+  const MemberRecord* latest = nullptr;
+  for (const MemberRecord& each : roster.members) {
+    if (!isRemoved(each) || each.address != member.address || each.id >= member.id) continue;
+    if (latest == nullptr || each.id > latest->id) latest = &each;
   }
-  Handshake handshake = checkIdentities(roster, hello);
-  if (handshake.kind != Peer) return handshake;
+  return latest;
+}
+
+bool listsAsAdmitted(const Roster& roster, const Hello& hello) {
+  const auto own = std::ranges::find(hello.members, roster.self.identity, &MemberRecord::identity);
+  return own != hello.members.end() && own->id != hello.from.id;
+}
+
+bool mergeHello(Roster& roster, const Hello& hello) {
+  if (hello.from.id == ServerId{0}) return true;
+  if (roster.self.id == ServerId{0}) {
+    // From now on it asks only this cluster, unless that has a member at its address: it may be the
+    // old cluster of a recovered member.
+    if (!memberAt(hello.members, roster.self.address)) roster.cluster = hello.cluster;
+    if (!listsAsAdmitted(roster, hello)) return true;
+    acceptAdmission(roster, hello);
+  }
   for (const MemberRecord& advertised : hello.members) mergeMember(roster, advertised);
   mergeMember(roster, hello.from);
   MemberRecord& sender = *find(roster.members, hello.from.id);
-  if (sender.identity != hello.from.identity) return {Refused, "its greeting is malformed"};
+  if (sender.identity != hello.from.identity) return false;
   sender.address = hello.from.address;
-  return handshake;
+  return true;
 }
 
 // A member that replays its log sees old tables, so a member's state never moves backwards.

@@ -1,4 +1,4 @@
-// This member's identity, the members that it knows, and the rules of the handshake.
+// This member's identity, and the members that it knows.
 //
 // The replicated member table is the authority. But a starting member must find the others before
 // it has applied anything. So it caches the table in its member file, and adds what it learns from
@@ -14,19 +14,6 @@
 #include "raft/codec_versions.h"
 
 namespace raft::node {
-
-// The result of checking a Hello.
-struct Handshake {
-  enum class Kind : std::uint8_t {
-    Peer,      // another member
-    Newcomer,  // it asks to be admitted
-    Waiting,   // this member is not admitted yet
-    Refused,
-    Replaced,  // the sender knows another data folder under this member's id
-  };
-  Kind kind = Kind::Refused;
-  std::string why = {};  // for Refused and Replaced; empty if it is not worth logging
-};
 
 // The contents of the member file: a stored format (raft/wire.h).
 struct Roster {
@@ -51,6 +38,18 @@ constexpr bool isRecoveredCluster(std::uint64_t cluster) {
 // The upper half of a restored cluster's id is a hash of its backup.
 constexpr std::uint32_t backupHashOf(std::uint64_t cluster) { return cluster >> 32; }
 
+inline bool isRemoved(const MemberRecord& member) {
+  return member.state == MemberRecord::State::Removed;
+}
+inline bool hasOtherIdentity(const MemberRecord& one, const MemberRecord& other) {
+  return one.identity != 0 && other.identity != 0 && one.identity != other.identity;
+}
+// Ids are reused only when all are taken. Before that, a new identity under a removed id can only
+// be a founder that has lost its folder.
+inline bool reusesIds(const Roster& roster) {
+  return roster.members.size() == ServerSet::maxServers;
+}
+
 // It is odd, and the same in any order. It is 0 for no address.
 std::uint64_t hashOfAddresses(std::vector<std::string> addresses);
 // Creates the cluster of these empty members, of which this is one. Each other one finds itself in
@@ -67,15 +66,17 @@ Hello anonymousHelloOf(const Roster& roster);
 // As that, but with the removed members, whose identities open no door. It shows a founder that has
 // lost its folder, and was removed, that it is not alone.
 Hello probeOf(const Roster& roster);
+// Whether it names neither its sender nor any member, as the probe of a member without peers.
+inline bool isBare(const Hello& hello) { return hello.from.identity == 0 && hello.members.empty(); }
 bool isOfOtherCluster(const Roster& roster, const Hello& hello);
 // Whether the sender is a member of a second cluster. Machines that were started alone with the
 // same address, such as a default, have founded clusters of the same id.
 bool isOfSecondCluster(const Roster& roster, const Hello& hello);
-// Whether the sender knows another folder under this member's id, in this member's cluster.
-bool disputesOwnId(const Roster& roster, const Hello& hello);
 // Whether the sender's cluster has a member at this address, which has since lost its folder, and
 // has founded alone or restored the same backup again.
 bool isFormerCluster(const Roster& roster, const Hello& hello);
+// The member at that address that is not removed, or null.
+const MemberRecord* memberAt(const std::vector<MemberRecord>& members, const std::string& address);
 // Whether the roster has that id with that identity, and not as removed.
 bool isPresentMember(const Roster& roster, const MemberRecord& member);
 // Whether it has founded its cluster alone, and has never admitted anybody. A recovery or a restore
@@ -84,8 +85,13 @@ bool hasAlwaysBeenAlone(const Roster& roster);
 // Whether it has always been alone, and has met members that know another folder under its id. The
 // member file records that as a removal, which every release refuses to start.
 bool hasYieldedId(const Roster& roster);
-// Classifies the sender. Unless it is refused, merges its members into the roster.
-Handshake processHello(Roster& roster, const Hello& hello);
+// The member that has had this one's address until its removal. Null if there is none.
+const MemberRecord* predecessorOf(const Roster& roster, const MemberRecord& member);
+// Whether the sender lists this member, which has no id yet.
+bool listsAsAdmitted(const Roster& roster, const Hello& hello);
+// Learns from a Hello that admission.h has accepted: the cluster to ask, this member's id, and the
+// other members. Returns false if it contradicts itself.
+bool mergeHello(Roster& roster, const Hello& hello);
 // Merges the replicated table into the roster. Members in `connected` keep their addresses.
 void mergeTable(Roster& roster, const std::vector<MemberRecord>& table, const ServerSet& connected);
 // Whether an address is safe to print: short, and without control characters.

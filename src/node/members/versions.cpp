@@ -32,6 +32,8 @@ std::optional<machine::RaiseVersion> nextRaise(const Roster& roster, const Serve
     raise.version =
         std::min(raise.version, links.versionsOf(member).value_or(VersionReport()).allowed);
   }
+  // A member that replaces itself is a newcomer between its removal and its admission.
+  raise.version = std::min(raise.version, links.versionOfNewcomers());
   if (raise.version <= roster.version) return std::nullopt;
   return raise;
 }

@@ -81,6 +81,8 @@ void Copies::checkRollback(bool losesLeader) {
   original_->crash(timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut);
   if (losesLeader) leader->crash(Crash::Kill);
   oldCopy_->settings = original_->settings;
+  // A copy from before its admission would find no cluster through an outdated list.
+  oldCopy_->settings.bootstrap = oldCopy_->settings.cluster = oldCopy_->settings.join = {};
   oldCopy_->knownVersion = original_->knownVersion;
   expectStop(*oldCopy_, Error::Code::Stale);
   ++timeline_.counters["stale copies stopped"];

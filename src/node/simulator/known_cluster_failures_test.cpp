@@ -169,7 +169,7 @@ TEST_F(KnownFailure, ACommandIsNotSentAgainAfterItsDeadline) {
 }
 
 // Makes a member look to its peers like one of protocol version 1: its Hello names that version,
-// and it sends no later kind of packet. Such a packet would close its connection, so none may come.
+// and it neither sends nor awaits a later kind of packet. One would close its connection.
 void playVersion1(SimulatedMember& member) {
   const auto isOfVersion1 = [](const Packet& packet) {
     return packet.index() <= Packet(Digest{}).index();
@@ -178,21 +178,26 @@ void playVersion1(SimulatedMember& member) {
     const auto body = takeFrame(bytes, UINT32_MAX).value();
     return body ? wire::valueOf<Packet>(*body) : std::nullopt;
   };
+  const auto append = [](Packet packet, std::string& out) {
+    if (auto* hello = std::get_if<Hello>(&packet)) hello->version = 1;
+    const std::uint64_t begin = beginFrame(out);
+    out += wire::bytesOf(packet);
+    endFrame(out, begin);
+  };
   member.onSend = [=](std::string& out) {
     const std::string sent = std::exchange(out, {});
     std::string_view rest = sent;
-    while (std::optional<Packet> packet = nextPacket(rest)) {
-      if (auto* hello = std::get_if<Hello>(&*packet)) hello->version = 1;
-      if (!isOfVersion1(*packet)) continue;
-      const std::uint64_t begin = beginFrame(out);
-      out += wire::bytesOf(*packet);
-      endFrame(out, begin);
+    while (const std::optional<Packet> packet = nextPacket(rest)) {
+      if (isOfVersion1(*packet)) append(*packet, out);
     }
   };
   member.onReceive = [=, unread = std::map<LinkId, std::string>()](LinkId link,
-                                                                   std::string_view bytes) mutable {
-    std::string_view rest = unread[link].append(bytes);
-    while (const auto packet = nextPacket(rest)) EXPECT_TRUE(isOfVersion1(*packet));
+                                                                   std::string& bytes) mutable {
+    std::string_view rest = unread[link].append(std::exchange(bytes, {}));
+    while (const auto packet = nextPacket(rest)) {
+      EXPECT_TRUE(isOfVersion1(*packet));
+      append(*packet, bytes);
+    }
     unread[link] = std::string(rest);
   };
 }

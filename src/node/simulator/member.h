@@ -53,6 +53,8 @@ class SimulatedMember final : private Host, private Endpoint {
   // These require isAwake(). `then` runs within the callback.
   FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
                                  const std::function<void()>& then = {});
+  // For a run with a judge of its own.
+  void callUnchecked(const ClientRequest& request, Duration timeout, Callback<std::string> then);
   FutureResult<ServerId> add(const std::string& address, Duration timeout);
   FutureResult<void> remove(ServerId id, Duration timeout);
   FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
@@ -91,9 +93,10 @@ class SimulatedMember final : private Host, private Endpoint {
   bool mayDiffer = false;  // whether its state may diverge
   bool mayRot = false;     // whether it may stop for a corrupt state
   std::function<void()> onDown = [] {};
-  // These see the bytes of its connections. `onSend` gets whole frames, and may change them.
+  std::function<void(const Effects&, const Server&)> onStep = [](const Effects&, const Server&) {};
+  // These see the bytes of its connections. They may change them; `onSend` gets whole frames.
   std::function<void(std::string&)> onSend = [](std::string&) {};
-  std::function<void(LinkId, std::string_view)> onReceive = [](LinkId, std::string_view) {};
+  std::function<void(LinkId, std::string&)> onReceive = [](LinkId, std::string&) {};
 
  private:
   struct Job {

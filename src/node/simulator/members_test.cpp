@@ -85,6 +85,45 @@ TEST_F(FoundedAlone, ItServesNobodyBesideAnotherClusterUntilThatOneJoins) {
   EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
 }
 
+TEST_F(FoundedAlone, TwoThatListEachOtherAdmitNobody) {
+  startAlone(second);
+  for (SimulatedMember& member : cluster.members) {
+    member.settings.cluster = {};
+    member.settings.bootstrap = cluster.addresses();
+  }
+  restart(first);
+  restart(second);
+  ASSERT_TRUE(third.start());
+  timeline.run(20s);
+  expectRefusals(first);
+  expectRefusals(second);
+  EXPECT_EQ(third.status().id, ServerId{0});
+  EXPECT_EQ(third.status().problemCode, Error::Code::OtherCluster);
+
+  wipe(second);
+  ASSERT_TRUE(second.start());
+  EXPECT_TRUE(votes(second) && votes(third) && write(first));
+}
+
+TEST_F(FoundedAlone, OfTwoRecoveredClustersThatListEachOtherNoneServes) {
+  startAlone(second);
+  for (SimulatedMember* member : {&first, &second}) {
+    ASSERT_TRUE(member == &second || write(first));
+    member->crash(Crash::Kill);
+    member->isChecked = false;
+    Contents contents;
+    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
+    wal::Result<Survivor> survivor = readSurvivor(member->folder, machine);
+    ASSERT_TRUE(survivor && recoverAlone(member->folder, std::move(*survivor), member->number()));
+    member->settings.cluster = {};
+    member->settings.bootstrap = cluster.addresses();
+  }
+  ASSERT_TRUE(first.start() && second.start());
+  timeline.run(5s);
+  expectRefusals(first);
+  expectRefusals(second);
+}
+
 // The id of a cluster follows from the addresses of its founders.
 TEST_F(FoundedAlone, ItServesNobodyBesideOneThatWasFoundedAtTheSameDefaultAddress) {
   first.crash(Crash::Kill);
@@ -243,7 +282,7 @@ TEST_F(Members, SparesThatVanishInTurnLeaveAClusterThatServesAndRemovesThem) {
     timeline.run(300ms);
     spare.crash(crash);
   }
-  EXPECT_EQ(votersAt(leader()), 4);
+  EXPECT_EQ(votersAt(leader()), 5);
   restart(cluster.members[1]);
   ASSERT_TRUE(write(cluster.members[1]));
   for (const ServerId id : {6, 4, 5}) EXPECT_TRUE(cluster.await(leader().remove(id, 5s)));
@@ -280,6 +319,8 @@ TEST_F(Members, WhileAVoterIsSilentOnlyAddPromotes) {
     ASSERT_TRUE(write(member));
     EXPECT_EQ(votersAt(leader()), before);
     EXPECT_TRUE(cluster.await(asked->add(member.settings.address, 5s)));
+    member.mayStop = true;  // with four voters, a fifth would not raise the majority
+    ASSERT_TRUE(cluster.await(asked->remove(member.status().id, 5s)));
   }
 }
 

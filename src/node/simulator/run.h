@@ -1,6 +1,7 @@
-// A seeded run: clients and faults for a while, and then a cluster that must recover.
+// Seeded runs: clients and trouble for a while, and then a cluster that must recover.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "node/simulator/timeline.h"
@@ -14,7 +15,13 @@ struct Outcome {
   Counters counters;
 };
 
-// If an assertion ends the process, this prints the seed and the story first.
+// If an assertion ends the process, these print the seed and the story first.
+// With faults of machines, disks and networks.
 Outcome runSeed(std::uint64_t seed);
+// With the steps of a careless operator (operator.cpp).
+Outcome runOperator(std::uint64_t seed);
+
+// Plays a run on that timeline, for those two.
+Outcome outcomeOf(const Timeline& timeline, const std::function<void()>& play);
 
 }  // namespace raft::node::simulator

@@ -19,6 +19,7 @@ namespace raft::node::simulator::run_test {
 namespace {
 
 using Seeds = std::pair<std::uint64_t, std::uint64_t>;  // the first and the last
+using Runner = Outcome (*)(std::uint64_t seed);
 
 std::optional<std::uint64_t> seedIn(std::string_view text) {
   std::uint64_t seed = 0;
@@ -42,31 +43,32 @@ void onFatalSignals(void (*handler)(int)) {
 }
 
 // Each failure prints the command that repeats it, also an exception or an assertion.
-Outcome expectSuccess(std::uint64_t seed, bool tellsStory) {
+Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
   static std::string howToRepeat;
   howToRepeat = words("Repeat it with: RAFTLAB_SEED=", seed, " ", program_invocation_name,
-                      " --gtest_filter=Seeded.NoRunFails\n");
+                      " --gtest_filter=Seeded.",
+                      testing::UnitTest::GetInstance()->current_test_info()->name(), "\n");
   onFatalSignals([](int signal) {
     std::cerr << howToRepeat;
     onFatalSignals(SIG_DFL);
     std::ignore = std::raise(signal);
   });
   Outcome outcome{"the run throws an exception", {}, 0, {}};
-  EXPECT_NO_THROW(outcome = runSeed(seed));
+  EXPECT_NO_THROW(outcome = run(seed));
   onFatalSignals(SIG_DFL);
   if (tellsStory || !outcome.failure.empty()) std::cout << outcome.story;
   EXPECT_EQ(outcome.failure, "") << howToRepeat;
   return outcome;
 }
 
-void runSeeds(Seeds seeds, int maxFailures) {
+void runSeeds(Runner run, Seeds seeds, int maxFailures) {
   const auto [first, last] = seeds;
   Counters all;
   std::uint64_t fingerprint = 0;
   int failures = 0;
   std::uint64_t seed = first;
   for (;; ++seed) {
-    const Outcome outcome = expectSuccess(seed, first == last);
+    const Outcome outcome = expectSuccess(run, seed, first == last);
     for (const auto& [name, count] : outcome.counters) all[name] += count;
     fingerprint = hashWith(fingerprint, outcome.fingerprint);
     if (!outcome.failure.empty()) ++failures;
@@ -80,17 +82,21 @@ void runSeeds(Seeds seeds, int maxFailures) {
 
 // RAFTLAB_SEED repeats one seed, and prints its story. Without it, RAFTLAB_SEEDS=FIRST..LAST runs
 // those seeds, until five have failed.
-TEST(Seeded, NoRunFails) {
+void runChosenSeeds(Runner run) {
   const char* one = std::getenv("RAFTLAB_SEED");     // NOLINT(concurrency-mt-unsafe)
   const char* range = std::getenv("RAFTLAB_SEEDS");  // NOLINT(concurrency-mt-unsafe)
   if (one != nullptr) {
-    if (const auto seed = seedIn(one)) return runSeeds({*seed, *seed}, 1);
+    if (const auto seed = seedIn(one)) return runSeeds(run, {*seed, *seed}, 1);
     FAIL() << "RAFTLAB_SEED is '" << one << "': expected a number such as 17";
   }
-  if (range == nullptr) return runSeeds({1, scaled(250)}, 1);
-  if (const auto seeds = seedsIn(range)) return runSeeds(*seeds, 5);
+  if (range == nullptr) return runSeeds(run, {1, scaled(250)}, 1);
+  if (const auto seeds = seedsIn(range)) return runSeeds(run, *seeds, 5);
   FAIL() << "RAFTLAB_SEEDS is '" << range << "': expected a rising range such as 1..500";
 }
+
+TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed); }
+
+TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator); }
 
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));
@@ -151,6 +157,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
 TEST(Seeded, OneSeedGivesOneRun) {
   for (std::uint64_t seed = 1; seed <= scaled(10); ++seed) {
     EXPECT_EQ(runSeed(seed).fingerprint, runSeed(seed).fingerprint) << seed;
+    EXPECT_EQ(runOperator(seed).fingerprint, runOperator(seed).fingerprint) << seed;
   }
   EXPECT_NE(runSeed(1).fingerprint, runSeed(2).fingerprint);
 }

@@ -137,11 +137,114 @@ TEST_F(Volumes, EmptyMembersWithDifferentListsCreateNoCluster) {
   EXPECT_THAT(one.status().problem, HasSubstr("the same list"));
 }
 
-TEST_F(Volumes, AnEmptyMemberJoinsAClusterThatItsListDoesNotName) {
+TEST_F(Volumes, AnEmptyMemberWhoseListNamesOnlyItselfWaitsAndNamesTheRemedy) {
   SimulatedMember& old = follower();
   old.settings.bootstrap = {old.settings.address};
   cluster.network.mayDropDials = false;
-  EXPECT_EQ(read(wiped(old)).value_or(""), "v");
+  SimulatedMember& member = wiped(old);
+  timeline.run(20s);
+  EXPECT_EQ(member.status().cluster, 0U);
+  EXPECT_THAT(member.status().problem, HasSubstr("add that address to the list"));
+  member.settings.bootstrap.push_back(leader().settings.address);
+  restart(member);
+  EXPECT_EQ(read(member).value_or(""), "v");
+}
+
+TEST_F(Volumes, ANewClusterAtTheAddressOfAMemberThatIsDownStaysApart) {
+  SimulatedMember& old = follower();
+  old.crash(Crash::Kill);
+  const std::vector list = {old.settings.address, cluster.newAddress(), cluster.newAddress()};
+  std::vector<SimulatedMember*> others;
+  for (const std::string& address : list) {
+    SimulatedMember& other = *others.emplace_back(&cluster.newMember());
+    other.settings.address = address;
+    other.settings.bootstrap = list;
+    other.isChecked = false;
+    ASSERT_TRUE(other.start());
+    timeline.run(2s);
+  }
+  for (SimulatedMember* other : others) {
+    ASSERT_TRUE(votes(*other));
+    EXPECT_NE(other->status().cluster, leader().status().cluster);
+  }
+  others[0]->crash(Crash::Kill);
+  ASSERT_TRUE(old.start());
+  EXPECT_TRUE(write(old));
+}
+
+TEST_F(Volumes, EachMemberReportsAndCountsAReplacement) {
+  SimulatedMember& old = follower();
+  const std::string report = words("Member 4 replaces member ", old.status().id);
+  ASSERT_TRUE(votes(wiped(old)));
+  for (SimulatedMember& member : cluster.members) {
+    if (&member == &old) continue;
+    EXPECT_TRUE(member.hasReported(report));
+    EXPECT_EQ(member.status().replacements, 1U);
+    restart(member);
+    timeline.run(1s);
+    EXPECT_EQ(member.status().replacements, 0U);
+  }
+}
+
+TEST_F(Volumes, AReplacementDoesNotEndTheHoldOfTheVersion) {
+  SimulatedMember& held = follower();
+  held.settings.maxVersion = 1;
+  held.knownVersion = 2;
+  restart(held);
+  for (SimulatedMember& member : cluster.members) {
+    member.knownVersion = 2;
+    restart(member);
+    ASSERT_TRUE(write(member));
+  }
+  held.crash(Crash::Kill);
+  SimulatedMember& successor = cluster.newMember();
+  successor.settings = held.settings;
+  successor.knownVersion = 2;
+  ASSERT_TRUE(successor.start() && votes(successor) && write(successor));
+  EXPECT_EQ(leader().status().version, MachineVersion{1});
+}
+
+TEST_F(Volumes, AReplacementDoesNotWaitForTheAddressOfARefusedCopy) {
+  SimulatedMember& member = follower();
+  SimulatedMember& copy = cluster.copyOf(member);
+  ASSERT_TRUE(write(member));
+  timeline.run(100ms);
+  member.crash(Crash::Kill);
+  copy.settings.address = cluster.newAddress();
+  ASSERT_TRUE(copy.start() && stops(copy));
+  EXPECT_TRUE(votes(wiped(member)));
+}
+
+TEST_F(Volumes, AReplacementVotesWhileAMemberIsDownIfThatKeepsTheMajority) {
+  for (int i = 0; i < 2; ++i) {
+    SimulatedMember& member = joiner();
+    ASSERT_TRUE(member.start() && votes(member));
+  }
+  cluster.members.back().crash(Crash::Kill);
+  EXPECT_TRUE(votes(wiped(follower())));
+}
+
+TEST_F(Volumes, AVolumeMovesOnWhileItsOldProcessLingersWithoutIt) {
+  SimulatedMember& old = follower();
+  timeline.run(1s);
+  old.folder.setCapacity(0);
+  SimulatedMember& moved = cluster.copyOf(old);
+  moved.settings.address = cluster.newAddress();
+  ASSERT_TRUE(moved.start());
+  timeline.run(10s);
+  old.crash(Crash::Kill);
+  ASSERT_TRUE(moved.isUp());
+  EXPECT_TRUE(eventually([&] { return moved.status().leader.has_value(); }));
+}
+
+TEST_F(Volumes, PeersLearnTheCodeOfAProblem) {
+  SimulatedMember& member = follower();
+  member.folder.setCapacity(0);
+  ASSERT_TRUE(write(leader()));
+  EXPECT_TRUE(eventually([&] {
+    const std::vector<MemberStatus> members = leader().status().members;
+    return std::ranges::count(members, Error::Code::CannotWrite, &MemberStatus::problemCode) == 1;
+  }));
 }
 
 TEST_F(Volumes, AMajorityOfFoundersDoesNotStartBesideAListedCluster) {

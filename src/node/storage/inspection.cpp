@@ -35,6 +35,12 @@ class ReadOnlyFolder final : public wal::Folder {
 
 // Returns the first error that a start would meet.
 wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspection& found) {
+  if (const std::optional<std::uint64_t> orphan = identityWithoutMemberFile(folder)) {
+    // An operator chooses the survivor of a recovery by its last entry.
+    const Roster roster{.starts = 1, .self = {.identity = *orphan}};
+    if (const auto log = readLog(folder, roster, Settings().segmentBytes))
+      found.log = LogSummary::of(log->state());
+  }
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   found.member = *file;

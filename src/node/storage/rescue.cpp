@@ -167,7 +167,13 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, Mar
   if (stopBefore == Index{0}) return {};
   // An interrupted recovery may have put its own snapshot in place of the entries.
   if (marker == Marker::Recovery && log.lastIndex() == log.baseIndex()) return {};
-  survivor.last = std::min(log.lastIndex(), stopBefore - 1);
+  if (stopBefore == Index{1} || stopBefore > log.lastIndex() + 1) {
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Refused,
+        words(folder.pathOf(""), " ends at entry ", log.lastIndex(), ", so to stop before entry ",
+              stopBefore, " would ", stopBefore == Index{1} ? "keep" : "discard", " nothing.")));
+  }
+  survivor.last = stopBefore - 1;
   const auto refusal = [&](std::string_view holder, Index entry, std::string_view advice) {
     return std::unexpected(
         wal::Error(wal::Error::Code::Refused,

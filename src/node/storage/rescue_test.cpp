@@ -142,6 +142,8 @@ TEST(Recovery, ItStopsBeforeDamageOnlyWhenToldToAlsoAfterACrash) {
   for (std::uint64_t point = 0; point < 100; ++point) {
     MemoryFolder folder({.seed = point});
     writeOldMember(folder);
+    EXPECT_THAT(recover(folder, 1, 1).error().message, HasSubstr("would keep nothing"));
+    EXPECT_THAT(recover(folder, 1, 99).error().message, HasSubstr("would discard nothing"));
     folder.erase(std::prev(folder.files().find("member"))->first);  // the last segment
     EXPECT_THAT(recover(folder, 1).error().message, HasSubstr("`stopBefore` to "));
     EXPECT_THAT(recover(folder, 1, 9).error().message, HasSubstr("is missing"));
@@ -149,7 +151,9 @@ TEST(Recovery, ItStopsBeforeDamageOnlyWhenToldToAlsoAfterACrash) {
     folder.cutPowerAfter(point);
     const bool hasEnded = recover(folder, 1, 4).has_value();
     folder.crash();
-    if (!hasEnded && !refusalOfStart(folder).empty()) ASSERT_TRUE(recover(folder, 2, 4)) << point;
+    if (!hasEnded && !refusalOfStart(folder).empty()) {
+      ASSERT_TRUE(recover(folder, 2, 4)) << point;
+    }
     expectNewCluster(folder, "abc");
   }
 }
@@ -161,9 +165,9 @@ TEST(Recovery, ANewcomerAtAnOldAddressDoesNotBindItselfToTheOldCluster) {
   Roster newcomer = initialRoster({.address = "a:1", .join = {"b:1"}}, 99).value();
   const Roster old =
       initialRoster({.address = "c:1", .cluster = oldSettings().cluster}, 55).value();
-  processHello(newcomer, helloOf(old));
-  const Hello recovered = helloOf(rosterOf(folder));
-  EXPECT_EQ(processHello(newcomer, recovered).kind, Handshake::Kind::Waiting);
+  EXPECT_TRUE(mergeHello(newcomer, helloOf(old)));
+  EXPECT_EQ(newcomer.cluster, 0U);
+  EXPECT_TRUE(mergeHello(newcomer, helloOf(rosterOf(folder))));
   EXPECT_EQ(newcomer.cluster, cluster);
 }
 

@@ -39,7 +39,7 @@ constexpr const char* adviceOnDamage =
     "runs, remove this member with `raftlab admin remove`, and let it join with an empty data "
     "directory. Otherwise restore a backup, or run `raftlab recover` on an intact data directory. "
     "It also accepts one that lacks only its member file, or whose log merely ends early, as after "
-    "a power failure on ZFS.";
+    "a power failure on ZFS. With --stop-before, it keeps the entries before a damaged one.";
 
 // The result, as JSON and as text.
 struct InspectionReport {

@@ -85,6 +85,8 @@ void writeMemberMetrics(MetricsWriter& out, const Status& status) {
   const auto label = [](const MemberStatus& member) {
     return fmt::format("{{member=\"{}\"}}", member.id.value);
   };
+  out.counter("raftlab_member_replacements_total", status.replacements,
+              "Members that have taken the address of a removed one, since the cluster began.");
   out.begin("raftlab_member_voter", "gauge", "1 if that member votes, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
   out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");

@@ -1,0 +1,154 @@
+#include "node/links/handshake.h"
+
+#include <utility>
+
+#include "node/words.h"
+
+namespace raft::node {
+
+namespace {
+
+// The two sides sign different texts, so that one's proof is of no use as the other's.
+std::string diallerText(std::uint64_t identity, std::string_view nonce) {
+  return words("raftlab dialler ", identity, " ", nonce);
+}
+std::string acceptorText(std::string_view nonce) { return words("raftlab acceptor ", nonce); }
+
+// A nonce allows one attempt, so the time of this comparison tells nothing of use.
+Proof proofOf(Host& host, std::string_view signature, const std::string& text) {
+  if (signature.empty()) return Proof::None;
+  return signature == host.sign(text) ? Proof::Given : Proof::Wrong;
+}
+
+}  // namespace
+
+Handshake::Handshake(const Context& context, Role role) : context_(context), role_(role) {
+  if (role == Role::Dialler) greet(helloOf(context.roster));
+  if (role == Role::Prober) packets_.emplace_back(probeOf(context.roster));
+}
+
+Handshake::Next Handshake::receive(const Hello& hello) {
+  const bool isFirst = state_ == State::Opening;
+  if (!isFirst && hello.from.identity != hello_.from.identity) return Next::Close;
+  hello_ = hello;
+  if (isFirst) wasEmpty_ = hello.from.id == ServerId{0};
+  if (state_ == State::Challenging) return Next::Wait;
+  if (role_ == Role::Prober) {
+    refuse();
+    return Next::Close;
+  }
+  if (isFirst && role_ == Role::Dialler) report();  // it knows the protocol now
+  const bool asksForProof = isFirst && role_ == Role::Acceptor && context_.host.hasPassword() &&
+                            hello.version >= passwordProtocol && !isBare(hello) &&
+                            !isOfOtherCluster(context_.roster, hello);
+  if (!asksForProof) return awaitProcess();
+  state_ = State::Challenging;
+  nonce_ = context_.host.nonce();
+  packets_.emplace_back(PasswordChallenge{nonce_});
+  return Next::Wait;
+}
+
+// The ProcessReport tells a member from its copy. It follows once the sender knows our protocol.
+Handshake::Next Handshake::awaitProcess() {
+  if (isPeer() || process_ || hello_.version < identityProtocol ||
+      !claimsToBeMember(context_.roster, hello_))
+    return Next::Decide;
+  state_ = State::Claiming;
+  if (!hasGreeted()) greet(helloOf(context_.roster));
+  return Next::Wait;
+}
+
+Handshake::Next Handshake::receive(const PasswordChallenge& challenge) {
+  if (role_ == Role::Acceptor || hasAnswer()) return Next::Close;
+  Host& host = context_.host;
+  proof_ = Proof::Wrong;  // until its result
+  nonce_ = host.nonce();
+  const std::uint64_t identity = role_ == Role::Prober ? 0 : context_.roster.self.identity;
+  packets_.emplace_back(
+      PasswordResponse{host.sign(diallerText(identity, challenge.nonce)), nonce_});
+  return Next::Wait;
+}
+
+Handshake::Next Handshake::receive(const PasswordResponse& response) {
+  if (state_ != State::Challenging) return Next::Close;
+  Host& host = context_.host;
+  proof_ =
+      proofOf(host, response.proof, diallerText(hello_.from.identity, std::exchange(nonce_, {})));
+  if (proof_ == Proof::Given)
+    packets_.emplace_back(PasswordResult{.proof = host.sign(acceptorText(response.nonce))});
+  return awaitProcess();
+}
+
+Handshake::Next Handshake::receive(const PasswordResult& result) {
+  if (result.isRefused) {
+    refuse();
+    return Next::Wait;
+  }
+  if (role_ == Role::Acceptor || nonce_.empty()) return Next::Close;
+  if (proofOf(context_.host, result.proof, acceptorText(std::exchange(nonce_, {}))) == Proof::Given)
+    proof_ = Proof::Given;
+  return Next::Wait;
+}
+
+Handshake::Next Handshake::receive(const ProcessReport& process) {
+  if (state_ < State::Claiming) return Next::Close;
+  process_ = process;
+  return Next::Decide;
+}
+
+// Under TLS, the certificate must do in two cases. An earlier release asks for no password, and so
+// proves none. And released settings let an empty member without any password join.
+Proof Handshake::proof() const {
+  const bool isEarlier = role_ == Role::Dialler && hello_.version < tlsPasswordProtocol;
+  const bool hasNone = wasEmpty_ && proof_ == Proof::None;
+  return (isEarlier || hasNone) && context_.host.checksCertificates() ? Proof::Given : proof_;
+}
+
+void Handshake::conclude(Admission::Kind verdict) {
+  using Kind = Admission::Kind;
+  const Roster& roster = context_.roster;
+  switch (verdict) {
+    case Kind::Peer: state_ = State::Peer; break;
+    case Kind::Newcomer: state_ = State::Newcomer; break;
+    case Kind::Waiting: state_ = State::Waiting; break;
+    case Kind::Deferred: state_ = State::Deferred; break;
+    case Kind::WrongPassword: return refusePassword();
+    case Kind::Refused:
+    case Kind::Replaced: refuse();
+  }
+  const bool isStranger =
+      verdict == Kind::Deferred || hello_.from.identity == 0 || isOfOtherCluster(roster, hello_);
+  // A peer must know this member's id before any other packet.
+  if (!hasGreeted() || (isPeer() && greetedAs_ != roster.self.id))
+    greet(isStranger ? anonymousHelloOf(roster) : helloOf(roster));
+}
+
+void Handshake::refusePassword() {
+  refuse();
+  if (hello_.from.identity == 0) return;  // a probe, which has its answer
+  if (hello_.version >= passwordProtocol) {
+    packets_.emplace_back(PasswordResult{.isRefused = true});
+  } else if (!hasGreeted()) {
+    Hello tooNew = anonymousHelloOf(context_.roster);  // so that the other side logs a reason
+    tooNew.oldestVersion = passwordProtocol;
+    packets_.emplace_back(tooNew);
+  }
+}
+
+void Handshake::greetAgain() {
+  if (hasGreeted() && !isRefused()) greet(helloOf(context_.roster));
+}
+
+void Handshake::greet(const Hello& hello) {
+  packets_.emplace_back(hello);
+  greetedAs_ = hello.from.id;
+  report();
+}
+
+void Handshake::report() {
+  for (Packet& packet : context_.reports(hello_.version)) packets_.push_back(std::move(packet));
+}
+
+std::vector<Packet> Handshake::takePackets() { return std::exchange(packets_, {}); }
+
+}  // namespace raft::node

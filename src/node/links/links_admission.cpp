@@ -1,0 +1,196 @@
+// Gives each handshake its verdict, from what all connections show together.
+#include <algorithm>
+#include <utility>
+
+#include "machine/replicated.h"
+#include "node/limits.h"
+#include "node/links/links.h"
+#include "node/words.h"
+
+namespace raft::node {
+
+namespace {
+
+std::string printableAddressOf(const Hello& hello) {
+  return isPrintableAddress(hello.from.address) ? hello.from.address : "";
+}
+
+// Whether the first is a peer, and the second another process of that member. The processes of an
+// earlier release differ only by their addresses.
+bool areRivals(const Handshake& accepted, const Handshake& claimant) {
+  const MemberRecord& peer = accepted.hello().from;
+  if (!accepted.isPeer() || peer.id != claimant.hello().from.id) return false;
+  if (accepted.process() && claimant.process())
+    return accepted.process()->token != claimant.process()->token;
+  return peer.address != claimant.hello().from.address;
+}
+
+}  // namespace
+
+void Links::noteHello(const Link& link, const Hello& hello) {
+  if (!link.dialledAddress.empty())
+    contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
+  if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello.cluster);
+  if (!link.isProbe() && isFormerCluster(roster_, hello)) noteDispute(hello);
+}
+
+void Links::reportRefusedPassword(const Link& link) {
+  const std::string address = link.dialledAddress.empty()
+                                  ? printableAddressOf(link.handshake.hello())
+                                  : link.dialledAddress;
+  reportOnce(event::PeerRefused{
+      address, host_.hasPassword()
+                   ? "it refuses this member's password. Give all members the same one"
+                   : "it asks for a password, and this member has none"});
+}
+
+Admission Links::judge(const Link& link) const {
+  const Handshake& handshake = link.handshake;
+  const Hello& hello = handshake.hello();
+  const std::uint64_t fingerprint = handshake.process() ? handshake.process()->fingerprint : 0;
+  const auto heard = lastHeardAt_.find(hello.from.id);
+  const Duration silence = host_.now() - (heard == lastHeardAt_.end() ? startedAt_ : heard->second);
+  return admit({
+      .roster = roster_,
+      .hello = hello,
+      .needsProof = host_.hasPassword(),
+      .proof = handshake.proof(),
+      .isPeer = handshake.isPeer(),
+      .dialledAddress = link.dialledAddress,
+      .isInvited = contacts_.invites(hello.cluster),
+      .hasOtherFingerprint =
+          fingerprint != 0 && process_.fingerprint != 0 && fingerprint != process_.fingerprint,
+      .hasSelfMoved = callbacks_.hasMoved(),
+      .hasAnsweringRival = answeringRivalOf(link) != 0,
+      .isAnswering = answering().contains(hello.from.id),
+      .mayStillAnswer = silence < timeoutsUntilUnresponsive * settings_.electionTimeout,
+  });
+}
+
+void Links::decide(LinkId id, Link& link) {
+  using Kind = Admission::Kind;
+  const Hello& hello = link.handshake.hello();
+  const bool wasPeer = link.handshake.isPeer();
+  Admission admission = judge(link);
+  const bool isAccepted = admission.kind == Kind::Peer || admission.kind == Kind::Waiting;
+  if (isAccepted && !mergeHello(roster_, hello))
+    admission = {Kind::Refused, "its greeting is malformed"};
+  link.handshake.conclude(admission.kind);
+  link.lastReceivedAt = host_.now();
+  sendHandshake(link);
+  const std::string address = printableAddressOf(hello);
+  if (!admission.why.empty()) reportOnce(event::PeerRefused{address, admission.why});
+  if (admission.kind == Kind::Peer && !wasPeer) onNewPeer(id, link);
+  if (admission.kind == Kind::Deferred) onDeferred(id, link);
+  if (admission.kind == Kind::WrongPassword && hello.from.identity != 0 &&
+      disputesOwnId(roster_, hello))
+    noteDispute(hello);
+  if (admission.kind == Kind::Replaced) {
+    rejectionReason_ = words(address, " refuses it: ", admission.why);
+    rejectedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+  }
+  selectSendLinks();
+}
+
+void Links::onNewPeer(LinkId id, Link& link) {
+  const MemberRecord& peer = link.peer();
+  for (auto& [otherId, other] : links_) {
+    // The connection to an empty member can outlast that member. It must not pass for the successor
+    // of the one that has its address now.
+    const bool isEmpty = other.handshake.isAccepted() && other.peer().id == ServerId{0} &&
+                         other.dialledAddress == peer.address &&
+                         other.peer().identity != peer.identity;
+    if (isEmpty || areRivals(other.handshake, link.handshake)) other.handshake.refuse();
+  }
+  if (to(peer.id) == 0) reported_.clear();
+  if (lostPeers_.contains(peer.id)) {
+    lostPeers_.erase(peer.id);
+    host_.report(event::ConnectionRestored{peer.id});
+  }
+  backoffs_.erase(link.dialledAddress);
+  contacts_.onAnswer(peer.address, false);
+  sendLinks_[peer.id] = id;  // an older one may lead to a process that is gone
+  if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
+  if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
+}
+
+// A rival may just have died, so it is asked. If it replies, both run at once.
+void Links::onDeferred(LinkId id, const Link& link) {
+  const MemberRecord& claimed = link.peer();
+  if (roster_.self.id == ServerId{0}) {
+    if (contacts_.addresses().contains(claimed.address)) return dialNow(claimed.address);
+    return reportOnce(event::PeerRefused{
+        claimed.address,
+        "this member is empty, and has not found that cluster at a listed address"});
+  }
+  const LinkId rival = answeringRivalOf(link);
+  if (rival == 0) return;
+  if (links_.at(rival).speaks(identityProtocol)) return send(rival, AliveRequest{id});
+  reportOnce(event::PeerRefused{claimed.address,
+                                words("member ", claimed.id, " answers at another address")});
+}
+
+LinkId Links::answeringRivalOf(const Link& claimant) const {
+  for (const auto& [id, link] : links_) {
+    if (areRivals(link.handshake, claimant.handshake) && isAnswering(id)) return id;
+  }
+  return 0;
+}
+
+// Only the process that has started later is told to stop, so two peers never stop both. The
+// earlier one has mostly missed entries, and then stops by its watermark.
+void Links::onAlive(const Link& first, LinkId secondId) {
+  const auto found = links_.find(secondId);
+  if (found == links_.end()) return;
+  Link& second = found->second;
+  if (second.handshake.state() != Handshake::State::Deferred) return;
+  second.handshake.refuse();
+  if (!areRivals(first.handshake, second.handshake)) return;
+  const std::optional<ProcessReport>& one = first.handshake.process();
+  const std::optional<ProcessReport>& other = second.handshake.process();
+  const bool isEarlier = one && other && other->start < one->start;
+  if (other) append(second, isEarlier ? Packet(callbacks_.watermarks()) : DuplicateNotice{});
+  if (!isEarlier) callbacks_.duplicateFound(second.peer());
+  reportOnce(event::PeerRefused{second.peer().address,
+                                words("another process of member ", second.peer().id, " answers")});
+}
+
+// A deferred connection has lost packets, so it is closed, and the next one is accepted.
+void Links::reviewDeferred() {
+  std::vector<LinkId> settled;
+  for (const auto& [id, link] : links_) {
+    if (link.handshake.isPeer()) {
+      Time& heardAt = lastHeardAt_[link.peer().id];
+      heardAt = std::max(heardAt, link.lastReceivedAt);
+    } else if (link.handshake.state() == Handshake::State::Deferred &&
+               judge(link).kind != Admission::Kind::Deferred) {
+      settled.push_back(id);
+    }
+  }
+  for (const LinkId id : settled) close(id, {});
+}
+
+// The changed roster may exclude a peer. If it admits this member, those that have greeted before
+// get a new verdict. But an empty member that was dialled has not asked for this cluster.
+void Links::broadcastHello() {
+  for (auto& [id, link] : links_) {
+    Handshake& handshake = link.handshake;
+    handshake.greetAgain();
+    const MemberRecord* member = machine::find(roster_.members, link.peer().id);
+    const bool isGone = member && (isRemoved(*member) || member->identity != link.peer().identity);
+    if (handshake.isPeer() && (isGone || !link.speaks(oldestProtocolOf(roster_))))
+      handshake.refuse();
+    sendHandshake(link);
+    const bool hasDialledEmpty = !link.dialledAddress.empty() && link.peer().id == ServerId{0};
+    if (link.isWaiting() && roster_.self.id != ServerId{0} && !hasDialledEmpty) decide(id, link);
+  }
+  selectSendLinks();
+}
+
+// This member may be a wiped founder. But the word of a stranger must not end its folder.
+void Links::noteDispute(const Hello& hello) {
+  contacts_.onDispute(printableAddressOf(hello));
+  disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+}
+
+}  // namespace raft::node

@@ -1,0 +1,120 @@
+// Hands each packet of a peer to the part of the node that it is for.
+#include <algorithm>
+#include <utility>
+
+#include "node/limits.h"
+#include "node/running_node.h"
+#include "raft/wire.h"
+
+namespace raft::node {
+
+namespace {
+
+// Only the leader itself may raise the version, or name a time.
+bool mayBeForwarded(std::string_view payload) {
+  if (payload.size() > maxPayloadBytes) return false;
+  const std::optional<machine::Payload> read = wire::valueOf<machine::Payload>(payload);
+  return read && !std::holds_alternative<machine::RaiseVersion>(*read) &&
+         !std::holds_alternative<machine::SetTime>(*read);
+}
+
+}  // namespace
+
+void RunningNode::received(LinkId link, std::string_view bytes) {
+  if (!isActive()) return;
+  liveness_.update();
+  links_.receive(link, bytes, [this](LinkId on, ServerId from, const Packet& packet) {
+    return handlePacket(on, from, packet);
+  });
+  if (const std::optional<ServerId> peer = links_.largeFrameFrom(link))
+    liveness_.onLargeFrame(*peer);
+}
+
+bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet) {
+  if (!isActive()) return true;
+  if (server_.id == ServerId{0}) saveRosterIfChanged();  // an earlier packet may have admitted it
+  const auto handle = [&]<class Kind>(const Kind& it) {
+    if constexpr (requires { identity_.receive(from, it); }) {
+      if (const std::optional<Reason> why = identity_.receive(from, it)) close(*why);
+    }
+    if constexpr (std::same_as<Kind, Rpc>) {
+      return handleRpc(link, from, it);
+    } else if constexpr (std::same_as<Kind, CommitNotice>) {
+      onCommitNotice(from, it);
+    } else if constexpr (std::same_as<Kind, NoticeRequest>) {
+      announcer_.onClientsAt(from);
+    } else if constexpr (std::same_as<Kind, ProposeRequest>) {
+      announcer_.onClientsAt(from);
+      return mayBeForwarded(it.payload) && (!inbox_.leads(it.term) || inbox_.enqueue(it.payload));
+    } else if constexpr (std::same_as<Kind, ReadIndexRequest>) {
+      announcer_.onClientsAt(from);
+      return !inbox_.leads(it.term) || inbox_.requestReadIndex(link, it.requestId);
+    } else if constexpr (std::same_as<Kind, TransferRequest>) {
+      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
+    } else if constexpr (std::same_as<Kind, SetTimeRequest>) {
+      if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
+    } else if constexpr (std::same_as<Kind, PromoteRequest>) {
+      if (inbox_.leads(it.term)) requestPromotion(it.learner);
+    } else if constexpr (std::same_as<Kind, ClockReport>) {
+      clock_.onReport(from, it);
+    } else if constexpr (std::same_as<Kind, DiskReport> || std::same_as<Kind, RoomReport>) {
+      space_.onReport(from, it);
+    } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
+      calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
+    } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
+      history_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, BlockRequest>) {
+      onBlockRequest(link, it);
+    } else if constexpr (std::same_as<Kind, BlockResponse>) {
+      transfers_.receive(link, it);
+    } else if constexpr (std::same_as<Kind, Digest> || std::same_as<Kind, ReplyHash> ||
+                         std::same_as<Kind, UnconfirmedDigest>) {
+      detector_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
+      reporter_.onPeerReport(link, from, it);
+    } else if constexpr (std::same_as<Kind, MemberDetails>) {
+      return reporter_.onPeerDetails(from, it);
+    }
+    return true;
+  };
+  return std::visit(handle, packet);
+}
+
+bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
+  Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
+  if (!envelope || envelope->from != from) return false;
+  closeIfStale();
+  if (!isActive()) return true;
+  const bool asksToStand = std::holds_alternative<TimeoutNow::Request>(envelope->message);
+  if (asksToStand && detector_.hasDiverged()) return true;
+  if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {
+    if (install->offset != 0 || !install->done || !install->data.bytes().empty()) return false;
+    const Index index = install->lastIncludedIndex;
+    const bool hasEntries =
+        index <= server_.commitIndex || server_.log.matches(index, install->lastIncludedTerm);
+    const bool isRefused = server_.contradictsCommit(index, install->lastIncludedTerm);
+    if (!hasEntries && !isRefused && install->term >= server_.currentTerm) {
+      transfers_.fetch(link, *envelope);
+      return true;
+    }
+  }
+  if (const auto* response = std::get_if<AppendEntries::Response>(&envelope->message))
+    links_.onAppendResponse(from, *response);
+  if (server_.id != ServerId{0}) liveness_.onMessage(*envelope);
+  step(std::move(*envelope));
+  closeIfContradicted();
+  return true;
+}
+
+// The leader has no use for the answer.
+void RunningNode::onCommitNotice(ServerId from, const CommitNotice& notice) {
+  if (server_.id == ServerId{0}) return;
+  const Input heartbeat = Envelope{from, server_.id, notice.asHeartbeatOf(from)};
+  server_.step(host_.now(), heartbeat, effects_);
+  host_.stepped(heartbeat, effects_, server_);
+  effects_.send.clear();
+  dispatchEffects();
+  closeIfContradicted();
+}
+
+}  // namespace raft::node

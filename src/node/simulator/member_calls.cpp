@@ -1,0 +1,112 @@
+// The calls at a simulated member. Each must end once, and in time.
+#include <utility>
+
+#include "node/simulator/member.h"
+
+namespace raft::node::simulator {
+
+template <class T>
+Callback<T> SimulatedMember::trackCall(Time deadline, Callback<T> callback) {
+  process_->calls[++calls_] = {deadline, timeline_.skipped()};
+  wake();
+  return [this, call = calls_, callback = std::move(callback)](Result<T> result) {
+    const auto due = process_->calls.extract(call);
+    if (!due) return timeline_.fail(name() + " runs a callback twice");
+    checkInTime(due.mapped());
+    if (!result && result.error().message.empty()) timeline_.fail("an error has no sentence");
+    callback(std::move(result));
+    linger();
+  };
+}
+
+template <class T>
+Callback<T> SimulatedMember::storeResultIn(FutureResult<T>& answer, Time deadline,
+                                           const std::string& what) {
+  timeline_.note(name() + " is asked to " + what);
+  answer = std::make_shared<std::optional<Result<T>>>();
+  return trackCall<T>(deadline, [this, answer, what](Result<T> result) {
+    timeline_.note(name() + " answers '" + what + "': " + (result ? "ok" : result.error().message));
+    *answer = std::move(result);
+  });
+}
+
+void SimulatedMember::checkInTime(const CallDeadline& due) {
+  const Duration tolerance = timeline_.skipped() - due.skipped + 10ms;
+  if (timeline_.now() <= std::max(due.deadline, pausedUntil_) + tolerance) return;
+  timeline_.fail(name() + " misses the deadline of a call, " +
+                 std::to_string(due.deadline.count() / 1000) + " ms");
+}
+
+FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Duration timeout,
+                                                const std::function<void()>& then) {
+  const Time deadline = timeline_.now() + timeout;
+  const std::uint64_t call = checks_.called(number_ << 16 | incarnation_, request);
+  auto answer = std::make_shared<std::optional<Result<std::string>>>();
+  auto done =
+      trackCall<std::string>(deadline, [this, call, answer, then](Result<std::string> reply) {
+        if (reply && knowsItIsWrong()) timeline_.fail(name() + " serves, although it is wrong");
+        checks_.answered(call, reply);
+        *answer = std::move(reply);
+        if (then) then();
+      });
+  if (request.kind != ClientRequest::Kind::Read) {
+    process_->node->propose(request.command(call), deadline, std::move(done));
+    return answer;
+  }
+  process_->node->read(deadline, [this, call, key = request.key, done](Result<> read) {
+    if (!read) return done(std::unexpected(read.error()));
+    checks_.read(call, contents.commands);
+    done(contents.values.at(key));
+  });
+  return answer;
+}
+
+void SimulatedMember::callUnchecked(const ClientRequest& request, Duration timeout,
+                                    Callback<std::string> then) {
+  const Time deadline = timeline_.now() + timeout;
+  auto done = trackCall<std::string>(deadline, std::move(then));
+  if (request.kind != ClientRequest::Kind::Read)
+    return process_->node->propose(request.command(0), deadline, std::move(done));
+  process_->node->read(deadline, [this, key = request.key, done](Result<> read) {
+    read ? done(contents.values.at(key)) : done(std::unexpected(read.error()));
+  });
+}
+
+FutureResult<ServerId> SimulatedMember::add(const std::string& address, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<ServerId> answer;
+  process_->node->add(address, deadline, storeResultIn(answer, deadline, "add " + address));
+  return answer;
+}
+
+FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<void> answer;
+  process_->node->remove(id, deadline,
+                         storeResultIn(answer, deadline, "remove " + std::to_string(id.value)));
+  return answer;
+}
+
+FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
+  FutureResult<ServerId> answer;
+  process_->node->transfer(to, deadline, storeResultIn(answer, deadline, what));
+  return answer;
+}
+
+FutureResult<void> SimulatedMember::setTime(Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<void> answer;
+  process_->node->setTime(deadline, storeResultIn(answer, deadline, "set the time"));
+  return answer;
+}
+
+FutureResult<Index> SimulatedMember::snapshot(Duration timeout) {
+  const Time deadline = timeline_.now() + timeout;
+  FutureResult<Index> answer;
+  process_->node->snapshot(deadline, storeResultIn(answer, deadline, "save a snapshot"));
+  return answer;
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,121 @@
+// Two members run from earlier copies, and the third returns with what they have lost.
+#include <array>
+#include <memory>
+#include <optional>
+
+#include "node/simulator/members_fixture.h"
+
+namespace raft::node::simulator::restored_test {
+namespace {
+
+using testing::HasSubstr;
+
+class Restored : public Members {
+ protected:
+  void SetUp() override {
+    Members::SetUp();
+    timeline.run(1s);
+    restored = {&cluster.copyOf(cluster.members[0]), &cluster.copyOf(cluster.members[1])};
+  }
+  void beginTerms(int count) {
+    for (int i = 0; i < count; ++i) ASSERT_TRUE(cluster.await(leader().transfer({}, 5s)));
+  }
+  // A clean stop puts all entries into a snapshot.
+  void loseWrites(bool stopsCleanly) {
+    for (int i = 0; i < 5; ++i) ASSERT_TRUE(write(ahead, "lost"));
+    timeline.run(1s);
+    if (stopsCleanly) ahead.stop();
+    timeline.run(1s);
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+    ahead.isChecked = false;
+    ahead.mayStop = true;
+  }
+  std::optional<std::string> call(SimulatedMember& member, const ClientRequest& request) {
+    const FutureResult<std::string> reply = std::make_shared<std::optional<Result<std::string>>>();
+    member.callUnchecked(request, 5s, [reply](Result<std::string> it) { *reply = std::move(it); });
+    const Result<std::string> result = cluster.await(reply);
+    return result ? std::optional(*result) : std::nullopt;
+  }
+  void restore() {
+    for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
+    ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  }
+  void expectThatItStaysOut() {
+    const Term term = restored[0]->status().term;
+    const Index snapshot = ahead.status().snapshotIndex;
+    ASSERT_TRUE(ahead.start());
+    EXPECT_EQ(call(ahead, {.kind = ClientRequest::Kind::Read}), std::nullopt);
+    ASSERT_TRUE(stops(ahead));
+    EXPECT_EQ(ahead.status().problemCode, Error::Code::Stale);
+    EXPECT_THAT(ahead.status().problem, HasSubstr("ahead of the cluster"));
+    EXPECT_EQ(ahead.status().snapshotIndex, snapshot);
+    EXPECT_FALSE(ahead.start());
+    EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
+    EXPECT_EQ(restored[0]->status().term, term);
+  }
+
+  SimulatedMember& ahead = cluster.members[2];
+  std::array<SimulatedMember*, 2> restored = {};
+};
+
+TEST_F(Restored, AMemberWithALongerSnapshotOfAnEarlierTermStops) {
+  loseWrites(true);
+  restore();
+  ASSERT_GT(restored[0]->status().term, ahead.status().term);
+  expectThatItStaysOut();
+}
+
+TEST_F(Restored, AMemberWithEntriesOfTheLeadersOwnTermStops) {
+  beginTerms(1);
+  loseWrites(false);
+  restore();
+  ASSERT_EQ(restored[0]->status().term, ahead.status().term);
+  expectThatItStaysOut();
+}
+
+TEST_F(Restored, AMemberWithEntriesOfALaterTermStopsAndDeposesNobody) {
+  beginTerms(4);
+  loseWrites(false);
+  restore();
+  ASSERT_LT(restored[0]->status().term, ahead.status().term);
+  expectThatItStaysOut();
+}
+
+TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarm) {
+  SimulatedMember& added = joiner();
+  ASSERT_TRUE(added.start() && votes(added));
+  loseWrites(true);
+  restore();
+  const auto isMixed = [](const SimulatedMember* it) {
+    return std::ranges::count(it->status().alarms, Error::Code::MixedHistories, &Alarm::code) != 0;
+  };
+  timeline.run(3s);
+  EXPECT_TRUE(std::ranges::none_of(restored, isMixed));
+  ASSERT_TRUE(ahead.start());
+  EXPECT_TRUE(eventually([&] { return std::ranges::any_of(restored, isMixed); }));
+}
+
+// It ends with an entry of the paused leader's term, but a later leader has sent that.
+TEST_F(Members, ADeposedLeaderTakesNoMemberForAhead) {
+  SimulatedMember& old = leader();
+  SimulatedMember& late = follower();
+  SimulatedMember& next = cluster.members[late.number() % 3];
+  late.crash(Crash::Kill);
+  timeline.run(1s);
+  ASSERT_TRUE(write(next));
+  const Result<Index> snapshot = cluster.await(next.snapshot(5s));
+  ASSERT_TRUE(snapshot);
+  old.pause(5s);
+  ASSERT_TRUE(late.start());
+  late.onStep = [&](const Effects& effects, const Server&) {
+    if (effects.more->restore) cluster.isolate(next, 10s);
+  };
+  ASSERT_TRUE(eventually([&] { return late.status().snapshotIndex == *snapshot; }));
+  timeline.run(100ms);
+  restart(late);
+  timeline.run(15s);
+  EXPECT_TRUE(late.isUp() && write(late));
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::restored_test
