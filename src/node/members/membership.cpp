@@ -102,6 +102,9 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
   if (isOwn && (listed->identity == 0 || listed->address != self.address)) {
     return machine::UpdateMember{self};
   }
+  // After a restore, the table may lack a member that still runs, and would give its id again.
+  const auto isListed = [&](const MemberRecord& it) { return machine::find(view.table, it.id); };
+  if (!std::ranges::all_of(view.roster.members, isListed)) return std::nullopt;
   for (const MemberRecord& newcomer : view.links.newcomers()) {
     const auto known = std::ranges::find(view.table, newcomer.identity, &MemberRecord::identity);
     if (known != view.table.end()) continue;

@@ -68,8 +68,9 @@ void OperatorJudge::noteAdmission(Process& process) {
     if (!other.isUp() || other.cluster != process.cluster || other.side != process.side)
       return false;
     const std::vector<MemberStatus> members = other.volume.member.status().members;
-    return &other != &process &&
-           std::ranges::count(members, process.settings.address, &MemberStatus::address) != 0;
+    const auto listed = std::ranges::find(members, process.id, &MemberStatus::id);
+    return &other != &process && listed != members.end() &&
+           listed->address == process.settings.address;
   });
   const Process* found = listedBy(process, [&](const Process& other) {
     return other.cluster == process.cluster && other.side != process.side &&

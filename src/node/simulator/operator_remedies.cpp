@@ -57,6 +57,7 @@ void Operator::repair() {
     const std::string& address = each->member.settings.address;
     return (!each->member.isUp() && !isFree(address)) || !addresses.insert(address).second;
   });
+  if (volumes.empty()) return;  // the other side has taken its addresses
   // For both sides, since a member may yet turn out to have joined the other one.
   configurations_.fill(
       {{addresses.begin(), addresses.end()}, configurationOf(*volumes[0]).password});

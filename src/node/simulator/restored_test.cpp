@@ -81,7 +81,7 @@ TEST_F(Restored, AMemberWithEntriesOfALaterTermStopsAndDeposesNobody) {
   expectThatItStaysOut();
 }
 
-TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarm) {
+TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarmAndAdmitsNobody) {
   SimulatedMember& added = joiner();
   ASSERT_TRUE(added.start() && votes(added));
   loseWrites(true);
@@ -93,6 +93,15 @@ TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarm) {
   EXPECT_TRUE(std::ranges::none_of(restored, isMixed));
   ASSERT_TRUE(ahead.start());
   EXPECT_TRUE(eventually([&] { return std::ranges::any_of(restored, isMixed); }));
+
+  // The log would give it the id of the member that the restore has undone.
+  const Index before = restored[0]->status().commitIndex;
+  SimulatedMember& next = joiner();
+  next.isChecked = false;
+  ASSERT_TRUE(next.start());
+  timeline.run(3s);
+  EXPECT_EQ(restored[0]->status().commitIndex, before);
+  EXPECT_TRUE(std::ranges::any_of(restored, isMixed));
 }
 
 // It ends with an entry of the paused leader's term, but a later leader has sent that.
