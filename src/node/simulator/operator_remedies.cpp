@@ -46,9 +46,11 @@ void Operator::repair() {
   Side kept = timeline_.oneIn(5) ? Side::Staging : Side::Production;
   if (volumesOf(kept).empty()) kept = volumes_.front().lineage.side;
   timeline_.note("the repair begins");
-  for (Volume& volume : volumes_) {
-    if (volume.lineage.side != kept) stop(volume);
-  }
+  // An empty member may join the other side while that is being stopped.
+  const auto isOther = [&](const Volume& it) {
+    return it.member.isUp() && it.lineage.side != kept;
+  };
+  while (std::ranges::any_of(volumes_, isOther)) stop(*std::ranges::find_if(volumes_, isOther));
   oddStarts_ = 0;
   isRepairing_ = true;
   std::vector<Volume*> volumes = volumesOf(kept);
