@@ -1,6 +1,20 @@
 # The examples include Raftlab as others do.
 set_property(DIRECTORY PROPERTY INCLUDE_DIRECTORIES "")
 
+# `./dev example` builds one of these, also without the tests. Learners edit the source, and an
+# unused variable must not stop them.
+function(raftlab_challenge_example program)
+  add_executable(${program} challenge.cpp)
+  target_link_libraries(${program} PRIVATE ${ARGN})
+  raftlab_test_code(${program} -O0)
+  set_target_properties(${program} PROPERTIES COMPILE_WARNING_AS_ERROR OFF)
+endfunction()
+raftlab_challenge_example(challenge_example raftlab::sim raftlab::kv raftlab::check)
+if(TARGET raftlab_small_sim)
+  raftlab_challenge_example(challenge_example_small raftlab_small_sim)
+  set_target_properties(challenge_example_small PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
+
 # The bank of docs/runtime.md. `./dev runtime` builds it, also without the tests.
 if(TARGET raftlab_runtime)
   foreach(program IN ITEMS bank bank2)
@@ -29,10 +43,6 @@ if(TARGET database)
   raftlab_test_code(database_test -O0)
   raftlab_script_test(NAME examples/database COMMAND $<TARGET_FILE:database_test>)
 endif()
-
-add_executable(challenge_example challenge.cpp)
-target_link_libraries(challenge_example PRIVATE raftlab::sim)
-raftlab_test_code(challenge_example -O0)
 
 # Complete hosts, for those who embed Raftlab: what docs/embedding.md explains.
 find_package(Threads REQUIRED)

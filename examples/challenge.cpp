@@ -1,4 +1,5 @@
 // The challenge in code: five simulated servers go through a command, a crash and a restart.
+// Change what you like: `./dev example` builds and runs it.
 #include <chrono>
 #include <iostream>
 #include <string>
@@ -12,7 +13,9 @@ int main() {
   const raft::trace::Names names({"A", "B", "C", "D", "E"});
   raft::trace::Story story({.names = names, .servers = 5}, text);
   raft::trace::Narrator narrator(story, names);
-  raft::sim::World world({.servers = 5, .seed = 1});
+  // As in the challenge, a new leader appends no entry of its own (§8), so SetX=10 gets index 1.
+  const raft::Settings settings = {.beyond = {.noopAtElection = false}};
+  raft::sim::World world({.servers = 5, .seed = 1, .hosts = {{.raft = settings}}});
   const auto runASecond = [&] { world.runUntil(world.now() + std::chrono::seconds(1), narrator); };
 
   runASecond();  // they elect a leader
@@ -23,7 +26,7 @@ int main() {
   world.crash(*first, narrator);
   runASecond();  // the others elect a new leader
   world.restart(*first, narrator);
-  runASecond();  // the old one follows it, and catches up
+  runASecond();  // the old one follows it, and applies the command again
 
   story.finish();
   std::cout << text;

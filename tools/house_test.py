@@ -87,25 +87,34 @@ class Raftlab(Checkout):
         self.assertEqual((later.returncode, later.stdout, later.stderr), (5, "one <five>\n", ""))
 
         self.write("src/word.h", '#define WORD "two"\n')
-        changed = run(self.raftlab)
-        self.assertEqual(changed.stdout, "two\n", changed.stderr)
+        changed = run(self.raftlab, "hunt")
+        self.assertEqual(changed.stdout, "two <hunt>\n", changed.stderr)
         self.assertIn("raftlab: building what has changed\n", changed.stderr)
-        self.assertEqual(run(self.raftlab).stderr, "")
+        self.assertEqual(run(self.raftlab, "hunt").stderr, "")
 
         self.write("src/word.h", "#define WORD nonsense\n")
-        broken = run(self.raftlab)
+        broken = run(self.raftlab, "hunt")
         self.assertEqual((broken.returncode, broken.stdout), (3, ""))
         self.assertIn("'nonsense' was not declared", broken.stderr)
         self.assertIn("the build failed, see above", broken.stderr)
 
         self.write("src/word.h", '#define WORD "three"\n')
         moved = self.root.rename(self.place / "elsewhere")
-        self.assertEqual(run(moved / "raftlab").stdout, "three\n")
+        self.assertEqual(run(moved / "raftlab", "hunt").stdout, "three <hunt>\n")
+
+    def test_help_neither_installs_nor_builds(self):
+        (self.root / "src/cli").mkdir()
+        self.write("src/cli/help.txt", "the help\n")
+        tools = self.commands("bash", "cat", "dirname", "readlink")
+        for words in ((), ("--help",), ("-h",), ("help",)):
+            told = run(self.raftlab, *words, path=tools)
+            self.assertEqual((told.returncode, told.stdout, told.stderr), (0, "the help\n", ""))
+        self.assertFalse((self.root / "build").exists())
 
     def test_the_program_is_called_by_a_name_that_works_where_it_was_typed(self):
         self.write("src/main.cpp", "#include <cstdio>\nint main(int, char** v) { puts(v[0]); }\n")
         for command in (["./raftlab"], ["bash", "raftlab"]):
-            self.assertEqual(run(*command, cwd=self.root).stdout, "./raftlab\n")
+            self.assertEqual(run(*command, "hunt", cwd=self.root).stdout, "./raftlab\n")
 
     def test_a_program_with_a_planted_mistake_hunts_and_runs(self):
         self.write("dev", '#!/bin/sh\n[ "$*" = "mutants --build slip" ] && echo /bin/echo\n')
@@ -123,6 +132,8 @@ class Raftlab(Checkout):
             later = run(self.raftlab, command, "--json")
             self.assertEqual((later.stdout, later.stderr),
                              (f"small one <{command}> <--json>\n", ""))
+        for words in (("help", "play"), ("play", "--help")):
+            self.assertEqual(run(self.raftlab, *words).stdout, "small one <play> <--help>\n")
         self.assertFalse((self.root / "build/release").exists())
 
         self.write("src/word.h", '#define WORD "two"\n')
@@ -171,11 +182,11 @@ class Raftlab(Checkout):
                       run(self.raftlab, "demo", path=tools).stderr)
 
     def test_first_calls_at_the_same_time_build_once(self):
-        calls = [subprocess.Popen([self.raftlab], stdin=subprocess.DEVNULL, text=True,
+        calls = [subprocess.Popen([self.raftlab, "hunt"], stdin=subprocess.DEVNULL, text=True,
                                   stdout=subprocess.PIPE, stderr=subprocess.PIPE)
                  for _ in range(4)]
         told = [call.communicate(timeout=300) for call in calls]
-        self.assertEqual([out for out, _ in told], ["one\n"] * 4, told)
+        self.assertEqual([out for out, _ in told], ["one <hunt>\n"] * 4, told)
         self.assertEqual("".join(err for _, err in told).count("building, once"), 1, told)
 
     def test_what_another_run_left_behind_does_not_matter(self):
@@ -186,19 +197,19 @@ class Raftlab(Checkout):
             "CMAKE_GENERATOR:INTERNAL=Unix Makefiles\n")
         (folder / "build.ninja").write_text("cut sho")
         (folder / ".ninja_log").write_text("# ninja log v5\n1\t2")
-        self.assertEqual(run(self.raftlab).stdout, "one\n")
+        self.assertEqual(run(self.raftlab, "hunt").stdout, "one <hunt>\n")
 
     def test_a_full_disk_says_what_to_do(self):
         tools = self.commands(
             *TOOLS, "cmake=case $1 in --build) echo 'FAILED: x.o'; echo 'No space left on device'; "
             "exit 1;; esac", "ninja", "g++")
-        told = run(self.raftlab, path=tools)
+        told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("a disk is full. The program needs 300 MB in", told.stderr)
         self.assertIn("Make room and run this again:", told.stderr)
 
     def test_without_apt_it_lists_what_is_missing(self):
-        told = run(self.raftlab, path=self.commands(*TOOLS))
+        told = run(self.raftlab, "hunt", path=self.commands(*TOOLS))
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("this system has no apt-get. Please install", told.stderr)
         for name in ("CMake 3.25 or later", "Ninja", "GCC 12 or later", "yaml-cpp 0.7"):
@@ -206,7 +217,7 @@ class Raftlab(Checkout):
 
     def test_without_apt_it_goes_on_if_all_is_there(self):
         tools = self.commands(*TOOLS, "cmake", "ninja", "g++", "as", "ld")
-        self.assertEqual(run(self.raftlab, path=tools).stdout, "one\n")
+        self.assertEqual(run(self.raftlab, "hunt", path=tools).stdout, "one <hunt>\n")
 
     def test_without_root_it_takes_libraries_from_where_cmake_finds_them(self):
         (self.place / "prefix/include/CLI").mkdir(parents=True)
@@ -217,47 +228,48 @@ class Raftlab(Checkout):
             f'g++=case "$*" in -E*) set -- "$@" -nostdinc -I{self.place};; esac; '
             f'exec {shutil.which("g++")} "$@"')
         (self.place / "utility").touch()
-        told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, path=tools)
-        self.assertEqual(told.stdout, "one\n", told.stderr)
+        told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, "hunt",
+                   path=tools)
+        self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
         self.assertIn("apt-get install libfmt-dev libyaml-cpp-dev", told.stderr)
 
     def test_an_old_cmake_is_named_before_the_build(self):
         tools = self.commands(*TOOLS, "cmake=echo cmake version 3.22.1", "ninja", "g++")
-        told = run(self.raftlab, path=tools)
+        told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("needs CMake 3.25 or later, and this is 3.22.1. Please install", told.stderr)
 
     def test_an_old_compiler_is_named_before_the_build(self):
         tools = self.commands(*TOOLS, "cmake", "ninja",
                               f'g++=exec {shutil.which("g++")} "$@" -std=c++20')
-        told = run(self.raftlab, path=tools)
+        told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("needs C++23, as in GCC 12 or clang 19 and later, and g++ is: ", told.stderr)
 
     def test_another_compiler_counts_after_a_build_and_may_have_several_words(self):
         self.write("src/word.h", '#ifndef WORD\n#define WORD "one"\n#endif\n')
-        self.assertEqual(run(self.raftlab).stdout, "one\n")
+        self.assertEqual(run(self.raftlab, "hunt").stdout, "one <hunt>\n")
         (self.root / "src/main.cpp").touch()
-        told = run("env", "CXX=g++ -DWORD=2", self.raftlab)
-        self.assertEqual(told.stdout, "2\n", told.stderr)
+        told = run("env", "CXX=g++ -DWORD=2", self.raftlab, "hunt")
+        self.assertEqual(told.stdout, "2 <hunt>\n", told.stderr)
 
     def test_a_missing_compiler_is_named_before_anything_is_installed(self):
         tools = self.commands(*TOOLS, "id=echo 0", "apt-get=exit 0")
-        told = run("env", "CXX=g++-99", self.raftlab, path=tools)
+        told = run("env", "CXX=g++-99", self.raftlab, "hunt", path=tools)
         self.assertEqual(told.returncode, 3)
         self.assertIn("g++-99 is: missing\n", told.stderr)
         self.assertNotIn("installing from", told.stderr)
 
     def test_another_mistake_is_not_blamed_on_the_version_of_cmake(self):
         self.write("CMakeLists.txt", CMAKE + "message(FATAL_ERROR nonsense)\n")
-        told = run(self.raftlab)
+        told = run(self.raftlab, "hunt")
         self.assertEqual(told.returncode, 3)
         self.assertIn("nonsense", told.stderr)
         self.assertNotIn("3.25", told.stderr)
 
     def test_a_failing_apt_says_what_to_do(self):
         tools = self.commands(*TOOLS, "id=echo 0", "apt-get=echo no network; exit 100")
-        told = run(self.raftlab, path=tools)
+        told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("raftlab: installing from the distribution's packages: cmake ninja-build g++",
                       told.stderr)
@@ -266,7 +278,7 @@ class Raftlab(Checkout):
 
     def test_neither_root_nor_sudo_says_what_to_do(self):
         tools = self.commands(*TOOLS, "id=echo 1000", "apt-get=exit 1")
-        told = run(self.raftlab, path=tools)
+        told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual(told.returncode, 3)
         self.assertIn("Please run as root:\nraftlab:   apt-get install cmake", told.stderr)
 
@@ -277,7 +289,7 @@ class Raftlab(Checkout):
             f'apt-get=cat >>"{log}"; echo "$DEBIAN_FRONTEND" >>"{log}"; case "$*" in *update*) ;; '
             f'*) test -e "{log}.again" || {{ touch "{log}.again"; exit 100; }};; esac',
             "touch")
-        told = run(self.raftlab, stdin="line\n", path=tools)
+        told = run(self.raftlab, "hunt", stdin="line\n", path=tools)
         # Nothing was installed, so the build fails; what matters is how apt was called.
         self.assertEqual(told.returncode, 3)
         lines = log.read_text().splitlines()

@@ -34,6 +34,12 @@ class Requirements(unittest.TestCase):
         self.assertCountEqual([each for cell, _ in rows() for each in cell.split("; ")],
                               [each for each in listed if not each.startswith("example ")])
 
+    def test_the_solution_has_about_as_many_lines_as_the_readme_says(self) -> None:
+        claim = (ROOT / "README.md").read_text("utf-8").split("is three files, about ")[1]
+        paths = re.findall(r"\((src/[^)]+)\)", claim)[:3]
+        lines = sum((ROOT / path).read_text("utf-8").count("\n") for path in paths)
+        self.assertAlmostEqual(lines, int(claim.split()[0]), delta=20, msg=paths)
+
     def test_only_a_definition_counts(self) -> None:
         self.assertTrue(defines("void A::f(int x,\n          int y) {\n", "A::f"))
         self.assertTrue(defines("void A::on(const B& b) {\n", "A::on(const B&)"))

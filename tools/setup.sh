@@ -49,6 +49,14 @@ holds() {
 
 has_cxx23() { holds __cpp_lib_expected -std=c++2b -include version; }
 
+# For build/small: clang is a third faster. But another g++ than the system's comes with other
+# libraries.
+prefer_clang() {
+  if [[ -z ${CXX:-} && $(command -v g++) == /usr/bin/g++ ]] && CXX=clang++-19 has_cxx23; then
+    export CXX=clang++-19
+  fi
+}
+
 is_there() {
   case $1 in
     '<'*) holds "__has_include($1)" ;;

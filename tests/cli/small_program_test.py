@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from support.marks import SLOW, mark
+from support.marks import QUICK, SLOW, mark
 from support.programs import ROOT, program
 
 MARK = mark(tier=SLOW, needs=("raftlab", "raftlab-small"), sanitizers=False)
@@ -34,6 +34,25 @@ def sources_of(path, found):
             sources_of(ROOT / "src" / name, found)
 
 
+@mark(tier=QUICK, needs=("raftlab",))
+class Help(unittest.TestCase):
+    def test_the_text_that_needs_no_build_is_the_programs_own(self):
+        text = (ROOT / "src/cli/help.txt").read_bytes()
+        for line in ("", "--help", "-h", "help"):
+            self.assertEqual(outcome("raftlab", line)[:2], (0, text),
+                             "to renew it: build/release/raftlab --help > src/cli/help.txt")
+
+
+@mark(needs=("challenge_example", "challenge_example_small"))
+class Example(unittest.TestCase):
+    def test_both_builds_tell_one_story_with_the_command_at_index_1(self):
+        small = outcome("challenge_example_small", "")
+        self.assertEqual(small, outcome("challenge_example", ""))
+        self.assertEqual(small[0], 0)
+        self.assertEqual(set(re.findall(rb"\d+\^\d+", small[1])), {b"1^1"})
+        self.assertIn(b"1^1 (SetX=10)", small[1])
+
+
 class SmallProgram(unittest.TestCase):
     def expect_same(self, code, *lines):
         for line in lines:
@@ -52,7 +71,8 @@ class SmallProgram(unittest.TestCase):
         self.expect_same(
             0, "list", "list --json", "show minority-leader", "run paper partitions snapshots",
             "run minority-leader --json --seed 7", "run minority-leader --html a.html",
-            "run minority-leader --mermaid 0ms..100ms", "demo --ascii --width 60", "run --help")
+            "run minority-leader --mermaid 0ms..100ms", "demo --ascii --width 60", "run --help",
+            "play --help")
 
     def test_mistakes(self):
         self.expect_same(2, "run", "run nowhere", "run minority-leader --sed 1", "show a b",

@@ -14,6 +14,7 @@ PLACES = {
     "bank": "examples/bank",
     "database": "examples/database",
     "challenge_example": "examples/challenge_example",
+    "challenge_example_small": "examples/challenge_example_small",
     "counter": "counter",  # no build has it: tools/install_test.sh makes it from docs/runtime.md
     "installation": ".",  # no target, but all that `cmake --install` takes
 }
