@@ -1,3 +1,7 @@
+#include "cli/why.h"
+
+#include <algorithm>
+
 #include <fmt/ranges.h>
 
 #include "cli/json_line.h"
@@ -7,13 +11,18 @@
 #include "scenario/language/parse.h"
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
+#include "text/text.h"
 
 namespace raft::cli {
-namespace {
 
-// Returns the exit code.
-int printAnswer(const std::string& asked, const std::string& head, const scenario::Explanation& is,
+int printAnswer(const std::string& asked, const scenario::Cast& cast,
+                const scenario::Condition& condition, const scenario::Explanation& is,
                 const Options& options) {
+  // "Does not hold" would be a double negation for "Why is A not leader?".
+  const std::string head =
+      scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>()
+          ? is.verdict
+          : fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
   const int code = is.isAnswered ? exitHolds : exitBadInput;
   if (options.json) {
     printJson({{"question", asked},
@@ -24,31 +33,31 @@ int printAnswer(const std::string& asked, const std::string& head, const scenari
                {"offers", is.offers}});
     return code;
   }
-  if (!is.understood.empty())
-    print(wrapped(options.shown(is.understood), std::max(options.width, 60u), 0));
-  print(options.style().bold(
-      options.shown(fmt::format("At {}, {}:\n", scenario::durationText(is.time), head))));
+  if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
+  const std::string heading = fmt::format("At {}, {}:", scenario::durationText(is.time), head);
+  for (const std::string& line : text::linesOf(options.shown(heading), options.width))
+    print(options.style().bold(line) + "\n");
   for (const std::string& sentence : is.answer) {
-    print(wrapped(options.shown(sentence), std::max(options.width, 60u), 2));
+    print(wrapped(options.shown(sentence), options.width, 2));
   }
   return code;
 }
 
-}  // namespace
-
 int why(const Options& options) {
   const std::vector<std::string>& words = options.files;
-  if (words.size() < 2) {
+  if (words.empty()) {
     return refuse(
-        "why needs a scenario and a condition, such as: raftlab why my.yaml --at 300ms \"entry 3 "
+        "why needs a scenario, and may take a question or a condition, such as: raftlab why "
+        "my.yaml --at 300ms \"entry 3 "
         "is committed\"");
   }
   const std::vector<Loaded> scenarios = loadAll(findOne({words[0]}));
   if (scenarios.empty()) return exitBadInput;
   printError(scenarios[0].warnings);
   const scenario::Scenario& scenario = scenarios[0].scenario;
-  const std::string asked = fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
+  std::string asked = fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
   const scenario::Cast cast = scenario::castOf(scenario);
+  if (asked.empty() || std::ranges::count(cast.servers, asked) != 0) asked = "why " + asked;
   const scenario::Parsed<scenario::Condition> condition = scenario::parseQuestion(asked, cast);
   if (!condition.value) return refuse("{}", condition.wrong);
 
@@ -63,13 +72,7 @@ int why(const Options& options) {
   }
   if (interrupted()) return exitInterrupted;
   if (isRefused(scenarios[0], run.result())) return exitBadInput;
-  const scenario::Explanation is = run.why(*condition.value);
-  // "Does not hold" would be a double negation for "Why is A not leader?".
-  const std::string head =
-      scenario::isQuestion(asked, cast) || !is.isAnswered
-          ? is.verdict
-          : fmt::format("\"{}\" {}", condition.value->text, is.holds ? "holds" : "does not hold");
-  return printAnswer(asked, head, is, options);
+  return printAnswer(asked, cast, *condition.value, run.why(*condition.value), options);
 }
 
 }  // namespace raft::cli

@@ -34,11 +34,6 @@ bool losesEntry(const trace::Fact& f, Index index, Term leaderTerm) {
   return sent && sent->term == leaderTerm && sent->prevLogIndex < index &&
          index <= sent->prevLogIndex + sent->entries.size();
 }
-bool endsLeadership(const trace::Fact& f) {
-  if (const auto* crash = f.as<Crashed>()) return crash->role == RoleName::Leader;
-  if (const auto* down = f.as<SteppedDown>()) return down->was == RoleName::Leader;
-  return f.is<BecameFollower>() && f.as<BecameFollower>()->was == RoleName::Leader;
-}
 // Tells apart facts of one kind that cause different things, so that neither displaces the other.
 std::size_t varietyOf(const trace::Fact& f) {
   constexpr std::size_t maxRequests = 31;  // a prime, since their indexes are evenly spaced
@@ -51,6 +46,12 @@ std::size_t varietyOf(const trace::Fact& f) {
 
 }  // namespace
 }  // namespace causes
+
+bool endsLeadership(const trace::Fact& f) {
+  if (const auto* crash = f.as<trace::Crashed>()) return crash->role == RoleName::Leader;
+  if (const auto* down = f.as<SteppedDown>()) return down->was == RoleName::Leader;
+  return f.is<BecameFollower>() && f.as<BecameFollower>()->was == RoleName::Leader;
+}
 
 std::string clauseOf(const trace::Fact& fact, const trace::Names& names) {
   using namespace trace;
@@ -74,6 +75,7 @@ struct Causes::Chain {
   const Log& before;
   const trace::Step* step;
   std::vector<std::string>& out;
+  bool isBrief = false;
   trace::Phrase say = trace::Phrase(all.names_);
 
   // The latest fact of these kinds, of `server` and with `other`; nothing stands for any.
@@ -106,10 +108,12 @@ struct Causes::Chain {
   void add(const Fact* cause) const {
     if (!cause || cause->step > fact.step) return;
     const std::string told = sentenceOf(*cause, all.names_);
-    if (std::ranges::count(out, told) == 0) out.push_back(told);
-    if (cause->is<trace::MessageLost, ElectionTimedOut, BecameCandidate, trace::ClientTimedOut>()) {
-      cause->what.visit(Chain{all, *cause, before, nullptr, out});
-    }
+    const auto* loss = cause->as<trace::MessageLost>();
+    const Chain next{all, *cause, before, nullptr, out, isBrief};
+    const bool isBetween = cause->is<BecameCandidate>() || (loss != nullptr && next.faultOf(*loss));
+    if (!(isBrief && isBetween) && std::ranges::count(out, told) == 0) out.push_back(told);
+    if (cause->is<trace::MessageLost, ElectionTimedOut, BecameCandidate, trace::ClientTimedOut>())
+      cause->what.visit(next);
   }
   void addSince(Time since, const Fact* cause) const {
     if (cause && cause->time >= since) add(cause);
@@ -140,7 +144,7 @@ struct Causes::Chain {
         !used->as<ConfigurationUsed>()->after.members().contains(fact.server)) {
       add(used);
     }
-    const Fact* ended = latestIf(causes::endsLeadership, leader);
+    const Fact* ended = latestIf(endsLeadership, leader);
     if (!ended || !heard || ended->step < heard->step) ended = nullptr;
     add(ended);
     const Fact* paused = latest<trace::Paused>(leader);
@@ -184,7 +188,7 @@ struct Causes::Chain {
     const Fact* got = latest<BecameCandidate, TermAdopted>(from);
     if (!got || got->term != fact.term || got->step >= fact.step) return;
     if (got->is<BecameCandidate>()) return add(got);
-    Chain{all, *got, before, nullptr, out}.addOriginOfTerm(got->as<TermAdopted>()->from);
+    Chain{all, *got, before, nullptr, out, isBrief}.addOriginOfTerm(got->as<TermAdopted>()->from);
   }
   // The losses between the fact's server and a follower, since that one last accepted a message.
   void addLossesWith(ServerId follower) const {
@@ -279,14 +283,22 @@ struct Causes::Chain {
   }
 
   // The world.
-  void operator()(const trace::MessageLost& f) const {
+  void operator()(const trace::MessageLost& f) const { add(faultOf(f)); }
+  // Null if a later fault of its kind has displaced it.
+  const Fact* faultOf(const trace::MessageLost& f) const {
     const auto& [from, to, message] = f.envelope;
-    if (f.why == trace::Lost::ReceiverDown) add(latest<trace::Crashed>(to));
-    if (f.why == trace::Lost::LinkDown) add(cutOf(from, to));
+    const Fact* found = f.why == trace::Lost::ReceiverDown ? latest<trace::Crashed>(to)
+                        : f.why == trace::Lost::LinkDown   ? cutOf(from, to)
+                                                           : nullptr;
+    return found && found->step <= fact.step ? found : nullptr;
   }
   // The latest change of the network that concerns this link, if it has cut the link.
   const Fact* cutOf(ServerId from, ServerId to) const {
-    const Fact* found = latest<trace::Partitioned, trace::Healed>({});
+    const Fact* found = latestIf(
+        [&](const Fact& it) {
+          return it.is<trace::Partitioned, trace::Healed>() && it.step <= fact.step;
+        },
+        {});
     const auto changed = all.latest_.find({trace::What(trace::LinkChanged{}).place(), from, to});
     const Fact* link = changed == all.latest_.end() ? nullptr : &changed->second;
     const auto* partition = found ? found->as<trace::Partitioned>() : nullptr;
@@ -304,7 +316,7 @@ struct Causes::Chain {
   }
   void operator()(const trace::ReadUnanswered& f) const {
     if (f.why == trace::ReadUnanswered::Why::LeadershipLost) {
-      add(latestIf(causes::endsLeadership, fact.server));
+      add(latestIf(endsLeadership, fact.server));
     }
   }
   void operator()(const trace::ClientAsked& f) const {
@@ -356,6 +368,13 @@ std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
   if (!fact.reason.empty()) out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
   fact.what.visit(Chain{*this, fact, before, step, out});
   if (out.empty()) out.emplace_back("The story gives no further reason.");
+  return out;
+}
+
+std::vector<std::string> Causes::briefly(const trace::Fact& fact, const Log& before,
+                                         const trace::Step* step) const {
+  std::vector<std::string> out = {sentenceOf(fact, names_)};
+  fact.what.visit(Chain{*this, fact, before, step, out, true});
   return out;
 }
 

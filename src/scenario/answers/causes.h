@@ -11,6 +11,8 @@
 
 namespace raft::scenario {
 
+// Whether a leader crashes or steps down.
+bool endsLeadership(const trace::Fact& fact);
 // What happens, as a clause that may follow a comma: "A crashes", "the network is partitioned".
 std::string clauseOf(const trace::Fact& fact, const trace::Names& names);
 // The fact with its time, and with its reason if that is its cause.
@@ -27,6 +29,9 @@ class Causes {
   // the fact, and `step` the step that tells it, or null.
   std::vector<std::string> of(const trace::Fact& fact, const Log& before,
                               const trace::Step* step) const;
+  // The fact itself and its causes, without the lost messages and candidacies in between.
+  std::vector<std::string> briefly(const trace::Fact& fact, const Log& before,
+                                   const trace::Step* step) const;
 
  private:
   struct Chain;

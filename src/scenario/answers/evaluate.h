@@ -185,7 +185,7 @@ struct Explanation {
   // Goes before the verdict: the question as it was understood, and the words that were not. Empty
   // for a plain condition.
   std::string understood = {};
-  std::vector<std::string> offers = {};  // other questions; `answer` ends with them, too
+  std::vector<std::string> offers = {};  // only without an answer; `answer` ends with them
   bool isAnswered = true;                // otherwise it only offers questions
 };
 Explanation explain(const Condition& condition, const Scene& scene);
@@ -193,18 +193,8 @@ Explanation explain(const Condition& condition, const Scene& scene);
 // explain_event.cpp. Both require that the scene's witness was given the question.
 bool hasOccurred(const Occurred& asked, const Scene& scene);
 Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene);
-// Adds how the question about a state was understood and, if its premise is false, other questions.
+// Adds how the question about a state was understood and how that state came about.
 void addReading(const Condition& state, const Scene& scene, Explanation& out);
-// What the cluster waits for, a leader or a commit. Nothing if it waits for neither.
-std::optional<Condition> blockage(const Scene& scene);
-// "Why has A stepped down by 318 ms?" Requires that the kind has a participle.
-struct EventKind;
-std::string questionOf(const Occurred& asked, const EventKind& kind, bool denied,
-                       const Scene& scene);
-// "SetX=1", "entry 2 of term 1".
-std::string thingText(const EntryPattern& thing, const Scene& scene);
-// Questions about what the witness has seen, the nearest first. Each has an answer (offers.cpp).
-std::vector<std::string> offersFor(const Occurred& asked, const Scene& scene);
 // When and why the entry left a log, if the scene's witness has seen that.
 explain::Answer whyDeleted(const EntryPattern& thing, const Scene& scene);
 

@@ -2,9 +2,11 @@
 #include <algorithm>
 
 #include "scenario/answers/evaluate.h"
+#include "scenario/answers/situation.h"
 #include "scenario/answers/summaries.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/event_kinds.h"
+#include "scenario/language/event_question.h"
 #include "scenario/language/parse.h"
 #include "scenario/language/words.h"
 
@@ -25,6 +27,12 @@ bool mentions(const Occurred& asked, std::string_view topic) {
   return std::ranges::count(asked.reading.topics, topic) != 0;
 }
 
+// "SetX=1", "entry 2 of term 1".
+std::string thingText(const EntryPattern& thing, const Scene& scene) {
+  return scene.say.of(
+      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
+}
+
 std::string participleOf(const Occurred& asked, const EventKind& kind, const Scene& scene) {
   return scene.say.of(
       kind.participle,
@@ -42,11 +50,21 @@ std::optional<EntryPattern> waitingAt(std::optional<ServerId> id, const Scene& s
   return EntryPattern{.index = next, .term = server.log.term(next)};
 }
 
-void addOffers(const Occurred& asked, const Scene& scene, Explanation& out) {
-  out.offers = offersFor(asked, scene);
-  std::erase_if(out.offers, [&](const auto& it) { return out.understood.contains(it); });
-  if (!out.offers.empty()) out.answer.emplace_back("The nearest questions that this run answers:");
-  extend(out.answer, out.offers);
+// "Why has A stepped down by 318 ms?" Requires that the kind has a participle.
+std::string questionOf(const Occurred& asked, const EventKind& kind, bool denied,
+                       const Scene& scene) {
+  const ServerSet subjects = subjectOf(asked, kind.voice);
+  return scene.say.of(
+             "Why $has {subject?$subject|role?$a $role|$a server} $done{term? in term "
+             "$term}{until? "
+             "by $until}",
+             {trace::Texts{{"has", subjects.size() > 1 ? "have" : "has"},
+                           {"subject", scene.say.gap(subjects)},
+                           {"a", denied ? "no" : "a"},
+                           {"done", (denied && !subjects.empty() ? "not " : "") +
+                                        participleOf(asked, kind, scene)}},
+              asked}) +
+         "?";
 }
 
 void addWhyLeaderStays(const Occurred& asked, const Scene& scene, Explanation& out) {
@@ -264,14 +282,7 @@ std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const
       out.understood = "Are there two leaders now?";
       return out;
     }
-    case Summary::Progress: {
-      const std::optional<Condition> awaited = blockage(scene);
-      Explanation out = explain(awaited.value_or(Condition{{}, {}, LeaderExists{}}), scene);
-      out.holds = awaited.has_value();
-      if (!awaited) out.verdict += ", and no entry of its log waits";
-      out.understood = "What does the cluster wait for now?";
-      return out;
-    }
+    case Summary::Progress: return std::nullopt;
   }
   if (asked.kinds.empty() && asked.obstacles.empty()) return std::nullopt;
   return Answering{asked, scene}.answer(denied);
@@ -280,29 +291,6 @@ std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const
 }  // namespace
 }  // namespace explain_event
 
-std::string questionOf(const Occurred& asked, const EventKind& kind, bool denied,
-                       const Scene& scene) {
-  const ServerSet subjects = subjectOf(asked, kind.voice);
-  return scene.say.of(
-             "Why $has {subject?$subject|role?$a $role|$a server} $done{term? in term "
-             "$term}{until? "
-             "by $until}",
-             {trace::Texts{{"has", subjects.size() > 1 ? "have" : "has"},
-                           {"subject", scene.say.gap(subjects)},
-                           {"a", denied ? "no" : "a"},
-                           {"done", (denied && !subjects.empty() ? "not " : "") +
-                                        explain_event::participleOf(asked, kind, scene)}},
-              asked}) +
-         "?";
-}
-
-std::optional<Condition> blockage(const Scene& scene) {
-  if (!scene.world.leader()) return Condition{{}, {}, LeaderExists{}};
-  const std::optional<EntryPattern> entry = explain_event::waitingAt(scene.world.leader(), scene);
-  if (!entry) return std::nullopt;
-  return Condition{{}, {}, HasThing{{}, Stage::Committed, *entry}};
-}
-
 void addReading(const Condition& state, const Scene& scene, Explanation& out) {
   if (!state.wording) return;
   out.understood = scene.say("Understood as: Does \"%\" hold at this moment, and why?", state.text);
@@ -310,9 +298,11 @@ void addReading(const Condition& state, const Scene& scene, Explanation& out) {
       explain_event::mentions(*state.wording, "leader")) {
     explain_event::addWhyLeaderStays(*state.wording, scene, out);
   }
-  // The present seldom shows how an election went.
-  const bool isOfElection = explain_event::mentions(*state.wording, "win");
-  if (!out.holds || isOfElection) explain_event::addOffers(*state.wording, scene, out);
+  const bool isFollowed = scene.witness && scene.witness->about(*state.wording);
+  if (!isFollowed || !lowered(state.wording->question).starts_with("why")) return;
+  addPast(state, *state.wording, scene, out);
+  addSequel(*state.wording, scene, out);
+  addFaultsInForce(scene, out);
 }
 
 bool hasOccurred(const Occurred& asked, const Scene& scene) {
@@ -321,25 +311,16 @@ bool hasOccurred(const Occurred& asked, const Scene& scene) {
 
 Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene) {
   using namespace explain_event;
-  Explanation out =
-      answerTo(evidenceOf(asked, scene), denied, scene)
-          .value_or(Explanation{.holds = false,
-                                .answer = {},
-                                .verdict = "the question has no answer in these words",
-                                .time = scene.world.now(),
-                                .isAnswered = false});
+  const std::optional<Explanation> found = answerTo(evidenceOf(asked, scene), denied, scene);
+  Explanation out = found ? *found : situationOf(asked, scene);
+  if (found) out.understood = "Understood as: " + out.understood;
   std::vector<std::string> unread;
   unread.reserve(asked.reading.unread.size());
   for (const std::string& words : asked.reading.unread) unread.push_back(quoted(words));
-  if (out.isAnswered) out.understood = "Understood as: " + out.understood;
-  if (!unread.empty())
-    out.understood += filled("{}Not understood: {}.", out.isAnswered ? " " : "", andList(unread));
-  // The latest obstacle need not be the one that was meant.
-  const bool isOneObstacle = denied && asked.reading.summary == Summary::None;
-  const bool isOpenEnded = mentions(asked, "happen") || (!evidenceOf(asked, scene).event &&
-                                                         asked.reading.summary == Summary::None);
-  if (!out.holds || !unread.empty() || isOneObstacle || isOpenEnded) addOffers(asked, scene, out);
-  if (out.answer.empty()) out.answer.emplace_back("Try one such as 'Why is there no leader?'.");
+  if (!unread.empty() && (found || !out.isAnswered))
+    out.understood += filled("{}Not understood: {}.", found ? " " : "", andList(unread));
+  if (found && !asked.until && !asked.term) addSequel(asked, scene, out);
+  if (found && asked.reading.isOfPresent) addFaultsInForce(scene, out);
   return out;
 }
 

@@ -211,19 +211,10 @@ struct Witness::Seen {
              vote.candidate, actor),
          sentenceOf(fact, witness.names_)}};
   }
-  // Whether it is a turn of the story, which people ask about more than about its routine.
-  bool isTurn() const {
-    using namespace trace;
-    return fact.is<BecameLeader, BecameFollower, SteppedDown, VoteRefused, PreVoteRefused,
-                   EntriesTruncated, SnapshotInstalled, ProposalRefused, ReadUnanswered,
-                   ReadAnswered, MembershipChange, TransferBegun, TransferRefused, TransferGivenUp,
-                   StartRefused, PropertyViolated, Replied, BecameCandidate, Crashed, Paused,
-                   Partitioned, LinkChanged>();
-  }
 };
 
 Witness::Witness(const std::vector<Occurred>& questions, const trace::Names& names)
-    : names_(names), narrator_(*this, names), causes_(names) {
+    : names_(names), narrator_(*this, names), causes_(names), chronicle_(names) {
   for (const Occurred& question : questions) {
     if (!about(question)) evidence_.push_back({.question = question});
   }
@@ -261,47 +252,10 @@ void Witness::told(const trace::Fact& fact) {
   if (fact.is<trace::MessageSent>()) return;
   const Seen seen{fact, *this};
   for (Evidence& evidence : evidence_) note(seen, evidence);
+  const Known& before = seen.known();
+  chronicle_.note(fact, {before.log, before.commitIndex, before.term}, step_, causes_);
   causes_.remember(fact, seen.others);
   if (fact.is<trace::Crashed>()) known_[fact.server].role = RoleName::Follower;
-}
-
-void Witness::noteForOffers(const Seen& seen, Evidence& evidence) {
-  const Occurred& asked = evidence.question;
-  const trace::Fact& fact = seen.fact;
-  if (fact.is<trace::MessageDelivered>()) return;  // it has no cause to tell
-  const auto first = [](const ServerSet& all) {
-    return all.empty() ? all : ServerSet{*all.begin()};
-  };
-  const ServerSet named = asked.reading.servers;
-  for (std::uint16_t place = 0; place < eventKinds().size(); ++place) {
-    const EventKind& kind = eventKinds()[place];
-    if (kind.participle.empty() || !kind.fits(fact)) continue;
-    const bool isOthers = kind.voice == Voice::Suffers || seen.actor.empty();
-    const ServerSet other =
-        first((seen.others & named).empty() ? seen.others : seen.others & named);
-    const auto* redirect = fact.as<trace::ClientRedirected>();  // it names the leader, too
-    const ServerSet subject = redirect   ? ServerSet{redirect->server}
-                              : isOthers ? other
-                                         : seen.actor;
-    if (subject.empty() || !seen.hasParties({.agent = subject}, kind.voice)) continue;
-    const bool hasThing = asked.thing && kind.participle.contains("$thing") &&
-                          seen.hasDetails({.thing = asked.thing});
-    evidence.hasSeenThing |= hasThing;
-    const int nearness = (seen.isTurn() ? 3 : 0) + ((subject & named).empty() ? 0 : 2) +
-                         ((other & named).empty() ? 0 : 1) + (hasThing ? 3 : 0) +
-                         ((subject & subjectOf(asked, Voice::Does)).empty() ? 0 : 2) +
-                         (asked.term == fact.term ? 2 : 0) +
-                         (asked.until && fact.time <= *asked.until ? 1 : 0);
-    Sighting& kept = evidence.sightings[{place, *subject.begin()}];
-    if (nearness < kept.nearness) continue;
-    const bool isOfAll = fact.is<trace::Partitioned, trace::Healed, trace::PropertyViolated>();
-    kept = {{.kinds = {place},
-             .agent = isOfAll ? ServerSet{} : subject,
-             .patient = isOthers ? seen.actor : other,
-             .thing = hasThing ? asked.thing : std::nullopt,
-             .until = fact.time},
-            nearness};
-  }
 }
 
 void Witness::noteForSummaries(const Seen& seen, Evidence& evidence) const {
@@ -343,7 +297,6 @@ void Witness::noteForSummaries(const Seen& seen, Evidence& evidence) const {
 void Witness::note(const Seen& seen, Evidence& evidence) const {
   const Occurred& asked = evidence.question;
   const trace::Fact& fact = seen.fact;
-  if (!asked.question.empty()) noteForOffers(seen, evidence);
   if (asked.until && fact.time > *asked.until) return;
   noteForSummaries(seen, evidence);
   const auto keep = [&](std::optional<Testimony>& kept, std::optional<std::uint16_t> kind) {

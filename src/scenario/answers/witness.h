@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "scenario/answers/causes.h"
+#include "scenario/answers/chronicle.h"
 #include "scenario/answers/elections.h"
 #include "scenario/language/condition.h"
 #include "trace/narrator.h"
@@ -19,12 +20,6 @@ struct Testimony {
   std::string deed;                        // "A steps down from leader to follower"
   std::vector<std::string> causes;         // sentences, the story's reason first
   std::optional<std::uint16_t> kind = {};  // its place in eventKinds(), if the question names it
-};
-
-// An event that another question could ask about.
-struct Sighting {
-  Occurred event = {};  // that question
-  int nearness = 0;     // to the servers, the entry, the term and the time that were asked about
 };
 
 // What a run has shown of one question so far.
@@ -42,8 +37,6 @@ struct Evidence {
   std::string retried = {};                    // that command
   std::map<ServerId, Time> firstApplied = {};  // the entry of the question
   std::map<ServerId, Time> restarted = {};     // after that
-  bool hasSeenThing = false;                   // a log has had the entry of the question
-  std::map<std::pair<std::uint16_t, ServerId>, Sighting> sightings = {};  // by kind and subject
 };
 
 // A value. Its memory does not grow with the length of the run.
@@ -53,6 +46,7 @@ class Witness final : public trace::Observers<Witness>, private trace::FactSink 
 
   // Null if it was not given this question.
   const Evidence* about(const Occurred& question) const;
+  const Chronicle& chronicle() const { return chronicle_; }
   // Adds a fact of the scenario or of the checkers.
   void tell(Time time, trace::What what, std::string reason);
 
@@ -75,12 +69,12 @@ class Witness final : public trace::Observers<Witness>, private trace::FactSink 
   void told(const trace::Fact&) override;
   void note(const Seen&, Evidence&) const;
   void noteForSummaries(const Seen&, Evidence&) const;
-  static void noteForOffers(const Seen&, Evidence&);
 
   trace::Names names_;
   trace::Narrator narrator_;
   std::vector<Evidence> evidence_ = {};
   Causes causes_;
+  Chronicle chronicle_;
   std::map<ServerId, Known> known_ = {};  // before the present step
   const trace::Step* step_ = nullptr;     // during stepped()
 };

@@ -195,9 +195,10 @@ struct QuestionReading {
   enum class Summary : std::uint8_t { None, LostElection, Applications, Progress, TwoLeaders };
   Summary summary = Summary::None;
   std::vector<std::string> unread = {};  // the words that have no part in the search
-  // Of all its words, also unread and misspelt ones. They choose the questions to offer.
+  // Of all its words, also unread ones.
   std::vector<std::string_view> topics = {};
   ServerSet servers = {};
+  bool isOfPresent = false;  // by its tense
 };
 
 // A question about an event at any time so far: "Why did A step down?" (event_question.h). Only
@@ -234,7 +235,7 @@ struct Condition {
   What what;
   // The sentence has a "not", which applies to each of its servers.
   bool negated = false;
-  // Of a state that a question asks about: its words, to offer other questions.
+  // Of a state that a question asks about: its words.
   std::optional<Occurred> wording = {};
 
   // By meaning, not by position.

@@ -1,6 +1,7 @@
 #include "scenario/language/event_question.h"
 
 #include <algorithm>
+#include <iterator>
 #include <ranges>
 #include <set>
 #include <string>
@@ -34,6 +35,16 @@ class Reader {
     const ServerSet subject = subject_;
     event.agent = event.passive ? byAgent_ : subject;
     event.patient = event.passive ? subject | object_ : object_ | byAgent_;
+  }
+
+  bool hasPresentTense() const {
+    return words.size() > 1 && isAmong("is are do does has have can", words[1]);
+  }
+  // "Why is the commit index 0?" has no verb but "is", so it asks about a state.
+  bool namesNoDeed() const {
+    const auto isDeed = [](const std::string& word) { return word.ends_with("ing"); };
+    return words.size() > 1 && isAmong("is are", words[1]) && !event.passive &&
+           std::ranges::none_of(words, isDeed);
   }
 
   Occurred event;
@@ -187,7 +198,8 @@ class Reader {
     if (isDenied && word.ends_with("nt")) word.resize(word.size() - 2);
     if (isDenied && isAmong("ca wo", word)) word = "can";
     noteGrammar(word);
-    if (looksLikeName(written) && !words.empty() && !isKnown(word)) stranger = written;
+    if (looksLikeName(written) && !words.empty() && !isKnown(word) && !isKey(written))
+      stranger = written;
     if (word == "no-op" || word == "noop") thing().noop = true;
     for (const std::string_view name : messagesCalled(word)) event.messages.push_back(name);
     // "get" is a verb of its own only before a noun: "get a vote", but "get elected".
@@ -207,6 +219,10 @@ class Reader {
   bool isKnown(const std::string& word) const {
     return isFiller(word) || topicsAt({&word, 1}).words != 0 ||
            std::ranges::count(cast_.named, word) != 0 || isAmong("raft i", word);
+  }
+  bool isKey(std::string_view word) const {
+    return word.starts_with("Set") || cast_.commands.keyInOtherCase(word) ||
+           cast_.commands.keyInOtherCase(lowered(word));
   }
   static bool isParticiple(std::string_view word) {
     return word.ends_with("ed") ||
@@ -340,11 +356,7 @@ Occurred wordingOf(std::string_view text, const Cast& cast) {
     topics.merge(topicsOf(clause->words).topics);
     std::string known;
     for (const std::string_view topic : topics) known += filled("{} ", topic);
-    for (const std::string& word : unreadAmong(clause->words, known)) {
-      out.reading.unread.push_back(word);
-      const Topics near = topicsNear(word);
-      topics.insert(near.names.begin(), near.names.end());
-    }
+    std::ranges::move(unreadAmong(clause->words, known), std::back_inserter(out.reading.unread));
   }
   out.reading.topics.assign(topics.begin(), topics.end());
   return out;
@@ -375,6 +387,10 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
     return Wrong("{}", parseTarget(read.stranger, cast).wrong);
   }
   if (summary == Summary::None && (score == 0 || (isVague && asked.hasUnknownWord))) return {};
+  // A command with no more than weak topics, as in "Why is SetX=1 stuck?", asks for its state.
+  const bool isOfCommand = isVague && event.thing && event.thing->command &&
+                           !asked.topics.contains("happen") && !asked.topics.contains("client");
+  if (summary == Summary::None && (read.namesNoDeed() || isOfCommand)) return {};
   if (kinds.score == score) event.kinds = kinds.kinds;
   if (obstacles.score == score) event.obstacles = obstacles.kinds;
   event.question = std::string(text) + "?";
@@ -387,7 +403,8 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   unread.insert(unread.end(), event.reading.unread.begin(), event.reading.unread.end());
   if (!read.rest.empty()) unread.emplace_back(read.rest);
   const QuestionReading whole = wordingOf(text, cast).reading;
-  event.reading = {summary, unread, whole.topics, whole.servers};
+  const bool isOfPresent = read.hasPresentTense() && !event.until && !event.term;
+  event.reading = {summary, unread, whole.topics, whole.servers, isOfPresent};
   const Condition condition{
       .at = {}, .text = event.question, .what = event, .negated = asked.topics.contains("not")};
   return {EventQuestion{condition, isVague}};

@@ -214,23 +214,6 @@ Topics topicsAt(std::span<const std::string> words) {
   return best;
 }
 
-Topics topicsNear(std::string_view word) {
-  if (word.size() <= 4) return {};  // "same" is no slip for "save"
-  std::vector<std::string> known;
-  for (const auto topics :
-       {std::span<const Topic>(strongTopics), std::span<const Topic>(weakTopics)}) {
-    for (const Topic& topic : topics) {
-      for (const std::string_view phrase : partsOf(topic.phrases, ',')) {
-        if (phrase.contains(' ') || !word.starts_with(phrase[0])) continue;
-        known.emplace_back(phrase);
-        known.push_back(std::string(phrase) + (phrase.ends_with('e') ? "d" : "ed"));
-      }
-    }
-  }
-  const std::optional<std::string> near = nearest(word, known);
-  return near ? topicsAt({&*near, 1}) : Topics();
-}
-
 std::vector<std::string> unreadAmong(std::span<const std::string> words, std::string_view used) {
   // These go with the verb of nearly any event, or the reader has narrowed the search by them.
   constexpr std::string_view implied =

@@ -16,9 +16,6 @@ struct Topics {
 // The longest known phrase at the beginning of `words`, in any inflection. Requires small letters.
 Topics topicsAt(std::span<const std::string> words);
 
-// The topics of the known word that is most like this unknown one, if there is one.
-Topics topicsNear(std::string_view word);
-
 // A weak topic, such as `leader` or `entry`, occurs in questions about nearly anything. It decides
 // only where the question has no other.
 bool isWeakTopic(std::string_view name);

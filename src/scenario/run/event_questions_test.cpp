@@ -179,7 +179,7 @@ TEST(EventQuestion, GetsTheCauseAndNotWhatFollowedIt) {
   expectAnswers("leadership/check-quorum", {{"Why did E time out?", "241.233 ms", "partitioned"}});
   expectAnswers(
       "challenge/4-crash-and-split-vote",
-      {{"Why is A a follower after restarting?", "", "Why has A restarted by 373.09 ms?"},
+      {{"Why is A a follower after restarting?", "", "A restarts as a follower"},
        {"Why has A restarted by 373.09 ms?", "373.09 ms", "each server starts as a follower"}});
 }
 
@@ -196,12 +196,12 @@ TEST(EventQuestion, IsNotTakenForASimilarOne) {
                 {{"Why did A refuse the client's command?", "", "ms, A refuses"}});
 }
 
-TEST(EventQuestion, ThatOneEventDoesNotSettleGetsAnOffer) {
+TEST(EventQuestion, ThatOneEventDoesNotSettleGetsItsSequel) {
   expectAnswers("course/08-the-election-restriction",
-                {{"Why can't C become the leader?", "", "Why did C not win term 4?"},
-                 {"Why did B win although C was first?", "", "Why did C not win term 4?"}});
+                {{"Why can't C become the leader?", "", "C did not win term 4"},
+                 {"Why did B win although C was first?", "", "C did not win term 4"}});
   expectAnswers("course/06-a-leader-loses-an-entry",
-                {{"What happened to SetX=11?", "", "Why was SetX=11 not committed?"}});
+                {{"What happened to SetX=11?", "", "Entry 2^1 (SetX=11) is on A"}});
 }
 
 Explanation explained(const std::string& question, const Scenario& scenario) {
@@ -232,33 +232,29 @@ TEST(EventQuestion, AboutWhatStaysAsItIs) {
                  {"Why doesn't C get heartbeats?", "68.973 ms, A uses", "remove C"}});
 }
 
-TEST(EventQuestion, WithUnreadWordsIsOfferedTheGuessAndTheFaults) {
-  expectAnswers(
-      "membership/leader-removed",
-      {{"Why doesn't A run for election again?", "1730.261 ms, the question has no answer",
-        "answers: Why has A not started an election?"},
-       {"Why has A not started an election?", "322.292 ms, A steps down", "no vote"},
-       {"Why did the config change take so long to commit?", "", "Why has C crashed"}});
-  expectAnswers("leadership/transfer-that-times-out",
-                {{"Why is C missing entries?", "", "Why has C been paused"}});
+TEST(EventQuestion, WithUnreadWordsGetsTheStateOfItsServers) {
+  expectAnswers("membership/leader-removed",
+                {{"Why doesn't A run for election again?", "1730.261 ms, this is the state of A",
+                  "A is no longer a member"},
+                 {"Why has A not started an election?", "322.292 ms, A steps down", "no vote"}});
   expectAnswers("course/05-catching-up",
                 {{"Why didn't C start an election?", "40 ms, C crashes", "scenario"}});
   expectAnswers("reads/stale-read-refused",
-                {{"Why isn't the read in the log?", "", "has no answer"}});
+                {{"Why isn't the read in the log?", "", "this is the state of the cluster"}});
 }
 
 TEST(EventQuestion, AboutOpeningASession) {
   expectAnswers("clients/session-expired",
-                {{"Why the odd redirect?", "", "Why has C redirected a client by 200 ms?"},
+                {{"Why the odd redirect?", "", "C refuses a command and names A"},
                  {"Why has A answered an entry by 366 ms?", "366 ms", "Here, it closes session 4"},
                  {"Why was put x 2 rejected?", "", "no such session"},
                  {"Why was put x 2 not applied?", "", "no such session"},
-                 {"How often was the command applied?", "", "has no answer"}});
+                 {"How often was the command applied?", "", "the state of the cluster"}});
 }
 
 TEST(EventQuestion, AboutARestartDeniesNothing) {
   expectAnswers("disks/torn-tail",
-                {{"Why does B still have SetX=2 after the crash?", "", "has no answer"},
+                {{"Why does B still have SetX=2 after the crash?", "", "state of SetX=2 and B"},
                  {"Why does B apply SetX=1 twice?", "", "B had also applied it at 178 ms"}});
 }
 
@@ -268,17 +264,10 @@ TEST(EventQuestion, NamesWhatTheServerWaitedFor) {
   expectAnswers("reads/stale-read-refused", {{"Why can C answer the read?", "", "majority"}});
 }
 
-TEST(EventQuestion, IsNotOfferedAgain) {
-  const std::string question = "Why was SetX=11 not committed?";
-  const auto offers = explained(question, shipped("course/06-a-leader-loses-an-entry")).offers;
-  EXPECT_FALSE(offers.empty());
-  EXPECT_EQ(std::ranges::count(offers, question), 0);
-}
-
 TEST(EventQuestion, IsNotUnderstoodByHalves) {
   const Scenario scenario = shipped("snapshots/leader-lost-midway");
-  EXPECT_THAT(explained("Why did C throw away A's snapshot?", scenario).understood,
-              HasSubstr("Not understood: 'snapshot'"));
+  EXPECT_EQ(explained("Why did C throw away A's snapshot?", scenario).verdict,
+            "this is the state of A and C");
 }
 
 TEST(EventQuestion, DeniesNothingWhileWordsRemain) {
@@ -286,23 +275,22 @@ TEST(EventQuestion, DeniesNothingWhileWordsRemain) {
   EXPECT_EQ(explained("why did C die", scenario).understood, "Understood as: Why has C crashed?");
   for (const std::string rest : {"quietly", "twice", "after B won"}) {
     const Explanation is = explained("why did C die " + rest, scenario);
-    EXPECT_FALSE(is.isAnswered);
-    EXPECT_EQ(is.understood, "Not understood: '" + rest + "'.");
+    EXPECT_THAT(is.verdict, StartsWith("this is the state of"));
+    EXPECT_EQ(is.understood, "");
   }
 }
 
-TEST(EventQuestion, EachOfferIsAnsweredAsPrinted) {
-  for (const char* name :
-       {"challenge/4-crash-and-split-vote", "paper/figure-8-d", "clients/retried-command"}) {
-    const Scenario scenario = shipped(name);
-    for (const char* question : {"Why is the sky blue?", "why was entry 2 comitted"}) {
-      const std::vector<std::string> offers = explained(question, scenario).offers;
-      EXPECT_FALSE(offers.empty()) << name << ": " << question;
-      for (const std::string& offer : offers) {
-        const Explanation is = explained(offer, scenario);
-        EXPECT_TRUE(is.holds && !is.understood.contains("Not understood")) << name << ": " << offer;
-      }
-    }
+TEST(EventQuestion, OnlyWithoutAnAnswerGetsOffersWhichHaveOne) {
+  const Scenario scenario = shipped("challenge/2-log-replication");
+  for (const char* question : {"why", "why A", "why was entry 1 comitted", "Why did B crash?"})
+    EXPECT_THAT(explained(question, scenario).offers, testing::IsEmpty()) << question;
+  const Explanation unknown = explained("Why is the sky blue?", scenario);
+  EXPECT_FALSE(unknown.isAnswered);
+  ASSERT_EQ(unknown.offers.size(), 3U);
+  EXPECT_EQ(unknown.answer.back(), "3. " + unknown.offers.back());
+  for (const std::string& offer : unknown.offers) {
+    const Explanation is = explained(offer, scenario);
+    EXPECT_TRUE(is.holds && is.understood.starts_with("Understood as")) << offer;
   }
 }
 

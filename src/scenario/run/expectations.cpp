@@ -66,7 +66,8 @@ void Run::answer(const AskWhy& question) {
     if (condition.what.is<Occurred>())
       answer = filled("At {}, {}.", trace::text(is.time), is.verdict);
     const auto* asked = condition.what.as<Occurred>();
-    if (asked && !asked->reading.unread.empty()) answer = filled("{} {}", is.understood, answer);
+    if (asked && !asked->reading.unread.empty() && !is.understood.empty())
+      answer = filled("{} {}", is.understood, answer);
     // The reader of a story cannot ask: leave out the offers and the line above them.
     if (!is.offers.empty()) is.answer.resize(is.answer.size() - is.offers.size() - 1);
     for (const std::string& sentence : is.answer) answer += (answer.empty() ? "" : " ") + sentence;

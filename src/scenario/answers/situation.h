@@ -1,0 +1,21 @@
+// Explains the present state of a cluster, back to the faults that have caused it. This answers a
+// bare `why`, and any question that the reader has not understood.
+#pragma once
+#include "scenario/answers/evaluate.h"
+
+namespace raft::scenario {
+
+// All of these require a scene with a witness.
+
+// Of the servers and the command that the question names: each server's role, term, vote, log and
+// commit index. If it names none: whatever is unusual.
+Explanation situationOf(const Occurred& asked, const Scene& scene);
+// Adds how the cluster came to the state that `out` explains.
+void addPast(const Condition& state, const Occurred& asked, const Scene& scene, Explanation& out);
+// Adds what became of the command that the question names, and the recent elections that its
+// servers lost. Requires that the witness was given the question.
+void addSequel(const Occurred& asked, const Scene& scene, Explanation& out);
+// Adds what hinders the cluster now, unless `out` has told it.
+void addFaultsInForce(const Scene& scene, Explanation& out);
+
+}  // namespace raft::scenario
