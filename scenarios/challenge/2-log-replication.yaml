@@ -4,8 +4,8 @@ about: |
   First it appends the command to its log, as the entry with index 1 and term 1, and sends the entry
   to the others.
 
-  The entry is committed once a majority has stored it during its own term, 1: every later leader
-  will have it. Only then do the servers apply it to their state machines, so that x is 10 on each.
+  A commits the entry once it hears that a majority has stored it: every later leader will have it.
+  A server that knows it to be committed applies it to its state machine, so that x is 10 on each.
 
 servers: [A, B, C]
 first election timeout: {A: 10 ms}

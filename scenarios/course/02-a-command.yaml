@@ -3,7 +3,7 @@ about: |
   A leads, and a client has just sent it a command, SetX=10. A has appended it to its log and is
   sending it to B and C.
 
-  Once a majority has stored the entry, A commits it: every later leader will have it. Only then do
+  Once A hears that a majority has the entry, it commits it: every later leader has it. Only then do
   the servers apply the command.
 servers: [A, B, C]
 no-op: off
