@@ -47,22 +47,27 @@ inline constexpr const char* demoExamples = R"(
 inline constexpr const char* playExamples = R"(
   raftlab play                              three servers, and a prompt
   raftlab play --servers 5 --seed 7         five, with other timeouts
+  raftlab play game.yaml                    resume a saved game
   echo SetX=10 | raftlab play               from a pipe; exits with 2 if it rejects a line
 )";
 
 // Also the answer to `help` in a game.
 inline constexpr const char* playActions = R"(
   SetX=10, send TEXT      send a command to the leader, or: SetX=10 to A
+  get X                   the value of X at each server
   stop A, stop leader     crash servers; they keep their disks
   start A, start all      restart servers
-  partition A B | C       split the network
-  heal                    end the partition
+  pause A, resume A       freeze a server, and let it go on
+  partition A B | C       split the network; isolate A cuts off one server
+  cut A B, mend A B       break one link, and repair it
+  heal                    repair the whole network
   timeout B               let a server start an election now
   wait 500ms              let time pass
-  status                  roles, terms, votes, commit indexes and logs
+  status                  roles, terms, votes, commit indexes, values and logs
+  why, why A              explain what is unusual, or all about one server
   why is A not leader?    ask about the cluster, or about what has happened
   undo                    take back the last move
-  save game.yaml          write the game as a scenario
+  save FILE, load FILE    write the game as a scenario, and resume it
   help, quit              this list; the end of the game
 
 Type these actions at the prompt. Those on one line happen together, as in this
@@ -202,6 +207,7 @@ counter and set (add, read), mutex (acquire, release), fifo-queue and unordered-
 Exit codes: 0 linearizable, 1 not, 2 a bad file or flag, 3 unknown.)";
 
 inline constexpr const char* whyExamples = R"(
+  raftlab why my.yaml                       what is unusual at the end of the run
   raftlab why my.yaml "there is a leader"   why there is one, or none, at the end of the run
   raftlab why my.yaml --at 300ms "entry 3 is committed"
   raftlab why challenge/3-leader-failure --at 100ms B is leader

@@ -71,6 +71,7 @@ void addRun(CLI::App& run, Options& options) {
 }
 
 void addPlay(CLI::App& play, Options& options) {
+  addOption(play, "file", "FILE", options.files, "A saved game to resume")->expected(0, 1);
   const auto parseServers = [](const std::string& text) { return parseBound(1, 9, text); };
   addOption<std::uint32_t>(play, "--servers", "N", options.servers, parseServers,
                            "The number of servers, 1 to 9 (default: 3)");

@@ -44,6 +44,10 @@ class Network {
   bool isUp(ServerId from, ServerId to) const {
     return link(from, to).up && together_[from.value - 1].contains(to);
   }
+  // The servers that share a group of the partition with this one, and itself.
+  ServerSet groupOf(ServerId server) const {
+    return together_[server.value - 1] | ServerSet{server};
+  }
   // Cuts the links between servers without a common group, in place of an earlier partition. A
   // server may be in several groups (a bridge) or in none (alone).
   void partition(const std::vector<ServerSet>& groups);

@@ -1,8 +1,12 @@
 #include "cli/game/game.h"
 
+#include <deque>
 #include <tuple>
 
+#include "cli/game/move.h"
+#include "cli/game/outcome.h"
 #include "cli/tell.h"
+#include "scenario/language/print.h"
 #include "scenario/yaml.h"
 #include "trace/story.h"
 
@@ -47,10 +51,21 @@ void performSteps(scenario::Run& run, trace::Narrator* narrator) {
   while (!run.done() && run.stepsDone() < run.scenario().steps.size()) run.advance(narrator);
 }
 
-const char* roleText(const sim::World& world, ServerId id) {
-  if (!world.isUp(id)) return "stopped";
-  if (world.server(id).isLeader()) return "leader";
-  return world.server(id).is<Candidate>() ? "candidate" : "follower";
+// The lines below `steps:`, with plain line ends and without comments.
+std::vector<std::string> stepLines(std::string_view saved) {
+  std::vector<std::string> lines;
+  bool isInSteps = false;
+  while (!saved.empty()) {
+    const std::string_view line = saved.substr(0, saved.find_first_of("\r\n"));
+    saved.remove_prefix(std::min(saved.size(), line.size() + 1));
+    if (text::trimmed(line).empty() || text::trimmed(line).starts_with('#')) continue;
+    if (isInSteps && line.starts_with(' ')) {
+      lines.push_back(std::string(line) + "\n");
+    } else {
+      isInSteps = line.starts_with("steps:");
+    }
+  }
+  return lines;
 }
 
 }  // namespace
@@ -59,17 +74,17 @@ const char* roleText(const sim::World& world, ServerId id) {
 struct Game::Playback {
   Playback(const std::string& yaml, const Options& options)
       : played(readValid(yaml)),
-        run(played, options.run),
+        run(played),
         story({.names = run.names(),
-               .servers = options.servers,
+               .servers = run.world().size(),
                .width = options.width,
                .colour = options.colour,
                .ascii = options.ascii,
                .details = options.details},
               page),
         shortened(story),
-        narrator(shortened, run.names()) {
-    if (options.details) narrator.tellTo(story);
+        scorer(options.details ? static_cast<trace::FactSink&>(story) : shortened),
+        narrator(scorer, run.names()) {
     run.advance(&narrator);  // starts the servers
   }
 
@@ -87,34 +102,47 @@ struct Game::Playback {
   std::string page;
   trace::Story story;
   WithoutAsides shortened;
+  Scorer scorer;
   trace::Narrator narrator;
 };
 
 Game::Game(const Options& options) : options_(options) {
-  const Playback start(yamlOf({.until = longestSettling}), options_);
-  history_.push_back({.until = settledAt(start.run.world())});
+  Script first{options.servers, options.run.seed.value_or(1), "", longestSettling};
+  first.until = settledAt(Playback(yamlOf(first), options_).run.world());
+  history_.push_back(first);
   playback_ = std::make_unique<Playback>(yaml(), options_);
-  playback_->playUntil(history_.back().until);
+  playback_->playUntil(now());
 }
 
 Game::~Game() = default;
 
-std::string Game::make(const Move& move) {
+// A copy of the run tries the move. Its reasons speak of the cluster, not of lines in a file.
+std::string Game::make(std::span<const Clause> actions) {
+  if (run().done()) return "the game is over, since a property of Raft is violated: expected undo";
   Script next = history_.back();
-  for (const std::string& action : move.actions) {
-    next.steps += fmt::format("  - at: {}\n    {}\n", scenario::durationText(next.until), action);
-  }
-  // A copy of the run tries the move. Its reasons speak of the cluster, not of lines in a file.
-  const scenario::Read read =
-      scenario::readYaml(yamlOf(next), scenario::Contradictions::AreLeftToTheRun);
-  if (!read.scenario) return read.mistakes.front().message;
   scenario::Run trial = run();
-  trial.goOnWith(*read.scenario);
-  performSteps(trial, nullptr);
-  const scenario::Result result = trial.result();
-  if (!result.failures.empty()) return result.failures.front().instead;
-
-  next.until = move.wait ? next.until + *move.wait : settledAt(trial.world());
+  std::deque<scenario::Read> reads;  // the trial refers to them
+  for (const Clause& action : actions) {
+    if (action.verb == Verb::Wait) break;
+    const auto [steps, wrong] = stepsOf(action, trial);
+    if (!steps) return wrong;
+    for (const std::string& step : *steps)
+      next.steps += fmt::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
+    const scenario::Read& read = reads.emplace_back(
+        scenario::readYaml(yamlOf(next), scenario::Contradictions::AreLeftToTheRun));
+    if (!read.scenario) return read.mistakes.front().message;
+    trial.goOnWith(*read.scenario);
+    performSteps(trial, nullptr);
+    const scenario::Result result = trial.result();
+    if (!result.failures.empty()) return result.failures.front().instead;
+  }
+  if (actions.back().verb == Verb::Wait) {
+    const auto [time, wrong] = parseWait(actions.back().rest);
+    if (!time) return wrong;
+    next.until = now() + *time;
+  } else {
+    next.until = std::max(now(), settledAt(trial.world()));
+  }
   scenario::Read saved = scenario::readYaml(yamlOf(next));  // as strictly as `raftlab run`
   if (!saved.scenario) return saved.mistakes.front().message;
   playback_->played = std::move(*saved.scenario);
@@ -123,41 +151,70 @@ std::string Game::make(const Move& move) {
   return {};
 }
 
+std::string Game::load(const std::string& saved) {
+  const scenario::Read read = scenario::readYaml(saved);
+  if (!read.scenario) {
+    const auto& first = read.mistakes.front();
+    return fmt::format("line {}: {}", first.at.line, first.message);
+  }
+  const scenario::Scenario& given = *read.scenario;
+  std::vector<Script> moves;
+  Script script{given.world.servers, given.world.seed};
+  std::size_t steps = 0;
+  for (const std::string& line : stepLines(saved)) {
+    if (line.starts_with("  - at:") && steps < given.steps.size()) {
+      script.until = given.steps[steps++].time.value_or(Time(0));
+      if (moves.empty() || moves.back().until != script.until) moves.push_back(script);
+    }
+    script.steps += line;
+  }
+  script.until = given.until.value_or(Time(0));
+  moves.push_back(script);
+  const std::optional<scenario::Scenario> same = scenario::readYaml(yamlOf(script)).scenario;
+  constexpr Duration longestGame = std::chrono::hours(1);
+  if (!same || textOf(*same) != textOf(given) || steps != given.steps.size() ||
+      script.servers > 9 || script.until > Time(0) + longestGame)
+    return "is no game of at most an hour as `save` writes it; `raftlab run` plays any scenario";
+  scenario::Run trial(given);
+  performSteps(trial, nullptr);
+  if (const scenario::Result result = trial.result(); !result.failures.empty())
+    return fmt::format("line {}: {}", result.failures[0].at.line, result.failures[0].instead);
+  history_ = std::move(moves);
+  replay();
+  return {};
+}
+
 bool Game::undo() {
   if (history_.size() == 1) return false;
   history_.pop_back();
-  playback_ = std::make_unique<Playback>(yaml(), options_);
-  playback_->playUntil(history_.back().until);
-  playback_->page.clear();
+  replay();
   return true;
+}
+
+void Game::replay() {
+  playback_ = std::make_unique<Playback>(yaml(), options_);
+  playback_->playUntil(now());
+  takeStory();
+  takeOutcome();
 }
 
 std::string Game::takeStory() { return std::exchange(playback_->page, {}); }
 
-const scenario::Run& Game::run() const { return playback_->run; }
+std::string Game::takeOutcome() { return playback_->scorer.takeOutcome(run()); }
 
-std::string Game::status() const {
-  const sim::World& world = run().world();
-  std::string out = fmt::format("At {}:\n  server  role       term  voted for  commit index  log\n",
-                                scenario::durationText(history_.back().until));
-  for (const ServerId id : ServerSet::firstServers(world.size())) {
-    const Server& server = world.server(id);
-    const Entries entries = server.log.from(1);
-    out += fmt::format("  {:<6}  {:<9}  {:<4}  {:<9}  {:<12}  {}\n", run().names().of(id),
-                       roleText(world, id), server.currentTerm.value,
-                       run().names().of(server.votedFor),
-                       world.isUp(id) ? std::to_string(server.commitIndex.value) : "-",
-                       entries.empty() ? "empty" : trace::entriesInFull(1, entries, 10));
-  }
-  return out;
+scenario::Explanation Game::why(const scenario::Condition& asked) const {
+  scenario::Run again(playback_->played, {.followed = &asked});
+  again.finish();
+  return again.why(asked);
 }
 
+const scenario::Run& Game::run() const { return playback_->run; }
+
 // As in the demo, the first command has index 1, and messages that leave together arrive together.
-std::string Game::yamlOf(const Script& script) const {
+std::string Game::yamlOf(const Script& script) {
   return fmt::format("{}servers: {}\nseed: {}\nno-op: off\nnetwork: 2 ms\n{}{}until: {}\n",
-                     titleLine, options_.servers, options_.run.seed.value_or(1),
-                     script.steps.empty() ? "" : "steps:\n", script.steps,
-                     scenario::durationText(script.until));
+                     titleLine, script.servers, script.seed, script.steps.empty() ? "" : "steps:\n",
+                     script.steps, scenario::durationText(script.until));
 }
 
 }  // namespace raft::cli::game

@@ -1,11 +1,13 @@
 // A game of `raftlab play`: the text of a scenario that grows with each move, and its run.
 #pragma once
+#include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "cli/game/move.h"
+#include "cli/game/line.h"
 #include "cli/options.h"
 
 namespace raft::cli::game {
@@ -13,33 +15,44 @@ namespace raft::cli::game {
 // The first line of each saved game.
 inline constexpr std::string_view titleLine = "title: A game of raftlab play\n";
 
+// Each function that returns a text returns why it is impossible, and then changes nothing. On
+// success, the text is empty.
 class Game {
  public:
   // Runs until the first leader is elected. `options` must outlive the game.
   explicit Game(const Options& options);
   ~Game();
 
-  // Returns why the move is impossible, and then changes nothing. Otherwise returns an empty text.
-  std::string make(const Move& move);
+  // The actions happen at one moment. Only the last may be a wait. Without one, the cluster runs
+  // until it settles.
+  std::string make(std::span<const Clause> actions);
+  // Replaces the game by a saved one, whose moves can be undone, too.
+  std::string load(const std::string& saved);
   // Takes back the last move. Returns false if there is none.
   bool undo();
+  // Plays the game again in silence, so that its story follows changed options.
+  void replay();
 
-  // What has happened since the last call.
+  // What has happened since the last call, and its outcome in one line.
   std::string takeStory();
-  // A table with a line for each server.
-  std::string status() const;
+  std::string takeOutcome();
+  // The answer to a question, about the game up to now.
+  scenario::Explanation why(const scenario::Condition& asked) const;
+  Time now() const { return history_.back().until; }
   // The scenario that replays the game up to now.
   std::string yaml() const { return yamlOf(history_.back()); }
   const scenario::Run& run() const;
 
  private:
   struct Script {
+    std::uint32_t servers;
+    std::uint64_t seed;
     std::string steps = {};  // as lines of YAML
     Time until = {};
   };
   struct Playback;
 
-  std::string yamlOf(const Script& script) const;
+  static std::string yamlOf(const Script& script);
 
   const Options& options_;
   std::vector<Script> history_;  // after the first election, and after each move

@@ -1,147 +1,283 @@
 #include "cli/game/move.h"
 
 #include <algorithm>
-#include <map>
+#include <iterator>
 #include <sstream>
 
 #include <fmt/ranges.h>
 
+#include "cli/game/servers.h"
+#include "cli/game/writes.h"
 #include "cli/quantities.h"
-#include "scenario/language/parse.h"
+#include "raft/quorum.h"
+#include "scenario/language/event_question.h"
 #include "text/text.h"
 
 namespace raft::cli::game {
+namespace move {
 namespace {
 
+using scenario::isAmong;
+using scenario::lowered;
 using scenario::Parsed;
 using scenario::Wrong;
-using Words = std::vector<std::string>;
+using Steps = std::vector<std::string>;
 
 // `why` and `undo` play the whole game again, perhaps without optimisation.
 constexpr Duration longestWait = std::chrono::minutes(1);
 
-std::string lowerCase(std::string word) {
-  for (char& c : word) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return word;
+// The text with `|` in place of each of these, in any case.
+std::string withBars(std::string text, std::initializer_list<std::string_view> separators) {
+  for (const std::string_view each : separators) {
+    for (std::size_t at = 0; (at = lowered(text).find(each)) != std::string::npos;)
+      text.replace(at, each.size(), "|");
+  }
+  return text;
 }
 
-// A name, a number from 1, or a role.
-Parsed<std::string> parseServer(const std::string& typed, const Words& servers) {
-  const std::string word = lowerCase(typed);
-  for (std::size_t i = 0; i < servers.size(); ++i) {
-    if (word == lowerCase(servers[i]) || word == std::to_string(i + 1)) return {servers[i]};
-  }
-  if (word == "follower") return {"a follower"};
-  const Words roles = {"leader", "follower", "followers", "candidates", "others", "all"};
-  if (std::ranges::count(roles, word) != 0) return {word};
-  const std::string expected = fmt::format("{}, leader, follower or all", fmt::join(servers, ", "));
-  return Wrong("there is no server {}{}", text::quoted(typed),
-               text::suggestion(word, roles, expected));
-}
+struct Translator {
+  const scenario::Run& run;
+  const sim::World& world = run.world();
+  const ServerSet all = allServers(world);
+  const ServerSet running = runningServers(world);
+  const ServerSet up = those(all, [this](ServerId id) { return world.isUp(id); });
 
-Parsed<std::string> parseServers(std::string typed, const Words& servers) {
-  std::ranges::replace(typed, ',', ' ');
-  Words found;
-  std::istringstream in(typed);
-  for (std::string word, previous; in >> word; previous = word) {
-    const std::string lower = lowerCase(word);
-    if (lower == "and" || lower == "the" || lower == "server") continue;
-    if (previous == "a" && word == "follower") found.pop_back();  // an article, not server A
-    Parsed<std::string> server = parseServer(word, servers);
-    if (!server.value) return server;
-    found.push_back(*server.value);
+  std::string listOf(const ServerSet& servers) const {
+    Steps names;
+    for (const ServerId id : servers) names.push_back(run.names().of(id));
+    return fmt::format("[{}]", fmt::join(names, ", "));
   }
-  if (found.empty()) return Wrong("a server is missing: expected one such as A, or leader");
-  return {fmt::format("[{}]", fmt::join(found, ", "))};
-}
+  void add(const char* key, const ServerSet& servers, Steps& steps) const {
+    if (!servers.empty()) steps.push_back(fmt::format("{}: {}", key, listOf(servers)));
+  }
+  Parsed<Steps> onServers(const char* key, const std::string& typed, const ServerSet& able) const {
+    const Parsed<ServerSet> servers = parseServers(typed, able, run);
+    if (!servers.value) return Wrong("{}", servers.wrong);
+    return {Steps{fmt::format("{}: {}", key, listOf(*servers.value))}};
+  }
 
-Parsed<std::string> parsePartition(const std::string& typed, const Words& servers) {
-  Words groups;
-  std::istringstream in(typed.contains('|') ? typed + " " : typed + "|others");
-  for (std::string part; std::getline(in, part, '|');) {
-    Parsed<std::string> group = parseServers(part, servers);
-    if (!group.value) return group;
-    groups.push_back(*group.value);
+  // Servers.
+
+  // `reboots`: a running server crashes first. Roles mean those that are away, if there are any.
+  Parsed<Steps> start(const std::string& typed, bool reboots) const {
+    const ServerSet able = reboots && running == all ? all : all - running;
+    if (typed.empty() && running == all) return Wrong("no server is stopped or paused");
+    const Parsed<ServerSet> servers = parseServers(typed.empty() ? "all" : typed, able, run);
+    if (!servers.value) return Wrong("{}", servers.wrong);
+    const ServerSet paused = (*servers.value & up) - running;
+    Steps steps;
+    if (reboots) add("crash", *servers.value & running, steps);
+    add("restart", *servers.value - paused, steps);
+    add("resume", paused, steps);
+    return {steps};
   }
-  // The scenario language would advise a bridge, which a game does not have.
-  for (const std::string& name : servers) {
-    if (std::ranges::count_if(groups, [&](const auto& each) { return each.contains(name); }) > 1) {
-      return Wrong("{} is in two groups: expected each server once, as in: partition A | B C",
-                   name);
+  Parsed<Steps> timeOut(const std::string& typed) const {
+    const ServerSet able =
+        those(running, [&](ServerId id) { return !world.server(id).isLeader(); });
+    const bool namesNone = typed.empty() || isAmong("an the", lowered(typed));
+    return onServers("time out", namesNone ? "follower" : typed, able);
+  }
+
+  // The network.
+
+  Parsed<std::vector<ServerSet>> groupsIn(const std::string& typed) const {
+    std::vector<ServerSet> groups;
+    ServerSet left = all;
+    std::istringstream in(typed + " ");
+    for (std::string part; std::getline(in, part, '|');) {
+      const Parsed<ServerSet> group = parseServers(part, left, run);
+      if (!group.value) return Wrong("{}", group.wrong);
+      if (const ServerSet twice = *group.value - left; !twice.empty()) {
+        return Wrong("{} is in two groups: expected each server once, as in: partition A | B C",
+                     run.names().of(*twice.begin()));
+      }
+      left = left - groups.emplace_back(*group.value);
     }
+    return {groups};
   }
-  return {fmt::format("partition: [{}]", fmt::join(groups, ", "))};
-}
-
-// "SetX=10" or "SetX=10 to A". In free text, "to" may also be a word of the command.
-Parsed<std::string> parseProposal(const std::string& typed, const Words& servers, bool isFree) {
-  if (typed.empty()) return Wrong("`send` needs a command, such as: send hello");
-  if (const std::size_t to = typed.rfind(" to "); to != std::string::npos) {
-    Parsed<std::string> server =
-        parseServer(std::string(text::trimmed(std::string_view(typed).substr(to + 4))), servers);
-    if (server.value) {
-      return {fmt::format("propose: {{command: {}, to: {}}}", text::inQuotes(typed.substr(0, to)),
-                          *server.value)};
+  // The servers that no group has form one more.
+  std::string partitionInto(std::vector<ServerSet> groups) const {
+    ServerSet left = all;
+    for (const ServerSet& group : groups) left = left - group;
+    groups.push_back(left);
+    Steps lists;
+    for (const ServerSet& group : groups) {
+      if (!group.empty()) lists.push_back(listOf(group));
     }
-    if (!isFree) return server;
+    return lists.size() == 1 ? "heal: all" : fmt::format("partition: [{}]", fmt::join(lists, ", "));
   }
-  return {"propose: " + text::inQuotes(typed)};
-}
+  // The groups of the partition in force, with `servers` as a group of their own.
+  std::vector<ServerSet> groupsWith(const ServerSet& servers) const {
+    std::vector<ServerSet> groups = {servers};
+    for (const ServerId id : all - servers) {
+      const ServerSet its = world.network().groupOf(id) - servers;
+      if (*its.begin() == id) groups.push_back(its);
+    }
+    return groups;
+  }
+  Steps linksBetween(const ServerSet& from, const ServerSet& to, const char* arrow) const {
+    Steps links;
+    for (const ServerId one : from) {
+      for (const ServerId other : to)
+        links.push_back(fmt::format("{} {} {}", run.names().of(one), arrow, run.names().of(other)));
+    }
+    return links;
+  }
+  Parsed<Steps> separate(Verb verb, const std::string& typed) const {
+    const bool isOneWay = typed.contains("->") && !typed.contains("<->");
+    const std::string sides = withBars(typed, {" from ", "<->", "->", "-"});
+    const bool namesLinks =
+        verb == Verb::Cut || lowered(typed).contains(" from ") || typed.contains('>');
+    auto [groups, wrong] = groupsIn(withBars(
+        sides, {"/", " vs ", "} {", "}{", "}, {", "] [", "], [", ") (", ")(", "), (", "} and {"}));
+    if (!groups) return Wrong("{}", wrong);
+    const ServerSet first = groups->front();
+    if (verb == Verb::Cut && groups->size() == 1 && first.size() == 2)
+      groups = {{*first.begin()}, first - ServerSet{*first.begin()}};
+    if (groups->front() == all)
+      return Wrong("that leaves no server on the other side: expected groups such as A | B C");
+    if (groups->size() == 1 && verb != Verb::Partition)
+      return {Steps{partitionInto(groupsWith(first))}};
+    if (!namesLinks || groups->size() != 2) return {Steps{partitionInto(*groups)}};
+    if ((first | groups->back()) == all && !isOneWay && groups->front() == first)
+      return {Steps{partitionInto(*groups)}};
+    const Steps links = linksBetween(groups->front(), groups->back(), isOneWay ? "->" : "<->");
+    return {Steps{fmt::format("cut: [{}]", fmt::join(links, ", "))}};
+  }
+  // The cut links between these servers, in either direction.
+  Steps cutLinks(const ServerSet& some, const ServerSet& others) const {
+    Steps links;
+    for (const ServerId from : all) {
+      const ServerSet meant = (some.contains(from) ? others : ServerSet()) |
+                              (others.contains(from) ? some : ServerSet());
+      const auto isCut = [&](ServerId to) {
+        return to != from && !world.network().link(from, to).up;
+      };
+      std::ranges::move(linksBetween({from}, those(meant, isCut), "->"), std::back_inserter(links));
+    }
+    return links;
+  }
+  // Servers that are apart meet again. If they are together, they meet the others.
+  Parsed<Steps> mend(const std::string& typed) const {
+    std::string words = withBars(typed, {"<->", "->", "-"});
+    std::ranges::replace(words, '|', ' ');
+    const Parsed<ServerSet> named = parseServers(words, all, run);
+    if (!named.value && parseServers(words + " all", all, run).value) return {Steps{"heal: all"}};
+    if (!named.value) return Wrong("{}", named.wrong);
+    const ServerSet servers = *named.value;
+    if (servers == all) return {Steps{"heal: all"}};
+    ServerSet group;
+    for (const ServerId id : servers) group = group | world.network().groupOf(id);
+    const bool areApart = group != world.network().groupOf(*servers.begin());
+    Steps links = cutLinks(servers, servers);
+    Steps steps;
+    if (links.empty() && !areApart) {
+      links = cutLinks(servers, all);
+      const std::vector<ServerSet> groups = groupsWith(group);
+      if (group != all) {
+        steps.push_back(partitionInto(
+            groupsWith(group | *std::ranges::max_element(groups.begin() + 1, groups.end(), {},
+                                                         &ServerSet::size))));
+      }
+    }
+    if (areApart) steps.push_back(partitionInto(groupsWith(group)));
+    if (!links.empty())
+      steps.insert(steps.begin(), fmt::format("mend: [{}]", fmt::join(links, ", ")));
+    if (steps.empty()) return Wrong("all links of {} work already", run.names().of(servers));
+    return {steps};
+  }
 
-Parsed<std::string> parseAction(const std::string& typed, const Words& servers) {
-  const auto [verb, rest] = splitVerb(typed);
-  const std::map<std::string, std::string> keys = {{"stop", "crash"},      {"crash", "crash"},
-                                                   {"kill", "crash"},      {"start", "restart"},
-                                                   {"restart", "restart"}, {"timeout", "time out"}};
-  if (keys.contains(verb)) {
-    Parsed<std::string> targets = parseServers(rest, servers);
-    if (targets.value) targets.value->insert(0, keys.at(verb) + ": ");
-    return targets;
+  // "disk A stalls", "wipe A", "transfer to B", or a step as a scenario has it.
+  Parsed<Steps> otherStep(const std::string& typed) const {
+    const auto [key, rest] = splitWord(typed);
+    if (key.ends_with(':')) return {Steps{key + " " + rest}};
+    if (isAmong("suspect snapshot", key)) return onServers(key.c_str(), rest, all);
+    if (!isAmong("disk wipe transfer", key))
+      return Wrong("expected a step as in a scenario, such as: network: {}", "{loss: 20 %}");
+    const auto [server, fault] = splitWord(rest);
+    const Parsed<ServerSet> servers = parseServers(key == "disk" ? server : rest, all, run);
+    if (!servers.value) return Wrong("{}", servers.wrong);
+    Steps steps;
+    for (const ServerId id : *servers.value) {
+      const std::string name = run.names().of(id);
+      steps.push_back(key == "transfer"
+                          ? "transfer: " + name
+                          : fmt::format("disk: {{{}: {}}}", name,
+                                        text::inQuotes(key == "wipe" ? "is lost" : fault)));
+    }
+    return {steps};
   }
-  if (verb == "partition") return parsePartition(rest, servers);
-  if (verb == "send") return parseProposal(rest, servers, /*isFree=*/true);
-  if (verb == "heal" && (rest.empty() || rest == "all")) return {"heal: all"};
-  if (verb.contains('=')) {
-    const std::string wrong = scenario::unreadable(typed);
-    if (!wrong.empty()) return Wrong("{}", wrong);
-    return parseProposal(typed, servers, /*isFree=*/false);
+
+  // Commands.
+
+  // "SetX=10" or "SetX=10 to A". In free text, "to" may also be a word of the command.
+  Parsed<Steps> propose(std::string typed, bool mayBeFree) const {
+    if (typed.empty()) return Wrong("`send` needs a command, such as: send hello");
+    const auto isWrite = [&] {
+      const auto clauses = clausesOf(typed).value.value_or(std::vector<Clause>());
+      return !mayBeFree || typed.contains('=') ||
+             (!clauses.empty() && clauses[0].verb == Verb::Write);
+    };
+    std::string target;
+    for (const std::string_view word : {" to ", " on ", " at ", " via "}) {
+      const std::size_t at = lowered(typed).rfind(word);
+      if (at == std::string::npos || typed.find('"', at) != std::string::npos) continue;
+      const Parsed<ServerSet> server = parseServers(typed.substr(at + word.size()), running, run);
+      const bool hasValue = typed.substr(0, at).contains('=');
+      if (isWrite() && !hasValue && std::ranges::count(typed.substr(0, at), ' ') < 2)
+        continue;  // set x to 1
+      if (!server.value && !isWrite()) continue;
+      if (!server.value) return Wrong("{}", server.wrong);
+      if (server.value->size() > 1) return Wrong("a client sends a command to one server");
+      target = run.names().of(*server.value);
+      typed.resize(at);
+      break;
+    }
+    const Parsed<std::string> command = isWrite() ? parseWrite(typed, commandsOf(run.scenario()))
+                                                  : Parsed<std::string>{unquoted(typed)};
+    if (!command.value) return Wrong("{}", command.wrong);
+    const std::string quoted = text::inQuotes(*command.value);
+    return {Steps{target.empty()
+                      ? "propose: " + quoted
+                      : fmt::format("propose: {{command: {}, to: {}}}", quoted, target)}};
   }
-  if (verb.starts_with("set")) return Wrong("expected a command without blanks, such as SetX=10");
-  const Words verbs = {"send", "stop",   "start", "restart", "partition", "heal", "timeout",
-                       "wait", "status", "why",   "undo",    "save",      "help", "quit"};
-  if (std::ranges::count(verbs, verb) != 0) return Wrong("expected `{}` alone on its line", verb);
-  return Wrong("there is no action {}{}", text::quoted(verb),
-               text::suggestion(verb, verbs, "one such as SetX=10, stop leader or help"));
-}
+};
 
 }  // namespace
+}  // namespace move
 
-std::pair<std::string, std::string> splitVerb(std::string_view line) {
-  line = text::trimmed(line);
-  const std::string verb(line.substr(0, line.find_first_of(" \t")));
-  return {lowerCase(verb), std::string(text::trimmed(line.substr(verb.size())))};
+scenario::Parsed<std::vector<std::string>> stepsOf(const Clause& clause, const scenario::Run& run) {
+  const move::Translator to{run};
+  const auto& [verb, rest, isLater] = clause;
+  switch (verb) {
+    case Verb::Write:
+    case Verb::Send: return to.propose(rest, verb == Verb::Send);
+    case Verb::Stop: return to.onServers("crash", rest, to.up);
+    case Verb::Start:
+    case Verb::Restart: return to.start(rest, verb == Verb::Restart);
+    case Verb::Pause: return to.onServers("pause", rest, to.running);
+    case Verb::TimeOut: return to.timeOut(rest);
+    case Verb::Mend: return to.mend(rest);
+    case Verb::Step: return to.otherStep(rest);
+    default: return to.separate(verb, rest);
+  }
 }
 
-Parsed<Move> parseMove(std::string_view line, const Words& servers) {
-  if (!text::isUtf8(line)) return Wrong("the line has invalid bytes: expected UTF-8");
-  Move move;
-  std::istringstream in{std::string(line)};
-  for (std::string part; std::getline(in, part, ';');) {
-    const auto [verb, rest] = splitVerb(part);
-    if (verb.empty()) continue;
-    if (move.wait) return Wrong("expected `wait` at the end of its line");
-    if (verb == "wait") {
-      const Parsed<Duration> time = parseTime(rest.empty() ? "500ms" : rest);
-      if (!time.value) return Wrong("{}", time.wrong);
-      if (*time.value > longestWait) return Wrong("'{}' is too long: expected 1min at most", rest);
-      move.wait = time.value;
-      continue;
-    }
-    const Parsed<std::string> action = parseAction(std::string(text::trimmed(part)), servers);
-    if (!action.value) return Wrong("{}", action.wrong);
-    move.actions.push_back(*action.value);
+scenario::Parsed<Duration> parseWait(const std::string& typed) {
+  using namespace move;
+  auto [first, time] = splitWord(typed);
+  if (first != "for") time = typed;
+  time = lowered(time);
+  const std::size_t unit = std::min(time.size(), time.find_first_not_of("0123456789. "));
+  using Unit = std::pair<std::string_view, std::string_view>;
+  for (const auto& [word, sign] :
+       {Unit{"sec", "s"}, {"milli", "ms"}, {"msec", "ms"}, {"min", "min"}}) {
+    if (time.substr(unit).starts_with(word) && time.find(' ', unit) == time.npos)
+      time.replace(unit, time.npos, sign);
   }
-  return {move};
+  const Parsed<Duration> read = parseTime(time.empty() ? "500ms" : time);
+  if (read.value > longestWait) return Wrong("'{}' is too long: expected 1min at most", time);
+  return read;
 }
 
 }  // namespace raft::cli::game

@@ -1,25 +1,18 @@
-// Translates a line of `raftlab play` into the scenario language.
+// Translates an action of `raftlab play` into the scenario language.
 #pragma once
-#include <optional>
 #include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
-#include "scenario/language/words.h"
+#include "cli/game/line.h"
+#include "scenario/run/run.h"
 
 namespace raft::cli::game {
 
-struct Move {
-  std::vector<std::string> actions = {};  // at one moment, as YAML: "crash: [A]"
-  std::optional<Duration> wait = {};      // after them; absent: until the cluster settles
-};
+// The steps for the cluster as it is, each as a line of YAML: "crash: [A]". The run says later
+// whether they are possible. Requires a verb before Verb::Wait.
+scenario::Parsed<std::vector<std::string>> stepsOf(const Clause& clause, const scenario::Run& run);
 
-// The first word in lower case, and the rest as it is.
-std::pair<std::string, std::string> splitVerb(std::string_view line);
-
-// Reads actions that `;` separates. `servers` are the cluster's names. Does not check whether the
-// actions are possible.
-scenario::Parsed<Move> parseMove(std::string_view line, const std::vector<std::string>& servers);
+// The time after `wait`: "500ms", "for 2 seconds", or nothing.
+scenario::Parsed<Duration> parseWait(const std::string& typed);
 
 }  // namespace raft::cli::game

@@ -1,0 +1,201 @@
+#include "cli/game/board.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <vector>
+
+#include <fmt/ranges.h>
+
+#include "cli/game/servers.h"
+#include "raft/quorum.h"
+#include "scenario/yaml.h"
+#include "text/text.h"
+
+namespace raft::cli::game {
+namespace board {
+namespace {
+
+constexpr std::uint32_t longestCommand = 14;  // in a log's cell
+
+std::string padded(const std::string& text, std::uint32_t width) {
+  return text + std::string(width - std::min(width, text::columns(text)), ' ');
+}
+
+std::string networkText(const scenario::Run& run) {
+  const sim::World& world = run.world();
+  const sim::Network& network = world.network();
+  std::vector<std::string> groups;
+  std::vector<std::string> cuts;
+  for (const ServerId from : allServers(world)) {
+    if (*network.groupOf(from).begin() == from)
+      groups.push_back(run.names().of(network.groupOf(from)));
+    for (const ServerId to : allServers(world) - ServerSet{from}) {
+      const bool isBoth = !network.link(to, from).up;
+      if (network.link(from, to).up || (isBoth && to < from)) continue;
+      cuts.push_back(run.names().of(from) + (isBoth ? " <-> " : " -> ") + run.names().of(to));
+    }
+  }
+  std::vector<std::string> parts;
+  if (groups.size() > 1) parts.push_back(fmt::format("the partition {}", fmt::join(groups, " | ")));
+  if (!cuts.empty()) parts.push_back("cuts at " + text::andList(cuts));
+  return parts.empty() ? "" : fmt::format(", with {}", fmt::join(parts, " and "));
+}
+
+const char* roleText(const sim::World& world, ServerId id) {
+  if (!world.isUp(id)) return "stopped";
+  if (world.isPaused(id)) return "paused";
+  if (world.server(id).isLeader()) return "leader";
+  return world.server(id).is<Candidate>() ? "candidate" : "follower";
+}
+
+std::string valuesText(const sim::World& world, ServerId id) {
+  if (!world.isUp(id)) return "-";
+  std::vector<std::string> values;
+  scenario::storeOf(world, id)->values().each([&](const Command& key, const Command& value) {
+    values.push_back(trace::commandText(key) + "=" +
+                     trace::commandText(std::string_view(kv::word(value.bytes())), longestCommand));
+  });
+  return values.empty() ? "none" : fmt::format("{}", fmt::join(values, " "));
+}
+
+// A stopped server has only its disk.
+const Log& logOf(const sim::World& world, ServerId id) {
+  return world.isUp(id) ? world.server(id).log : world.disk(id).log;
+}
+
+class Logs {
+ public:
+  explicit Logs(const scenario::Run& run) : run_(run) {}
+
+  std::string text(std::uint32_t width) const {
+    const std::map<Index, std::uint32_t> columns = columnsFor(width);
+    if (columns.empty()) return "  The logs are empty.\n";
+    std::string out = "  server  log\n";
+    for (const ServerId id : all_) {
+      std::string row = "  " + padded(run_.names().of(id), nameColumns - 2);
+      Index before = 0;
+      for (const auto& [index, its] : columns) {
+        const bool isLonger = logOf(world_, id).lastIndex() > before;
+        if (index != before + 1) row += isLonger ? "...  " : "     ";
+        row += padded(cell(id, index), its);
+        before = index;
+      }
+      if (logOf(world_, id).lastIndex() == Index{0}) row = row.substr(0, nameColumns) + "empty";
+      out += row.substr(0, row.find_last_not_of(' ') + 1) + "\n";
+    }
+    const bool conflict =
+        !those(all_, [&](ServerId id) { return conflicts(id, differsAt(id)); }).empty();
+    return conflict ? out + "  ! differs from the log of " + run_.names().of(authority_) + "\n"
+                    : out;
+  }
+
+ private:
+  static constexpr std::uint32_t nameColumns = 10;
+  static constexpr std::uint32_t gapColumns = 5;
+
+  Index differsAt(ServerId id) const {
+    return firstDifference(logOf(world_, id), logOf(world_, authority_));
+  }
+  bool conflicts(ServerId id, Index index) const {
+    return differsAt(id) <= index && index <= logOf(world_, id).lastIndex();
+  }
+  std::string cell(ServerId id, Index index) const {
+    const Log& log = logOf(world_, id);
+    if (index > log.lastIndex()) return "";
+    if (index <= log.baseIndex()) return "in snapshot";
+    const Entry& entry = log[index];
+    const std::string meaning = entry.type == EntryType::Command
+                                    ? trace::commandText(entry.command, longestCommand)
+                                    : trace::entryMeaning(entry);
+    return fmt::format("{} ({}){}", trace::entryText(index, entry.term), meaning,
+                       conflicts(id, index) ? "!" : "");
+  }
+  // The indexes that fit, with their widths. The ends of the logs and their first differences go
+  // first, and then the latest other entries.
+  std::map<Index, std::uint32_t> columnsFor(std::uint32_t width) const {
+    Index last = 0;
+    for (const ServerId id : all_) last = std::max(last, logOf(world_, id).lastIndex());
+    std::vector<Index> wanted = {last};
+    for (const ServerId id : all_) wanted.push_back(logOf(world_, id).lastIndex());
+    for (const ServerId id : all_) wanted.push_back(std::min(differsAt(id), last));
+    for (Index i = last; i > Index{0} && last.value - i.value < width; i = i - 1)
+      wanted.push_back(i);
+    std::map<Index, std::uint32_t> columns;
+    for (const Index index : wanted) {
+      if (index == Index{0} || columns.contains(index)) continue;
+      for (const ServerId id : all_)
+        columns[index] = std::max(columns[index], text::columns(cell(id, index)) + 2);
+      if (columns.size() == 1 || widthOf(columns) <= width) continue;
+      columns.erase(index);
+      break;
+    }
+    return columns;
+  }
+  static std::uint32_t widthOf(const std::map<Index, std::uint32_t>& columns) {
+    std::uint32_t sum = nameColumns - 2;  // the last cell needs no blanks after it
+    for (const auto& [index, its] : columns)
+      sum += its + (index == Index{1} || columns.contains(index - 1) ? 0 : gapColumns);
+    return sum;
+  }
+
+  const scenario::Run& run_;
+  const sim::World& world_ = run_.world();
+  const ServerSet all_ = allServers(world_);
+  const ServerId authority_ = explain::authority(run_.view());
+};
+
+}  // namespace
+}  // namespace board
+
+std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width) {
+  using namespace board;
+  const sim::World& world = run.world();
+  const bool isWide = width >= 70;
+  std::string out =
+      text::wrapped(fmt::format("At {}{}:", scenario::durationText(now), networkText(run)), width);
+  const auto addRow = [&](const std::string& name, const char* role, const std::string& term,
+                          const std::string& vote, const std::string& commit,
+                          const std::string& values) {
+    const std::string cells = fmt::format("  {:<6}  {:<9}  {:<4}  {:<{}}  {:<{}}  ", name, role,
+                                          term, vote, isWide ? 9 : 6, commit, isWide ? 12 : 6);
+    const std::uint32_t indent = text::columns(cells);
+    const std::uint32_t room = std::max(width, indent + 6) - indent;
+    std::string lead = cells;
+    for (const std::string& line : text::linesOf(values, room))
+      out += std::exchange(lead, std::string(indent, ' ')) + text::shortened(line, room) + "\n";
+  };
+  addRow("server", "role", "term", isWide ? "voted for" : "vote",
+         isWide ? "commit index" : "commit", "values");
+  for (const ServerId id : allServers(world)) {
+    const Server& server = world.server(id);
+    addRow(run.names().of(id), roleText(world, id), std::to_string(server.currentTerm.value),
+           run.names().of(server.votedFor),
+           world.isUp(id) ? std::to_string(server.commitIndex.value) : "-", valuesText(world, id));
+  }
+  return out + Logs(run).text(width);
+}
+
+std::string valuesOf(const std::string& key, const scenario::Run& run) {
+  const sim::World& world = run.world();
+  const ServerId authority = explain::authority(run.view());
+  const ServerSet up = those(allServers(world), [&](ServerId id) { return world.isUp(id); });
+  const auto valueAt = [&](ServerId id) {
+    const Command* value = scenario::storeOf(world, id)->find(std::string_view(key));
+    return value != nullptr ? "is " + kv::word(value->bytes()) : "has no value";
+  };
+  std::vector<std::string> parts;
+  for (ServerSet left = up; !left.empty();) {
+    const std::string value = valueAt(left.contains(authority) ? authority : *left.begin());
+    const ServerSet alike = those(left, [&](ServerId id) { return valueAt(id) == value; });
+    parts.push_back(fmt::format("{} on {}", value, run.names().of(alike)));
+    left = left - alike;
+  }
+  std::vector<std::string> sentences;
+  if (!up.empty()) sentences.push_back(fmt::format("{} {}.", key, fmt::join(parts, ", but ")));
+  if (const ServerSet down = allServers(world) - up; !down.empty())
+    sentences.push_back(trace::Phrase(run.names())("% {is|are} stopped.", down));
+  return fmt::format("{}", fmt::join(sentences, " "));
+}
+
+}  // namespace raft::cli::game

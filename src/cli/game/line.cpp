@@ -1,0 +1,204 @@
+#include "cli/game/line.h"
+
+#include <algorithm>
+#include <optional>
+#include <ranges>
+
+#include "scenario/language/event_question.h"
+#include "text/text.h"
+
+namespace raft::cli::game {
+namespace line {
+namespace {
+
+using scenario::isAmong;
+using scenario::lowered;
+using scenario::Parsed;
+using scenario::Wrong;
+using enum Verb;
+
+struct Spellings {
+  Verb verb;
+  std::string_view first;      // before the servers; a second word may also follow them
+  std::string_view last = {};  // after the servers, as in "A fails"
+};
+
+// The first that fits counts, so phrases precede their first words.
+constexpr Spellings spellings[] = {
+    {Stop, "shut down,take down,bring down,turn off,power off,take offline"},
+    {Start, "bring back,bring up,bring online,turn on,power on,wake up"},
+    {TimeOut, "time out,start election,trigger election,force election,new election,make leader"},
+    {Isolate, "cut off"},
+    {Mend, "end partition,remove partition,stop partition,undo partition,restore network"},
+    {Stop, "stop,crash,kill,fail,shutdown,halt,down", "fails,crashes,stops,dies,down,fail,crash"},
+    {Start, "start,recover,revive,resume,unpause,unfreeze,restore,boot,up",
+     "recovers,starts,resumes,returns,back,up"},
+    {Restart, "restart,reboot", "restarts,reboots"},
+    {Pause, "pause,freeze,suspend,hang", "pauses,freezes,hangs"},
+    {TimeOut, "timeout,time-out,elect,election,campaign", "out,timeout"},
+    {Partition, "partition,split"},
+    {Isolate, "isolate"},
+    {Cut, "cut,disconnect,block,unlink"},
+    {Mend, "heal,mend,reconnect,connect,rejoin,join,unpartition,unblock,repair,merge,link"},
+    {Step, "disk,wipe,network,message,suspect,transfer,snapshot"},
+    {Send, "send,propose,submit,client,command,cmd,request,replicate,commit"},
+    {Write, "set,put,write,store,append,cas,delete,del,unset"},
+    {Wait, "wait,sleep,run,advance,tick,step,skip,continue,heartbeat,heartbeats"},
+    {Status, "status,state,log,logs,info,ls,list,servers,nodes,cluster,values,term,terms,dump"},
+    {Get, "get,read,show,print,query"},
+    {Ask, "why,who,what,what's,when,where,which,how,is,are,was,did,does,has,can,explain"},
+    {Undo, "undo,back"},
+    {Save, "save"},
+    {Load, "load,open"},
+    {Help, "help,h,?,commands"},
+    {Quit, "quit,exit,q,bye"},
+};
+
+std::vector<std::string> phrasesIn(std::string_view list) {
+  std::vector<std::string> out;
+  for (const auto part : std::views::split(list, ',')) out.emplace_back(part.begin(), part.end());
+  return out;
+}
+
+// The words of `text` without the first one that is `word`. Nothing if there is none.
+std::optional<std::string> without(std::string_view word, const std::string& text) {
+  const std::size_t at = (" " + lowered(text) + " ").find(scenario::filled(" {} ", word));
+  if (at == std::string::npos) return std::nullopt;
+  return text.substr(0, at) + text.substr(std::min(text.size(), at + word.size()));
+}
+
+// "x=1", "Set X = 1" and "SetX 1", but not "send x=1".
+bool isWrite(std::string_view text) {
+  const auto [word, rest] = splitWord(text);
+  const bool isSet = word.starts_with("set") && word.size() > 3 && !rest.empty();
+  return word.contains('=') || isSet || rest.starts_with('=') ||
+         isAmong(":= += -=", rest.substr(0, 2));
+}
+
+std::optional<Clause> withLeadingVerb(const std::string& text) {
+  if (isWrite(text)) return Clause{Write, text};
+  auto [word, rest] = splitWord(text);
+  if (word.size() > 1 && std::string_view(":.!?").contains(word.back())) word.pop_back();
+  for (const Spellings& each : spellings) {
+    for (const std::string& phrase : phrasesIn(each.first)) {
+      const auto [verb, particle] = splitWord(phrase);
+      const std::optional<std::string> left = particle.empty() ? rest : without(particle, rest);
+      if (verb != word || !left) continue;
+      const bool isWhole = each.verb == Write || each.verb == Step || each.verb == Ask;
+      return Clause{each.verb, isWhole ? text : std::string(text::trimmed(*left))};
+    }
+  }
+  if (word.starts_with("get") && rest.empty()) return Clause{Get, text.substr(3)};  // GetX
+  return std::nullopt;
+}
+
+Parsed<Clause> clauseOf(std::string text) {
+  text = unquoted(text);
+  if (splitWord(text).first == "please") text = splitWord(text).second;
+  if (std::optional<Clause> clause = withLeadingVerb(text)) return {clause};
+  if (text.ends_with('?')) return {Clause{text.contains(' ') ? Ask : Get, text}};
+  if (lowered(text) == "leader") return {Clause{Status}};
+  const std::size_t blank = text.rfind(' ');
+  for (const Spellings& each : spellings) {
+    if (blank != text.npos &&
+        std::ranges::count(phrasesIn(each.last), lowered(text.substr(blank + 1))))
+      return {Clause{each.verb, text.substr(0, blank)}};
+  }
+  const std::string word = splitWord(text).first;
+  const std::vector<std::string> verbs = {"send",  "get",    "stop",    "start",     "restart",
+                                          "pause", "resume", "isolate", "partition", "cut",
+                                          "mend",  "heal",   "wait",    "timeout",   "status",
+                                          "why",   "undo",   "save",    "help",      "quit"};
+  return Wrong("there is no action {}{}", text::quoted(word),
+               text::suggestion(word, verbs, "one such as SetX=10, stop leader or help"));
+}
+
+// The words and separators of a line, up to a comment. Double quotes hold a word together.
+std::vector<std::string_view> tokensOf(std::string_view line) {
+  std::vector<std::string_view> tokens;
+  std::size_t begin = 0;
+  bool isQuoted = false;
+  for (std::size_t i = 0; i <= line.size(); ++i) {
+    const char c = i < line.size() ? line[i] : ' ';
+    if (c == '"') isQuoted = !isQuoted && line.find('"', i + 1) != line.npos;
+    if (isQuoted || !std::string_view(" \t;,&").contains(c)) continue;
+    if (line.substr(begin, i - begin) == "#") break;
+    if (i > begin) tokens.push_back(line.substr(begin, i - begin));
+    if (c != ' ' && c != '\t') tokens.push_back(line.substr(i, 1));
+    begin = i + 1;
+  }
+  return tokens;
+}
+
+std::string textOf(std::span<const std::string_view> tokens) {
+  return tokens.empty() ? "" : std::string(tokens.front().begin(), tokens.back().end());
+}
+
+bool isJoiner(std::string_view token) { return isAmong("; , & and then", lowered(token)); }
+
+// Whether the clause `sofar` ends, because `next` begins another. `isJoined`: by a comma or "and".
+bool beginsClause(const std::string& sofar, const std::string& next, bool isJoined) {
+  const std::optional<Clause> own = withLeadingVerb(unquoted(sofar));
+  const std::optional<Clause> other = withLeadingVerb(unquoted(next));
+  if (!own || !other) return isJoined && other;
+  const std::string written = own->verb == Send ? own->rest : own->verb == Write ? sofar : "";
+  const bool isComplete = written.contains('=') && !written.ends_with('=');
+  if (own->verb == Ask || own->verb == Save || (own->verb == Send && !isComplete)) return false;
+  if (isJoined) return other->verb != Step || own->verb != Step;
+  // Without a separator, any word might belong to the value.
+  return isComplete && (other->verb == Write ? next.contains('=') : !other->rest.empty());
+}
+
+}  // namespace
+}  // namespace line
+
+std::pair<std::string, std::string> splitWord(std::string_view text) {
+  text = text::trimmed(text);
+  const std::string_view word = text.substr(0, text.find_first_of(" \t"));
+  return {scenario::lowered(word), std::string(text::trimmed(text.substr(word.size())))};
+}
+
+std::string unquoted(std::string_view text) {
+  text = text::trimmed(text);
+  using Quotes = std::pair<std::string_view, std::string_view>;
+  for (const auto& [open, close] :
+       {Quotes{"\"", "\""}, {"'", "'"}, {"`", "`"}, {"“", "”"}, {"‘", "’"}}) {
+    if (text.starts_with(open) && text.size() > open.size() &&
+        text.find(close, open.size()) == text.size() - close.size())
+      return std::string(text.substr(open.size(), text.size() - open.size() - close.size()));
+  }
+  return std::string(text);
+}
+
+scenario::Parsed<std::vector<Clause>> clausesOf(std::string_view line) {
+  using namespace line;
+  if (!text::isUtf8(line)) return Wrong("the line has invalid bytes: expected UTF-8");
+  const std::vector<std::string_view> all = tokensOf(line);
+  std::span<const std::string_view> tokens = all;
+  if (!tokens.empty() && tokens[0] == ">") tokens = tokens.subspan(1);  // copied with its prompt
+  std::vector<Clause> clauses;
+  while (true) {
+    const auto begin = std::ranges::find_if_not(tokens, isJoiner);
+    const bool isLater = std::ranges::count(tokens.begin(), begin, "then") != 0;
+    tokens = {begin, tokens.end()};
+    if (tokens.empty()) return {clauses};
+    std::size_t size = 1;
+    for (; size < tokens.size() && tokens[size] != ";"; ++size) {
+      constexpr std::size_t longestVerb = 4;  // in tokens: "bring node A back"
+      const std::span<const std::string_view> rest = tokens.subspan(size);
+      const auto next = std::ranges::find_if_not(rest, isJoiner);
+      const auto end = std::find_if(
+          next, next + std::min<std::ptrdiff_t>(longestVerb, rest.end() - next), isJoiner);
+      if (next == rest.end() || std::ranges::count(rest.begin(), next, ";") != 0) break;
+      if (beginsClause(textOf(tokens.first(size)), textOf({next, end}), next != rest.begin()))
+        break;
+    }
+    const Parsed<Clause> clause = clauseOf(textOf(tokens.first(size)));
+    if (!clause.value) return Wrong("{}", clause.wrong);
+    clauses.push_back(*clause.value);
+    clauses.back().isLater = isLater;
+    tokens = tokens.subspan(size);
+  }
+}
+
+}  // namespace raft::cli::game

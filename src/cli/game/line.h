@@ -1,0 +1,52 @@
+// Splits a line of `raftlab play` into clauses, and finds the verb of each.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenario/language/words.h"
+
+namespace raft::cli::game {
+
+enum class Verb : std::uint8_t {
+  // Actions on the cluster.
+  Write,
+  Send,
+  Stop,
+  Start,
+  Restart,
+  Pause,
+  TimeOut,
+  Partition,
+  Isolate,
+  Cut,
+  Mend,
+  Step,  // any other fault of a scenario
+  Wait,
+  // These leave the cluster alone.
+  Status,
+  Get,
+  Ask,
+  Undo,
+  Save,
+  Load,
+  Help,
+  Quit,
+};
+
+struct Clause {
+  Verb verb;
+  std::string rest = {};  // after the verb; for Write, Step and Ask, all of it
+  bool isLater = false;   // than the clause before it, by the word "then"
+};
+
+// `;` separates clauses. So do a comma and "and", if a verb or a write follows.
+scenario::Parsed<std::vector<Clause>> clausesOf(std::string_view line);
+
+// The first word in lower case, and the rest as it is.
+std::pair<std::string, std::string> splitWord(std::string_view text);
+// Without blanks around it, and without one pair of quotes.
+std::string unquoted(std::string_view text);
+
+}  // namespace raft::cli::game

@@ -1,0 +1,19 @@
+// Reads the servers that a move names: "A", "Node A", "2", "the old leader", "two followers".
+#pragma once
+#include <string>
+
+#include "scenario/language/words.h"
+#include "scenario/run/run.h"
+
+namespace raft::cli::game {
+
+// Roles and "all" choose among `able`. A name or "the leader" may be outside of it. The result is
+// not empty.
+scenario::Parsed<ServerSet> parseServers(std::string typed, const ServerSet& able,
+                                         const scenario::Run& run);
+
+ServerSet allServers(const sim::World& world);
+// Neither stopped nor paused.
+ServerSet runningServers(const sim::World& world);
+
+}  // namespace raft::cli::game
