@@ -257,7 +257,8 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
 }
 
 void OperatorJudge::noteRefusal(Process& process) {
-  if (process.cluster == 0) return;
+  // Before it has led, its log may have an admission from an earlier start.
+  if (process.history == nullptr) return;
   if (contactsOf(process.settings).empty() || process.volume.member.status().members.size() > 1)
     return;
   process.refusesFor = listedBy(process, [&](const Process& other) {
