@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "grade/judge/senders.h"
 #include "grade/limits.h"
 #include "grade/words.h"
 
@@ -327,6 +328,8 @@ void Cluster::report(Finding finding) {
 Record Cluster::finish(Time now) {
   judgeBefore(Time::max());
   record_.end = record_.finding ? record_.finding->time : now;
+  if (record_.finding) blameSender(record_, *record_.finding);
+  for (Finding& note : record_.notes) blameSender(record_, note);
   return std::move(record_);
 }
 

@@ -265,10 +265,6 @@ Finding whyNoCandidateWins(const Stall& stall, const Steps& steps) {
                   "votes of a majority leads.");
 }
 
-std::pair<std::uint64_t, std::size_t> endOf(const Terms& log) {
-  return {log.empty() ? 0 : log.back(), log.size()};
-}
-
 }  // namespace
 
 std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
@@ -284,9 +280,6 @@ std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
     return findingOf(rule::in("§5.4.1", broken), stall.now, {last.server, last.sender}, what,
                      std::move(advice));
   };
-  if (const std::string claim = misstatedLogText(stall.record(), *last.step); !claim.empty()) {
-    return say(claim + " It did not get the vote.", adviceOnMisstatedLog(stall.record()));
-  }
   const Terms& own = *last.after().log;
   const Terms& theirs = *last.sending->after.log;
   const std::string sentence =
@@ -298,9 +291,9 @@ std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
   if (!last.rpc) {  // the mistake may be on either side
     return say(
         sentence,
-        adviceOnMisstatedLog(stall.record()).text +
-            " A server that has not voted compares the last terms, and then the lengths. It "
-            "votes for a log that is at least as up to date, and records that in `votedFor`.");
+        "A candidate tells the index and the term of its last entry. A server that has not voted "
+        "compares the last terms, and then the lengths. It votes for a log that is at least as up "
+        "to date, and records that in `votedFor`.");
   }
   return say(
       sentence,

@@ -60,19 +60,6 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   };
   const Steps requests = between(leader, follower, Rpc::Kind::AppendEntries);
   const Steps responses = between(follower, leader, Rpc::Kind::AppendResponse);
-  const Steps wrong = where(requests, [&](const Seen& each) {
-    const std::shared_ptr<const Terms>& log = each.sending->after.log;
-    if (!log || fitsLog(*each.rpc, log)) return false;
-    // Free messages may number the entries from 0.
-    return stall.record().paperMessages ||
-           !hasEntry(*log, each.rpc->logIndex + 1, each.rpc->logTerm);
-  });
-  if (!wrong.empty()) {
-    return fmt::format(
-        "{} sent `prevLogIndex` {} with `prevLogTerm` {}, but has no such entry itself. "
-        "A request names the leader's entry before the new ones.",
-        leader, wrong.back().rpc->logIndex, wrong.back().rpc->logTerm);
-  }
   const auto fits = [](const Seen& each) { return fitsLog(*each.rpc, each.before().log); };
   const bool refuses = !responses.empty() && !responses.back().rpc->accepted;
   const auto isCovered = [](const Seen& each) {
@@ -90,6 +77,12 @@ Advice adviceOnLacking(const Stall& stall, ServerId follower, ServerId leader) {
   if (refuses && !requests.empty() && std::ranges::none_of(requests, fits)) {
     return "It refuses, and no request fits its log. After a refusal, send earlier entries "
            "(`nextIndex`).";
+  }
+  const auto isAnswer = [&](const Seen& each) {  // at first, it may have voted
+    return each.sender == follower && each.time > stall.now - stall.span() / 2;
+  };
+  if (std::ranges::any_of(requests, fits) && std::ranges::none_of(steps, isAnswer)) {
+    return "A follower acknowledges each request that it accepts, but this one sends nothing.";
   }
   const auto hasEntries = [](const Seen& each) { return !each.rpc->entries.empty(); };
   if (!requests.empty() && std::ranges::none_of(requests, hasEntries)) {

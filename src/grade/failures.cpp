@@ -22,6 +22,7 @@ const TestCase* testNamed(const std::string& name) {
 }
 
 Rank rankOf(const std::string& testName, const Finding& finding) {
+  if (finding.falseMessage) return {};  // it may be the cause of all other failures
   const TestCase* test = testNamed(testName);
   const Stage testedStage = test ? test->stage : Stage::Challenge;
   const Rule& broken = *std::ranges::find(rule::all, finding.rule, &Rule::name);
@@ -75,7 +76,8 @@ const TrialResult* Failures::first() const {
 bool Failures::shouldStopGrading() const {
   if (endlessRuns_ >= maxEndlessRuns) return true;
   return std::ranges::any_of(groups_, [](const Group& group) {
-    return group.played.script.challenge || group.played.hasHung();
+    return group.played.script.challenge || group.played.hasHung() ||
+           findingIn(group.played).falseMessage;
   });
 }
 

@@ -102,9 +102,14 @@ class Grader {
 
  private:
   bool isStopped() const { return options_.stop && options_.stop(); }
+  // Each test begins like the runs of the profile. If those hang before a command, or read the real
+  // clock, a test would only repeat that, and perhaps wait for a time limit again.
+  bool keepsGoing() const {
+    const std::optional<TrialResult>& start = profile_.processError;
+    return options_.keepGoing && !(start && start->hasHung() && start->record.commands.empty());
+  }
   bool shouldContinue() const {
-    return !isStopped() &&
-           ((options_.keepGoing && !profile_.readsRealClock) || !failures_.shouldStopGrading());
+    return !isStopped() && (keepsGoing() || !failures_.shouldStopGrading());
   }
   Traits traits() const {
     Traits traits = profile_.traits;
@@ -154,8 +159,8 @@ class Grader {
       report_.cannotStart = played.record.finding;
       return false;
     }
-    // With `keepGoing`, each test gets a verdict of its own, unless none would repeat.
-    if (!options_.keepGoing || profile_.readsRealClock) countRun(report_.tests.at(0), played);
+    // Otherwise each test gets a verdict of its own.
+    if (!keepsGoing()) countRun(report_.tests.at(0), played);
     failures_.add(played);  // ends the grading, since these runs have the challenge's rules
     return true;
   }

@@ -102,7 +102,6 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   if (std::optional<std::string> evidence = readsRealClock(program, traits)) {
     profile.processError = withRealClock(start, *std::move(evidence));
     profile.runsDiffer = false;
-    profile.readsRealClock = true;
   }
   return profile;
 }

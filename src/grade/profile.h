@@ -13,7 +13,6 @@ struct Profile {
   bool reportsState = false;
   bool reportsRoles = false;
   bool runsDiffer = false;       // two runs of one seed gave different output
-  bool readsRealClock = false;   // then `processError` is set, too
   std::string formatError = {};  // why its messages are not the paper's, although `ready` says so
   // The run in which its process failed, or a start of a program that reads the real clock. Then
   // the members above may not be set.

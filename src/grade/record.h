@@ -88,6 +88,7 @@ struct Finding {
   std::vector<std::string> stderrTail = {};  // ProcessError::stderrTail
   std::string cause = {};                    // tells the causes of one rule apart; never shown
   bool isEndless = false;                    // the servers answer each other without end
+  std::optional<std::uint64_t> falseMessage = {};  // the id of one that misstates its sender
 };
 
 struct Record {

@@ -1,8 +1,10 @@
 """What the grader says about a failure is true of the run, and its story has the cause.
 
-With RAFTLAB_EFFORT above 100, it tries each mistake of programs/first_hour.py at two levels.
+With RAFTLAB_EFFORT above 100, it tries each mistake of programs/first_hour.py and programs/blame.py
+at two levels.
 """
 import os
+import re
 import sys
 import unittest
 
@@ -11,6 +13,7 @@ from support.marks import SLOW, mark
 
 PROGRAMS = ROOT / "tests/grader/programs"
 sys.path.insert(0, str(PROGRAMS))
+import blame  # noqa: E402
 import first_hour  # noqa: E402
 
 MARK = mark(tier=SLOW, sanitizers=False)
@@ -66,6 +69,19 @@ class Advice(unittest.TestCase):
         self.check("raw-ignores-messages", 1, "--topic", "election", "--seeds", "1")
 
 
+class Blame(unittest.TestCase):
+    def check(self, name: str, level: int) -> None:
+        _, test, says, *_ = blame.MISTAKES[name]
+        failure = failure_of("blame.py", name, level, "--topic", *test.split(), "--seeds", "2..4")
+        self.assertRegex(f"{failure['sentence']} {failure['advice']}", says)
+
+    def test_the_story_shows_the_false_message(self) -> None:
+        # Earlier in this run, a server answers and then starts an election in one step.
+        failure = failure_of("blame.py", "prev-term-not-refetched", 3, "--topic", "log-check")
+        claim = re.search(r"`prevLogIndex` (\d+) and `prevLogTerm` (\d+)", failure["sentence"])
+        self.assertIn("after entry {} of term {}".format(*claim.groups()), story_of(failure))
+
+
 class Stories(unittest.TestCase):
     def test_a_vote_for_the_same_candidate_in_a_new_term_is_a_vote(self):
         story = story_of(failure_of("first_hour.py", "wrong-response-type", 2, "--seeds", "1"))
@@ -94,6 +110,9 @@ class Ticks(unittest.TestCase):
 def add_a_test_for_each_mistake():
     for name, (topic, seeds) in USUAL.items():
         add_case(Advice, name, Advice.check, name, 2, "--topic", topic, "--seeds", seeds)
+    for name in blame.MISTAKES:
+        for level in (2, 3) if EFFORT > 100 else (3,):
+            add_case(Blame, f"{name} at level {level}", Blame.check, name, level)
     for name in first_hour.SLIPS if EFFORT > 100 else ():
         for level in (2, 3):
             add_case(Advice, f"{name} at level {level}", Advice.check, name, level)

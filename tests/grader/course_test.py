@@ -69,7 +69,8 @@ class Notes(Course):
                 self.assertIn(words, note)
 
     def test_strict_fails_a_note_and_shows_its_run(self):
-        for name in ("refusal-resets-the-timer", "whole-log-every-time"):
+        for name in ("refusal-resets-the-timer", "refused-heartbeat-resets-no-timer",
+                     "whole-log-every-time"):
             rule, test, words, *_ = departures.DEPARTURES[name]
             with self.subTest(name):
                 self.fails(program("departures.py", name), rule, test, words, "--strict",

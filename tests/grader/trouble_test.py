@@ -103,6 +103,15 @@ class Trouble(unittest.TestCase):
     def test_a_done_that_is_not_flushed(self):
         self.failure("""out = open(1, "w"); out.write('{"type":"done"}\\n'); input()""", "flush")
 
+    def test_keep_going_waits_only_once_for_a_start_that_hangs(self) -> None:
+        command = [sys.executable, "-S", "-c",
+                   "import time; print(end='.', file=open('starts', 'a'), flush=True)\n"
+                   "while True: time.sleep(1)"]
+        code, report = grade(command, "--keep-going", folder=self.folder)
+        self.assertEqual((code, (self.folder / "starts").read_text("utf-8")), (1, "."))
+        self.assertIn("set a timer and return", report["failure"]["sentence"])
+        self.assertNotIn("done", report["failure"]["sentence"])
+
     def test_many_short_sleeps_in_steps_that_it_finishes(self):
         command = python("""import time
 while True: time.sleep(0.5); print('{"type":"done"}'); input()""")

@@ -6,27 +6,6 @@
 namespace raft::grade {
 namespace {
 
-// Cuts a server off, and gives it copies of another's old messages for five timeouts.
-void pester(Trial& trial, ServerId server, ServerId sender) {
-  trial.partition({trial.all() - ServerSet{server}});
-  const std::size_t first = trial.record().events.size();
-  const auto hasStood = [&] {
-    const std::vector<Event>& events = trial.record().events;
-    return std::any_of(events.begin() + static_cast<std::ptrdiff_t>(first), events.end(),
-                       [&](const Event& event) {
-                         const auto* step = std::get_if<Step>(&event.what);
-                         return step && step->server == server && !step->sent.empty() &&
-                                step->cause == Step::Cause::Time;
-                       });
-  };
-  for (int i = 0; i < 15 && !hasStood(); ++i) {
-    trial.redeliver({server, sender});
-    trial.wait(trial.ms(100));
-  }
-  trial.runUntil(trial.timeouts(2), hasStood);
-  trial.heal();
-}
-
 // The voters hear nothing after their votes, so only their timers move them.
 void cutAfterVotes(Trial& trial) {
   electAny(trial, trial.all() - ServerSet{replicate(trial)});
@@ -47,7 +26,40 @@ void hideNewTermFromLeader(Trial& trial) {
   trial.heal();
 }
 
+// A deposed leader has too few entries, or `stale` ones, so it refuses the heartbeats of a later
+// leader. Its refusals are lost, so it gets nothing else.
+void loseRefusals(Trial& trial, std::uint32_t stale) {
+  const ServerId deposed = trial.demand(Demand::Progress);
+  isolateLeader(trial, deposed, stale);
+  const std::optional<ServerId> leader = electAny(trial, trial.all() - ServerSet{replicate(trial)});
+  trial.heal();
+  if (!leader || leader == deposed) return;
+  trial.cut(deposed, *leader);
+  trial.wait(trial.timeouts(1));
+  trial.heal();
+}
+
 }  // namespace
+
+void pester(Trial& trial, ServerId server, ServerId sender) {
+  trial.partition({trial.all() - ServerSet{server}});
+  const std::size_t first = trial.record().events.size();
+  const auto hasStood = [&] {
+    const std::vector<Event>& events = trial.record().events;
+    return std::any_of(events.begin() + static_cast<std::ptrdiff_t>(first), events.end(),
+                       [&](const Event& event) {
+                         const auto* step = std::get_if<Step>(&event.what);
+                         return step && step->server == server && !step->sent.empty() &&
+                                step->cause == Step::Cause::Time;
+                       });
+  };
+  for (int i = 0; i < 15 && !hasStood(); ++i) {
+    trial.redeliver({server, sender});
+    trial.wait(trial.ms(100));
+  }
+  trial.runUntil(trial.timeouts(2), hasStood);
+  trial.heal();
+}
 
 // A follower is cut off too briefly for an election, and misses one command or many.
 bool testLastCommand(Trial& trial) {
@@ -106,6 +118,9 @@ bool testTimers(Trial& trial) {
   }
   for (int i = 0; i < 3; ++i) cutAfterVotes(trial);
   hideNewTermFromLeader(trial);
+  if (trial.reportsRoles()) {
+    for (const std::uint32_t stale : {0U, 4U}) loseRefusals(trial, stale);
+  }
   recover(trial);
   return true;
 }

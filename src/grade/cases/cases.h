@@ -69,6 +69,8 @@ bool testLateRequest(Trial& trial);
 bool testLateSuccess(Trial& trial);
 
 // calm.cpp
+// Cuts a server off, and gives it copies of another's old messages for five timeouts.
+void pester(Trial& trial, ServerId server, ServerId sender);
 bool testLastCommand(Trial& trial);
 bool testEqualCommands(Trial& trial);
 bool testTimers(Trial& trial);

@@ -206,6 +206,37 @@ void repeatSnapshotMessages(Trial& trial) {
   trial.wait(trial.ms(20));
 }
 
+// A server that needs the leader's snapshot gets it only after it has moved to a later term.
+void deliverOldSnapshot(Trial& trial, ServerId leader, ServerId laggard) {
+  trial.wait(trial.ms(60));  // a heartbeat sends it
+  if (electAny(trial, trial.all() - ServerSet{leader})) pester(trial, laggard, leader);
+}
+
+// The leader's snapshot ends with the last entry of its term. A follower gets the next entry from
+// the next leader, and learns of no commit. Then the first leader returns, and repeated refusals
+// make it send that follower its snapshot.
+void snapshotAtEndOfTerm(Trial& trial) {
+  const ServerId first = trial.demand(Demand::Progress);
+  const std::optional<std::uint64_t> index = trial.state(first).snapshotIndex;
+  if (!index || !trial.reportsRoles()) return;
+  offerUntil(trial, first, [&] { return trial.state(first).snapshotIndex != index; });
+  const std::optional<ServerId> second = electAny(trial, trial.all() - ServerSet{first});
+  if (!second) return;
+  const ServerId follower = randomServer(trial, trial.all() - ServerSet{first, *second});
+  trial.propose(*second);
+  trial.wait(trial.latency());
+  trial.partition({trial.all() - ServerSet{follower}});
+  trial.propose(*second);
+  trial.wait(trial.ms(70));
+  if (!elect(trial, first, trial.all() - ServerSet{*second}, 2)) return;
+  trial.wait(trial.latency());
+  trial.cut(first, follower);
+  for (int i = 0; i < 3; ++i) {
+    trial.wait(trial.latency());
+    trial.redeliver({first, follower});
+  }
+}
+
 // The first entry of the next term commits all of these, so the servers may skip the index at which
 // a snapshot is due.
 void commitManyAtOnce(Trial& trial) {
@@ -227,7 +258,8 @@ ServerId leaveBehindSnapshot(Trial& trial, ServerId laggard) {
 // The server that has caught up then leads, and passes its state on to another.
 bool testSnapshot(Trial& trial) {
   const ServerId first = followerOf(trial, replicate(trial));
-  leaveBehindSnapshot(trial, first);
+  const ServerId leader = leaveBehindSnapshot(trial, first);
+  if (trial.reportsRoles() && !trial.assumesOrder()) deliverOldSnapshot(trial, leader, first);
   trial.heal();
   const ServerId second = followerOf(trial, trial.demand(Demand::Progress));
   if (second != first) elect(trial, first, trial.all() - ServerSet{second}, 2);
@@ -276,7 +308,11 @@ bool testLateSnapshot(Trial& trial) {
   leaveBehindSnapshot(trial, laggard);
   trial.heal();
   loseSnapshotResponse(trial);
-  if (!trial.assumesOrder()) repeatSnapshotMessages(trial);
+  if (!trial.assumesOrder()) {
+    repeatSnapshotMessages(trial);
+    trial.heal();
+    snapshotAtEndOfTerm(trial);
+  }
   recover(trial);
   return hasInstalledSnapshot(trial);
 }

@@ -7,11 +7,7 @@
 namespace raft::grade {
 namespace {
 
-std::uint64_t lastTermOf(const Terms& log) { return log.empty() ? 0 : log.back(); }
-
-bool isMoreUpToDate(const Terms& one, const Terms& other) {
-  return std::pair(lastTermOf(one), one.size()) > std::pair(lastTermOf(other), other.size());
-}
+bool isMoreUpToDate(const Terms& one, const Terms& other) { return endOf(one) > endOf(other); }
 
 bool staysInRole(const Step& step) {
   return step.before.role == step.after.role && step.before.term == step.after.term;
@@ -85,27 +81,6 @@ bool isRepeated(const Record& record, std::size_t events, const Step& step,
 std::string endText(const Terms& log) {
   return log.empty() ? "is empty"
                      : fmt::format("ends with entry {} of term {}", log.size(), log.back());
-}
-
-std::string misstatedLogText(const Record& record, const Step& step) {
-  if (step.cause != Step::Cause::Message) return {};
-  const Message& message = record.messages[step.message];
-  const std::optional<Rpc>& rpc = record.lineOf(message).rpc;
-  const std::shared_ptr<const Terms>& log = record.stepOf(message).after.log;
-  if (!rpc || rpc->kind != Rpc::Kind::RequestVote || !rpc->formatError.empty() || !log) return {};
-  // Free messages may number the entries from 0, or count a dummy.
-  const std::uint64_t slack = record.paperMessages ? 0 : 1;
-  const bool fits = rpc->logIndex + slack >= log->size() && rpc->logIndex <= log->size() + slack;
-  if (fits && rpc->logTerm == lastTermOf(*log)) return {};
-  return fmt::format(
-      "{} asked {} for its vote with `lastLogIndex` {} and `lastLogTerm` {}, but its "
-      "own log {}.",
-      message.from, message.to, rpc->logIndex, rpc->logTerm, endText(*log));
-}
-
-Advice adviceOnMisstatedLog(const Record& record) {
-  return fmt::format("A candidate tells the index and the term of its last entry{}.",
-                     record.parts.snapshots ? ", also if a snapshot covers it" : "");
 }
 
 void Judge::trackRoles(const Step& step) {
@@ -240,10 +215,6 @@ void Judge::checkUpToDate(const Step& step, std::uint64_t term, ServerId candida
   if (!isMoreUpToDate(own, other)) return;
   const ServerId voter = step.server;
   const auto say = [&](const std::string& sentence, Advice advice) {
-    if (const std::string claim = misstatedLogText(record_, step); !claim.empty()) {
-      return reportViolation(rule::upToDate, {voter, candidate}, sentence + " " + claim,
-                             adviceOnMisstatedLog(record_));
-    }
     if (step.after.snapshotIndex > 0U) advice.text += " The entries in a snapshot count, too.";
     advice.text.insert(0, "Vote only for a log that is at least as up to date");
     reportViolation(rule::upToDate, {voter, candidate}, sentence, std::move(advice));

@@ -55,6 +55,8 @@ void Judge::judge(const Step& step) {
     checkTerm(step);
     checkVote(step);
     checkLeader(step);
+    checkTermOfSnapshot(step);
+    checkTermAfterSnapshot(step);
     checkLateSnapshot(step);
     checkDeleted(step);
     checkAppended(step);

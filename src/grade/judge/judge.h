@@ -167,6 +167,8 @@ class Judge {
   void checkCopiesKept(std::size_t index);
 
   // snapshots.cpp
+  void checkTermOfSnapshot(const Step& step);
+  void checkTermAfterSnapshot(const Step& step);
   void checkLateSnapshot(const Step& step);
   void reportStaleTail(const Step& step, std::size_t index);
   void blameTornSnapshot(const Step& step, const Step& crashed);
@@ -224,10 +226,10 @@ std::size_t commonLength(const Terms& one, const Terms& other);
 
 // "is empty", or "ends with entry 3 of term 2".
 std::string endText(const Terms& log);
-// A sentence, if the step gets a RequestVote that misstates its sender's log. Otherwise empty.
-std::string misstatedLogText(const Record& record, const Step& step);
-// The advice that goes with it.
-Advice adviceOnMisstatedLog(const Record& record);
+// The last term and the length, by which votes compare logs (§5.4.1).
+inline std::pair<std::uint64_t, std::uint64_t> endOf(const Terms& log) {
+  return {log.empty() ? 0 : log.back(), log.size()};
+}
 
 inline bool hasEntry(const Terms& log, std::size_t index, std::uint64_t term) {
   return index <= log.size() && log[index - 1] == term;

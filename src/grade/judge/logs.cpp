@@ -33,7 +33,8 @@ void Judge::checkDeleted(const Step& step) {
   const std::size_t index = unchangedBy(step) + 1;
   if (index > before.log->size()) return;
   checkCompaction(step, index);
-  if (before.role == RoleName::Leader && after.role == before.role && after.term == before.term) {
+  // A candidate that wins in this step cannot have obeyed another leader of its term.
+  if (after.role == RoleName::Leader && after.term == before.term) {
     return reportViolation(rule::matching, {step.server},
                            fmt::format("{}, the leader of term {}, deleted its entry {}.",
                                        step.server, *after.term, index),

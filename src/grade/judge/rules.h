@@ -100,6 +100,10 @@ struct Advice {
   std::source_location place;
 };
 
+inline std::string causeOf(const Advice& advice) {
+  return advice.place.file_name() + std::to_string(advice.place.line());
+}
+
 inline Finding findingOf(const Rule& rule, Time time, const ServerSet& servers,
                          std::string sentence, Advice advice) {
   return {.rule = std::string(rule.name),
@@ -108,7 +112,7 @@ inline Finding findingOf(const Rule& rule, Time time, const ServerSet& servers,
           .advice = std::move(advice.text),
           .time = time,
           .servers = servers,
-          .cause = advice.place.file_name() + std::to_string(advice.place.line())};
+          .cause = causeOf(advice)};
 }
 
 // Whether it ends only a strict run.

@@ -36,6 +36,39 @@ void Judge::trackUnannouncedSnapshot(const Step& step) {
   historyOf(step.server).restored = applied_.rbegin()->first;
 }
 
+// The snapshot must be the sender's, since a program may install an earlier one in any later step.
+void Judge::checkTermOfSnapshot(const Step& step) {
+  const Message* message = received(step);
+  if (!message || !step.restores() || !record_.lineOf(*message).isNamedSnapshot) return;
+  const ReportedState& sender = record_.stepOf(*message).after;
+  if (!sender.term || sender.term >= step.before.term) return;
+  if (sender.snapshotIndex != step.after.snapshotIndex) return;
+  reportViolation(
+      rule::oldTerm, {step.server, message->from},
+      fmt::format("{}, in term {}, installed a snapshot that {} sent in term {}.", step.server,
+                  step.before.term.value_or(0), message->from, *sender.term),
+      "Refuse requests of older terms, also a snapshot (Figure 13).");
+}
+
+// A server that answers has handled the snapshot. One that is silent may have queued it, and one
+// that still leads may have got only a response.
+void Judge::checkTermAfterSnapshot(const Step& step) {
+  const Message* message = received(step);
+  if (!message || !record_.lineOf(*message).isNamedSnapshot) return;
+  const auto isAnswer = [&](std::uint64_t id) {
+    const Message& sent = record_.messages[id];
+    return sent.to == message->from && record_.lineOf(sent).isNamedSnapshot;
+  };
+  if (step.after.role == RoleName::Leader || std::ranges::none_of(step.sent, isAnswer)) return;
+  const ReportedState& sender = record_.stepOf(*message).before;
+  if (sender.role != RoleName::Leader || !step.after.term || sender.term <= step.after.term) return;
+  reportViolation(
+      rule::in("§5.1", rule::snapshot), {step.server, message->from},
+      fmt::format("{} answered a snapshot of {}, the leader of term {}, and stayed in term {}.",
+                  step.server, message->from, sender.term.value_or(0), *step.after.term),
+      "A server adopts a newer term from any message, also from a snapshot.");
+}
+
 void Judge::checkLateSnapshot(const Step& step) {
   const std::uint64_t before = step.before.snapshotIndex.value_or(0);
   const std::uint64_t after = step.after.snapshotIndex.value_or(before);

@@ -39,6 +39,13 @@ class JsonSlice {
   std::string_view text_;
 };
 
+// A whole number from 0.
+inline std::optional<std::uint64_t> countIn(JsonSlice value) {
+  const std::optional<std::int64_t> integer = value.integer();
+  if (!integer || *integer < 0) return std::nullopt;
+  return static_cast<std::uint64_t>(*integer);
+}
+
 // The members of an object. Any other value has none.
 class JsonMembers {
  public:

@@ -152,7 +152,7 @@ class PipedProcess final : public Process {
     if (sleeps_.end() >= limits_.sleepBudget && !failure_) {
       failure_ =
           protocolViolation("sleeps in its steps, for " + limitInSeconds(limits_.sleepBudget) +
-                            " so far; no time passes in a step: set a timer (`wake`) instead");
+                            " so far; no time passes in a step: set a timer instead");
     }
     stderr_.endStep(answer);
     hasAnswered_ = true;
@@ -274,14 +274,14 @@ class PipedProcess final : public Process {
     const StepTimes& limits = step.watchdog.limits();
     if (verdict == StepWatchdog::Verdict::CpuLimit) {
       return protocolViolation(
-          fmt::format("computed for {} and wrote no `done`; look for a loop that does not "
+          fmt::format("computed for {} in one step; look for a loop that does not "
                       "end or that waits for a clock: no time passes in a step",
                       limitInSeconds(limits.cpu)));
     }
     const std::string what = verdict == StepWatchdog::Verdict::SleepLimit
                                  ? "slept for " + limitInSeconds(limits.asleep)
                                  : "took " + limitInSeconds(limits.wall);
-    return protocolViolation(what + " and wrote no `done`; " + adviceWithoutDone(step.answer));
+    return protocolViolation(what + " in one step; " + adviceWithoutDone(step.answer));
   }
 
   std::string adviceWithoutDone(const Answer& answer) const {
@@ -293,7 +293,8 @@ class PipedProcess final : public Process {
         return "the line " + text::quoted(line) + " does not count, as it does not begin with {\"";
       }
     }
-    return R"(answer each line with {"type":"done"} and a line break, and flush standard output)";
+    return "no time passes in a step, so set a timer and return instead of sleeping or waiting. If "
+           "you use none of the grader's modules, also end each step and flush standard output";
   }
 
   std::string name_;

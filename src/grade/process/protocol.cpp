@@ -27,12 +27,6 @@ std::string invalidValueError(std::string_view where, std::string_view key, Json
                      expected);
 }
 
-std::optional<std::uint64_t> countIn(JsonSlice value) {
-  const std::optional<std::int64_t> integer = value.integer();
-  if (!integer || *integer < 0) return std::nullopt;
-  return static_cast<std::uint64_t>(*integer);
-}
-
 // Go writes an empty collection as null, and Lua and PHP cannot tell a list from an object.
 bool isEmptyCollection(JsonSlice value) {
   if (!value.isObject() && !value.isArray()) return value.text() == "null";

@@ -117,6 +117,10 @@ std::set<std::size_t> evidenceOf(const Record& record, const Narration& narratio
     out.insert(each.passage);
     if (out.size() > 2) out.erase(out.begin());
   }
+  for (std::size_t i = 0; record.finding->falseMessage && i < narration.passages.size(); ++i) {
+    if (narration.passages[i].event == record.messages[*record.finding->falseMessage].step)
+      out.insert(i);
+  }
   if (broken == rule::aLeader.name || broken == rule::progress.name) {
     out.merge(evidenceOfStall(narration, all, record.finding->servers));
     return out;

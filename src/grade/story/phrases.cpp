@@ -29,17 +29,17 @@ std::string rpcName(const Rpc& rpc) {
 std::string rpcDetails(const Rpc& rpc) {
   const std::string place = fmt::format("entry {} of term {}", rpc.logIndex, rpc.logTerm);
   if (rpc.kind == Rpc::Kind::RequestVote) {
-    return rpc.logIndex == 0 ? ", empty log" : ", last " + place;
+    return rpc.logIndex == 0 && rpc.logTerm == 0 ? ", empty log" : ", last " + place;
   }
   if (rpc.kind != Rpc::Kind::AppendEntries) {
     return rpc.matchIndex && rpc.accepted ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
   }
-  if (rpc.entries.empty() && rpc.logIndex == 0 && rpc.leaderCommit == 0) return ", prevLogIndex 0";
+  const bool isAtStart = rpc.logIndex == 0 && rpc.logTerm == 0;  // another term must show
+  if (rpc.entries.empty() && isAtStart && rpc.leaderCommit == 0) return ", prevLogIndex 0";
   const std::string count =
       rpc.entries.empty() ? "" : text::counted(rpc.entries.size(), "entry", "entries") + " ";
   return fmt::format(", {}{}, leaderCommit {}", count,
-                     rpc.logIndex == 0 ? "at the start of the log" : "after " + place,
-                     rpc.leaderCommit);
+                     isAtStart ? "at the start of the log" : "after " + place, rpc.leaderCommit);
 }
 
 std::string withoutNumbers(std::string_view json) {

@@ -12,6 +12,7 @@ import mistakes
 FOLLOW = "        self.become_follower()\n        self.reset_election_timer()\n"
 VOTE = "            self.store_term_and_vote()\n            self.reset_election_timer()\n"
 STALE = '        if request["term"] < self.current_term:\n'
+MERGE = '        self.merge(previous, request["entries"])\n'
 WIN = '        self.cancel_timer("election")\n        self.send_heartbeats()\n'
 
 DEPARTURES = {
@@ -26,6 +27,10 @@ DEPARTURES = {
     "vote-resets-no-timer": (
         "timer", "timers", "A granted vote resets",
         (VOTE, "            self.store_term_and_vote()\n")),
+    "refused-heartbeat-resets-no-timer": (
+        "timer", "timers", "even one that is refused",
+        (FOLLOW, "        self.become_follower()\n"),
+        (MERGE, "        self.reset_election_timer()\n" + MERGE)),
     "candidate-stays": (
         "steps down", "timers", "is still a candidate",
         (FOLLOW, "        self.reset_election_timer()\n")),
