@@ -100,7 +100,8 @@ class Play(Cli):
                   "wait 3": "unit", "partition A B | B": "B is in two groups",
                   "stop": "a server is missing", "SetX=1; start A": "A is", "wait 2min": "too long",
                   "timeout leader": "no election timeout", "stop all; SetX=1": "no leader",
-                  "undo": "no move", "undo 2": "alone", "x += 1": "is no write",
+                  "undo": "no move", "undo x": "alone", "SetX=10 please": "is no write",
+                  "request vote": "no action", "split 2/1": "each group", "x += 1": "is no write",
                   "set x 1 y 2": "is no write", "x==1": "is no write", "delete q": "no command",
                   "x" * 5000: "too long", "stop 3 followers": "no server fits",
                   f"save {self.file('mine', 'text')}": "is no saved game"}
@@ -122,7 +123,8 @@ class Play(Cli):
         writes = {"x=1": "X=1", '"SetX=10"': "X=10", "SetX=1, SetY=2": "X=1 Y=2", "put x 3": "X=3",
                   "set X to 4": "X=4", "send 'x = 5' to leader": "X=5", "setx=6 sety=7": "X=6 Y=7",
                   "Set name=\"a, b\"": 'name="a, b"', "x:=8 and delete y": "X=8", "SetX 9": "X=9",
-                  "append x 1 # a comment": "X=01", "my_key=1": "my_key=1"}
+                  "append x 1 # a comment": "X=01", "my_key=1": "my_key=1",
+                  "client sends SetX=10": "X=10", "send x 11": "X=11", "setup=1": "setup=1"}
         for typed, values in writes.items():
             with self.subTest(typed):
                 done = play("SetX=0; SetY=0", typed, "status")
@@ -130,6 +132,8 @@ class Play(Cli):
                 self.assertIn(values, tables(done.stdout)[0][0][5])
         self.assertEqual(answers(play("x=1", "isolate A; x=2", "stop B", "get x"))[-1],
                          "X is 2 on C, but is 1 on A. B is stopped.\n")
+        self.assertEqual(answers(play("x=1 y=2", "get the value of X, Y"))[-1],
+                         "X is 1 on A, B and C.\nY is 2 on A, B and C.\n")
 
     def test_each_spelling_of_a_fault_means_its_plain_form(self):
         spellings = {
@@ -142,7 +146,11 @@ class Play(Cli):
             "partition A | B | C": ("isolate A; isolate B",),
             "cut A B": ("cut A-B", "cut the link between A and B", "isolate A from B"),
             "isolate A then heal": ("isolate A then reconnect A", "isolate A then heal the network"),
-            "wait 2s": ("sleep for 2 seconds",)}
+            "SetX=1; stop A": ("SetX=1 and A fails",),
+            "stop C": ("stop a leader", "stop leader C", "stop A then stop B then undo 2 then stop C"),
+            "pause C; wait 1s; resume C": ("pause leader for 1s",),
+            "stop leader; timeout all": ("split vote",),
+            "wait 2s": ("sleep for 2 seconds", "tick 2000")}
         for plain, others in spellings.items():
             expected = answers(play(plain, "status"))[-1]
             for typed in others:

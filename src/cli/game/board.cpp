@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
+#include <utility>
 #include <vector>
 
 #include <fmt/ranges.h>
@@ -169,9 +169,12 @@ std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width) {
          isWide ? "commit index" : "commit", "values");
   for (const ServerId id : allServers(world)) {
     const Server& server = world.server(id);
-    addRow(run.names().of(id), roleText(world, id), std::to_string(server.currentTerm.value),
-           run.names().of(server.votedFor),
-           world.isUp(id) ? std::to_string(server.commitIndex.value) : "-", valuesText(world, id));
+    const auto [term, vote] = world.isUp(id)
+                                  ? std::pair(server.currentTerm, server.votedFor)
+                                  : std::pair(world.disk(id).currentTerm, world.disk(id).votedFor);
+    addRow(run.names().of(id), roleText(world, id), std::to_string(term.value),
+           run.names().of(vote), world.isUp(id) ? std::to_string(server.commitIndex.value) : "-",
+           valuesText(world, id));
   }
   return out + Logs(run).text(width);
 }

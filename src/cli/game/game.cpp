@@ -118,7 +118,7 @@ Game::~Game() = default;
 
 // A copy of the run tries the move. Its reasons speak of the cluster, not of lines in a file.
 std::string Game::make(std::span<const Clause> actions) {
-  if (run().done()) return "the game is over, since a property of Raft is violated: expected undo";
+  if (run().done()) return "the run has ended: expected undo";
   Script next = history_.back();
   scenario::Run trial = run();
   std::deque<scenario::Read> reads;  // the trial refers to them
@@ -184,9 +184,9 @@ std::string Game::load(const std::string& saved) {
   return {};
 }
 
-bool Game::undo() {
+bool Game::undo(std::uint64_t moves) {
   if (history_.size() == 1) return false;
-  history_.pop_back();
+  for (; moves > 0 && history_.size() > 1; --moves) history_.pop_back();
   replay();
   return true;
 }

@@ -28,8 +28,8 @@ class Game {
   std::string make(std::span<const Clause> actions);
   // Replaces the game by a saved one, whose moves can be undone, too.
   std::string load(const std::string& saved);
-  // Takes back the last move. Returns false if there is none.
-  bool undo();
+  // Takes back up to so many moves. Returns false if there is none.
+  bool undo(std::uint64_t moves);
   // Plays the game again in silence, so that its story follows changed options.
   void replay();
 

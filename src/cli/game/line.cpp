@@ -1,8 +1,10 @@
 #include "cli/game/line.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <ranges>
+#include <span>
 
 #include "scenario/language/event_question.h"
 #include "text/text.h"
@@ -29,7 +31,8 @@ constexpr Spellings spellings[] = {
     {Start, "bring back,bring up,bring online,turn on,power on,wake up"},
     {TimeOut, "time out,start election,trigger election,force election,new election,make leader"},
     {Isolate, "cut off"},
-    {Mend, "end partition,remove partition,stop partition,undo partition,restore network"},
+    {Wait, "send heartbeat,send heartbeats"},
+    {Mend, "fix,end partition,remove partition,stop partition,undo partition,restore network"},
     {Stop, "stop,crash,kill,fail,shutdown,halt,down", "fails,crashes,stops,dies,down,fail,crash"},
     {Start, "start,recover,revive,resume,unpause,unfreeze,restore,boot,up",
      "recovers,starts,resumes,returns,back,up"},
@@ -40,14 +43,16 @@ constexpr Spellings spellings[] = {
     {Isolate, "isolate"},
     {Cut, "cut,disconnect,block,unlink"},
     {Mend, "heal,mend,reconnect,connect,rejoin,join,unpartition,unblock,repair,merge,link"},
-    {Step, "disk,wipe,network,message,suspect,transfer,snapshot"},
-    {Send, "send,propose,submit,client,command,cmd,request,replicate,commit"},
+    {Step, "disk,wipe,network,message,drop,lose,loss,suspect,transfer,snapshot"},
+    {Send, "send,propose,submit"},
     {Write, "set,put,write,store,append,cas,delete,del,unset"},
     {Wait, "wait,sleep,run,advance,tick,step,skip,continue,heartbeat,heartbeats"},
-    {Status, "status,state,log,logs,info,ls,list,servers,nodes,cluster,values,term,terms,dump"},
+    {Status,
+     "status,state,votes,log,logs,info,ls,list,servers,nodes,cluster,values,term,terms,dump"},
     {Get, "get,read,show,print,query"},
     {Ask, "why,who,what,what's,when,where,which,how,is,are,was,did,does,has,can,explain"},
     {Undo, "undo,back"},
+    {History, "history,moves"},
     {Save, "save"},
     {Load, "load,open"},
     {Help, "help,h,?,commands"},
@@ -92,25 +97,55 @@ std::optional<Clause> withLeadingVerb(const std::string& text) {
   return std::nullopt;
 }
 
-Parsed<Clause> clauseOf(std::string text) {
-  text = unquoted(text);
-  if (splitWord(text).first == "please") text = splitWord(text).second;
-  if (std::optional<Clause> clause = withLeadingVerb(text)) return {clause};
-  if (text.ends_with('?')) return {Clause{text.contains(' ') ? Ask : Get, text}};
-  if (lowered(text) == "leader") return {Clause{Status}};
+// Nothing without a verb that is known.
+std::optional<Clause> withVerb(const std::string& typed) {
+  const std::string text = unquoted(typed);
+  const auto [word, rest] = splitWord(text);
+  const std::optional<Clause> after = rest.empty() ? std::nullopt : withLeadingVerb(rest);
+  const bool announcesWrite =
+      isAmong("client client: command cmd request replicate commit sends writes", word);
+  if (announcesWrite && !isWrite(text)) {
+    if (after && (after->verb == Write || after->verb == Send)) return after;
+    return isAmong("sends writes", splitWord(rest).first) ? withVerb(rest) : std::nullopt;
+  }
+  if (isAmong("leader network", lowered(text))) return Clause{Status};
+  if (isAmong("reset", lowered(text)) || lowered(text) == "new game") return Clause{Undo, "all"};
+  if (std::optional<Clause> clause = withLeadingVerb(text)) return clause;
+  if (isAmong("please let simulate", word) ||
+      (isAmong("a the", word) && rest.starts_with("client")))
+    return withVerb(rest);
+  if (text.ends_with('?')) return Clause{text.contains(' ') ? Ask : Get, text};
   const std::size_t blank = text.rfind(' ');
   for (const Spellings& each : spellings) {
     if (blank != text.npos &&
         std::ranges::count(phrasesIn(each.last), lowered(text.substr(blank + 1))))
-      return {Clause{each.verb, text.substr(0, blank)}};
+      return Clause{each.verb, text.substr(0, blank)};
   }
+  return std::nullopt;
+}
+
+// "A split vote" takes two actions, and a fault "for 1s" three.
+std::vector<Clause> expanded(const Clause& clause) {
+  if (clause.verb == Partition && isAmong("vote votes", lowered(clause.rest)))
+    return {{Stop, "leader"}, {TimeOut, "all"}};
+  const std::size_t time = clause.rest.find(" for ");
+  const bool isOfServer = clause.verb == Stop || clause.verb == Pause;
+  const bool isOfNetwork = clause.verb == Partition || clause.verb == Isolate || clause.verb == Cut;
+  if (time == std::string::npos || !(isOfServer || isOfNetwork)) return {clause};
+  const std::string servers = clause.rest.substr(0, time);
+  return {{clause.verb, servers},
+          {Wait, clause.rest.substr(time + 1)},
+          isOfServer ? Clause{Start, servers} : Clause{Mend}};
+}
+
+Wrong unknownVerb(const std::string& text) {
   const std::string word = splitWord(text).first;
   const std::vector<std::string> verbs = {"send",  "get",    "stop",    "start",     "restart",
                                           "pause", "resume", "isolate", "partition", "cut",
                                           "mend",  "heal",   "wait",    "timeout",   "status",
                                           "why",   "undo",   "save",    "help",      "quit"};
-  return Wrong("there is no action {}{}", text::quoted(word),
-               text::suggestion(word, verbs, "one such as SetX=10, stop leader or help"));
+  return {"there is no action {}{}", text::quoted(word),
+          text::suggestion(word, verbs, "one such as SetX=10, stop leader or help")};
 }
 
 // The words and separators of a line, up to a comment. Double quotes hold a word together.
@@ -138,9 +173,9 @@ bool isJoiner(std::string_view token) { return isAmong("; , & and then", lowered
 
 // Whether the clause `sofar` ends, because `next` begins another. `isJoined`: by a comma or "and".
 bool beginsClause(const std::string& sofar, const std::string& next, bool isJoined) {
-  const std::optional<Clause> own = withLeadingVerb(unquoted(sofar));
-  const std::optional<Clause> other = withLeadingVerb(unquoted(next));
-  if (!own || !other) return isJoined && other;
+  const std::optional<Clause> own = withVerb(sofar);
+  const std::optional<Clause> other = isJoined ? withVerb(next) : withLeadingVerb(unquoted(next));
+  if (!own || !other || lowered(next) == "leader") return false;
   const std::string written = own->verb == Send ? own->rest : own->verb == Write ? sofar : "";
   const bool isComplete = written.contains('=') && !written.ends_with('=');
   if (own->verb == Ask || own->verb == Save || (own->verb == Send && !isComplete)) return false;
@@ -193,10 +228,11 @@ scenario::Parsed<std::vector<Clause>> clausesOf(std::string_view line) {
       if (beginsClause(textOf(tokens.first(size)), textOf({next, end}), next != rest.begin()))
         break;
     }
-    const Parsed<Clause> clause = clauseOf(textOf(tokens.first(size)));
-    if (!clause.value) return Wrong("{}", clause.wrong);
-    clauses.push_back(*clause.value);
-    clauses.back().isLater = isLater;
+    const std::optional<Clause> clause = withVerb(textOf(tokens.first(size)));
+    if (!clause) return unknownVerb(textOf(tokens.first(size)));
+    const std::size_t first = clauses.size();
+    std::ranges::move(expanded(*clause), std::back_inserter(clauses));
+    clauses[first].isLater = isLater;
     tokens = tokens.subspan(size);
   }
 }

@@ -29,11 +29,15 @@ enum class Verb : std::uint8_t {
   Get,
   Ask,
   Undo,
+  History,
   Save,
   Load,
   Help,
   Quit,
 };
+
+// Whether it is a part of a move.
+constexpr bool isAction(Verb verb) { return verb <= Verb::Wait; }
 
 struct Clause {
   Verb verb;

@@ -35,6 +35,16 @@ std::string withBars(std::string text, std::initializer_list<std::string_view> s
   return text;
 }
 
+// "{A B} {C}", "A B / C", "A from B", "A-B", "A B and C D".
+std::string withBarsBetweenGroups(const std::string& typed) {
+  if (typed.contains('|')) return typed;
+  const std::size_t joiner = typed.find(" and ");
+  const bool joinsGroups = joiner == 3 && typed[1] == ' ' && !typed.contains(',');
+  return withBars(joinsGroups ? withBars(typed, {" and "}) : typed,
+                  {" from ", "<->", "->", "-", "/", " vs ", "} {", "}{", "}, {", "} and {", "] [",
+                   "], [", ") (", ")(", "), ("});
+}
+
 struct Translator {
   const scenario::Run& run;
   const sim::World& world = run.world();
@@ -61,9 +71,11 @@ struct Translator {
   // `reboots`: a running server crashes first. Roles mean those that are away, if there are any.
   Parsed<Steps> start(const std::string& typed, bool reboots) const {
     const ServerSet able = reboots && running == all ? all : all - running;
-    if (typed.empty() && running == all) return Wrong("no server is stopped or paused");
-    const Parsed<ServerSet> servers = parseServers(typed.empty() ? "all" : typed, able, run);
+    if (namesNoServer(typed) && running == all) return Wrong("no server is stopped or paused");
+    const Parsed<ServerSet> servers = parseServers(namesNoServer(typed) ? "all" : typed, able, run);
     if (!servers.value) return Wrong("{}", servers.wrong);
+    if (const ServerSet runs = *servers.value & running; !runs.empty() && !reboots)
+      return Wrong("{} is neither stopped nor paused", run.names().of(*runs.begin()));
     const ServerSet paused = (*servers.value & up) - running;
     Steps steps;
     if (reboots) add("crash", *servers.value & running, steps);
@@ -74,8 +86,7 @@ struct Translator {
   Parsed<Steps> timeOut(const std::string& typed) const {
     const ServerSet able =
         those(running, [&](ServerId id) { return !world.server(id).isLeader(); });
-    const bool namesNone = typed.empty() || isAmong("an the", lowered(typed));
-    return onServers("time out", namesNone ? "follower" : typed, able);
+    return onServers("time out", namesNoServer(typed) ? "follower" : typed, able);
   }
 
   // The network.
@@ -124,25 +135,26 @@ struct Translator {
     return links;
   }
   Parsed<Steps> separate(Verb verb, const std::string& typed) const {
-    const bool isOneWay = typed.contains("->") && !typed.contains("<->");
-    const std::string sides = withBars(typed, {" from ", "<->", "->", "-"});
-    const bool namesLinks =
-        verb == Verb::Cut || lowered(typed).contains(" from ") || typed.contains('>');
-    auto [groups, wrong] = groupsIn(withBars(
-        sides, {"/", " vs ", "} {", "}{", "}, {", "] [", "], [", ") (", ")(", "), (", "} and {"}));
+    if (typed.size() == 3 && typed[1] == '/' && text::parseCount(typed.substr(0, 1)))
+      return Wrong("expected the servers of each group, such as: partition A B | C");
+    auto [groups, wrong] = groupsIn(withBarsBetweenGroups(typed));
     if (!groups) return Wrong("{}", wrong);
     const ServerSet first = groups->front();
     if (verb == Verb::Cut && groups->size() == 1 && first.size() == 2)
-      groups = {{*first.begin()}, first - ServerSet{*first.begin()}};
-    if (groups->front() == all)
+      return cut({*first.begin()}, first - ServerSet{*first.begin()}, "<->");
+    if (first == all)
       return Wrong("that leaves no server on the other side: expected groups such as A | B C");
     if (groups->size() == 1 && verb != Verb::Partition)
       return {Steps{partitionInto(groupsWith(first))}};
-    if (!namesLinks || groups->size() != 2) return {Steps{partitionInto(*groups)}};
-    if ((first | groups->back()) == all && !isOneWay && groups->front() == first)
-      return {Steps{partitionInto(*groups)}};
-    const Steps links = linksBetween(groups->front(), groups->back(), isOneWay ? "->" : "<->");
-    return {Steps{fmt::format("cut: [{}]", fmt::join(links, ", "))}};
+    if (groups->size() != 2) return {Steps{partitionInto(*groups)}};
+    if (typed.contains("->") && !typed.contains("<->")) return cut(first, groups->back(), "->");
+    // "A from B" says nothing about C.
+    const bool namesLinks = verb == Verb::Cut || lowered(typed).contains(" from ");
+    if (namesLinks && (first | groups->back()) != all) return cut(first, groups->back(), "<->");
+    return {Steps{partitionInto(*groups)}};
+  }
+  Parsed<Steps> cut(const ServerSet& from, const ServerSet& to, const char* arrow) const {
+    return {Steps{fmt::format("cut: [{}]", fmt::join(linksBetween(from, to, arrow), ", "))}};
   }
   // The cut links between these servers, in either direction.
   Steps cutLinks(const ServerSet& some, const ServerSet& others) const {
@@ -161,8 +173,7 @@ struct Translator {
   Parsed<Steps> mend(const std::string& typed) const {
     std::string words = withBars(typed, {"<->", "->", "-"});
     std::ranges::replace(words, '|', ' ');
-    const Parsed<ServerSet> named = parseServers(words, all, run);
-    if (!named.value && parseServers(words + " all", all, run).value) return {Steps{"heal: all"}};
+    const Parsed<ServerSet> named = parseServers(namesNoServer(words) ? "all" : words, all, run);
     if (!named.value) return Wrong("{}", named.wrong);
     const ServerSet servers = *named.value;
     if (servers == all) return {Steps{"heal: all"}};
@@ -191,6 +202,12 @@ struct Translator {
   Parsed<Steps> otherStep(const std::string& typed) const {
     const auto [key, rest] = splitWord(typed);
     if (key.ends_with(':')) return {Steps{key + " " + rest}};
+    if (const std::size_t percent = rest.find('%'); percent != rest.npos) {
+      const std::size_t number = std::min(percent, rest.find_first_of("0123456789"));
+      if (key != "network" || lowered(rest).contains("loss"))
+        return {
+            Steps{fmt::format("network: {{loss: {}%}}", rest.substr(number, percent - number))}};
+    }
     if (isAmong("suspect snapshot", key)) return onServers(key.c_str(), rest, all);
     if (!isAmong("disk wipe transfer", key))
       return Wrong("expected a step as in a scenario, such as: network: {}", "{loss: 20 %}");
@@ -215,7 +232,10 @@ struct Translator {
     if (typed.empty()) return Wrong("`send` needs a command, such as: send hello");
     const auto isWrite = [&] {
       const auto clauses = clausesOf(typed).value.value_or(std::vector<Clause>());
-      return !mayBeFree || typed.contains('=') ||
+      const std::size_t gap = typed.find_first_of(" :");  // "x 10" and "x:10"
+      const bool endsInNumber =
+          gap != typed.npos && text::parseCount(text::trimmed(typed.substr(gap + 1)));
+      return !mayBeFree || typed.contains('=') || endsInNumber ||
              (!clauses.empty() && clauses[0].verb == Verb::Write);
     };
     std::string target;
@@ -268,6 +288,11 @@ scenario::Parsed<Duration> parseWait(const std::string& typed) {
   auto [first, time] = splitWord(typed);
   if (first != "for") time = typed;
   time = lowered(time);
+  const std::string last = time.substr(time.rfind(' ') + 1);
+  if (isAmong("election leader heartbeat heartbeats commit bit while", last)) time.clear();
+  if (isAmong("a one", splitWord(time).first)) time = "1 " + splitWord(time).second;
+  constexpr std::uint64_t tooManySeconds = 61;
+  if (text::parseCount(time) >= tooManySeconds) time += "ms";
   const std::size_t unit = std::min(time.size(), time.find_first_not_of("0123456789. "));
   using Unit = std::pair<std::string_view, std::string_view>;
   for (const auto& [word, sign] :

@@ -109,6 +109,7 @@ std::string Scorer::takeOutcome(const scenario::Run& run) {
   if (std::ranges::any_of(std::exchange(outvoted_, {}), isSplit) && !leads.contains("split"))
     sentences.emplace_back("The vote was split.");
   if (isPlain) sentences.push_back(leads);
+  if (run.isViolated()) sentences.emplace_back("A property of Raft is violated.");
   hasElected_ = false;
   return fmt::format("{}", fmt::join(sentences, " "));
 }

@@ -19,6 +19,11 @@ namespace {
 
 constexpr std::size_t largestGame = 4'000'000;  // in bytes
 
+// Without quotes and punctuation.
+std::string bare(const std::string& word) {
+  return unquoted(word.substr(0, word.find_last_not_of("?,") + 1));
+}
+
 // Each function that returns a bool has printed its reason if that is false.
 class Prompt {
  public:
@@ -60,11 +65,12 @@ class Prompt {
     if (!clauses) return decline(wrong);
     for (auto first = clauses->begin(); first != clauses->end() && !hasQuit_;) {
       const auto endsMove = [](const Clause& one, const Clause& next) {
-        return one.verb >= Verb::Wait || next.verb > Verb::Wait || next.isLater;
+        return one.verb == Verb::Wait || !isAction(one.verb) || !isAction(next.verb) ||
+               next.isLater;
       };
       auto last = std::adjacent_find(first, clauses->end(), endsMove);
       if (last != clauses->end()) ++last;
-      if (!(first->verb <= Verb::Wait ? act({first, last}) : serve(*first))) return false;
+      if (!(isAction(first->verb) ? act({first, last}) : serve(*first))) return false;
       first = last;
     }
     return true;
@@ -87,6 +93,7 @@ class Prompt {
       case Verb::Undo: return undo(rest);
       case Verb::Save: return save(unquoted(rest));
       case Verb::Load: return load(unquoted(rest));
+      case Verb::History: print(options_.shown(game_.yaml())); break;
       case Verb::Help: printHelp(); break;
       case Verb::Quit: hasQuit_ = true; break;
       default: printStatus();
@@ -94,42 +101,62 @@ class Prompt {
     return true;
   }
 
-  // "get X", "get X from B". Whatever else one may want to see is in the status.
-  bool get(std::string typed) const {
-    if (typed.ends_with('?')) typed.pop_back();
+  // The words of the text that are keys of the game, as it spells them.
+  std::vector<std::string> keysIn(const std::string& text) const {
     const scenario::Commands commands = commandsOf(game_.run().scenario());
-    const std::string key = keyAmong(unquoted(typed.substr(0, typed.find(' '))), commands);
-    const auto isShown = [&](const std::string& word) {
-      const std::vector<Clause> said = clausesOf(word).value.value_or(std::vector<Clause>());
-      return (!said.empty() && said[0].verb == Verb::Status) ||
-             parseServers(word, allServers(game_.run().world()), game_.run()).value;
-    };
-    const bool isOfStatus =
-        typed.empty() || isShown(key) || isShown(typed.substr(typed.rfind(' ') + 1));
-    if (!commands.hasKey(key) && isOfStatus) {
-      printStatus();
-    } else {
-      say(options_.shown(valuesOf(key, game_.run())));
+    std::vector<std::string> keys;
+    std::istringstream words(text);
+    for (std::string word; words >> word;) {
+      const std::string key = keyAmong(bare(word), commands);
+      if (commands.hasKey(key) && !isServer(word)) keys.push_back(key);
     }
+    return keys;
+  }
+  bool isServer(const std::string& word) const {
+    return parseServers(bare(word), allServers(game_.run().world()), game_.run()).value.has_value();
+  }
+
+  // "get X, Y", "get the value of X from B". Whatever else one may want to see is in the status.
+  bool get(const std::string& typed) const {
+    const scenario::Commands commands = commandsOf(game_.run().scenario());
+    std::vector<std::string> keys = keysIn(typed);
+    const auto [word, rest] = splitWord(typed);
+    const std::string first = keyAmong(bare(typed.substr(0, word.size())), commands);
+    const std::vector<Clause> asVerb = clausesOf(word).value.value_or(std::vector<Clause>());
+    const bool isUnknownKey =
+        !word.empty() && asVerb.empty() && !isServer(word) && (rest.empty() || word.size() == 1);
+    if (keys.empty() && (commands.hasKey(first) || isUnknownKey)) keys.push_back(first);
+    if (keys.empty()) printStatus();
+    for (const std::string& key : keys) say(options_.shown(valuesOf(key, game_.run())));
     return true;
   }
 
-  bool ask(const std::string& typed) {
-    const scenario::Cast cast = castOf(game_.run().scenario());
+  // Each command has the spelling that the game has given it. A key stands for its last write.
+  std::string respelt(const std::string& question) const {
     const scenario::Commands commands = commandsOf(game_.run().scenario());
-    const auto [first, rest] = splitWord(typed);
-    std::string question;
-    std::istringstream words(first == "explain" ? "why " + rest : typed);
+    std::string out;
+    std::istringstream words(question);
     for (std::string word; words >> word;) {
-      const std::string bare = unquoted(word.substr(0, word.find_last_not_of("?,") + 1));
-      const bool isKey = commands.hasKey(keyAmong(bare, commands));
-      if (isKey && (first == "what's" || (first == "what" && rest.starts_with("is "))))
-        return get(bare);
-      // A command has the spelling that the game has given it.
-      const std::string command = parseWrite(bare, commands).value.value_or("");
-      question += (question.empty() ? "" : " ") + (commands.has(command) ? command : word);
+      const std::string command = parseWrite(bare(word), commands).value.value_or("");
+      const std::vector<std::string> keys =
+          word.size() <= 2 ? keysIn(word) : std::vector<std::string>();
+      if (commands.has(command)) word = command;
+      for (const std::string& each : commands.all()) {
+        if (!keys.empty() && scenario::writesKey(std::string_view(each), keys[0])) word = each;
+      }
+      out += (out.empty() ? "" : " ") + word;
     }
-    if (splitWord(question).second.find_first_not_of('?') == std::string::npos) question = "why";
+    return out;
+  }
+
+  bool ask(const std::string& typed) {
+    const auto [first, rest] = splitWord(typed);
+    const bool asksWhatIs = first == "what's" || (first == "what" && rest.starts_with("is "));
+    if (asksWhatIs && !keysIn(rest).empty()) return get(rest);
+    const bool isBare = rest.find_first_not_of('?') == std::string::npos;
+    const std::string question =
+        isBare ? "why" : respelt(first == "explain" ? "why " + rest : typed);
+    const scenario::Cast cast = castOf(game_.run().scenario());
     const scenario::Parsed<scenario::Condition> asked = scenario::parseQuestion(question, cast);
     if (!asked.value) return decline(asked.wrong);
     const scenario::Explanation is = game_.why(*asked.value);
@@ -138,8 +165,13 @@ class Prompt {
   }
 
   bool undo(const std::string& rest) {
-    if (!rest.empty()) return decline("expected `undo` alone: it takes back one move");
-    if (!game_.undo()) return decline("there is no move to undo");
+    const std::string word = splitWord(rest).first;
+    const bool isOne = word.empty() || scenario::isAmong("last that it", word);
+    const std::uint64_t count = word == "all" ? UINT64_MAX
+                                : isOne       ? 1
+                                              : text::parseCount(word).value_or(0);
+    if (count == 0) return decline("expected `undo` alone, or with a number of moves");
+    if (!game_.undo(count)) return decline("there is no move to undo");
     printStatus();
     return true;
   }

@@ -22,6 +22,13 @@ constexpr std::string_view fillers =
     "and the server node servers nodes current new an of on at to between link links connection "
     "network partition into it again now comes goes is times with";
 
+std::vector<std::string> wordsOf(std::string typed) {
+  std::ranges::replace_if(
+      typed, [](char c) { return std::string_view(",&+[]{}()\"'.!:").contains(c); }, ' ');
+  std::istringstream in(scenario::lowered(typed));
+  return {std::istream_iterator<std::string>(in), {}};
+}
+
 // "b", "2", "nodeb", "s2", or several letters in order: "abc". Empty for any other word.
 ServerSet named(std::string word, const ServerSet& all) {
   for (const std::string_view prefix : {"server", "node", "s", "n"}) {
@@ -81,6 +88,16 @@ std::optional<ServerSet> withRole(const std::string& word, const ServerSet& able
   return std::nullopt;
 }
 
+// "All followers" are not all servers, and "a leader" or "leader C" is one server.
+bool onlyDescribes(const std::string& word, const std::string& next, const ServerSet& able,
+                   const sim::World& world) {
+  if (isAmong("all both", word)) return isAmong("followers candidates leaders", next);
+  if (word == "a") return isAmong("leader candidate", next);
+  const ServerSet name = named(next, allServers(world));
+  return !name.empty() &&
+         (word == "follower" || (word == "leader" && name == leaderAmong(able, false, world)));
+}
+
 }  // namespace
 }  // namespace servers
 
@@ -91,28 +108,23 @@ ServerSet runningServers(const sim::World& world) {
                [&](ServerId id) { return world.isUp(id) && !world.isPaused(id); });
 }
 
-scenario::Parsed<ServerSet> parseServers(std::string typed, const ServerSet& able,
+bool namesNoServer(const std::string& typed) {
+  const auto isFiller = [](const std::string& word) {
+    return scenario::isAmong(servers::fillers, word);
+  };
+  return std::ranges::all_of(servers::wordsOf(typed), isFiller);
+}
+
+scenario::Parsed<ServerSet> parseServers(const std::string& typed, const ServerSet& able,
                                          const scenario::Run& run) {
   using namespace servers;
   const sim::World& world = run.world();
-  std::ranges::replace_if(
-      typed, [](char c) { return std::string_view(",&+[]{}()\"'.!:").contains(c); }, ' ');
-  std::istringstream in(scenario::lowered(typed));
-  const std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
+  const std::vector<std::string> words = wordsOf(typed);
   ServerSet found;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     const std::string next = i + 1 < words.size() ? words[i + 1] : "";
-    // "all followers" are not all servers, and "leader A" is one server.
-    const bool onlyDescribes =
-        (isAmong("all both", word) && isAmong("followers candidates leaders", next)) ||
-        (isAmong("leader follower", word) && !named(next, allServers(world)).empty() &&
-         named(next, allServers(world)) ==
-             (word == "leader" ? leaderAmong(able, false, world)
-                               : named(next, those(allServers(world), [&](ServerId id) {
-                                         return !world.server(id).isLeader();
-                                       }))));
-    if (isAmong(fillers, word) || onlyDescribes) continue;
+    if (isAmong(fillers, word) || onlyDescribes(word, next, able, world)) continue;
     std::optional<ServerSet> meant = withRole(word, able - found, world);
     if (const std::uint64_t count = countIn(word, next)) {
       meant = firstOf(withRole("followers", able - found, world).value_or(ServerSet()), count);

@@ -9,8 +9,11 @@ namespace raft::cli::game {
 
 // Roles and "all" choose among `able`. A name or "the leader" may be outside of it. The result is
 // not empty.
-scenario::Parsed<ServerSet> parseServers(std::string typed, const ServerSet& able,
+scenario::Parsed<ServerSet> parseServers(const std::string& typed, const ServerSet& able,
                                          const scenario::Run& run);
+
+// Whether it has only words such as "the network" or "it again", or none.
+bool namesNoServer(const std::string& typed);
 
 ServerSet allServers(const sim::World& world);
 // Neither stopped nor paused.

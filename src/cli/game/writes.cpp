@@ -44,14 +44,17 @@ Parsed<std::string> parsePut(const std::string& typed, bool mayHaveSet,
   if (!typed.contains('=') && splitWord(value).first == "to") value = splitWord(value).second;
   const bool isOwnForm =
       mayHaveSet && key.starts_with("Set") && key.size() > 3 && typed[end] == '=';
-  if (mayHaveSet && key.size() > 3 && scenario::lowered(key).starts_with("set")) {
+  if (mayHaveSet && key.size() > 3 && scenario::lowered(key).starts_with("set") &&
+      !isAmong("setting settings setup", key)) {
     key.erase(0, key[3] == '_' || key[3] == '-' ? 4 : 3);
   } else if (mayHaveSet && key.size() > 3 && 'A' <= key[3] && key[3] <= 'Z') {
     if (const std::string typo = scenario::unreadable(key + "=" + value); !typo.empty())
       return Wrong("{}", typo);
   }
   const bool isOneWord = !value.empty() && value.find_first_of(" \t") == std::string::npos;
-  const bool isPlain = !value.contains('=') && !value.contains('"') && (isOneWord || isOwnForm);
+  // Words after a number are hardly a part of it: "SetX=10 please".
+  const bool isText = isOwnForm && !text::parseCount(splitWord(value).first);
+  const bool isPlain = !value.contains('=') && !value.contains('"') && (isOneWord || isText);
   if (!isKey(key) || (!isPlain && unquoted(value) == value)) return unreadableWrite(typed);
   return {putOf(isOwnForm ? key : keyAmong(key, earlier), unquoted(value))};
 }

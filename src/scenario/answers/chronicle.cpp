@@ -26,6 +26,8 @@ void Chronicle::note(const trace::Fact& fact, const Before& before, const trace:
     past.term = told();
     past.vote.clear();
   }
+  if (endsLeadership(fact)) deposal_ = past.role;
+  if (fact.is<trace::DiskLost>()) past.term = past.vote = told();
   if (fact.is<VoteGranted>() || (fact.is<VoteRefused>() && !step->after.votedFor))
     past.vote = told();
   if (fact.is<trace::ProposalAccepted>()) {

@@ -47,6 +47,8 @@ class Chronicle {
   Past of(ServerId server) const;
   // In order of time.
   explain::Answer faultsInForce() const;
+  // How the latest leader to lose its role has lost it. May be empty.
+  const explain::Answer& deposal() const { return deposal_; }
   // The latest few, in order of time.
   const std::deque<Mishap>& mishaps() const { return mishaps_; }
   // The latest term from `since` on in which candidates took votes from each other, and none won.
@@ -65,6 +67,7 @@ class Chronicle {
   std::map<ServerId, Past> servers_ = {};
   std::map<Fault, trace::Fact> faults_ = {};
   std::deque<Mishap> mishaps_ = {};
+  explain::Answer deposal_ = {};
   std::map<Term, ServerSet> outvoted_ = {};  // the candidates that lost a vote to another
   Term won_ = 0;                             // the highest term with a leader
 };

@@ -36,7 +36,7 @@ class Account {
   void term(ServerId id) {
     add(explain::whyInTerm(view_, id));
     add(chronicle_.of(id).term);
-    add(chronicle_.splitVote(0));
+    add(chronicle_.splitVote(std::max(view_[id].currentTerm, Term{1}) - 1));
   }
   void vote(ServerId id) {
     const Server& server = view_[id];
@@ -47,6 +47,7 @@ class Account {
           past.empty() ? ": no request for its vote has reached it in that term" : "");
     }
     add(past);
+    if (past.empty() && chronicle_.of(id).restarted) add(chronicle_.of(id).role);
   }
   void log(ServerId id) {
     const Log& own = view_[id].log;
@@ -70,6 +71,8 @@ class Account {
     if (!view_.up.contains(id))
       return say("% has lost its commit index and its values, which are not on disk.", id);
     say("% knows of % committed entr%.", id, server.commitIndex, next == Index{2} ? "y" : "ies");
+    if (next <= view_.committed->lastIndex())
+      say("The next entry is %.", trace::placeIn(*view_.committed, next));
     lag(id);
   }
   // Why its commit index is no higher, if any entry could raise it.
@@ -115,6 +118,7 @@ class Account {
     const std::optional<ServerId> leader = scene_.world.leader();
     const Server* newest = *std::ranges::max_element(view_.servers, {}, &Server::currentTerm);
     add(chronicle_.of(leader.value_or(newest->id)).role);
+    add(chronicle_.deposal());
     add(chronicle_.splitVote(std::max(newest->currentTerm, Term{1}) - 1));
     for (const ServerId id : leader ? view_.up - ServerSet{*leader} : ServerSet()) {
       if (view_[id].leader() == leader && view_[id].currentTerm == view_[*leader].currentTerm)
@@ -234,7 +238,8 @@ Explanation overview(const Occurred& asked, const Scene& scene) {
 // "The leader" is one server. Of several followers, those stand out that differ.
 ServerSet serversOf(const Occurred& asked, const Scene& scene) {
   const ServerSet leaders = leadersIn(scene);
-  const bool isOfLeader = asked.role == RoleName::Leader && leaders.size() == 1 && !asked.thing;
+  const bool isOfLeader =
+      asked.role == RoleName::Leader && leaders.size() == 1 && asked.reading.topics.size() == 1;
   return isOfLeader && asked.reading.servers.empty() ? leaders : asked.reading.servers;
 }
 
@@ -283,11 +288,15 @@ void addSequel(const Occurred& asked, const Scene& scene, Explanation& out) {
     return std::ranges::count(asked.reading.topics, topic) != 0;
   };
   situation::Account account(scene, out.answer);
-  if (asked.thing && asked.thing->command && mentions("happen")) account.command(*asked.thing);
+  const Evidence& evidence = *scene.witness->about(asked);
+  const bool isOpen = mentions("happen") || (!asked.kinds.empty() && !evidence.event);
+  if (asked.thing && asked.thing->command && isOpen) account.command(*asked.thing);
+  for (const ServerId id : mentions("vote") && mentions("not") ? asked.agent : ServerSet()) {
+    if (!scene.world.server(id).votedFor) account.vote(id);
+  }
   const bool isOfElection = mentions("win") || mentions("leader");
-  const Elections& elections = scene.witness->about(asked)->elections;
   for (const ServerId id : isOfElection ? asked.reading.servers - leadersIn(scene) : ServerSet()) {
-    const std::optional<Elections::Loss> loss = elections.lost({id}, false, scene.names);
+    const std::optional<Elections::Loss> loss = evidence.elections.lost({id}, false, scene.names);
     if (!loss || std::ranges::count(out.answer, loss->tally.front()) != 0) continue;
     if (loss->term + 1 < scene.world.server(id).currentTerm) continue;
     account.add({scene.say("% did not win term %:", id, loss->term)});

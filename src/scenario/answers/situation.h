@@ -13,7 +13,7 @@ Explanation situationOf(const Occurred& asked, const Scene& scene);
 // Adds how the cluster came to the state that `out` explains.
 void addPast(const Condition& state, const Occurred& asked, const Scene& scene, Explanation& out);
 // Adds what became of the command that the question names, and the recent elections that its
-// servers lost. Requires that the witness was given the question.
+// servers lost or missed. Requires that the witness was given the question.
 void addSequel(const Occurred& asked, const Scene& scene, Explanation& out);
 // Adds what hinders the cluster now, unless `out` has told it.
 void addFaultsInForce(const Scene& scene, Explanation& out);

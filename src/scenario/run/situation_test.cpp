@@ -64,6 +64,17 @@ TEST(Situation, ARestartExplainsACommitIndexOfZero) {
               HasSubstr("restarted at 200 ms with commit index 0"));
 }
 
+TEST(Situation, ACommandThatCannotWinIsLostBeforeItIsDeleted) {
+  EXPECT_THAT(answerAfter(cutOff + "  - {at: 700 ms, propose: SetX=3}\n", "why was SetX=2 lost?"),
+              HasSubstr("can never be committed"));
+}
+
+TEST(Situation, AMissedElectionExplainsAMissingVote) {
+  EXPECT_THAT(
+      answerAfter("  - {at: 100 ms, crash: A}\n  - {at: 1 s, restart: A}\n", "why did A not vote?"),
+      AllOf(HasSubstr("A has not voted in term 2"), HasSubstr("A crashes")));
+}
+
 TEST(Situation, ASplitVoteExplainsATerm) {
   const std::string steps = "  - {at: 100 ms, crash: A}\n  - {at: 100 ms, time out: [B, C]}\n";
   EXPECT_THAT(answerAfter(steps, "why is the term 3?"),
