@@ -209,7 +209,9 @@ void OperatorJudge::checkRestore(const Process& leader, const History& abandoned
     const bool hasLearnt = each.inHistorySince + timeToLearn <= timeline_.now();
     if (!each.isUp() || each.history != &abandoned || !hasLearnt) continue;
     witnesses.insert(each.id);
-    isInReach |= each.password == leader.password && each.id != leader.id &&
+    const bool knowsLeader =
+        std::ranges::count(each.volume.member.status().members, leader.id, &MemberStatus::id) != 0;
+    isInReach |= each.password == leader.password && each.id != leader.id && knowsLeader &&
                  std::ranges::count(known, each.settings.address, &MemberStatus::address) != 0;
   }
   const bool isMajority =
