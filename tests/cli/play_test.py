@@ -145,9 +145,9 @@ class Play(Cli):
                                   "partition A from B and C", "disconnect A"),
             "partition A | B | C": ("isolate A; isolate B",),
             "cut A B": ("cut A-B", "cut the link between A and B", "isolate A from B"),
-            "isolate A then heal": ("isolate A then reconnect A", "isolate A then heal the network"),
+            "isolate A then heal": ("isolate A then reconnect A", "isolate A then fix it"),
             "SetX=1; stop A": ("SetX=1 and A fails",),
-            "stop C": ("stop a leader", "stop leader C", "stop A then stop B then undo 2 then stop C"),
+            "stop C": ("stop a leader", "stop leader C", "stop A then stop B; undo 2; stop C"),
             "pause C; wait 1s; resume C": ("pause leader for 1s",),
             "stop leader; timeout all": ("split vote",),
             "wait 2s": ("sleep for 2 seconds", "tick 2000")}
@@ -196,7 +196,8 @@ class Play(Cli):
                                   capture_output=True, text=True, timeout=120, check=False)
 
         self.assertEqual(answers(resume("start all", "status"))[-1], whole[-1])
-        self.assertEqual([each[0][1] for each in tables(resume("undo").stdout)], ["paused", "leader"])
+        roles_of_a = [each[0][1] for each in tables(resume("undo").stdout)]
+        self.assertEqual(roles_of_a, ["paused", "leader"])
         path.write_text("steps:\n  - when: there is a leader\n    crash: leader\n")
         self.refused(resume(), "raftlab run")
 
@@ -206,7 +207,7 @@ class Play(Cli):
         self.assertEqual((done.returncode, len(answers(done))), (0, 4))
 
     def test_a_question_may_spell_a_command_as_it_was_typed_or_be_an_offer(self):
-        told = answers(play("why is the sky blue?", "1", "stop followers; x=1", "why is x=1 stuck?"))
+        told = answers(play("why is it blue?", "1", "stop followers; x=1", "why is x=1 stuck?"))
         self.assertIn("1. Why is C the leader?", told[0])
         self.assertIn("C becomes leader", told[1])
         self.assertIn("the state of SetX=1:\n  Entry 1^1 is on C, 1 of 3", told[3])
