@@ -32,7 +32,9 @@ constexpr Spellings spellings[] = {
     {TimeOut, "time out,start election,trigger election,force election,new election,make leader"},
     {Isolate, "cut off"},
     {Wait, "send heartbeat,send heartbeats"},
-    {Mend, "fix,end partition,remove partition,stop partition,undo partition,restore network"},
+    {Mend,
+     "fix,end partition,remove partition,stop partition,undo partition,restore network,restore "
+     "link"},
     {Stop, "stop,crash,kill,fail,shutdown,halt,down", "fails,crashes,stops,dies,down,fail,crash"},
     {Start, "start,recover,revive,resume,unpause,unfreeze,restore,boot,up",
      "recovers,starts,resumes,returns,back,up"},
@@ -101,7 +103,7 @@ std::optional<Clause> withLeadingVerb(const std::string& text) {
 std::optional<Clause> withVerb(const std::string& typed) {
   const std::string text = unquoted(typed);
   const auto [word, rest] = splitWord(text);
-  const std::optional<Clause> after = rest.empty() ? std::nullopt : withLeadingVerb(rest);
+  std::optional<Clause> after = rest.empty() ? std::nullopt : withLeadingVerb(rest);
   const bool announcesWrite =
       isAmong("client client: command cmd request replicate commit sends writes", word);
   if (announcesWrite && !isWrite(text)) {

@@ -300,7 +300,7 @@ scenario::Parsed<Duration> parseWait(const std::string& typed) {
     if (time.substr(unit).starts_with(word) && time.find(' ', unit) == time.npos)
       time.replace(unit, time.npos, sign);
   }
-  const Parsed<Duration> read = parseTime(time.empty() ? "500ms" : time);
+  Parsed<Duration> read = parseTime(time.empty() ? "500ms" : time);
   if (read.value > longestWait) return Wrong("'{}' is too long: expected 1min at most", time);
   return read;
 }

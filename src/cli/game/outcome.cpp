@@ -106,7 +106,7 @@ std::string Scorer::takeOutcome(const scenario::Run& run) {
           ? view.phrase("% now leads term %.", *leader, view[*leader].currentTerm)
           : leadership(view, leader);
   const auto isSplit = [](const auto& each) { return each.second.size() > 1; };
-  if (std::ranges::any_of(std::exchange(outvoted_, {}), isSplit) && !leads.contains("split"))
+  if (std::ranges::any_of(std::exchange(outvoted_, {}), isSplit) && leader)
     sentences.emplace_back("The vote was split.");
   if (isPlain) sentences.push_back(leads);
   if (run.isViolated()) sentences.emplace_back("A property of Raft is violated.");

@@ -120,7 +120,8 @@ class Account {
     add(chronicle_.of(leader.value_or(newest->id)).role);
     add(chronicle_.deposal());
     add(chronicle_.splitVote(std::max(newest->currentTerm, Term{1}) - 1));
-    for (const ServerId id : leader ? view_.up - ServerSet{*leader} : ServerSet()) {
+    if (!leader) return;
+    for (const ServerId id : view_.up - ServerSet{*leader}) {
       if (view_[id].leader() == leader && view_[id].currentTerm == view_[*leader].currentTerm)
         continue;
       add(explain::whyRole(view_, id));
@@ -254,7 +255,7 @@ Explanation situationOf(const Occurred& asked, const Scene& scene) {
   situation::Account account(scene, {});
   std::vector<std::string> subjects;
   if (isOfCommand) {
-    subjects.push_back(*asked.thing->command);
+    subjects.push_back(asked.thing->command.value_or(""));
     account.command(*asked.thing);
     out.answer = account.take();
   }
