@@ -197,7 +197,7 @@ class Why(Cli):
 
     def test_what_cannot_be_answered_is_refused(self):
         path = self.file("my.yaml", FAILS)
-        self.refused(run("why", path), "why needs a scenario and a condition, such as: raftlab why")
+        self.refused(run("why"), "why needs a scenario", "such as: raftlab why")
         self.refused(run("why", path, "A is leeder"), "did you mean 'A is leader'?")
         self.refused(run("why", path, "A is leader", "--at", "soon"), "--at: 'soon'")
         self.refused(run("why", "challenge", "A is leader"), "'challenge' names 4 scenarios")

@@ -34,9 +34,9 @@ constexpr Notion notions[] = {
         "only together with one of its own term. With a no-op, they need not wait for the "
         "next command.)}"),
     of<CommitAdvanced>(
-        "{byCounting?(A leader commits an entry of its own term, and all before it, once it hears "
-        "that a majority has stored it. Every later leader has them. A server that knows them to "
-        "be committed applies them: it carries out their commands.)}"),
+        "{byCounting?(A leader commits an entry of its term, and all before it, once it hears that "
+        "a majority has it. Every later leader has them. A server that knows them to be committed "
+        "applies them: runs their commands.)}"),
     of<CommitHeldBack>(
         "(Copies on a majority do not make an old entry safe: a server without it can still win, "
         "if its last entry is of a later term, and replace it. An entry of the leader's own term "
