@@ -143,6 +143,7 @@ class Play(Cli):
             "pause C; resume C": ("freeze leader and resume",),
             "partition A | B C": ("isolate A", "cut A off", "split {A} {B, C}", "partition a / bc",
                                   "partition A from B and C", "disconnect A"),
+            "partition A B | C": ("split AB C",),
             "partition A | B | C": ("isolate A; isolate B",),
             "cut A B": ("cut A-B", "cut the link between A and B", "isolate A from B"),
             "isolate A then heal": ("isolate A then reconnect A", "isolate A then fix it"),
@@ -189,6 +190,7 @@ class Play(Cli):
         path = self.folder / "game.yaml"
         moves = ("SetX=1", "isolate leader; SetX=2", "pause A")
         whole = answers(play(*moves, f"save {path}", "start all", "status", servers=5, seed=7))
+        path.write_text(path.read_text("utf-8").replace("A game", "Zoë's game"), "utf-8")
         path.write_bytes(b"\xef\xbb\xbf# mine\r\n" + path.read_bytes().replace(b"\n", b"\r\n"))
 
         def resume(*lines):

@@ -170,7 +170,8 @@ std::string Game::load(const std::string& saved) {
   }
   script.until = given.until.value_or(Time(0));
   moves.push_back(script);
-  const std::optional<scenario::Scenario> same = scenario::readYaml(yamlOf(script)).scenario;
+  std::optional<scenario::Scenario> same = scenario::readYaml(yamlOf(script)).scenario;
+  if (same) std::tie(same->title, same->about) = std::tie(given.title, given.about);
   constexpr Duration longestGame = std::chrono::hours(1);
   if (!same || textOf(*same) != textOf(given) || steps != given.steps.size() ||
       script.servers > 9 || script.until > Time(0) + longestGame)

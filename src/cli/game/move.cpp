@@ -35,9 +35,11 @@ std::string withBars(std::string text, std::initializer_list<std::string_view> s
   return text;
 }
 
-// "{A B} {C}", "A B / C", "A from B", "A-B", "A B and C D".
+// "{A B} {C}", "A B / C", "A from B", "A-B", "A B and C D", "AB CD".
 std::string withBarsBetweenGroups(const std::string& typed) {
   if (typed.contains('|')) return typed;
+  const bool hasOnlyCapitals = typed.find_first_not_of("ABCDEFGHI ") == std::string::npos;
+  if (hasOnlyCapitals && typed.size() > 1 && typed[1] != ' ') return withBars(typed, {" "});
   const std::size_t joiner = typed.find(" and ");
   const bool joinsGroups = joiner == 3 && typed[1] == ' ' && !typed.contains(',');
   return withBars(joinsGroups ? withBars(typed, {" and "}) : typed,
