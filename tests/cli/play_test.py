@@ -235,6 +235,9 @@ class Play(Cli):
             os.write(ours, keys)
             shown = b""
             while not shown.endswith(b"\n> "):
+                # A signal ends only a read that has begun.
+                if keys.endswith(b"\x03") and not select.select([ours], [], [], 2)[0]:
+                    os.write(ours, b"\x03")
                 self.assertTrue(select.select([ours], [], [], 60)[0], shown)
                 shown += os.read(ours, 4096)
             self.assertIn(expected, shown.split(b"\n", 1)[1])
