@@ -61,8 +61,9 @@ ADVICE_TO_SENDER = {
     "RequestVoteResponse": "A voter says|A server that gets a request for its vote",
     "AppendEntries": TO_LEADER, "InstallSnapshot": TO_LEADER,
     "AppendEntriesResponse": TO_FOLLOWER, "InstallSnapshotResponse": TO_FOLLOWER}
-# The second names neither side. Indexes that are all one too low look like those that count from 0.
-TO_ANY_SENDER = "Each request and each response has its sender's|All servers apply the same command"
+TO_ANY_SENDER = "Each request and each response has its sender's"
+# Indexes that are all one too low look like those that count from 0, so no field seems false.
+TO_NOBODY = "All servers apply the same command"
 
 
 def shifted(node: ast.expr) -> Iterator[ast.expr]:
@@ -185,15 +186,17 @@ def mutants_of(source: str) -> Iterator[tuple[str, str, str | None]]:
                    source_with(partial(operator.setitem, body.values, at), new, old), sending[body])
 
 
-def blames_receiver(failure: dict[str, str], message: str | None) -> bool:
-    """A program that ends with a traceback gets no advice, so nobody is blamed."""
-    if not message or not failure["advice"]:
-        return False
-    return not re.match(f"{ADVICE_TO_SENDER[message]}|{TO_ANY_SENDER}", failure["advice"])
+def verdict_on(failure: dict[str, str], message: str | None) -> str:
+    """Returns "BLAMES" if the advice is for the receiver, and "neutral" if it is for nobody."""
+    advice = failure["advice"]
+    if not message or re.match(f"{ADVICE_TO_SENDER[message]}|{TO_ANY_SENDER}", advice):
+        return "failed"
+    # A program that ends with a traceback gets no advice.
+    return "neutral" if not advice or re.match(TO_NOBODY, advice) else "BLAMES"
 
 
 def grade(raftlab: Path, source: str, gradings: list[str], message: str | None) -> tuple[str, str]:
-    """Returns "failed" or "BLAMES" and the failure, "noted" and a note, or another verdict."""
+    """Returns verdict_on() a failure and its text, "noted" and a note, or another verdict."""
     environment = {**os.environ, "PYTHONPATH": str(KIT), "PYTHONDONTWRITEBYTECODE": "1"}
     notes: list[str] = []
     with tempfile.TemporaryDirectory() as folder:
@@ -206,7 +209,7 @@ def grade(raftlab: Path, source: str, gradings: list[str], message: str | None) 
             if report["cannotStart"]:
                 return "failed", "cannot start"
             if report["failure"]:
-                verdict = "BLAMES" if blames_receiver(report["failure"], message) else "failed"
+                verdict = verdict_on(report["failure"], message)
                 return verdict, "{rule}: {sentence} {advice}".format(**report["failure"])
             notes += report["notes"]
     return ("noted", notes[0][:80]) if notes else (report["verdict"], "")

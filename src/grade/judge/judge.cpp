@@ -55,8 +55,8 @@ void Judge::judge(const Step& step) {
     checkTerm(step);
     checkVote(step);
     checkLeader(step);
-    checkTermOfSnapshot(step);
-    checkTermAfterSnapshot(step);
+    checkOldSnapshotRefused(step);
+    checkSnapshotTermAdopted(step);
     checkLateSnapshot(step);
     checkDeleted(step);
     checkAppended(step);

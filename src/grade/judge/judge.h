@@ -167,8 +167,8 @@ class Judge {
   void checkCopiesKept(std::size_t index);
 
   // snapshots.cpp
-  void checkTermOfSnapshot(const Step& step);
-  void checkTermAfterSnapshot(const Step& step);
+  void checkOldSnapshotRefused(const Step& step);
+  void checkSnapshotTermAdopted(const Step& step);
   void checkLateSnapshot(const Step& step);
   void reportStaleTail(const Step& step, std::size_t index);
   void blameTornSnapshot(const Step& step, const Step& crashed);

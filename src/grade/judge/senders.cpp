@@ -14,8 +14,8 @@ struct FalseField {
   std::string claim;  // continues "n1 sent n2 AppendEntries with "
   Advice advice;
 };
-using Verdict = std::optional<FalseField>;
-using Places = std::map<std::string, std::uint64_t>;  // 0: unknown
+using Check = std::optional<FalseField>;                      // nothing: the fields are true
+using IndexOfCommand = std::map<std::string, std::uint64_t>;  // 0: unknown
 
 // The keys of a message's body. Those of a snapshot are not part of an Rpc.
 class Body {
@@ -43,7 +43,7 @@ class Body {
 struct Arrival {
   const Record& record;
   const Step& receiving;
-  const Places& places;
+  const IndexOfCommand& indexes;
   bool countsFromOne;  // the program's indexes are known to be the paper's
   bool isInStall;      // it is among the last before the cluster was found to be stuck
   const Message& message = record.messages[receiving.message];
@@ -57,10 +57,12 @@ struct Arrival {
     const Message& asked = record.messages[sending.message];
     return asked.from == message.to ? &asked : nullptr;
   }
-  bool isRefused() const {
+  bool isRefused() const { return isAnsweredWith("false"); }
+  bool isAccepted() const { return isAnsweredWith("true"); }
+  bool isAnsweredWith(std::string_view success) const {
     return std::ranges::any_of(receiving.sent, [&](std::uint64_t id) {
       const Body answer(record.lineOf(record.messages[id]));
-      return answer["success"].text() == "false" && answer.count("term") == body.count("term");
+      return answer["success"].text() == success && answer.count("term") == body.count("term");
     });
   }
 };
@@ -84,25 +86,26 @@ bool countsFromOne(const Record& record) {
 }
 
 // The index of each command that was offered once, and that a leader appended alone in that step.
-Places placesOf(const Record& record) {
-  Places places;
+IndexOfCommand indexesOfCommands(const Record& record) {
+  IndexOfCommand indexes;
   for (const Event& event : record.events) {
     const auto* step = std::get_if<Step>(&event.what);
     if (!step || step->cause != Step::Cause::Command) continue;
     const std::shared_ptr<const Terms>& log = step->after.log;
     const bool appends = log && step->before.log && log->size() == step->before.log->size() + 1;
-    const auto [place, isNew] = places.emplace(record.commands[step->message - 1], 0);
+    const auto [place, isNew] = indexes.emplace(record.commands[step->message - 1], 0);
     place->second = isNew && appends ? log->size() : 0;
   }
-  return places;
+  return indexes;
 }
 
-// A pre-vote names the next term, which its sender has not begun.
+// A pre-vote comes from a follower, or names the next term, which its sender has not begun.
 bool isPreVote(const Record& record, const Message& message) {
   const Step& step = record.stepOf(message);
   const Rpc* rpc = rpcOf(record, message);
-  return rpc && rpc->kind == Rpc::Kind::RequestVote && step.before.term == step.after.term &&
-         rpc->term == step.after.term.value_or(0) + 1;
+  if (!rpc || rpc->kind != Rpc::Kind::RequestVote || step.before.term != step.after.term)
+    return false;
+  return step.after.role == RoleName::Follower || rpc->term == step.after.term.value_or(0) + 1;
 }
 
 std::string entryText(const Terms& log, std::uint64_t index) {
@@ -113,14 +116,19 @@ std::string entryText(const Terms& log, std::uint64_t index) {
 
 // Each of these checks some fields, and returns the first that is false.
 
-Verdict checkName(const Arrival& it, std::string_view key) {
+Check checkName(const Arrival& it, std::string_view key) {
   const std::string name = it.body[key].string();
   const auto isOther = [&](ServerId id) { return id != it.message.from && nameOf(id) == name; };
   if (those(ServerSet::firstServers(it.record.servers), isOther).empty()) return {};
   return FalseField{fmt::format("`{}` {}", key, name), "A request has the name of its sender."};
 }
 
-Verdict checkTerm(const Arrival& it) {
+// It decides at most where answers and clients go.
+Check checkLeaderId(const Arrival& it) {
+  return it.isInStall ? checkName(it, "leaderId") : Check();
+}
+
+Check checkTerm(const Arrival& it) {
   const std::optional<std::uint64_t> term = it.body.count("term");
   if (!term || !it.sender.term || term == it.sender.term) return {};
   return FalseField{fmt::format("`term` {}, but was in term {}", *term, *it.sender.term),
@@ -128,7 +136,7 @@ Verdict checkTerm(const Arrival& it) {
 }
 
 // Some programs shift the index on both sides, so it counts only if it has swayed the voter.
-Verdict checkRequestVote(const Arrival& it, const Rpc& rpc) {
+Check checkRequestVote(const Arrival& it, const Rpc& rpc) {
   const ReportedState& voter = it.receiving.after;
   if (!it.sender.log || !voter.log || voter.term != rpc.term) return {};
   const auto real = endOf(*it.sender.log);
@@ -144,7 +152,7 @@ Verdict checkRequestVote(const Arrival& it, const Rpc& rpc) {
 }
 
 // Most followers ignore the term at the start of the log.
-Verdict checkPrevious(const Arrival& it, const Rpc& rpc) {
+Check checkPrevious(const Arrival& it, const Rpc& rpc) {
   if (!it.sender.log) return {};
   const Terms& log = *it.sender.log;
   const auto has = [&](std::uint64_t index) {
@@ -156,14 +164,16 @@ Verdict checkPrevious(const Arrival& it, const Rpc& rpc) {
   if (has(previous) || mayBeShifted) return {};
   return FalseField{fmt::format("`prevLogIndex` {} and `prevLogTerm` {}, but {}", previous,
                                 rpc.logTerm, entryText(log, previous)),
-                    "A leader takes `prevLogTerm` from its own entry `prevLogIndex`, the one "
-                    "before the new entries, again for each request."};
+                    "A leader takes `prevLogTerm` from its own entry `prevLogIndex`, which is "
+                    "`nextIndex` - 1, again for each request."};
 }
 
 // Within one term, only their commands show that entries are shifted.
-Verdict checkEntries(const Arrival& it, const Rpc& rpc) {
+Check checkEntries(const Arrival& it, const Rpc& rpc) {
   if (!it.sender.log || !it.countsFromOne) return {};
-  const char* advice = "A leader sends its own entries, beginning right after `prevLogIndex`.";
+  const char* advice =
+      "A leader sends its own entries, each with the term in which it was created, beginning "
+      "right after `prevLogIndex`.";
   std::uint64_t index = rpc.logIndex;
   for (const JsonSlice entry : it.body["entries"].parts()) {
     const std::uint64_t term = rpc.entries.at(index++ - rpc.logIndex);
@@ -172,8 +182,9 @@ Verdict checkEntries(const Arrival& it, const Rpc& rpc) {
                                     index, entryText(*it.sender.log, index)),
                         advice};
     }
-    const auto place = it.places.find(JsonMembers(entry)["command"].string());
-    if (place == it.places.end() || place->second == 0 || place->second == index) continue;
+    const auto place = it.indexes.find(JsonMembers(entry)["command"].string());
+    if (place == it.indexes.end() || place->second == 0 || place->second == index) continue;
+    if (!hasEntry(*it.sender.log, place->second, term)) continue;  // it was proposed again
     return FalseField{fmt::format("`entries` that put {} at index {}, but it is entry {}",
                                   text::quoted(place->first), index, place->second),
                       advice};
@@ -182,10 +193,10 @@ Verdict checkEntries(const Arrival& it, const Rpc& rpc) {
 }
 
 // A low one is legal for a while, so it counts only in a stall.
-Verdict checkLeaderCommit(const Arrival& it, const Rpc& rpc) {
+Check checkLeaderCommit(const Arrival& it, const Rpc& rpc) {
   if (!it.sender.committed) return {};
   const bool isHigh = rpc.leaderCommit > *it.sender.committed + (it.countsFromOne ? 0 : 1);
-  const bool isLow = it.isInStall && it.countsFromOne && !it.isRefused() &&
+  const bool isLow = it.isInStall && it.countsFromOne && it.isAccepted() &&
                      rpc.leaderCommit < it.sending.before.committed &&
                      rpc.leaderCommit < rpc.logIndex;
   if (!isHigh && !isLow) return {};
@@ -195,7 +206,7 @@ Verdict checkLeaderCommit(const Arrival& it, const Rpc& rpc) {
 }
 
 // A leader may go on with the chunks of an earlier snapshot, or take one just to send it.
-Verdict checkSnapshot(const Arrival& it) {
+Check checkSnapshot(const Arrival& it) {
   const std::optional<std::uint64_t> index = it.body.snapshotIndex();
   if (!index || !it.countsFromOne || !it.sender.log || !it.sender.snapshotIndex) return {};
   const auto hadIt = [&](const Event& event) {
@@ -215,7 +226,7 @@ Verdict checkSnapshot(const Arrival& it) {
       fmt::format("the last term {}, but {}", *term, entryText(*it.sender.log, *index)), advice};
 }
 
-Verdict checkVoteGranted(const Arrival& it, const Rpc& rpc) {
+Check checkVoteGranted(const Arrival& it, const Rpc& rpc) {
   if (!it.sender.votedFor) return {};
   const ReportedState& before = it.sending.before;
   const bool hasVoted = it.sender.votedFor == it.message.to;
@@ -227,7 +238,7 @@ Verdict checkVoteGranted(const Arrival& it, const Rpc& rpc) {
 }
 
 // A follower may know of more than the request shows, or acknowledge only what it has stored.
-Verdict checkSuccess(const Arrival& it, const Message& request) {
+Check checkSuccess(const Arrival& it, const Message& request) {
   const ReportedState& leader = it.receiving.before;
   if (it.body["success"].text() != "true" || !it.countsFromOne || !it.sender.log) return {};
   const Rpc* rpc = rpcOf(it.record, request);
@@ -250,7 +261,7 @@ Verdict checkSuccess(const Arrival& it, const Message& request) {
 }
 
 // The term is the sender's own, but it should have been that of the request.
-Verdict checkAdoptedTerm(const Arrival& it, const Message& request) {
+Check checkAdoptedTerm(const Arrival& it, const Message& request) {
   const ReportedState& leader = it.record.stepOf(request).after;
   if (leader.role != RoleName::Leader || !it.sender.term || it.sender.term >= leader.term)
     return {};
@@ -260,14 +271,13 @@ Verdict checkAdoptedTerm(const Arrival& it, const Message& request) {
                     "A server adopts a newer term from any message, before it answers (§5.1)."};
 }
 
-Verdict firstOf(std::initializer_list<Verdict> verdicts) {
-  const auto* first =
-      std::ranges::find_if(verdicts, [](const Verdict& it) { return it.has_value(); });
-  return first == verdicts.end() ? Verdict() : *first;
+Check firstOf(std::initializer_list<Check> checks) {
+  const auto* first = std::ranges::find_if(checks, [](const Check& it) { return it.has_value(); });
+  return first == checks.end() ? Check() : *first;
 }
 
 // A sender that has left its role may have sent the request earlier in that step.
-Verdict checkRequest(const Arrival& it) {
+Check checkRequest(const Arrival& it) {
   const Rpc* rpc = rpcOf(it.record, it.message);
   if (rpc && rpc->kind == Rpc::Kind::RequestVote && it.sender.role == RoleName::Candidate) {
     if (isPreVote(it.record, it.message)) return {};
@@ -275,14 +285,14 @@ Verdict checkRequest(const Arrival& it) {
   }
   if (it.sender.role != RoleName::Leader) return {};
   if (it.body.type() == "InstallSnapshot") {
-    return firstOf({checkTerm(it), checkName(it, "leaderId"), checkSnapshot(it)});
+    return firstOf({checkTerm(it), checkLeaderId(it), checkSnapshot(it)});
   }
   if (!rpc || rpc->kind != Rpc::Kind::AppendEntries) return {};
-  return firstOf({checkTerm(it), checkName(it, "leaderId"), checkPrevious(it, *rpc),
-                  checkEntries(it, *rpc), checkLeaderCommit(it, *rpc)});
+  return firstOf({checkTerm(it), checkLeaderId(it), checkPrevious(it, *rpc), checkEntries(it, *rpc),
+                  checkLeaderCommit(it, *rpc)});
 }
 
-Verdict checkResponse(const Arrival& it) {
+Check checkResponse(const Arrival& it) {
   const Message* request = it.request();
   if (!request || isPreVote(it.record, *request)) return {};
   // Its timer may have run out after the response, in the same step.
@@ -306,7 +316,9 @@ void blameSender(const Record& record, Finding& finding) {
   // No message excuses these.
   if (isOneOf(finding, {rule::stored, rule::storedFirst, rule::size, rule::traffic})) return;
   const bool isStall = isOneOf(finding, {rule::progress, rule::lastCommand});
-  const Places places = placesOf(record);
+  // A follower breaks these with the requests of its leader, however that was elected.
+  const bool isOfFollower = isOneOf(finding, {rule::keeps, rule::success});
+  const IndexOfCommand indexes = indexesOfCommands(record);
   const bool fromOne = countsFromOne(record);
   // A program that ends or hangs has its own cause, unless that very step got a false message.
   const bool hasEnded = finding.rule == rule::protocol.name;
@@ -314,11 +326,12 @@ void blameSender(const Record& record, Finding& finding) {
     const auto* step = std::get_if<Step>(&event.what);
     if (!step || step->cause != Step::Cause::Message || event.time > finding.time) continue;
     if (hasEnded && step->answer.done) continue;
-    const Arrival it{record, *step, places, fromOne,
+    const Arrival it{record, *step, indexes, fromOne,
                      isStall && finding.time - event.time < record.timeout};
-    Verdict field = firstOf({checkRequest(it), checkResponse(it)});
+    if (isOfFollower && it.body.type().starts_with("RequestVote")) continue;
+    Check field = firstOf({checkRequest(it), checkResponse(it)});
     if (!field) continue;
-    finding.sentence = fmt::format("At {}, {} sent {} {} with {}. The result: {}",
+    finding.sentence = fmt::format("At {}, {} sent {} {} with {}. Later: {}",
                                    spanText(it.message.sent.sinceOrigin()), it.message.from,
                                    it.message.to, it.body.type(), field->claim, finding.sentence);
     finding.advice = std::move(field->advice.text);

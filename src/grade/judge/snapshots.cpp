@@ -37,7 +37,7 @@ void Judge::trackUnannouncedSnapshot(const Step& step) {
 }
 
 // The snapshot must be the sender's, since a program may install an earlier one in any later step.
-void Judge::checkTermOfSnapshot(const Step& step) {
+void Judge::checkOldSnapshotRefused(const Step& step) {
   const Message* message = received(step);
   if (!message || !step.restores() || !record_.lineOf(*message).isNamedSnapshot) return;
   const ReportedState& sender = record_.stepOf(*message).after;
@@ -50,16 +50,19 @@ void Judge::checkTermOfSnapshot(const Step& step) {
       "Refuse requests of older terms, also a snapshot (Figure 13).");
 }
 
-// A server that answers has handled the snapshot. One that is silent may have queued it, and one
-// that still leads may have got only a response.
-void Judge::checkTermAfterSnapshot(const Step& step) {
+// A server that answers has handled the snapshot. One that is silent may have queued it.
+void Judge::checkSnapshotTermAdopted(const Step& step) {
   const Message* message = received(step);
   if (!message || !record_.lineOf(*message).isNamedSnapshot) return;
   const auto isAnswer = [&](std::uint64_t id) {
     const Message& sent = record_.messages[id];
     return sent.to == message->from && record_.lineOf(sent).isNamedSnapshot;
   };
-  if (step.after.role == RoleName::Leader || std::ranges::none_of(step.sent, isAnswer)) return;
+  const Message* asked = received(record_.stepOf(*message));
+  const bool isResponse =
+      asked && asked->from == step.server && record_.lineOf(*asked).isNamedSnapshot;
+  if (step.after.role == RoleName::Leader && isResponse) return;
+  if (std::ranges::none_of(step.sent, isAnswer)) return;
   const ReportedState& sender = record_.stepOf(*message).before;
   if (sender.role != RoleName::Leader || !step.after.term || sender.term <= step.after.term) return;
   reportViolation(

@@ -58,6 +58,20 @@ MISTAKES: dict[str, tuple] = {
         PARTS, "long-conflict", "and stayed in term .* adopts a newer term",
         (ON_MESSAGE, '        if message["type"] != "InstallSnapshot":\n    ' + ON_MESSAGE),
         (SUCCESS, SUCCESS.replace("==", ">="))),
+    "term-of-a-snapshot-is-ignored": (
+        PARTS, "long-conflict", "and stayed in term .* adopts a newer term",
+        (ON_MESSAGE, '        if message["type"] != "InstallSnapshot":\n    ' + ON_MESSAGE)),
+    # An unusual field that has no part in the failure
+    "deletes-beside-a-wrong-leader-id": (
+        PLAIN, "disorder", "^n. deleted entry .*Delete only",
+        ('"leaderId": self.name', '"leaderId": peer'),
+        (' and self.term_at(index) != entry["term"]:', ":")),
+    "never-refuses-beside-a-low-leader-commit": (
+        PLAIN, "conflict", "^(?!.*leaderCommit)",
+        ('"leaderCommit": self.commit_index',
+         '"leaderCommit": min(self.commit_index, self.match_index[peer])'),
+        ("self.send(leader, refusal)\n            return\n        self.merge",
+         "return\n        self.merge")),
     # What a server does with its own log
     "new-leader-cuts-its-log": (
         PLAIN, "partitions", "the leader of term .* deleted its entry .*Leader Append-Only",
