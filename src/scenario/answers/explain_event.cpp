@@ -23,10 +23,6 @@ const Evidence& evidenceOf(const Occurred& asked, const Scene& scene) {
 
 using Summary = QuestionReading::Summary;
 
-bool mentions(const Occurred& asked, std::string_view topic) {
-  return std::ranges::count(asked.reading.topics, topic) != 0;
-}
-
 // "SetX=1", "entry 2 of term 1".
 std::string thingText(const EntryPattern& thing, const Scene& scene) {
   return scene.say.of(
@@ -132,7 +128,8 @@ struct Answering {
 
   // The question, in the words of the kind of event that answers it.
   std::string echo(bool denied, const Explanation& out) const {
-    const bool isOfObstacle = asked.kinds.empty() || (evidence.obstacle && mentions(asked, "fail"));
+    const bool isOfObstacle =
+        asked.kinds.empty() || (evidence.obstacle && asked.reading.mentions("fail"));
     const std::optional<Testimony>& found = isOfObstacle ? evidence.obstacle : evidence.event;
     const EventKind& its = found && found->kind ? eventKinds()[*found->kind] : kind;
     if (its.participle.empty()) return scene.say("Why is it that %?", out.verdict);
@@ -183,7 +180,7 @@ struct Answering {
     } else if (state && !asked.until && !asked.term) {  // the present is no cause of the past
       if (cameOtherwise(*state)) return explain(*state, scene);
       extend(out.answer, explain(*state, scene).answer);
-      if (mentions(asked, "step-down")) addWhyLeaderStays(asked, scene, out);
+      if (asked.reading.mentions("step-down")) addWhyLeaderStays(asked, scene, out);
     }
     if (out.answer.empty()) out.answer.emplace_back("The story has no such event up to here.");
     return out;
@@ -294,8 +291,7 @@ std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const
 void addReading(const Condition& state, const Scene& scene, Explanation& out) {
   if (!state.wording) return;
   out.understood = scene.say("Understood as: Does \"%\" hold at this moment, and why?", state.text);
-  if (state.wording->question.contains("still") &&
-      explain_event::mentions(*state.wording, "leader")) {
+  if (state.wording->question.contains("still") && state.wording->reading.mentions("leader")) {
     explain_event::addWhyLeaderStays(*state.wording, scene, out);
   }
   const bool isFollowed = scene.witness && scene.witness->about(*state.wording);

@@ -196,7 +196,7 @@ void addRow(ServerId id, Account& account, const Scene& scene, Answer& out) {
 // A healthy cluster has nothing that an unknown question could be about.
 Explanation offersFor(ServerId leader, const Scene& scene) {
   Explanation out{.holds = false,
-                  .answer = {"These have one:"},
+                  .answer = {"You can ask:"},
                   .verdict = "the question has no answer in these words",
                   .time = scene.world.now(),
                   .offers = {scene.say("Why is % the leader?", leader)},
@@ -236,7 +236,7 @@ Explanation overview(const Occurred& asked, const Scene& scene) {
   return {true, answer, "this is the state of the cluster", scene.world.now()};
 }
 
-// "The leader" is one server. Of several followers, those stand out that differ.
+// The servers that the question names. "The leader" names one only if a single server leads.
 ServerSet serversOf(const Occurred& asked, const Scene& scene) {
   const ServerSet leaders = leadersIn(scene);
   const bool isOfLeader =
@@ -285,18 +285,17 @@ void addPast(const Condition& state, const Occurred& asked, const Scene& scene, 
 
 // The present seldom shows how an election went, and an event not what became of a command.
 void addSequel(const Occurred& asked, const Scene& scene, Explanation& out) {
-  const auto mentions = [&](std::string_view topic) {
-    return std::ranges::count(asked.reading.topics, topic) != 0;
-  };
+  const QuestionReading& reading = asked.reading;
   situation::Account account(scene, out.answer);
   const Evidence& evidence = *scene.witness->about(asked);
-  const bool isOpen = mentions("happen") || (!asked.kinds.empty() && !evidence.event);
+  const bool isOpen = reading.mentions("happen") || (!asked.kinds.empty() && !evidence.event);
   if (asked.thing && asked.thing->command && isOpen) account.command(*asked.thing);
-  for (const ServerId id : mentions("vote") && mentions("not") ? asked.agent : ServerSet()) {
+  for (const ServerId id :
+       reading.mentions("vote") && reading.mentions("not") ? asked.agent : ServerSet()) {
     if (!scene.world.server(id).votedFor) account.vote(id);
   }
-  const bool isOfElection = mentions("win") || mentions("leader");
-  for (const ServerId id : isOfElection ? asked.reading.servers - leadersIn(scene) : ServerSet()) {
+  const bool isOfElection = reading.mentions("win") || reading.mentions("leader");
+  for (const ServerId id : isOfElection ? reading.servers - leadersIn(scene) : ServerSet()) {
     const std::optional<Elections::Loss> loss = evidence.elections.lost({id}, false, scene.names);
     if (!loss || std::ranges::count(out.answer, loss->tally.front()) != 0) continue;
     if (loss->term + 1 < scene.world.server(id).currentTerm) continue;

@@ -306,18 +306,16 @@ void Witness::note(const Seen& seen, Evidence& evidence) const {
   // These are so frequent that they would hide a refusal.
   const bool isRoutine = fact.is<trace::MessageLost, trace::AppendAccepted, VoteGranted>();
   const std::optional<std::uint16_t> obstacle = seen.kindAmong(asked.obstacles, asked);
-  const auto mentions = [&](std::string_view topic) {
-    return std::ranges::count(asked.reading.topics, topic) != 0;
-  };
+  const QuestionReading& reading = asked.reading;
   // A crash or a pause holds a server's timer only until it hears from a leader again.
-  const bool isPassing =
-      fact.is<trace::Crashed, trace::Paused>() && (mentions("stand") || mentions("time-out"));
+  const bool isPassing = fact.is<trace::Crashed, trace::Paused>() &&
+                         (reading.mentions("stand") || reading.mentions("time-out"));
   // Of all that silences a leader, the first is the cause.
   const bool yields = isRoutine || isPassing ||
-                      (mentions("heartbeat") &&
+                      (reading.mentions("heartbeat") &&
                        fact.is<BecameFollower, SteppedDown, trace::Crashed, trace::Paused>());
   // A message that a follower misses does not keep it from stepping down.
-  const bool isIdle = fact.is<trace::MessageLost>() && mentions("step-down") &&
+  const bool isIdle = fact.is<trace::MessageLost>() && reading.mentions("step-down") &&
                       seen.hasRole(seen.others, RoleName::Follower);
   const bool isOpen = !asked.first || !evidence.obstacle;
   if (obstacle && !isIdle && !(yields && evidence.isObstacleRare)) {

@@ -2,6 +2,7 @@
 //
 // A condition is a value. parse.h reads it from text, and evaluate.h tests it in a run.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -199,6 +200,8 @@ struct QuestionReading {
   std::vector<std::string_view> topics = {};
   ServerSet servers = {};
   bool isOfPresent = false;  // by its tense
+
+  bool mentions(std::string_view topic) const { return std::ranges::count(topics, topic) != 0; }
 };
 
 // A question about an event at any time so far: "Why did A step down?" (event_question.h). Only
