@@ -5,6 +5,7 @@
 
 #include "grade/cases/cases.h"
 #include "grade/diagnosis.h"
+#include "grade/judge/senders.h"
 #include "grade/shrink.h"
 
 namespace raft::grade {
@@ -21,8 +22,12 @@ const TestCase* testNamed(const std::string& name) {
   return test == allTests().end() ? nullptr : &*test;
 }
 
+bool mayCauseAllOthers(const Finding& finding) {
+  return finding.falseMessage && finding.advice != succeedOnlyWithEntries;
+}
+
 Rank rankOf(const std::string& testName, const Finding& finding) {
-  if (finding.falseMessage) return {};  // it may be the cause of all other failures
+  if (mayCauseAllOthers(finding)) return {};
   const TestCase* test = testNamed(testName);
   const Stage testedStage = test ? test->stage : Stage::Challenge;
   const Rule& broken = *std::ranges::find(rule::all, finding.rule, &Rule::name);
@@ -77,7 +82,7 @@ bool Failures::shouldStopGrading() const {
   if (endlessRuns_ >= maxEndlessRuns) return true;
   return std::ranges::any_of(groups_, [](const Group& group) {
     return group.played.script.challenge || group.played.hasHung() ||
-           findingIn(group.played).falseMessage;
+           mayCauseAllOthers(findingIn(group.played));
   });
 }
 

@@ -249,8 +249,7 @@ Check checkSuccess(const Arrival& it, const Message& request) {
   if (rpc && match.value_or(*shown) == shown && shown > it.sender.log->size()) {
     return FalseField{fmt::format("`success` up to entry {}, but its own log {}", *shown,
                                   endText(*it.sender.log)),
-                      "A follower says `success` only if it has the entry `prevLogIndex`, and "
-                      "has appended those of the request."};
+                      succeedOnlyWithEntries};
   }
   const std::size_t same = commonLength(*it.sender.log, *leader.log);
   const bool isLow = it.isInStall && match < shown && same >= shown;
