@@ -89,7 +89,10 @@ class MemoryFolder::OpenFile final : public File {
       folder_.tearUnsynced(*inode_);
       return folder_.failure(name_, "the sync has failed");
     }
-    for (const auto& [offset, bytes] : inode_->unsynced) overwrite(inode_->durable, offset, bytes);
+    for (const auto& [offset, bytes] : inode_->unsynced) {
+      overwrite(inode_->durable, offset, bytes);
+      folder_.syncedBytes_ += bytes.size();
+    }
     inode_->unsynced.clear();
     ++folder_.syncs_;
     return {};

@@ -64,6 +64,7 @@ class MemoryFolder final : public Folder {
   std::uint64_t usedBytes() const;
   // How many syncs of files and of the folder have succeeded.
   std::uint64_t syncs() const { return syncs_; }
+  std::uint64_t syncedBytes() const { return syncedBytes_; }
 
   // Each name with its bytes, as they read now. This and the next three are no operations.
   std::map<std::string, std::string> files() const;
@@ -112,6 +113,7 @@ class MemoryFolder final : public Folder {
   std::uint64_t allocatedBytes_ = 0;
   std::uint64_t crashes_ = 0;
   std::uint64_t syncs_ = 0;
+  std::uint64_t syncedBytes_ = 0;
   std::optional<std::uint64_t> operationsLeft_;
   std::optional<std::uint64_t> writesUntilFailure_;
   std::optional<std::uint64_t> syncsUntilFailure_;

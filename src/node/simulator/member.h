@@ -84,6 +84,9 @@ class SimulatedMember final : private Host, private Endpoint {
   StoreFile store = {};
   Contents contents = {};
   Duration jobTime = 1ms;                 // most jobs wait at most so long
+  Duration syncTime = {};                 // that each sync of a job takes
+  std::uint64_t diskBytesPerSecond = 0;   // 0: no limit
+  std::string ip = {};                    // from its next start on; empty: it has only its name
   Duration applyTime = {};                // that each command takes
   std::deque<Duration> longApplies = {};  // beBusy() for each of the next commands
   Duration wallOffset = {};               // its wall clock is ahead by this
@@ -148,6 +151,7 @@ class SimulatedMember final : private Host, private Endpoint {
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;
 
+  std::string ipAddress() const override { return ip; }
   Time pausedUntil() const override { return pausedUntil_; }
   LinkId accepted() override;
   void received(LinkId link, std::string_view bytes) override;
@@ -164,6 +168,7 @@ class SimulatedMember final : private Host, private Endpoint {
   void post(Time time, std::function<void()> event);
   void postWork(Worker worker);
   void work(Worker worker);
+  Duration diskTime() const;
   void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
   void turnAt(Time time);
   void turn();

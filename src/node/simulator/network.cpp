@@ -8,6 +8,16 @@
 
 namespace raft::node::simulator {
 
+void Network::listen(Endpoint& endpoint, const std::string& address) {
+  listeners_[address] = &endpoint;
+  const std::string ip = endpoint.ipAddress();
+  if (!ip.empty()) listeners_[ip + address.substr(address.rfind(':'))] = &endpoint;
+}
+
+void Network::afterDelay(std::function<void()> event) {
+  oneWayDelay == 0s ? event() : timeline_.after(oneWayDelay, std::move(event));
+}
+
 void Network::leave(Endpoint& endpoint, bool isSilent) {
   std::erase_if(listeners_, [&](const auto& each) { return each.second == &endpoint; });
   std::vector<End> ownEnds;
@@ -16,7 +26,9 @@ void Network::leave(Endpoint& endpoint, bool isSilent) {
   }
   for (const End each : ownEnds) {
     forget(each);
-    end(each.other(), isSilent ? CloseNotice::OnSend : CloseNotice::Immediate);
+    afterDelay([this, each, isSilent] {
+      end(each.other(), isSilent ? CloseNotice::OnSend : CloseNotice::Immediate);
+    });
   }
 }
 
@@ -26,12 +38,17 @@ void Network::dial(Endpoint& from, LinkId link, const std::string& address) {
   if (!open_.emplace(std::pair(from.number(), link), End{&connection, 0}).second) {
     timeline_.fail("a node dials with the number of an open link");
   }
-  timeline_.after(timeline_.upTo(latency), [this, &connection] { connect(connection); });
+  const Duration lookup = address.starts_with("host") ? lookupTime : 0s;
+  timeline_.after(lookup + (2 * oneWayDelay) + timeline_.upTo(latency),
+                  [this, &connection] { connect(connection); });
 }
 
 void Network::connect(Connection& connection) {
   Side& dialler = connection.sides[0];
   if (!dialler.endpoint || dialler.closeNotice != CloseNotice::None) return;
+  if (staleNames.contains(connection.address)) return end({&connection, 0}, CloseNotice::Never);
+  connection.isNameUnknown = unknownNames.contains(connection.address);
+  if (connection.isNameUnknown) return end({&connection, 0}, CloseNotice::Immediate);
   const auto listener = listeners_.find(connection.address);
   if (listener == listeners_.end() ||
       timeline_.now() < refusingUntil_[listener->second->number()]) {
@@ -61,13 +78,18 @@ void Network::send(Endpoint& from, LinkId link, std::string_view bytes) {
   if (own.own().closeNotice == CloseNotice::OnSend && timeline_.oneIn(4))
     end(own, CloseNotice::Immediate);
   if (own.own().closeNotice != CloseNotice::None) return;
-  std::string& unsent = own.other().own().incoming;
-  unsent += bytes;
-  if (unsent.size() > maxUnsentBytes) {
-    end(own, CloseNotice::Immediate);
-    end(own.other(), CloseNotice::Immediate);
+  afterDelay([this, own, bytes = std::string(bytes)] { enqueue(own.other(), bytes); });
+}
+
+void Network::enqueue(End to, std::string_view bytes) {
+  Side& side = to.own();
+  if (side.closeNotice != CloseNotice::None) return;
+  side.incoming += bytes;
+  if (side.incoming.size() > maxUnsentBytes) {
+    end(to.other(), CloseNotice::Immediate);
+    end(to, CloseNotice::Immediate);
   }
-  schedule(own.other());
+  schedule(to);
 }
 
 void Network::close(Endpoint& from, LinkId link) {
@@ -75,7 +97,15 @@ void Network::close(Endpoint& from, LinkId link) {
   if (found == open_.end()) return;
   const End own = found->second;
   forget(own);
-  if (own.other().own().closeNotice == CloseNotice::None) end(own.other(), CloseNotice::Immediate);
+  afterDelay([this, other = own.other()] {
+    if (other.own().closeNotice == CloseNotice::None) end(other, CloseNotice::Immediate);
+  });
+}
+
+std::string Network::ipOfPeer(const Endpoint& from, LinkId link) const {
+  const auto found = open_.find({from.number(), link});
+  const Endpoint* peer = found == open_.end() ? nullptr : found->second.other().own().endpoint;
+  return peer ? peer->ipAddress() : "";
 }
 
 bool Network::hasUnsent(const Endpoint& from, LinkId link) const {
@@ -146,12 +176,11 @@ Time Network::transmit(End to, Time start, Duration delay) {
   side.dueBytes = 0;
   if (bytesPerSecond == 0) return start + delay;
   constexpr auto ticksPerSecond = static_cast<std::uint64_t>(Duration(1s).count());
-  const auto ticks = static_cast<std::uint64_t>(std::max<Duration>(delay, 5ms).count());
+  const auto ticks = static_cast<std::uint64_t>(std::max<Duration>(delay, 20ms).count());
   side.dueBytes =
       std::min<std::uint64_t>(side.incoming.size(), 1 + (bytesPerSecond * ticks / ticksPerSecond));
   Time& until = transmittingUntil_[{to.other().own().number, side.number}];
-  until = std::max(until, start) +
-          Duration(static_cast<Duration::rep>(side.dueBytes * ticksPerSecond / bytesPerSecond));
+  until = std::max(until, start) + timeFor(side.dueBytes, bytesPerSecond);
   return std::max(until, start + delay);
 }
 
@@ -164,6 +193,7 @@ void Network::deliver(End to) {
   if (side.incoming.empty()) {
     if (side.closeNotice != CloseNotice::Immediate) return;
     forget(to);
+    if (to.connection->isNameUnknown) return endpoint->closed(side.link, "Name not known");
     const bool wasOpen = to.connection->address.empty();
     if (!wasOpen) endpoint->refused(side.link);
     return endpoint->closed(side.link, wasOpen ? "Connection reset by peer" : "Connection refused");

@@ -3,7 +3,9 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +20,7 @@ class Endpoint {
  public:
   virtual ~Endpoint() = default;
   virtual std::uint32_t number() const = 0;
+  virtual std::string ipAddress() const = 0;
   // It takes no events before this time.
   virtual Time pausedUntil() const = 0;
   virtual LinkId accepted() = 0;
@@ -30,7 +33,7 @@ class Network {
  public:
   explicit Network(Timeline& timeline) : timeline_(timeline) {}
 
-  void listen(Endpoint& endpoint, const std::string& address) { listeners_[address] = &endpoint; }
+  void listen(Endpoint& endpoint, const std::string& address);
   // Closes all connections of the endpoint. With `isSilent`, a peer notices only when it sends.
   void leave(Endpoint& endpoint, bool isSilent);
 
@@ -38,6 +41,7 @@ class Network {
   void dial(Endpoint& from, LinkId link, const std::string& address);
   void send(Endpoint& from, LinkId link, std::string_view bytes);
   void close(Endpoint& from, LinkId link);
+  std::string ipOfPeer(const Endpoint& from, LinkId link) const;
   // A socket takes what its link carries in 20 ms.
   bool hasUnsent(const Endpoint& from, LinkId link) const;
 
@@ -54,6 +58,11 @@ class Network {
   std::map<std::uint32_t, Duration> extraLatency = {};  // more latency to and from a member
   // From each member to each other one, for all their connections together. 0: no limit.
   std::uint64_t bytesPerSecond = 0;
+  // Each byte, close and refusal is so long on its way. Do not change it while any is.
+  Duration oneWayDelay = {};
+  Duration lookupTime = {};                 // of a name
+  std::set<std::string> staleNames = {};    // addresses whose name leads to no machine
+  std::set<std::string> unknownNames = {};  // addresses whose name does not resolve
 
  private:
   enum class CloseNotice : std::uint8_t { None, Immediate, OnSend, Never };
@@ -69,6 +78,7 @@ class Network {
   struct Connection {
     std::string address;  // that was dialled; empty once it has answered
     std::array<Side, 2> sides;
+    bool isNameUnknown = false;
   };
   // One side of a connection. Side 0 has dialled.
   struct End {
@@ -80,6 +90,8 @@ class Network {
   };
 
   void connect(Connection& connection);
+  void afterDelay(std::function<void()> event);
+  void enqueue(End to, std::string_view bytes);
   void schedule(End to);
   Time transmit(End to, Time start, Duration delay);
   void deliver(End to);

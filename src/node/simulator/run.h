@@ -20,8 +20,10 @@ struct Outcome {
 Outcome runSeed(std::uint64_t seed);
 // With the steps of a careless operator (operator.cpp).
 Outcome runOperator(std::uint64_t seed);
+// With disks, links and names that stay slow, and a judge of progress (slow_run.cpp).
+Outcome runSlowly(std::uint64_t seed);
 
-// Plays a run on that timeline, for those two.
+// Plays a run on that timeline, for those three.
 Outcome outcomeOf(const Timeline& timeline, const std::function<void()>& play);
 
 }  // namespace raft::node::simulator

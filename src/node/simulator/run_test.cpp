@@ -98,6 +98,8 @@ TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed); }
 
 TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator); }
 
+TEST(Seeded, NoSlowRunFails) { runChosenSeeds(runSlowly); }
+
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));
   EXPECT_EQ(seedsIn("0..18446744073709551615"), Seeds(0, UINT64_MAX));
@@ -158,6 +160,7 @@ TEST(Seeded, OneSeedGivesOneRun) {
   for (std::uint64_t seed = 1; seed <= scaled(10); ++seed) {
     EXPECT_EQ(runSeed(seed).fingerprint, runSeed(seed).fingerprint) << seed;
     EXPECT_EQ(runOperator(seed).fingerprint, runOperator(seed).fingerprint) << seed;
+    EXPECT_EQ(runSlowly(seed).fingerprint, runSlowly(seed).fingerprint) << seed;
   }
   EXPECT_NE(runSeed(1).fingerprint, runSeed(2).fingerprint);
 }

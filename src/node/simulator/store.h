@@ -67,6 +67,7 @@ struct Contents {
   // A flipped bit that the digest misses, and that only a save finds.
   bool isRotten = false;
   std::uint64_t timeSets = 0;  // the calls of onTimeSet()
+  std::uint64_t ballastBytes = 0;  // that make each snapshot longer, and mean nothing
   // Only a store on disk sets these.
   std::string mark = {};
   MachineVersion lastVersion = 1;  // of a command
@@ -83,6 +84,7 @@ struct Contents {
     sink.isCorrupt = isRotten;
     sink.write(std::string_view(all).substr(0, all.size() / 2));
     sink.write(std::string_view(all).substr(all.size() / 2));
+    if (ballastBytes != 0) sink.write(std::string(ballastBytes, ' '));
   }
   bool operator==(const Contents&) const = default;
 };
@@ -95,7 +97,7 @@ class Store {
 
   Store(MachineVersion known, Contents& contents, ApplyObserver observer)
       : machineVersion(known), contents_(contents), observer_(std::move(observer)) {
-    contents_ = {};
+    contents_ = {.ballastBytes = contents.ballastBytes};
   }
 
   std::string apply(const Context& context, std::string_view command) {
@@ -149,7 +151,7 @@ class FreezingStore : public Store {
   Contents freeze() const { return contents(); }
   bool load(SnapshotSource& source) {
     std::string all;
-    while (source.left() > 0) all += source.read(100);
+    while (source.left() > 0) all += source.read(100 + all.size());
     return Store::load(all, source.version);
   }
 };

@@ -19,6 +19,13 @@ using namespace std::chrono_literals;
 // How often each named thing has happened.
 using Counters = std::map<std::string_view, std::uint64_t>;
 
+// The time that so many bytes take. A rate of 0 is no limit.
+inline Duration timeFor(std::uint64_t bytes, std::uint64_t bytesPerSecond) {
+  if (bytesPerSecond == 0) return {};
+  return Duration(1s) * static_cast<Duration::rep>(bytes) /
+         static_cast<Duration::rep>(bytesPerSecond);
+}
+
 class Timeline {
  public:
   explicit Timeline(std::uint64_t seed) : random(Random::stream(seed, 0, 0)) {}

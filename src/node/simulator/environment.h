@@ -1,0 +1,39 @@
+// The speed of the disks, the links and the names of a simulated cluster. It lasts for a whole run.
+#pragma once
+#include <cstdint>
+#include <string>
+
+#include "node/simulator/cluster.h"
+
+namespace raft::node::simulator {
+
+struct Environment {
+  Duration syncTime = {};
+  std::uint64_t diskBytesPerSecond = 0;  // 0: no limit
+  Duration roundTrip = {};
+  std::uint64_t linkBytesPerSecond = 0;  // 0: no limit
+  Duration lookupTime = {};
+
+  // Call it before the members start. Each gets an IP address.
+  void applyTo(Cluster& cluster) const {
+    cluster.network.latency = 300us;
+    cluster.network.mayDropDials = false;
+    cluster.network.oneWayDelay = roundTrip / 2;
+    cluster.network.bytesPerSecond = linkBytesPerSecond;
+    cluster.network.lookupTime = lookupTime;
+    for (SimulatedMember& member : cluster.members) {
+      member.jobTime = 200us;
+      member.syncTime = syncTime;
+      member.diskBytesPerSecond = diskBytesPerSecond;
+      member.ip = words("10.0.0.", member.number());
+    }
+  }
+
+  std::string text() const {
+    return words("syncs of ", syncTime / 1us, " µs, disks of ", diskBytesPerSecond,
+                 " bytes a second, a round trip of ", roundTrip / 1ms, " ms, links of ",
+                 linkBytesPerSecond, " bytes a second, lookups of ", lookupTime / 1ms, " ms");
+  }
+};
+
+}  // namespace raft::node::simulator
