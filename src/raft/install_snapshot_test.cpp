@@ -177,7 +177,7 @@ TEST(InstallSnapshotReceiver, TheLastChunkInstallsTheSnapshot) {
   EXPECT_EQ(s2.commitIndex, 3);
   EXPECT_EQ(s2.lastApplied, 3);
   EXPECT_FALSE(s2.receiving);
-  EXPECT_EQ(s2.durableIndex, 1);
+  EXPECT_EQ(s2.durableIndex, 0);  // its first entry was not known to be the leader's
   stepChecked(s2, ms(11), Written{1});
   EXPECT_EQ(s2.durableIndex, 3);
 }
@@ -198,11 +198,12 @@ TEST(InstallSnapshotReceiver, AConflictingLogIsDiscardedAsAWhole) {
   EXPECT_EQ(fx.write->from, 4);
   EXPECT_TRUE(fx.write->entries.empty());
   EXPECT_EQ(fx.more->restore, upTo3);
-  EXPECT_EQ(s2.durableIndex, 3);  // 4^1 and 5^1 are on the disk until the write is done
+  EXPECT_EQ(s2.durableIndex, 1);  // 2^1 to 5^1 are on the disk until the write is done
+  EXPECT_EQ(fx.send.at(0).after, fx.write->id);
 }
 
 // What waited for the disk is of a log that is no more.
-TEST(InstallSnapshotReceiver, WritesUnderWayCountOnlyUpToTheSnapshot) {
+TEST(InstallSnapshotReceiver, WritesUnderWayCountOnlyUpToTheCommitIndex) {
   Server s2 = lagging();
   stepChecked(s2, ms(1), Envelope{1, 2, AppendEntries::Request{4, 1, 1, 1, {{2}, {2}, {2}, {2}}}});
   s2.log.truncateFrom(2);
@@ -212,8 +213,10 @@ TEST(InstallSnapshotReceiver, WritesUnderWayCountOnlyUpToTheSnapshot) {
   s2.log.append(entryAt(5, 3));
   s2.log.takeChange();
   receive(s2, chunk(0, "abcdefgh", true));
-  EXPECT_EQ(s2.writing[0].lastIndex, 3);
+  EXPECT_EQ(s2.writing[0].lastIndex, 0);
   stepChecked(s2, ms(11), Written{1});
+  EXPECT_EQ(s2.durableIndex, 0);
+  stepChecked(s2, ms(12), Written{2});
   EXPECT_EQ(s2.durableIndex, 3);
 }
 

@@ -237,9 +237,7 @@ bool isDurable(const Server& a, const Message& message) {
   const auto* append = std::get_if<AppendEntries::Response>(&message);
   const auto* install = std::get_if<InstallSnapshot::Response>(&message);
   if (!append && !install) return false;
-  for (const Server::Writing& write : a.writing) {
-    if (write.promise || write.snapshot) return false;
-  }
+  if (std::ranges::any_of(a.writing, &Server::Writing::promise)) return false;
   return (append ? append->matchIndex : install->matchIndex) <= a.durableIndex;
 }
 
