@@ -70,6 +70,9 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
     {Error::Code::StateNotFresh, "stateNotFresh", "The state machine begins with a fresh state."},
     {Error::Code::MixedHistories, "mixedHistories", "No undone membership change is known now."},
+    {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
+    {Error::Code::FetchFails, "fetchFails", "This member waits for no snapshot now."},
+    {Error::Code::CommitStalled, "commitStalled", "No entry waits long at this member now."},
 });
 
 AlarmLabel labelOf(Error::Code code) {

@@ -74,6 +74,13 @@ class Host {
   // Bytes that nobody can predict. With a password, they must not be empty.
   virtual std::string nonce() { return {}; }
 
+  // The IP address at the other end of an open connection. Empty if it is unknown.
+  virtual std::string ipOf(LinkId) { return {}; }
+  // As dial(), for the member with that address, but at `numeric`, which needs no name service.
+  virtual void dialAt(LinkId link, const std::string& numeric, const std::string& /*address*/) {
+    dial(link, numeric);
+  }
+
   // The host sets these before it opens the node.
   ServiceSettings serviceSettings;
 };

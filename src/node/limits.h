@@ -32,9 +32,11 @@ constexpr std::uint64_t maxForwardedBytesInFlight = std::uint64_t{8} << 20;
 constexpr std::uint32_t maxAppendsInFlight = 256;
 constexpr std::uint64_t maxAppendBytesInFlight = std::uint64_t{8} << 20;
 constexpr std::uint64_t maxAppendBytes = std::uint64_t{1} << 20;  // or one larger entry
-constexpr std::uint64_t maxBlocksInFlight = 4;                    // of a snapshot
-// For all followers together. A follower whose request is dropped starts its fetch again.
-constexpr std::uint64_t maxPendingBlockReads = 64;
+constexpr std::uint64_t maxBlocksInFlight = 16;                   // of a snapshot
+// For all followers together. A follower whose request is dropped asks again.
+constexpr std::uint64_t maxPendingBlockReads = 256;
+// So many interruptions of a fetch raise an alarm. Each doubles the wait for a block, as often.
+constexpr std::uint64_t maxFetchInterruptions = 3;
 // The entries that a leader keeps for followers that catch up from a snapshot take at most the sum
 // of these multiples. Those written during a fetch are fewer than the snapshot, unless the follower
 // is too slow ever to catch up. The rest is for the snapshot's age, and for delays.
@@ -44,6 +46,19 @@ constexpr std::uint64_t backlogPerSnapshotAfterByte = 4;
 constexpr std::uint64_t tailDivisor = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
+
+// Slow disks and links. They lengthen the election timeout up to this, unless the setting is longer.
+constexpr Duration maxAdaptedTimeout = std::chrono::seconds(10);
+constexpr std::uint64_t maxElectionDoublings = 2;
+constexpr int slowestVoteFactor = 4;  // another member's vote may take so many times as long
+constexpr Duration maxVoteTime = maxAdaptedTimeout / slowestVoteFactor;  // more is a stall
+constexpr int syncReportDivisor = 30;  // a change by this part of the timeout is worth a report
+// An idle member forgets its syncs, since its disk may have recovered.
+constexpr Duration syncMemory = std::chrono::minutes(1);
+// An alarm begins at the first of these times for a sync, and ends below the second.
+constexpr Duration slowSyncTime = std::chrono::milliseconds(150);
+constexpr Duration recoveredSyncTime = std::chrono::milliseconds(75);
+constexpr Duration maxCommitTime = std::chrono::seconds(5);  // more raises an alarm
 
 // Busy members.
 constexpr std::uint64_t largeFrameBytes = 4096;  // from here on, a frame's bytes are a sign of life
@@ -95,6 +110,7 @@ constexpr Duration maxSnapshotTime = std::chrono::seconds(30);
 constexpr std::uint64_t minSnapshotBytesPerSecond = std::uint64_t{4} << 20;
 constexpr Duration workerProbeInterval = std::chrono::seconds(1);
 constexpr Duration fileCheckInterval = std::chrono::seconds(1);
+constexpr std::uint64_t blocksPerFileCheck = 4;
 
 // Times, as multiples of the election timeout.
 constexpr int heartbeatsPerTimeout = 6;

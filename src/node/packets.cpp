@@ -26,8 +26,10 @@ void RunningNode::received(LinkId link, std::string_view bytes) {
   links_.receive(link, bytes, [this](LinkId on, ServerId from, const Packet& packet) {
     return handlePacket(on, from, packet);
   });
-  if (const std::optional<ServerId> peer = links_.largeFrameFrom(link))
+  if (const std::optional<ServerId> peer = links_.largeFrameFrom(link)) {
     liveness_.onLargeFrame(*peer);
+    transfers_.onLargeFrame(link);
+  }
 }
 
 bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet) {
@@ -56,7 +58,9 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     } else if constexpr (std::same_as<Kind, PromoteRequest>) {
       if (inbox_.leads(it.term)) requestPromotion(it.learner);
     } else if constexpr (std::same_as<Kind, ClockReport>) {
-      clock_.onReport(from, it);
+      if (const auto roundTrip = clock_.onReport(from, it)) timing_.onRoundTrip(from, *roundTrip);
+    } else if constexpr (std::same_as<Kind, SyncReport>) {
+      timing_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, DiskReport> || std::same_as<Kind, RoomReport>) {
       space_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
@@ -101,9 +105,16 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   if (const auto* response = std::get_if<AppendEntries::Response>(&envelope->message))
     links_.onAppendResponse(from, *response);
   if (server_.id != ServerId{0}) liveness_.onMessage(*envelope);
-  step(std::move(*envelope));
+  stepUnlessStandingBack(std::move(*envelope));
   closeIfContradicted();
   return true;
+}
+
+void RunningNode::stepUnlessStandingBack(Envelope envelope) {
+  if (const auto* request = std::get_if<PreVote::Request>(&envelope.message))
+    return ties_.onAnswered(*request, step(envelope));
+  const bool isAnswer = std::holds_alternative<PreVote::Response>(envelope.message);
+  if (!isAnswer || host_.now() >= ties_.standsBackUntil()) step(std::move(envelope));
 }
 
 // The leader has no use for the answer.

@@ -68,6 +68,9 @@ struct Error {
     // Of an alarm.
     StateNotFresh,   // a new object of the class has another state than at the first start
     MixedHistories,  // the members know of membership changes that a restore has undone
+    DiskSlow,        // its syncs take so long that elections wait longer
+    FetchFails,      // the transfer of the leader's snapshot is interrupted again and again
+    CommitStalled,   // it leads, but its entries do not reach a majority
   };
   Kind kind = Kind::NotDone;
   std::string message = {};  // a sentence with the cause, for people; any release may reword it

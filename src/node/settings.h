@@ -18,8 +18,8 @@ constexpr std::uint64_t maxAddressBytes = 270;
 constexpr std::uint64_t maxMetadataBytes = 1024;
 // The memory of all calls that wait at one member. Each counts as its command plus 100 bytes.
 constexpr std::uint64_t maxWaitingBytes = std::uint64_t{128} << 20;
-// Of the blocks in which a snapshot is stored and sent.
-constexpr std::uint32_t defaultBlockBytes = 256 * 1024;
+// Of the blocks in which a snapshot is stored and sent. A broken connection loses at most one.
+constexpr std::uint32_t defaultBlockBytes = 64 * 1024;
 
 // How messages name the options and the manual. A program whose users set the options by flags or
 // in a file gives its own names.

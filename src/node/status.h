@@ -55,6 +55,8 @@ struct MemberStatus {
   // start, or its release sends none.
   std::shared_ptr<const MemberDetails> details = {};
   Error::Code problemCode = Error::Code::Other;  // of the report's problem, unless that is empty
+  // From the reporting member: the least of three measurements. Nothing unless it answers.
+  std::optional<Duration> roundTrip = {};
 };
 
 namespace node {
@@ -100,6 +102,8 @@ struct Status {
   std::uint64_t logRoom = UINT64_MAX;
   // How many members have taken the address of a removed one since this member's start.
   std::uint32_t replacements = 0;
+  // The minimum that is in use: the option's, or more if disks or links are slow.
+  Duration electionTimeout = {};
 };
 
 namespace node {

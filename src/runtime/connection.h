@@ -15,6 +15,7 @@
 #include <asio/post.hpp>
 #include <asio/ssl/context.hpp>
 #include <asio/ssl/stream.hpp>
+#include <asio/steady_timer.hpp>
 #include <linux/sockios.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -81,22 +82,39 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
 
   void accept() override { handshake(nullptr); }
 
-  // Tries the endpoints of that address, the last one first. There must be one.
-  void connect(const Address& address, std::vector<tcp::endpoint> endpoints) {
+  // Tries the endpoints of that address, the last one first. There must be one. One that is silent
+  // gets its next turn after the others, with more patience.
+  void connect(const Address& address, std::vector<tcp::endpoint> endpoints,
+               Duration patience = connectPatience) {
     const tcp::endpoint endpoint = endpoints.back();
     endpoints.pop_back();
-    auto connected = [self = shared_from_this(), address, endpoints](std::error_code error) {
+    auto connected = [self = shared_from_this(), address, endpoint, endpoints, patience,
+                      timer = endpoints.empty() ? nullptr : cancelAfter(patience)](
+                         std::error_code error) mutable {
+      timer.reset();
       if (self->isBroken_) return;
       self->wasRefused_ = error && (self->wasRefused_ || error == asio::error::connection_refused);
       if (!error) return self->handshake(&address);
       if (endpoints.empty()) return self->fail(error.message());
-      self->connect(address, endpoints);
+      if (error != asio::error::operation_aborted)
+        return self->connect(address, endpoints, patience);
+      endpoints.insert(endpoints.begin(), endpoint);
+      self->connect(address, endpoints, patience + connectPatience);
     };
     closeSocket();
     if (const std::error_code error = openSocket(socket_, endpoint.protocol())) {
       return connected(error);
     }
     socket_.async_connect(endpoint, std::move(connected));
+  }
+
+  // Empty if it is not open.
+  std::string peerIp() const {
+    std::error_code error;
+    const asio::ip::address ip = socket_.remote_endpoint(error).address();
+    if (error) return {};
+    const bool isMapped = ip.is_v6() && ip.to_v6().is_v4_mapped();
+    return isMapped ? make_address_v4(asio::ip::v4_mapped, ip.to_v6()).to_string() : ip.to_string();
   }
 
   void send(std::string bytes) override {
@@ -185,6 +203,15 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
   }
 
  private:
+  // Cancels the socket's operation, unless the timer is destroyed before.
+  std::shared_ptr<asio::steady_timer> cancelAfter(Duration delay) {
+    const auto timer = std::make_shared<asio::steady_timer>(socket_.get_executor(), delay);
+    timer->async_wait([self = shared_from_this(), alive = std::weak_ptr(timer)](std::error_code e) {
+      if (!alive.expired()) std::ignore = self->socket_.cancel(e);
+    });
+    return timer;
+  }
+
   void closeSocket() {
     acknowledgedBytes();  // nobody can ask afterwards
     std::error_code ignored;

@@ -12,6 +12,8 @@ namespace raft::runtime {
 constexpr std::size_t socketBufferBytes = std::size_t{64} << 10;
 // Reads grow up to this size. A frame that comes in one read is not copied.
 constexpr std::size_t maxSocketReadBytes = std::size_t{512} << 10;
+// The wait for one of several IP addresses of a name, before the next is tried (as in RFC 8305).
+constexpr Duration connectPatience = std::chrono::milliseconds(250);
 // For Stream::watchPeer().
 constexpr int peerTimeoutSeconds = 20;
 // A flood of bytes or connections must not keep the node from its turn.

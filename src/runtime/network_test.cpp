@@ -225,6 +225,21 @@ TEST(Network, TlsRefusesAnotherNameAndAPeerWithoutTls) {
   EXPECT_THAT(refusalOf(plain, c, c.address), HasSubstr("listener: TLS: wrong version number"));
 }
 
+TEST(Network, ALastAddressNeedsNoLookupButTheCertificateOfTheName) {
+  const Scratch scratch;
+  Authority ours(scratch / "ours");
+  Side a(ours.issue("IP:127.0.0.1"), [](const std::string&) { return notDone("No such name"); });
+  Side b(ours.issue("IP:127.0.0.1,DNS:db2"));
+  a.network->dialAt(1, b.address, "db2:" + b.port);
+  a.network->send(1, "hello");
+  ASSERT_TRUE(runUntil(a, b, [&] { return b.bytes[firstAccepted] == "hello"; }));
+  EXPECT_EQ(a.network->ipOf(1), "127.0.0.1");
+  EXPECT_EQ(b.network->ipOf(firstAccepted), "127.0.0.1");
+  a.network->dialAt(2, b.address, "db3:" + b.port);
+  ASSERT_TRUE(runUntil(a, b, [&] { return a.ends.contains(2); }));
+  EXPECT_THAT(a.ends[2], HasSubstr("certificate"));
+}
+
 TEST(Address, HasANameOrAnIpAddressAndAPort) {
   EXPECT_EQ(parseAddress("db-1.local:65535")->port, 65535);
   EXPECT_EQ(parseAddress("[::1]:8001")->host, "::1");

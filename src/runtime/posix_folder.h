@@ -12,6 +12,9 @@
 
 namespace raft::runtime {
 
+// Each sync in this process takes so much longer. Only torment sets it, before any thread starts.
+inline Duration extraSyncTime = {};
+
 // Its errors name the path, the action and the cause. It must outlive its open files.
 class PosixFolder final : public wal::Folder {
  public:

@@ -39,9 +39,11 @@ constexpr std::uint64_t messageBufferDivisor = 2;
 constexpr std::size_t messageChunkBytes = std::size_t{32} << 10;
 // While those buffers are crowded, a client has this long to work off what it holds.
 constexpr auto maxSlowTime = std::chrono::seconds(2);
-constexpr int keepaliveSeconds = 300;  // as in Redis
+constexpr int keepaliveSeconds = 60;  // common NATs forget a connection after 240 s of silence
 // The clients' writes that the member has at one time, unless it is a single one. Others wait.
 constexpr std::uint64_t maxOpenWriteBytes = std::uint64_t{8} << 20;
+// Nor more than this part of its disk, since they still reach the log when that is found full.
+constexpr std::uint64_t openWritesDiskDivisor = 64;
 // What a write takes in the log besides its request, at most.
 constexpr std::uint64_t writeOverheadBytes = 256;
 // While the disks are full: the largest write, and the room that each WritePriority must leave.

@@ -58,6 +58,11 @@ class Log {
   Result<> seal();
   // Lets the next append() or seal() write a checkpoint, which replaces all present segments.
   void abandonSegments();
+  // A write with a snapshot brings a checkpoint, which copies the entries after it. If the disk has
+  // no room for that, it is appended like any other, and the older segments stay.
+  bool keepsOldSegments() const;
+  // Lets the next append() or seal() try that checkpoint again.
+  void retryCheckpoint();
   // What its last file has allocated beyond the records.
   std::uint64_t spareBytes() const;
   // The last record of each segment that it has written since its latest checkpoint.

@@ -19,7 +19,7 @@ from server.support.npm import PACKAGES, need_npm_packages
 from server.support.rescue import inspected, logged, run
 from server.support.servers import PATIENT, encode
 from support import manual
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 from support.process import ROOT, isolate, until
 
 TRY_AGAIN = 75
@@ -109,6 +109,40 @@ class BullMQ(SmallDisks):
         until(lambda: queue.ask("completed") == "20", "20 completed jobs")
         self.assertRegex(cluster[0].call("SET", "k", 1), "^-OOM .* disks are full")
         self.assertEqual(queue.end(), 0)
+
+
+@mark(tier=SLOW, sanitizers=False)
+class QuickFill(SmallDisks):
+    SIZE = "size=48m"
+
+    def fill_and_drain(self, clients, pipelined):
+        cluster = self.small_cluster()
+        writers = [cluster[number % 3].client() for number in range(clients)]
+        pushed, refusal = 0, None
+        while not refusal:
+            for writer in writers:
+                writer.send(encode("RPUSH", "jobs", "x" * 10_000) * pipelined)
+            replies = [writer.read().plain() for writer in writers for _ in range(pipelined)]
+            pushed += sum(isinstance(each, int) for each in replies)
+            refusal = next((each for each in replies if isinstance(each, str)), None)
+        self.assertRegex(refusal, "^-OOM .* disks are full")
+        self.assertGreater(pushed, 1000)
+        worker = cluster[0].client()
+        for _ in range(pushed):
+            self.assertEqual(worker.call("LPOP", "jobs"), "x" * 10_000)
+        self.assertIsNone(worker.call("LPOP", "jobs"))
+        for member in cluster:
+            member.kill()
+        self.mounts.close()  # their disks are in memory
+
+    def test_a_worker_pops_all_jobs(self):
+        self.fill_and_drain(clients=1, pipelined=50)
+
+    @mark(tier=THOROUGH)
+    def test_a_worker_pops_all_jobs_in_each_of_thirty_runs(self):
+        for clients, pipelined in 6 * [(1, 1), (1, 50), (1, 200), (16, 1), (50, 4)]:
+            with self.subTest(clients=clients, pipelined=pipelined):
+                self.fill_and_drain(clients, pipelined)
 
 
 class Isolated(SmallDisks):

@@ -150,7 +150,7 @@ class Crowd(SmallBuffers):
 
 
 class Sockets(Guards):
-    def test_keepalive_begins_within_300_seconds(self):
+    def test_keepalive_begins_within_60_seconds(self):
         member = self.single()
         client = member.client()
         client.call("PING")
@@ -160,7 +160,7 @@ class Sockets(Guards):
             rows = map(str.split, pathlib.Path("/proc/net/tcp").read_text("utf-8").splitlines())
             return [row[5][3:] for row in rows if row[1:3] == ends and row[5].startswith("02:")]
         ticks = int(until(timer, "the timer of keepalive")[0], 16)
-        self.assertLessEqual(ticks, 300 * os.sysconf("SC_CLK_TCK"))
+        self.assertLessEqual(ticks, 60 * os.sysconf("SC_CLK_TCK"))
 
     def test_client_list_has_true_values(self):
         member = self.single()

@@ -84,7 +84,7 @@ Duration ClusterClock::runningTime() const {
   return std::min(anchor_, maxClockTime) + elapsed - elapsed / clockSlewDivisor;
 }
 
-void ClusterClock::onReport(ServerId from, const ClockReport& report) {
+std::optional<Duration> ClusterClock::onReport(ServerId from, const ClockReport& report) {
   const auto bounded = [](std::uint64_t micros) {
     return Duration(std::min<std::uint64_t>(micros, maxClockTime.count()));
   };
@@ -96,6 +96,7 @@ void ClusterClock::onReport(ServerId from, const ClockReport& report) {
                   .roundTrip = isOwnEcho ? now - echo : maxClockTime,
                   .sentAt = bounded(report.sentAt),
                   .receivedAt = now};
+  return isOwnEcho ? std::optional(now - echo) : std::nullopt;
 }
 
 void ClusterClock::onEntry(Index index, const Entry& entry) {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "node/alarms.h"
@@ -29,7 +30,8 @@ class ClusterClock {
   // Whether an entry that may set the time is not applied yet.
   bool isBeingSet() const { return applier_.lastApplied() < lastSetTime_; }
 
-  void onReport(ServerId from, const ClockReport& report);
+  // Returns the round trip, if the report shows it.
+  std::optional<Duration> onReport(ServerId from, const ClockReport& report);
   // The log has got this entry in place of all from that index on, or has it at the start.
   void onEntry(Index index, const Entry& entry);
   // A snapshot up to that entry will be loaded, which may include a SetTime entry.

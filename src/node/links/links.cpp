@@ -35,8 +35,8 @@ void appendRpc(const Envelope& envelope, std::uint8_t codec, std::string& out) {
 
 }  // namespace
 
-Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersion knownVersion,
-             std::uint64_t seed, Callbacks callbacks)
+Links::Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& roster,
+             MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks)
     : host_(host),
       settings_(settings),
       roster_(roster),
@@ -44,7 +44,8 @@ Links::Links(Host& host, const Settings& settings, Roster& roster, MachineVersio
       random_{.seed = seed},
       callbacks_(std::move(callbacks)),
       process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
-               host.serviceSettings.bootstrapsFromBackup, settings.fingerprint} {}
+               host.serviceSettings.bootstrapsFromBackup, settings.fingerprint},
+      lastAddresses_(host, folder, roster) {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 
@@ -204,6 +205,12 @@ ServerSet Links::connected() const {
   ServerSet peers;
   for (const auto& [peer, link] : sendLinks_) peers.insert(peer);
   return peers;
+}
+
+// As of the last tick.
+Duration Links::silenceOf(ServerId peer) const {
+  const auto heard = lastHeardAt_.find(peer);
+  return host_.now() - (heard == lastHeardAt_.end() ? startedAt_ : heard->second);
 }
 
 ServerSet Links::answering() const {

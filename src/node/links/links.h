@@ -14,6 +14,7 @@
 
 #include "node/host.h"
 #include "node/links/handshake.h"
+#include "node/links/last_addresses.h"
 #include "node/links/protocol.h"
 #include "node/links/sent_entries.h"
 #include "node/members/contacts.h"
@@ -39,8 +40,8 @@ class Links {
     ProcessReport process;
   };
 
-  Links(Host& host, const Settings& settings, Roster& roster, MachineVersion knownVersion,
-        std::uint64_t seed, Callbacks callbacks);
+  Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& roster,
+        MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks);
 
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
@@ -140,6 +141,7 @@ class Links {
   bool handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
   std::vector<Packet> reportsFor(std::uint32_t protocol) const;
   void close(LinkId id, const std::string& why);
+  Duration silenceOf(ServerId peer) const;
   void selectSendLinks();
   void reportOnce(const Event& event);
   static void append(Link& link, const Packet& packet);
@@ -184,6 +186,7 @@ class Links {
   Time rejectedUntil_ = {};
   Time disputedUntil_ = {};
   Contacts contacts_{settings_, roster_};
+  LastAddresses lastAddresses_;
   Time probeAt_ = {};
 };
 

@@ -48,8 +48,6 @@ Admission Links::judge(const Link& link) const {
   const Handshake& handshake = link.handshake;
   const Hello& hello = handshake.hello();
   const std::uint64_t fingerprint = handshake.process() ? handshake.process()->fingerprint : 0;
-  const auto heard = lastHeardAt_.find(hello.from.id);
-  const Duration silence = host_.now() - (heard == lastHeardAt_.end() ? startedAt_ : heard->second);
   return admit({
       .roster = roster_,
       .hello = hello,
@@ -63,7 +61,8 @@ Admission Links::judge(const Link& link) const {
       .hasSelfMoved = callbacks_.hasMoved(),
       .hasAnsweringRival = answeringRivalOf(link) != 0,
       .isAnswering = answering().contains(hello.from.id),
-      .mayStillAnswer = silence < timeoutsUntilUnresponsive * settings_.electionTimeout,
+      .mayStillAnswer =
+          silenceOf(hello.from.id) < timeoutsUntilUnresponsive * settings_.electionTimeout,
   });
 }
 
@@ -109,6 +108,7 @@ void Links::onNewPeer(LinkId id, Link& link) {
   }
   backoffs_.erase(link.dialledAddress);
   contacts_.onAnswer(peer.address, false);
+  lastAddresses_.note(peer.address, id);
   sendLinks_[peer.id] = id;  // an older one may lead to a process that is gone
   if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
   if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());

@@ -15,6 +15,9 @@ std::set<std::string> Links::addressesToDial(
     if (member.id == roster_.self.id || member.state == MemberRecord::State::Removed) continue;
     if (to(member.id) != 0) continue;
     addresses.insert(member.address);
+    // The name gets a head start, so that two members seldom connect at both addresses.
+    const std::string last = lastAddresses_.numericOf(member.address);
+    if (!last.empty() && silenceOf(member.id) >= settings_.electionTimeout) addresses.insert(last);
     // If both have moved, only a third member may know where the other is.
     for (const auto& [id, link] : links_) {
       const MemberRecord* advertised = machine::find(link.handshake.hello().members, member.id);
@@ -36,7 +39,8 @@ void Links::open(const std::string& address, Handshake::Role role) {
   Link link{Handshake(handshakes_, role), address, host_.now()};
   sendHandshake(link);
   links_.emplace(++lastId_, std::move(link));
-  host_.dial(lastId_, address);
+  const std::string named = lastAddresses_.addressOf(address);
+  named.empty() ? host_.dial(lastId_, address) : host_.dialAt(lastId_, address, named);
 }
 
 // Exponential backoff with jitter.

@@ -35,6 +35,7 @@ constexpr std::uint32_t identityProtocol = 6;     // it has brought ProcessRepor
 constexpr std::uint32_t provenanceProtocol = 6;   // it has brought UnconfirmedDigest
 constexpr std::uint32_t historyProtocol = 7;      // it has brought FirstLogEnd and AheadNotice
 constexpr std::uint32_t problemProtocol = 7;      // it has brought ProblemReport
+constexpr std::uint32_t syncProtocol = 7;         // it has brought SyncReport
 constexpr std::uint32_t tlsPasswordProtocol = 7;  // it asks for the password under TLS, too
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
@@ -209,13 +210,17 @@ struct AheadNotice {};     // from a leader: that entry is of a history which th
 struct ProblemReport {     // precedes each StatusReport
   std::uint32_t code = 0;  // Status::problemCode, as a number: a later release may know more
 };
+struct SyncReport {                // is sent on each new connection, and when it changes
+  std::uint64_t microseconds = 0;  // that the sender's log takes for a write
+};
 
-using Packet = std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                            ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                            VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport,
-                            PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
-                            MemberDetails, ProcessReport, AliveRequest, AliveResponse,
-                            DuplicateNotice, Watermarks, StaleNotice, UnconfirmedDigest, RoomReport,
-                            CommitNotice, NoticeRequest, FirstLogEnd, AheadNotice, ProblemReport>;
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
+                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
+                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
+                 AheadNotice, ProblemReport, SyncReport>;
 
 }  // namespace raft::node

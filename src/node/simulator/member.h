@@ -136,6 +136,7 @@ class SimulatedMember final : private Host, private Endpoint {
   Time now() override;
   Duration wallTime() override;
   void dial(LinkId link, const std::string& address) override;
+  std::string ipOf(LinkId link) override { return network_.ipOfPeer(*this, link); }
   void send(LinkId link, std::string bytes) override;
   void flush() override;
   bool hasUnsent(LinkId link) override { return network_.hasUnsent(*this, link); }

@@ -138,8 +138,10 @@ void Network::reset(std::uint32_t member, Duration refusing) {
   refusingUntil_[member] = timeline_.now() + refusing;
   for (const auto& [name, each] : open_) {
     if (name.first != member || !each.connection->address.empty()) continue;
-    end(each, CloseNotice::Immediate);
-    end(each.other(), CloseNotice::Immediate);
+    for (const End side : {each, each.other()}) {
+      if (bytesPerSecond != 0) side.own().incoming.clear();  // it waits at the sender
+      end(side, CloseNotice::Immediate);
+    }
   }
 }
 

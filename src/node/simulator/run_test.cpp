@@ -98,7 +98,7 @@ TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed); }
 
 TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator); }
 
-TEST(Seeded, NoSlowRunFails) { runChosenSeeds(runSlowly); }
+TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly); }
 
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));

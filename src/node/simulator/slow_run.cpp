@@ -54,9 +54,8 @@ class SlowRun {
     }
     awaitService("the start");
     keepCalling();
-    constexpr std::array trials{&SlowRun::loseLeader, &SlowRun::loseLeader,
-                                &SlowRun::leaveBehind, &SlowRun::changeAllIps,
-                                &SlowRun::loseNamesAndNetwork};
+    constexpr std::array trials{&SlowRun::loseLeader, &SlowRun::loseLeader, &SlowRun::leaveBehind,
+                                &SlowRun::changeAllIps, &SlowRun::loseNamesAndNetwork};
     do {
       if (isGoing()) (this->*timeline_.oneOf(trials))();
     } while (timeline_.oneIn(4));
@@ -104,6 +103,7 @@ class SlowRun {
 
   // As in a rolling restart of pods, whose names follow late.
   void changeAllIps() {
+    awaitAllLinks();
     for (SimulatedMember& member : cluster_.members) {
       if (!isGoing()) return;
       crash(member, Crash::Kill);
@@ -189,7 +189,8 @@ class SlowRun {
     Index before = 0;
     const auto follows = [&](const SimulatedMember& member) {
       const Status status = member.status();
-      return !member.isUp() || (status.term == term && status.leader && status.lastApplied > before);
+      return !member.isUp() ||
+             (status.term == term && status.leader && status.lastApplied > before);
     };
     const auto serves = [&] {
       SimulatedMember* found = cluster_.leader();

@@ -66,7 +66,7 @@ struct Contents {
   std::uint64_t flaw = 0;
   // A flipped bit that the digest misses, and that only a save finds.
   bool isRotten = false;
-  std::uint64_t timeSets = 0;  // the calls of onTimeSet()
+  std::uint64_t timeSets = 0;      // the calls of onTimeSet()
   std::uint64_t ballastBytes = 0;  // that make each snapshot longer, and mean nothing
   // Only a store on disk sets these.
   std::string mark = {};

@@ -2,7 +2,8 @@
 //
 // The core's snapshots have no bytes: their index names a file. A follower holds an InstallSnapshot
 // back until it has fetched that file, block by block. It asks for a few blocks at a time, so
-// neither side needs much memory, and heartbeats pass between them.
+// neither side needs much memory, and heartbeats pass between them. A fetch that loses its
+// connection resumes on the next one to that leader.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -10,6 +11,7 @@
 #include <set>
 #include <string>
 
+#include "node/alarms.h"
 #include "node/links/links.h"
 #include "node/state/provenance.h"
 #include "wal/snapshot_file.h"
@@ -23,18 +25,22 @@ class SnapshotTransfers {
     std::function<void(Index, const wal::Error&)> unreadable;
   };
 
-  SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, Links& links,
-                    Callbacks callbacks)
+  SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, const Server& server,
+                    Links& links, Alarms& alarms, Callbacks callbacks)
       : host_(host),
         folder_(folder),
         settings_(settings),
+        server_(server),
         links_(links),
+        alarms_(alarms),
         callbacks_(std::move(callbacks)) {}
 
   // The follower's part. Requires an InstallSnapshot::Request.
   void fetch(LinkId link, const Envelope& install);
   void receive(LinkId link, const BlockResponse& block);
-  // Abandons a fetch that makes no progress.
+  // More bytes of a large frame have arrived. The next block is that one, or waits behind it.
+  void onLargeFrame(LinkId link);
+  // Asks again for blocks that do not come, and abandons a fetch that is of no use any more.
   void tick();
   // Why the last snapshot could not be stored. Empty if it could, or is not needed any more.
   std::string storeProblem(Index lastApplied) const {
@@ -59,12 +65,14 @@ class SnapshotTransfers {
   struct Fetch {
     LinkId link;
     Envelope install;
+    Term term;
     Index index;
     Time lastProgressAt;
     std::shared_ptr<File> file = std::make_shared<File>();
     std::uint64_t received = 0;  // blocks
     std::uint64_t written = 0;
   };
+  void requestBlocks(LinkId link);
   void write(File& file, Index index, const std::string& bytes, bool isLast);
   void onBlockWritten(const wal::Result<>& result, std::uint64_t blocks);
   void endFetch();
@@ -72,12 +80,16 @@ class SnapshotTransfers {
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
+  const Server& server_;
   Links& links_;
+  Alarms& alarms_;
   Callbacks callbacks_;
   std::unique_ptr<Fetch> fetch_ = {};
   Time fetchNotBefore_ = {};
-  bool hasFailedToStore_ = false;   // since the last complete fetch; retries are not logged
-  std::uint64_t pendingReads_ = 0;  // blocks for followers
+  bool hasFailedToStore_ = false;    // since the last complete fetch; retries are not logged
+  std::uint64_t pendingReads_ = 0;   // blocks for followers
+  std::uint64_t interruptions_ = 0;  // since this member has needed a snapshot
+  Index neededIndex_ = 0;
   Index failedIndex_ = 0;
   std::string storeProblem_ = {};
   Provenance provenance_{host_, folder_};

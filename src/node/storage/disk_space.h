@@ -32,15 +32,13 @@ class DiskSpace {
         log_(log),
         alarms_(alarms) {}
 
-  // It tells the others at once when the log has met a full disk, since writes use up the reserve.
+  // It tells the others at once when the disk is full. Clients may fill one between two ticks.
   void turn();
   void tick();
   void onReport(ServerId from, const DiskReport& report);
   void onReport(ServerId from, const RoomReport& report) { peerRooms_[from] = report.logRoom; }
   // Call it for each entry that the log gets.
   void onEntry(const Entry& entry);
-  // Whether a checkpoint has room for its copy of the entries after that snapshot.
-  bool canCompact(Index snapshot) const;
   // For Status::logRoom.
   std::uint64_t logRoom() const;
 
@@ -57,7 +55,6 @@ class DiskSpace {
     bool isReserveWhole = true;
   };
 
-  bool isReserveBehind() const;
   void measure();
   std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
   void onMeasured(const Sizes& sizes);
@@ -65,7 +62,9 @@ class DiskSpace {
   void judgeCluster();
   void saveEarly();
   std::uint64_t ownRoom() const;
-  std::uint64_t neededBytes() const { return (2 * dataBytes()) + sizes_.cushion; }
+  std::uint64_t neededBytes() const {
+    return (2 * (dataBytes() + unreservedBytes_)) + sizes_.cushion;
+  }
 
   Host& host_;
   const Settings& settings_;
@@ -79,6 +78,7 @@ class DiskSpace {
   Sizes sizes_ = {};
   Time measureAt_ = {};                // Time::max() while it measures
   std::uint64_t unreservedBytes_ = 0;  // of the entries for which the reserve has not grown yet
+  std::uint64_t bytesUntilFull_ = UINT64_MAX;  // of further entries
   Time saveNotBefore_ = {};
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;

@@ -77,8 +77,12 @@ wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look
   const std::string name = wal::numberedName(wal::snapshotPrefix, index.value);
   const auto reader = wal::openSnapshot(folder, index);
   if (reader) {
-    const wal::Result<std::string> block = (*reader)->block(look % (*reader)->blocks());
-    return block ? wal::Result<>() : std::unexpected(block.error());
+    const std::uint64_t blocks = (*reader)->blocks();
+    for (std::uint64_t i = 0; i < std::min(blocks, blocksPerFileCheck); ++i) {
+      const auto block = (*reader)->block(((look * blocksPerFileCheck) + i) % blocks);
+      if (!block) return std::unexpected(block.error());
+    }
+    return {};
   }
   if (reader.error().isDamage()) return std::unexpected(reader.error());
   return lacksFile(folder, name) ? lostFile(folder, name) : wal::Result<>();
@@ -98,7 +102,8 @@ void FileWatch::tick(std::uint64_t identity) {
     found->log = checkLog(folder_, identity, records);
     if (!found->log) return;  // the folder may be another member's, so these are not written there
     found->memberFile = checkMemberFile(disk, identity);
-    found->records = logScrub_.step(disk, identity, records, settings_.blockBytes);
+    found->records =
+        logScrub_.step(disk, identity, records, blocksPerFileCheck * settings_.blockBytes);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;

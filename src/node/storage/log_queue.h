@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "node/host.h"
+#include "node/recent_times.h"
 #include "node/storage/stored.h"
 #include "wal/log.h"
 
@@ -38,10 +39,14 @@ class LogQueue {
   // Whether a job runs, or writes wait for one.
   bool hasWork() const { return isBusy_ || !queued_.empty(); }
   std::uint64_t jobsBegun() const { return jobsBegun_; }
+  // How long its last writes have taken. It is 0 if there were none for a while.
+  Duration syncTime() const { return jobTimes_.median(); }
   // Why the last job failed. Empty if it did not.
   const std::string& problem() const { return problem_; }
   // The last included index of the snapshot that the log on the disk names.
   Index durableSnapshot() const { return durableSnapshot_; }
+  // Whether that snapshot has found no room for a checkpoint, which gets a second try.
+  bool awaitsCheckpoint() const { return checkpointAt_ != Time::max(); }
   // As of the end of the last job.
   const std::vector<wal::RecordPlace>& lastRecords() const { return lastRecords_; }
   // As wal::Log::spareBytes(). Requires that it is not busy.
@@ -53,6 +58,7 @@ class LogQueue {
   struct Job {
     std::optional<RosterFile> memberFile;
     std::vector<Write> writes;
+    Time beganAt;
     wal::Result<> result = {};
   };
   void perform(Job& job);
@@ -75,6 +81,8 @@ class LogQueue {
   bool isSealed_ = false;
   bool isDamaged_ = false;
   Time lastJobEndedAt_ = {};
+  Time checkpointAt_ = Time::max();
+  RecentTimes jobTimes_;
   std::string problem_ = {};
 };
 

@@ -10,6 +10,7 @@ namespace raft::node {
 
 void StallWatch::tick(std::uint64_t dataBytes) {
   if (settings_.reserveBytes == 0) return;
+  judgeSyncs();
   // While the whole process is paused, its workers are not to blame.
   const Time now = host_.now();
   const Duration passed =
@@ -30,6 +31,17 @@ void StallWatch::tick(std::uint64_t dataBytes) {
               : transferWaited >= maxDiskJobTime ? sentence("A use of a file in ", transferWaited)
               : machineWaited >= snapshotTime    ? sentence("Work on a snapshot in ", machineWaited)
                                                  : "");
+}
+
+void StallWatch::judgeSyncs() {
+  const Duration sync = log_.syncTime();
+  isSlow_ = sync >= (isSlow_ ? recoveredSyncTime : slowSyncTime);
+  if (!isSlow_) return alarms_.set(Error::Code::DiskSlow, "");
+  alarms_.set(
+      Error::Code::DiskSlow,
+      words("A write of the log in ", folder_.pathOf(""), " takes ",
+            sync / std::chrono::milliseconds(1),
+            " ms, so commands and elections are slow. Use a faster disk, or one of its own."));
 }
 
 // Returns for how long the probe has been in the queue.

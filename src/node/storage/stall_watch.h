@@ -1,4 +1,4 @@
-// Raises an alarm while a job of a worker does not end, as on a disk that hangs.
+// Raises alarms while the log's syncs are slow, or a job of a worker does not end.
 #pragma once
 #include <cstdint>
 
@@ -24,6 +24,7 @@ class StallWatch {
     bool isQueued = false;
     Duration waited = {};  // in the queue, or else since its end
   };
+  void judgeSyncs();
   Duration advance(Probe& probe, Duration passed);
 
   Host& host_;
@@ -34,6 +35,7 @@ class StallWatch {
   Time lastTickAt_ = host_.now();
   std::uint64_t logJob_ = 0;
   Duration logWaited_ = {};
+  bool isSlow_ = false;
   Probe machine_ = {Worker::Machine};
   Probe transfer_ = {Worker::Transfer};
 };

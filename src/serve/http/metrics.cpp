@@ -11,6 +11,8 @@
 namespace raft::serve {
 namespace {
 
+double secondsOf(Duration time) { return std::chrono::duration<double>(time).count(); }
+
 // No label has a user's text, so nothing needs an escape.
 class MetricsWriter {
  public:
@@ -42,7 +44,7 @@ class MetricsWriter {
     }
     count += values.counts.back();
     add("_bucket{le=\"+Inf\"}", count);
-    add("_sum", std::chrono::duration<double>(values.sum).count());
+    add("_sum", secondsOf(values.sum));
     add("_count", count);
   }
 
@@ -60,6 +62,8 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.add("{role=\"candidate\"}", status.role == RoleName::Candidate ? 1 : 0);
   out.add("{role=\"leader\"}", status.role == RoleName::Leader ? 1 : 0);
   out.gauge("raftlab_term", status.term.value, "This member's term.");
+  out.begin("raftlab_election_timeout_seconds", "gauge", "The minimum that is in use.");
+  out.add("", secondsOf(status.electionTimeout));
   out.gauge("raftlab_leader_id", status.leader.value_or(0).value, "The leader's number, or 0.");
   out.counter("raftlab_leader_changes_total", counts.leaderChanges,
               "Terms in which this member has known a leader.");
@@ -91,6 +95,10 @@ void writeMemberMetrics(MetricsWriter& out, const Status& status) {
   for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
   out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
+  out.begin("raftlab_member_round_trip_seconds", "gauge", "To that member, while it answers.");
+  for (const MemberStatus& each : status.members) {
+    if (each.roundTrip) out.add(label(each), secondsOf(*each.roundTrip));
+  }
   out.begin("raftlab_member_lag_entries", "gauge",
             "Committed entries that that member has not applied; absent if unknown.");
   for (const MemberStatus& each : status.members) {

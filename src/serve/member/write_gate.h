@@ -8,6 +8,7 @@
 
 #include "redis/request.h"
 #include "runtime/member.h"
+#include "serve/limits.h"
 
 namespace raft::serve {
 
@@ -47,6 +48,7 @@ class WriteGate {
   void admit();
   bool takeLastResort(const Write& write);
   bool awaitsAlarm(const Waiting& first) const;
+  bool awaitsRoom(const Waiting& first) const;
   void propose(Write write, std::uint64_t bytes);
   void refuse(const Write& write) const;
   void failWaiting(Error::Code code);
@@ -55,8 +57,10 @@ class WriteGate {
   const std::string& whyNoRoom_;
   std::deque<Waiting> waiting_ = {};  // at most one for each client
   std::uint64_t openBytes_ = 0;
+  std::uint64_t maxOpenBytes_ = maxWriteBytesOnFullDisks;  // until it knows the disk
   bool isAdmitting_ = false;
   int lastResorts_ = 0;
+  std::int64_t ticksOfAlarm_ = 0;
   std::int64_t ticksOfFullDisk_ = 0;  // while a quorum has space
 };
 

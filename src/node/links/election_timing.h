@@ -1,0 +1,56 @@
+// Lengthens the election timeout where disks or links are too slow for the configured one.
+//
+// An election takes a sync at the candidate, a round trip, and a sync at a voter. So members measure
+// their round trips, and tell each other how long their syncs take. A disk may also have become
+// slow since, so the timer waits for the member's own vote. If all that is not enough, each failed
+// election doubles the timeout. Safety does not depend on it (§5.6).
+#pragma once
+#include <map>
+#include <optional>
+
+#include "node/links/links.h"
+#include "node/recent_times.h"
+
+namespace raft::node {
+
+class ElectionTiming {
+ public:
+  ElectionTiming(const Settings& settings, Server& server, Links& links)
+      : settings_(settings), server_(server), links_(links) {}
+
+  void onRoundTrip(ServerId peer, Duration roundTrip);
+  void onReport(ServerId from, const SyncReport& report);
+  // Sets the server's timeouts for its next steps, and tells the peers of a changed `syncTime`.
+  void tick(Time now, Duration syncTime);
+
+  // Call it in each turn, before timerWaitsUntil().
+  void turn(Time now);
+  // The server must get no Timeout before this time.
+  Time timerWaitsUntil() const { return server_.leader() ? Time{} : waitsUntil_; }
+
+  // Nothing until that peer has answered.
+  std::optional<Duration> roundTripTo(ServerId peer) const;
+
+ private:
+  struct Peer {
+    std::optional<RecentTimes> roundTrips = {};
+    std::optional<Duration> syncTime = {};  // earlier releases tell none
+    LinkId toldOn = 0;
+    Duration toldSyncTime = {};
+  };
+
+  Duration timeForElection(Duration syncTime) const;
+  void shortenTimer(Time now);
+  void report(Duration syncTime);
+
+  const Settings& settings_;
+  Server& server_;
+  Links& links_;
+  std::map<ServerId, Peer> peers_ = {};
+  Duration measured_ = {};                // the timeout without the backoff
+  std::optional<Time> votingSince_ = {};  // while a term or a vote is being written
+  Time waitsUntil_ = {};
+  std::optional<Term> lastLedTerm_ = {};  // or the term at the start
+};
+
+}  // namespace raft::node
