@@ -28,7 +28,8 @@ def hunt(first: int, seconds: int) -> str:
 
 
 def torment(seed: int, seconds: int) -> str:
-    return (f"build/release/raftlab-server torment --seed {seed} --time {seconds}s "
+    slowness = "--sync-time 100ms --round-trip 60ms " if seed % 3 == 2 else ""
+    return (f"build/release/raftlab-server torment --seed {seed} --time {seconds}s {slowness}"
             "--out build/nightly/torment")
 
 

@@ -10,6 +10,7 @@
 #include "serve/flags/subcommand.h"
 #include "serve/transfer/transfer.h"
 #include "text/text.h"
+#include "torment/slowness.h"
 #include "torment/torment.h"
 #include "torment/wall_clock.h"
 
@@ -178,6 +179,7 @@ int main(int argc, char** argv) {
   try {
     if (argc > 0 && *argv[0] != '\0') raft::serve::invocation().program = argv[0];
     raft::torment::WallClock::unlinkSharedMemory();
+    raft::torment::Slowness::obeyVariable();
     raft::serve::fillStandardStreams();
     return raft::serve::runProgram({argv + std::min(argc, 1), argv + argc});
   } catch (const std::exception& exception) {

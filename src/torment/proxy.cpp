@@ -21,7 +21,8 @@ namespace {
 // Its thread holds the mutex except while it polls, so a call changes the state directly.
 class PollingProxy final : public Proxy {
  public:
-  explicit PollingProxy(posix::Descriptor wakeup) : wakeup_(std::move(wakeup)) {
+  PollingProxy(posix::Descriptor wakeup, std::chrono::milliseconds oneWay)
+      : wakeup_(std::move(wakeup)), oneWay_(oneWay) {
     thread_ = runtime::startThread("torment proxy", nullptr, [this] { run(); });
   }
   ~PollingProxy() override {
@@ -228,6 +229,7 @@ class PollingProxy final : public Proxy {
       if (const auto rate = rates_.find({from, to}); rate != rates_.end()) {
         faults.bytesPerSecond = rate->second;
       }
+      faults.latency = oneWay_;
       return faults;
     };
     const std::uint64_t from = *link.from;
@@ -236,6 +238,7 @@ class PollingProxy final : public Proxy {
   }
 
   const posix::Descriptor wakeup_;  // ends the poll after a change
+  const std::chrono::milliseconds oneWay_;
   std::mutex mutex_;
   bool isStopped_ = false;
   Counts counts_;
@@ -248,10 +251,10 @@ class PollingProxy final : public Proxy {
 
 }  // namespace
 
-Result<std::unique_ptr<Proxy>> Proxy::start() {
+Result<std::unique_ptr<Proxy>> Proxy::start(std::chrono::milliseconds oneWay) {
   posix::Descriptor wakeup(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
   if (!wakeup) return systemError("start the proxy");
-  return std::make_unique<PollingProxy>(std::move(wakeup));
+  return std::make_unique<PollingProxy>(std::move(wakeup), oneWay);
 }
 
 }  // namespace raft::torment

@@ -27,7 +27,8 @@ class Proxy {
     std::uint64_t slowedBytes = 0;   // that have passed at a limited rate
   };
 
-  static Result<std::unique_ptr<Proxy>> start();
+  // All bytes take `oneWay`, besides any fault.
+  static Result<std::unique_ptr<Proxy>> start(std::chrono::milliseconds oneWay = {});
   virtual ~Proxy() = default;  // closes all connections and ports
 
   // The member listens at 127.0.0.1:`realPort`: its --peer-listen. Returns a free port of the

@@ -74,7 +74,8 @@ std::optional<ProxyConnection::Clock::time_point> ProxyConnection::nextDue() con
   std::optional<Clock::time_point> next;
   for (const End& end : ends_) {
     if (!diallerAddress_ || end.inFlight.empty() || end.faults.isCut || end.isBlocked) continue;
-    const Clock::time_point due = end.inFlight.front().arrival + end.faults.delay;
+    const Clock::time_point due =
+        end.inFlight.front().arrival + end.faults.delay + end.faults.latency;
     next = std::min(due, next.value_or(due));
   }
   return next;
@@ -153,7 +154,7 @@ void ProxyConnection::deliverFrom(Side from, Clock::time_point now) {
   end.isBlocked = false;
   while (!end.inFlight.empty() && !end.faults.isCut) {
     Chunk& chunk = end.inFlight.front();
-    if (chunk.arrival + end.faults.delay > now) return;
+    if (chunk.arrival + end.faults.delay + end.faults.latency > now) return;
     if (!other.socket && !dial()) return handleEnd(Listener, true);
     if (chunk.bytes.empty()) {
       if (end.isBroken) return abort();

@@ -29,7 +29,8 @@ class ProxyConnection {
   struct Faults {
     bool isCut = false;
     std::chrono::milliseconds delay = {};
-    std::uint64_t bytesPerSecond = 0;  // 0: no limit
+    std::uint64_t bytesPerSecond = 0;        // 0: no limit
+    std::chrono::milliseconds latency = {};  // as a delay, but it is counted as no fault
   };
 
   // It dials `realPort` when the first bytes may pass.

@@ -104,7 +104,8 @@ Result<RunRecord> runPlan(const RunPlan& plan) {
                          plan.kinds.contains(FaultKind::FullDisk) ||
                          plan.kinds.contains(FaultKind::AllFull);
   const auto made = Testbed::make(
-      {plan.folder, plan.servers, hasImages, plan.kinds.contains(FaultKind::Clock)}, run);
+      {plan.folder, plan.servers, hasImages, plan.kinds.contains(FaultKind::Clock), plan.slowness},
+      run);
   if (!made) return std::unexpected(made.error());
   Testbed& testbed = **made;
   RunRecord record;

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "torment/chart.h"
+#include "torment/slowness.h"
 #include "torment/summary.h"
 
 namespace raft::torment {
@@ -17,6 +18,7 @@ struct RunPlan {
   FaultKinds kinds = {};  // this machine allows them all
   bool wantsChart = false;
   std::FILE* story = stdout;  // gets the faults and the progress
+  Slowness slowness = {};
 };
 
 struct RunRecord {

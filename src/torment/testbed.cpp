@@ -113,7 +113,8 @@ Testbed::Testbed(const Plan& plan, RunState& run, std::unique_ptr<Proxy> proxy)
 Testbed::~Testbed() = default;
 
 Result<std::unique_ptr<Testbed>> Testbed::make(const Plan& plan, RunState& run) {
-  Result<std::unique_ptr<Proxy>> proxy = Proxy::start();
+  Result<std::unique_ptr<Proxy>> proxy =
+      Proxy::start(std::chrono::ceil<std::chrono::milliseconds>(plan.slowness.roundTrip / 2));
   if (!proxy) return std::unexpected(proxy.error());
   auto testbed = std::make_unique<Testbed>(plan, run, std::move(*proxy));
   std::string founders;
@@ -177,8 +178,9 @@ void Testbed::start(Slot& slot) {
                                     "--timeout",        fmt::format("{}s", memberTimeout.count()),
                                     "--snapshot-after", "16KiB"};
   flags.insert(flags.end(), slot.flags.begin(), slot.flags.end());
-  auto process = serve::MemberProcess::start(
-      flags, slot.clock ? slot.clock->environment() : std::vector<std::string>());
+  auto environment = slot.clock ? slot.clock->environment() : std::vector<std::string>();
+  environment.push_back(plan_.slowness.variable());
+  auto process = serve::MemberProcess::start(flags, environment);
   if (!process) return run_.markInconclusive(process.error().message);
   slot.process = std::move(*process);
   slot.isKilled = false;

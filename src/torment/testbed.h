@@ -16,6 +16,7 @@
 #include "torment/election_judge.h"
 #include "torment/proxy.h"
 #include "torment/run_state.h"
+#include "torment/slowness.h"
 #include "torment/wall_clock.h"
 
 namespace raft::torment {
@@ -36,6 +37,7 @@ class Testbed {
     std::size_t founders = 0;  // there is one more server, for changes of members
     bool hasImages = false;
     bool hasClocks = false;
+    Slowness slowness = {};
   };
   // Events in a server's logs.
   struct LogCounts {

@@ -23,11 +23,15 @@ constexpr const char* tormentFooter = R"(
 Examples:
   raftlab torment --time 5min --seed 7 --html run.html
   raftlab torment --servers 5 --faults kill,partition,members
+  raftlab torment --sync-time 100ms --round-trip 60ms
 
 The faults: kill, pause, partition, one-way, delay, reset, slow-link, large, members, transfer,
 bit-flip, wipe and spare; clock, with libfaketime; power-cut, full-disk and all-full, as root.
 More: docs/checking.md.
 Exit codes: 0 passed, 1 failed, 2 a bad flag or directory, 3 inconclusive, 130 interrupted.)";
+
+// Most writes must still end within memberTimeout.
+constexpr Duration maxSlowness = std::chrono::milliseconds(200);
 
 struct TormentFlags {
   Duration time = std::chrono::minutes(1);
@@ -36,6 +40,7 @@ struct TormentFlags {
   std::string html = {};
   std::string out = {};
   FaultKinds faults = allFaultKinds();
+  Slowness slowness = {};
   bool json = false;
 };
 
@@ -53,6 +58,10 @@ std::vector<serve::Flag> tormentFlagsOf(TormentFlags& out) {
                        "Random seed of the fault schedule"),
       serve::countFlag("servers", out.servers, {3, 9}, "Number of members"),
       {"faults", "A,B", "Faults to inject (default: all that this machine supports)", setFaults},
+      serve::timeFlag("sync-time", out.slowness.syncTime, {{}, maxSlowness},
+                      "Added to each sync of a member, for the whole run"),
+      serve::timeFlag("round-trip", out.slowness.roundTrip, {{}, maxSlowness},
+                      "Between the members, for the whole run"),
       serve::pathFlag("html", "FILE", out.html, "Write a chart of throughput, latency and faults"),
       serve::pathFlag("out", "DIR", out.out,
                       "Parent of the working directory (default: the temporary directory)"),
@@ -64,6 +73,12 @@ std::string commandOf(const TormentFlags& flags) {
   std::string command =
       fmt::format("raftlab torment --time {}s --seed {} --servers {}",
                   std::chrono::duration<double>(flags.time).count(), flags.seed, flags.servers);
+  for (const auto& [name, time] : {std::pair("sync-time", flags.slowness.syncTime),
+                                   std::pair("round-trip", flags.slowness.roundTrip)}) {
+    if (time != Duration::zero())
+      command +=
+          fmt::format(" --{} {}ms", name, std::chrono::duration<double, std::milli>(time).count());
+  }
   if (flags.faults == allFaultKinds()) return command;
   std::string list;
   for (const std::string& name : namesOf(flags.faults)) list += (list.empty() ? "" : ",") + name;
@@ -115,6 +130,7 @@ std::vector<std::string> dropUnavailableFaults(RunPlan& plan) {
 
 Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::path& folder) {
   RunPlan plan = {folder, flags.seed, flags.servers, flags.time, flags.faults, !flags.html.empty()};
+  plan.slowness = flags.slowness;
   if (flags.json) plan.story = stderr;
   const std::vector<std::string> leftOut = dropUnavailableFaults(plan);
   if (plan.kinds.empty()) return notDone("--faults: none is possible here. " + leftOut.front());

@@ -10,7 +10,7 @@ import subprocess
 
 from server.support.servers import PROGRAM, Client, Run
 from support import skips
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 from support.process import PATIENCE, ProcessTest, until
 
 MARK = mark(tier=SLOW, computes=True)
@@ -102,6 +102,11 @@ class HalfAMinute(TormentTest):
             skips.report("mixed faults", "the machine is too busy for a conclusive run")
         for kind in sorted(missed):
             until(lambda: not self.passes("--faults", kind, "--time", "8s"), f"a {kind}")
+
+    @mark(tier=THOROUGH, serial=True)
+    def test_it_finds_nothing_on_disks_and_links_that_stay_slow(self):
+        self.passes("--time", "60s", "--sync-time", "100ms", "--round-trip", "60ms")
+        self.assertIn("--sync-time 100ms --round-trip 60ms", self.output())
 
     def test_reads_stay_available_while_all_disks_are_full(self):
         def takes_effect():
