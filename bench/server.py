@@ -4,6 +4,7 @@ import pathlib
 import signal
 import time
 
+import server_distance
 import server_failover
 import server_latency
 import server_partition
@@ -30,7 +31,8 @@ QUEUE_ROWS = {
     "bullmq": server_queues.bullmq,
     "types-memory": server_types.memory,
 }
-ROWS = [*LOADS, *FAULT_ROWS, "memory", "peak-memory", *QUEUE_ROWS, "system-calls"]
+ROUND_TRIPS = {"round-trip1": 0.001, "round-trip60": 0.06}  # in seconds
+ROWS = [*LOADS, *FAULT_ROWS, *ROUND_TRIPS, "memory", "peak-memory", *QUEUE_ROWS, "system-calls"]
 
 
 def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
@@ -107,6 +109,9 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     for name, row in FAULT_ROWS.items():
         if name in arguments.rows or "faults" in arguments.rows:
             row(bench, scale)
+    for name, seconds in ROUND_TRIPS.items():
+        if name in arguments.rows:
+            server_distance.apart(bench, scale, seconds)
     if "memory" in arguments.rows:
         memory(bench, scale.elements)
     if "peak-memory" in arguments.rows:

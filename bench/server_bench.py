@@ -65,15 +65,15 @@ class Bench:
         print(f"  {name:14} {' '.join([program, *version])}: {kind.__doc__}", flush=True)
 
     def start(self, stack: contextlib.ExitStack, *kinds: type[Contender],
-              short_timers: bool = False) -> list[Contender]:
-        return [kind(name, program, self.folder, stack, short_timers)
+              short_timers: bool = False, round_trip: float = 0) -> list[Contender]:
+        return [kind(name, program, self.folder, stack, short_timers, round_trip)
                 for name, (kind, program) in self.entries.items() if kind in kinds]
 
     @contextlib.contextmanager
-    def running(self, *kinds: type[Contender],
-                short_timers: bool = False) -> Iterator[list[Contender]]:
+    def running(self, *kinds: type[Contender], short_timers: bool = False,
+                round_trip: float = 0) -> Iterator[list[Contender]]:
         with contextlib.ExitStack() as stack:
-            stores = self.start(stack, *kinds, short_timers=short_timers)
+            stores = self.start(stack, *kinds, short_timers=short_timers, round_trip=round_trip)
             for store in stores:
                 store.leader()
             yield stores
@@ -82,7 +82,8 @@ class Bench:
         return [str(word) for word in (self.folder / "server_load", store.protocol, port, *work)]
 
     def call(self, store: Contender, port: int, *work: object) -> str:
-        done = subprocess.run(self.command(store, port, *work), capture_output=True, text=True)
+        with store.beside(port):
+            done = subprocess.run(self.command(store, port, *work), capture_output=True, text=True)
         if done.returncode != 0:
             store.fail(f"the load has failed: {done.stderr.strip().rstrip('.')}")
         return done.stdout

@@ -1,6 +1,7 @@
-"""The stores that bench/server.py measures, as processes on loopback."""
+"""The stores that bench/server.py measures, as processes on loopback or on a slow network."""
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -17,21 +18,29 @@ from typing import NoReturn, TypeVar
 
 from server_client import HOST, MASTER, Client, master_port
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+from tools.wire import Host, Wire  # noqa: E402 (it needs the path above)
+
 T = TypeVar("T")
 
 
 class Process:
-    """A server in a folder of its own. Clients reach it at `port`."""
+    """A server in a folder of its own. Clients reach it at `port`, if they are beside it."""
 
-    def __init__(self, folder: pathlib.Path, port: int, command: list[object]) -> None:
-        self.folder, self.port = folder, port
+    def __init__(self, folder: pathlib.Path, port: int, command: list[object],
+                 host: Host | None) -> None:
+        self.folder, self.port, self.host = folder, port, host
         self.command = [str(word) for word in command]
         folder.mkdir()
         self.start()
 
+    def beside(self) -> contextlib.AbstractContextManager[None]:
+        """The sockets and processes that are made in this block share its loopback."""
+        return self.host.inside() if self.host else contextlib.nullcontext()
+
     def start(self) -> None:
         nothing: dict[str, str] = {}  # etcd and ours would take settings from the environment
-        with (self.folder / "log").open("a") as log:
+        with self.beside(), (self.folder / "log").open("a") as log:
             self.child = subprocess.Popen(self.command, cwd=self.folder, env=nothing, stdout=log,
                                           stderr=log, stdin=subprocess.DEVNULL, process_group=0)
 
@@ -55,7 +64,7 @@ class Process:
 
     def info(self, section: str) -> dict[str, str]:
         """The fields of INFO."""
-        with socket.create_connection((HOST, self.port), 30) as connection:
+        with self.beside(), socket.create_connection((HOST, self.port), 30) as connection:
             connection.sendall(f"INFO {section}\r\n".encode())
             with connection.makefile("rb") as reply:
                 head = reply.readline()
@@ -65,7 +74,10 @@ class Process:
 
 
 class Contender:
-    """A store that runs until `stack` closes. Its data is in a new folder below `parent`."""
+    """A store that runs until `stack` closes. Its data is in a new folder below `parent`.
+
+    With `round_trip`, its members are so many seconds apart. Only ours and etcd can do that.
+    """
 
     protocol = "resp"  # for server_load
     write = b"SET key value\r\n"
@@ -73,7 +85,10 @@ class Contender:
     short_timers: tuple[str, ...] = ()  # their settings
 
     def __init__(self, name: str, program: str, parent: pathlib.Path,
-                 stack: contextlib.ExitStack, short_timers: bool = False) -> None:
+                 stack: contextlib.ExitStack, short_timers: bool = False,
+                 round_trip: float = 0) -> None:
+        self.wire = Wire(stack, round_trip) if round_trip else None
+        self.wire_ports = itertools.count(7001)
         self.timers = self.short_timers if short_timers else ()
         self.name, self.program, self.stack = name, program, stack
         self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=parent)))
@@ -108,13 +123,26 @@ class Contender:
 
     def reserve(self) -> int:
         """A free port. Only a server that asks for it by its number gets it from now on."""
+        if self.wire:  # nothing else runs on its hosts
+            return next(self.wire_ports)
         holder = self.stack.enter_context(socket.socket())
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         holder.bind((HOST, 0))
         return int(holder.getsockname()[1])
 
+    def peer_addresses(self) -> list[str]:
+        """For three members, in the order in which they will start."""
+        hosts = [host.address for host in self.wire.hosts] if self.wire else 3 * [HOST]
+        return [f"{host}:{self.reserve()}" for host in hosts]
+
+    def beside(self, port: int) -> contextlib.AbstractContextManager[None]:
+        """For the clients of the member that has this port."""
+        return next(member for member in self.members if member.port == port).beside()
+
     def start(self, port: int, *arguments: object) -> None:
-        self.members.append(Process(self.folder / str(port), port, [self.program, *arguments]))
+        host = self.wire.hosts[len(self.members)] if self.wire else None
+        self.members.append(
+            Process(self.folder / str(port), port, [self.program, *arguments], host))
         self.stack.callback(self.members[-1].kill)
 
     def until(self, attempt: Callable[[], T | None], what: str) -> T:
@@ -143,14 +171,14 @@ class Ours(Contender):
     short_timers = ("--election-timeout", "100ms")
 
     def found(self) -> None:
-        peers = [self.reserve() for _ in range(3)]
+        peers = self.peer_addresses()
         for peer in peers:
-            self.start_member(peer, peers, *self.timers)
+            self.start_member(peer, peers, *self.timers, *(["--insecure"] if self.wire else []))
 
-    def start_member(self, peer: int, peers: list[int], *flags: str) -> None:
-        port, cluster = self.reserve(), ",".join(f"{HOST}:{each}" for each in peers)
+    def start_member(self, peer: str, peers: list[str], *flags: str) -> None:
+        port = self.reserve()
         self.start(port, "serve", "--data", "data", "--listen", f"{HOST}:{port}",
-                   "--peer", f"{HOST}:{peer}", "--cluster", cluster, *flags)
+                   "--peer", peer, "--cluster", ",".join(peers), *flags)
 
     def agreed_leader(self) -> Process | None:
         infos = [member.info("raft") for member in self.members]
@@ -164,7 +192,7 @@ class Ours(Contender):
     def settle(self) -> None:
         self.leader()
         for member in self.members:
-            with Client(member.port) as client:
+            with member.beside(), Client(member.port) as client:
                 client.call("RAFT", "SNAPSHOT")
 
 
@@ -238,7 +266,7 @@ class Etcd(Contender):
     short_timers = ("--election-timeout", "100", "--heartbeat-interval", "10")
 
     def found(self) -> None:
-        peers = {self.reserve(): f"http://{HOST}:{self.reserve()}" for _ in range(3)}
+        peers = {self.reserve(): f"http://{peer}" for peer in self.peer_addresses()}
         for port, peer in peers.items():
             clients = f"http://{HOST}:{port}"
             self.start(port, "--name", port, "--data-dir", "data",
@@ -250,7 +278,8 @@ class Etcd(Contender):
     def agreed_leader(self) -> Process | None:
         leaders, members = set(), {}
         for member in self.members:
-            with contextlib.closing(http.client.HTTPConnection(HOST, member.port, 5)) as connection:
+            connection = http.client.HTTPConnection(HOST, member.port, 5)
+            with member.beside(), contextlib.closing(connection):
                 connection.request("POST", "/v3/maintenance/status", "{}")
                 status = json.load(connection.getresponse())
             leaders.add(status.get("leader"))

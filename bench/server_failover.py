@@ -37,7 +37,8 @@ def await_write(store: Contender, survivors: list[Process], begin: float) -> flo
                 if passed >= due:
                     due = passed + min(max(passed / 50, 0.001), 0.05)
                     if port := store.writable_port(survivors):
-                        waiting.append(socket.create_connection((HOST, port), 5))
+                        with store.beside(port):
+                            waiting.append(socket.create_connection((HOST, port), 5))
                         selector.register(waiting[-1], selectors.EVENT_READ, waiting[-1])
                         waiting[-1].sendall(store.write)
                 if len(waiting) > 100:

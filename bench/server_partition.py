@@ -20,12 +20,13 @@ class Relayed(Ours):
         self.isolated: int | None = None
         self.peers = [self.reserve() for _ in range(3)]
         self.stack.callback(self.isolate, None)
-        for peer in self.peers:
+        addresses = [f"{HOST}:{peer}" for peer in self.peers]
+        for peer, address in zip(self.peers, addresses):
             behind = self.reserve()
             listener = self.stack.enter_context(socket.create_server((HOST, peer)))
             self.stack.callback(listener.shutdown, socket.SHUT_RDWR)  # which ends accept()
             threading.Thread(target=self.accept, args=(listener, behind), daemon=True).start()
-            self.start_member(peer, self.peers, "--peer-listen", f"{HOST}:{behind}")
+            self.start_member(address, addresses, "--peer-listen", f"{HOST}:{behind}")
 
     def isolate(self, member: Process | None) -> None:
         with self.changed:
