@@ -1,15 +1,17 @@
 """Lints and renders the Helm chart, without a cluster."""
 
 import importlib.util
+import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
 
 from compatibility.support import CORRECT, fits, releases_with
-from deploy.support.helm import CHART, installed
+from deploy.support.helm import CHART, helm, installed, parent
 from support import manual, programs
 from support.marks import SLOW, mark
 from support.skips import need
@@ -19,19 +21,31 @@ yaml = programs.module("yaml")
 ALL_OPTIONS = ("tlsSecret=tls,passwordSecret=mine,maxVersion=2,spread=preferred,storage.class=fast,"
                "backup.claim=files,backup.schedule=@daily,restore=a.backup,members=1,"
                "prometheus.enabled=true,prometheus.labels.release=ours,podAnnotations.a=b,"
-               "image.pullSecrets={pull},httpHosts={page.example},settings.no-scripts=true")
+               "image.pullSecrets={pull},httpHosts={page.example},settings.no-scripts=true,"
+               "adminPasswordSecret=boss,podLabels.team=db,priorityClassName=high,"
+               "serviceAccount.create=true,serviceAccount.annotations.role=store")
+BACKUPS = "backup.claim=files,backup.schedule=@daily"
 
 
-def helm(*words, image="image.repository=raftlab"):
-    return subprocess.run([installed("helm") / "helm", *words, "--set", image], text=True,
-                          env={"KUBECONFIG": os.devnull}, capture_output=True, check=False)
-
-
-def render(values, flag="--set", **options):
-    """The objects by their kind."""
-    done = helm("template", "store", CHART, flag, values, **options)
+def all_objects(values, flag="--set", chart=CHART, **options):
+    done = helm("template", "store", chart, flag, values, **options)
     assert done.returncode == 0, done.stderr
-    return {each["kind"]: each for each in yaml.safe_load_all(done.stdout) if each}
+    return [each for each in yaml.safe_load_all(done.stdout) if each]
+
+
+def render(*words, **options):
+    """The objects by their kind."""
+    return {each["kind"]: each for each in all_objects(*words, **options)}
+
+
+def names(objects):
+    return sorted((each["kind"], each["metadata"]["name"]) for each in objects)
+
+
+def pods(objects):
+    """The templates of a member and of a backup."""
+    return (objects["StatefulSet"]["spec"]["template"],
+            objects["CronJob"]["spec"]["jobTemplate"]["spec"]["template"])
 
 
 def settings(objects):
@@ -47,12 +61,18 @@ def has_part(value, part):
     return isinstance(part, str) and part in str(value)
 
 
-class Chart(unittest.TestCase):
+class HelmTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         need(importlib.util.find_spec("yaml"), "the Python module yaml")
         installed("helm")
 
+    def setUp(self):
+        self.folder = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+
+
+class Chart(HelmTest):
     def test_it_passes_the_lint(self):
         for values in ("", ALL_OPTIONS):
             done = helm("lint", "--strict", CHART, "--set", values)
@@ -81,7 +101,8 @@ class Chart(unittest.TestCase):
     def test_options_add_their_objects(self):
         usual, full = render(""), render(ALL_OPTIONS)
         self.assertEqual(usual.keys() - full.keys(), {"Secret"})
-        self.assertEqual(full.keys() - usual.keys(), {"CronJob", "PodMonitor", "PrometheusRule"})
+        self.assertEqual(full.keys() - usual.keys(),
+                         {"CronJob", "PodMonitor", "PrometheusRule", "ServiceAccount"})
         self.assertNotIn("insecure", settings(full))
         self.assertIn("page.example,", settings(full)["http-hosts"])
 
@@ -90,8 +111,53 @@ class Chart(unittest.TestCase):
         self.assertEqual(settings(usual)["http-hosts"],
                          "store,store.default,store.default.svc,store.default.svc.cluster.local")
         for values in ("httpHosts={},image.pullSecrets={}",
-                       "httpHosts=null,image.pullSecrets=null,settings=null"):
+                       "httpHosts=null,image.pullSecrets=null,settings=null",
+                       "adminPassword=null,adminPasswordSecret=null,fullnameOverride=null,"
+                       "podLabels=null,priorityClassName=null,serviceAccount=null"):
             self.assertEqual(render(values)["StatefulSet"], usual["StatefulSet"])
+
+    def test_members_and_backups_get_an_admin_password_only_on_request(self):
+        self.assertNotIn("admin-password", str(all_objects(BACKUPS)))
+        for values, secret, generated in (
+                ("adminPassword=true", "store-admin-password", ["store", "store-admin-password"]),
+                ("adminPasswordSecret=boss", "boss", ["store"]),
+                ("adminPassword=true,adminPasswordSecret=boss,passwordSecret=mine", "boss", [])):
+            objects = all_objects(f"{BACKUPS},{values}")
+            secrets = [each for each in objects if each["kind"] == "Secret"]
+            self.assertEqual([name for _, name in names(secrets)], generated)
+            self.assertEqual(len({each["data"]["password"] for each in secrets}), len(generated))
+            for pod in pods({each["kind"]: each for each in objects}):
+                self.assertTrue(has_part(pod, "admin-password-file = /etc/raftlab/admin-password"))
+                self.assertTrue(has_part(pod, {
+                    "name": secret, "items": [{"key": "password", "path": "admin-password"}]}))
+            notes = helm("install", "store", CHART, "--dry-run=client", "--set", values).stdout
+            self.assertRegex(notes, f"\nAdmin: .* get secret {secret} ")
+
+    def test_pods_get_labels_and_a_priority_and_the_selector_stays(self):
+        objects = render(ALL_OPTIONS)
+        for pod in pods(objects):
+            self.assertEqual(pod["metadata"]["labels"]["team"], "db")
+            self.assertEqual(pod["spec"]["priorityClassName"], "high")
+        self.assertNotIn("team", objects["StatefulSet"]["spec"]["selector"]["matchLabels"])
+
+    def test_a_service_account_is_created_or_named(self):
+        for values, used, created in (("create=false", None, None), ("name=ours", "ours", None),
+                                      ("create=true", "store", "store"),
+                                      ("create=true,serviceAccount.name=ours", "ours", "ours")):
+            objects = render(f"{BACKUPS},serviceAccount.{values}")
+            self.assertEqual(dict(names(objects.values())).get("ServiceAccount"), created)
+            for pod in pods(objects):
+                self.assertEqual(pod["spec"].get("serviceAccountName"), used)
+                self.assertIs(pod["spec"]["automountServiceAccountToken"], False)
+        self.assertEqual(render(ALL_OPTIONS)["ServiceAccount"]["metadata"]["annotations"],
+                         {"role": "store"})
+
+    def test_the_pause_before_a_stop_leaves_ten_minutes_for_the_snapshot(self):
+        pod = render("")["StatefulSet"]["spec"]["template"]["spec"]
+        program, seconds = pod["containers"][0]["lifecycle"]["preStop"]["exec"]["command"]
+        self.assertEqual(program, "sleep")
+        self.assertEqual(pod["terminationGracePeriodSeconds"] - int(seconds), 600)
+        self.assertIn(f"for {seconds} more seconds", manual.page("server/kubernetes"))
 
     def test_the_backup_job_passes_sigterm_on_and_removes_stale_files(self):
         pod = render(ALL_OPTIONS)["CronJob"]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
@@ -140,8 +206,29 @@ class Chart(unittest.TestCase):
         [group] = render(ALL_OPTIONS)["PrometheusRule"]["spec"]["groups"]
         table = manual.section(manual.page("server/monitoring"), "Alerts")
         self.assertCountEqual(
-            [each["expr"].replace('{job="default/store"}', "") for each in group["rules"]],
+            [each["expr"].replace('{job="default/store"}', "") for each in group["rules"]
+             if each["alert"] != "RaftlabMemberNotReady"],
             ["absent(up == 1)", *re.findall(r"^\| `(.*?)` \|", table, re.M)])
+
+    def test_an_unready_member_raises_an_alert_and_a_restart_does_not(self):
+        need(shutil.which("promtool"), "promtool")
+        rules = render(ALL_OPTIONS)["PrometheusRule"]["spec"]
+        (self.folder / "rules").write_text(json.dumps(rules))
+        ready = {'namespace="default",statefulset="store"': "3 2 2 3 2x9",  # by the minute
+                 'namespace="default",statefulset="other"': "0x13",
+                 'namespace="other",statefulset="store"': "0x13"}
+        series = [{"series": f"kube_statefulset_{metric}{{{labels}}}", "values": values}
+                  for labels, counts in ready.items()
+                  for metric, values in (("replicas", "3x13"), ("status_replicas_ready", counts))]
+        firing = 'count(ALERTS{alertname="RaftlabMemberNotReady",alertstate="firing"})'
+        checks = [{"expr": firing, "eval_time": f"{minute}m",
+                   "exp_samples": [{"labels": "{}", "value": 1}] if minute >= 9 else []}
+                  for minute in range(12)]
+        (self.folder / "test").write_text(json.dumps({"rule_files": ["rules"], "tests": [
+            {"interval": "1m", "input_series": series, "promql_expr_test": checks}]}))
+        done = subprocess.run(["promtool", "test", "rules", "test"], cwd=self.folder, text=True,
+                              capture_output=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_it_refuses_bad_values(self):
         for values, message in {
@@ -160,6 +247,11 @@ class Chart(unittest.TestCase):
             "settings.max-memory=1GiB": "Set memory instead",
             "memory=8193Mi": "storage.size: 8Gi is less than memory",
             "cpu=1.2.3": "cpu.*does not match",
+            "adminPasswordSecret=store": "passwords must differ",
+            "adminPasswordSecret=a,passwordSecret=a": "passwords must differ",
+            "adminPassword=true,settings.admin-password-file=a": "admin-password-file is the",
+            r"podLabels.app\.kubernetes\.io/component=a": "selects its pods by .*/component",
+            "fullnameOverride=a.b": "a.b must begin with a letter, with no dot",
             "backup=null": "missing property 'backup'",
         }.items():
             with self.subTest(values):
@@ -168,3 +260,55 @@ class Chart(unittest.TestCase):
                 self.assertRegex(done.stderr, message)
         self.assertIn("set image.repository", helm("template", "store", CHART, image="").stderr)
         self.assertIn("45 characters", helm("template", "a" * 46, CHART).stderr)
+
+
+class Dependency(HelmTest):
+    """kubernetes_test.py has the names that depend on what is installed."""
+
+    def test_a_release_of_its_own_gives_its_name_to_the_objects(self):
+        self.assertEqual({name for _, name in names(all_objects(f"{ALL_OPTIONS},enabled=true"))},
+                         {"store", "store-members", "store-backup"})
+
+    def test_the_condition_switches_it(self):
+        app = parent(self.folder / "app", "raftlab")
+        self.assertEqual(all_objects("raftlab.enabled=false", chart=app), [])
+        objects = render("raftlab.enabled=true,global.team=db", chart=app)
+        self.assertEqual(objects["StatefulSet"]["metadata"]["name"], "store-raftlab")
+
+    def test_each_instance_is_as_a_release_of_its_name(self):
+        """So no name, selector, address or alert is that of the parent or of the other."""
+        app = parent(self.folder / "app", "raftlab", "My_locks")
+        options = ALL_OPTIONS.split(",")
+        found = all_objects(",".join(f"{alias}.{each}" for alias in ("raftlab", "My_locks")
+                                     for each in options), chart=app)
+        wanted = [each for name in ("store-raftlab", "store-my-locks") for each in
+                  yaml.safe_load_all(helm("template", name, CHART, "--set", ALL_OPTIONS).stdout)]
+        self.assertCountEqual(found, filter(None, wanted))
+
+    def test_the_dependencies_of_two_siblings_differ(self):
+        app = parent(self.folder / "app", "raftlab")
+        for each in ("shop", "mail"):
+            parent(app / "charts" / each, "raftlab")
+        self.assertEqual([name for kind, name in names(all_objects("", chart=app))
+                          if kind == "Secret"],
+                         ["store-mail-raftlab", "store-raftlab", "store-shop-raftlab"])
+
+    def test_the_parent_learns_the_name(self):
+        app = parent(self.folder / "app", "raftlab", "locks")
+        [call] = re.findall("`(include .*?)`", manual.page("server/kubernetes"))
+        (app / "templates").mkdir()
+        (app / "templates/own.yaml").write_text("kind: Own\nname: {{ " + call + " }}")
+        self.assertEqual(render("", chart=app)["Own"]["name"], "store-raftlab")
+
+    def test_an_override_keeps_the_name_of_the_release(self):
+        app = parent(self.folder / "app", "raftlab")
+        self.assertCountEqual(
+            all_objects("raftlab.fullnameOverride=store,raftlab.passwordSecret=a", chart=app),
+            all_objects("passwordSecret=a"))
+
+    def test_it_refuses_a_name_that_is_long_or_taken(self):
+        app = parent(self.folder / "app", "raftlab", "locks")
+        self.assertEqual(helm("template", "a" * 37, app).returncode, 0)
+        self.assertIn("45 characters", helm("template", "a" * 38, app).stderr)
+        done = helm("template", "store", app, "--set", "locks.fullnameOverride=store-raftlab")
+        self.assertIn("Two instances are named store-raftlab", done.stderr)

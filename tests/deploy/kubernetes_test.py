@@ -7,6 +7,7 @@ import shutil
 import ssl
 
 from deploy.support.control_plane import ControlPlaneTest
+from deploy.support.helm import parent
 from deploy.support.kubelet import CORE, DOMAIN
 from deploy.support.load import Load, lost, redis
 from support import manual
@@ -16,7 +17,7 @@ from support.programs import program
 
 MARK = mark(tier=THOROUGH, timeout=1800)
 MEMBERS = [f"store-{number}.store-members" for number in range(3)]
-PAUSE = 2  # minReadySeconds
+PAUSE = 2  # minReadySeconds, and the seconds before a pod stops
 
 
 @mark(needs=("raftlab-server",))
@@ -26,10 +27,13 @@ class Chart(ControlPlaneTest):
         self.env |= {"IMAGE": "raftlab", "NEW_TAG": "next"}
         self.followed, self.tls = [], True
         self.edit("deploy/helm/raftlab/values.yaml", "Seconds: 35", f"Seconds: {PAUSE}")
+        self.edit("deploy/helm/raftlab/templates/statefulset.yaml", '"5"', f'"{PAUSE}"')
         self.section("TLS certificates")
         self.section("Install")
         self.password = (self.folder / "password").read_text()
         self.opener.open(f"http://store.{DOMAIN}:7101/").close()  # A foreign name would get 403.
+        with self.assertRaisesRegex(redis.ResponseError, "needs the admin's password"):
+            self.client().execute_command("raft", "remove", 3)
         holders = [self.leader, *(functools.partial(self.client, each) for each in MEMBERS[1:])]
         with Load(self.client, holders) as self.load:
             self.check(3)
@@ -86,6 +90,8 @@ class Chart(ControlPlaneTest):
             first["status"]["conditions"][0]["lastTransitionTime"],
             second["metadata"]["creationTimestamp"]))
         self.assertGreaterEqual((created - ready).total_seconds(), PAUSE)
+        self.assertEqual([(each.code, f"{each.address} store.{DOMAIN}" in each.hosts)
+                          for each in self.stops], [(0, False)] * 3)
 
     def bad_setting(self):
         self.shell("change --wait=hookOnly --set settings.timeout=soon")
@@ -174,6 +180,42 @@ class Chart(ControlPlaneTest):
                    "image.repository=raftlab,memory=768Mi,spread=preferred")
         for member in ("nightly-0.nightly", "copy-0.copy", "copy-1.copy", "copy-2.copy"):
             self.assertFalse(lost(written, self.client(f"{member}-members")))
+
+
+@mark(needs=("raftlab-server",))
+class Dependency(ControlPlaneTest):
+    def test_an_installed_one_keeps_its_name_and_a_new_one_gets_its_own(self):
+        shutil.copy(program("raftlab-server"), self.folder / "image/raftlab-server")
+        upgrade = "helm upgrade --install shop ./app --reset-then-reuse-values --wait"
+        admin = "kubectl exec {}-0 -- raftlab-server admin --settings /etc/raftlab/raftlab.conf {}"
+        parent(self.folder / "app", "raftlab")
+        # As chart 0.14.0 has named it.
+        self.shell(f"{upgrade} --set raftlab.fullnameOverride=shop,raftlab.members=1,"
+                   "raftlab.minReadySeconds=0")
+        self.shell(f"{upgrade} --set raftlab.fullnameOverride=")
+        self.assertEqual(self.sets(), ["shop"])
+        self.shell(f"kubectl delete statefulset shop --cascade=orphan && {upgrade}")
+        self.assertEqual(self.sets(), ["shop"])
+
+        parent(self.folder / "app", "raftlab", "locks")
+        self.assertIn("Two instances are named shop.", self.attempt(upgrade).stderr)
+        self.shell("kubectl create priorityclass high --value 1000")
+        self.shell(f"{upgrade} --set locks.fullnameOverride=shop-locks,locks.members=1,"
+                   "locks.minReadySeconds=0,locks.adminPassword=true,locks.podLabels.team=db,"
+                   "locks.serviceAccount.create=true,locks.priorityClassName=high")
+        secret = self.api(f"{CORE}/secrets/shop-locks-admin-password")["data"]
+        self.shell(f"{upgrade} --set locks.fullnameOverride=")
+        self.assertEqual(self.sets(), ["shop", "shop-locks"])
+        self.assertEqual(self.api(f"{CORE}/secrets/shop-locks-admin-password")["data"], secret)
+        [pod] = self.api(f"{CORE}/pods?labelSelector=team=db")["items"]
+        self.assertEqual((pod["spec"]["priority"], pod["spec"]["serviceAccountName"]),
+                         (1000, "shop-locks"))
+        for name in self.sets():
+            self.shell(admin.format(name, "snapshot"))
+
+    def sets(self):
+        return [each["metadata"]["name"]
+                for each in self.api("/apis/apps/v1/namespaces/default/statefulsets")["items"]]
 
 
 @mark(needs=("raftlab",))

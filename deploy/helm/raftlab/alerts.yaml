@@ -1,9 +1,13 @@
-# The alerts of docs/server/monitoring.md, and one for when no member is left to tell of the others.
-# {} stands for the members of the release.
+# The alerts of docs/server/monitoring.md, and two for what no member can tell.
+# {} stands for the members of the release, and {set} for their StatefulSet in kube-state-metrics.
 Down:
   expr: absent(up{} == 1)
   severity: critical
   summary: Prometheus reaches no member.
+MemberNotReady:
+  expr: kube_statefulset_status_replicas_ready{set} < kube_statefulset_replicas{set}
+  for: 5m  # longer than a restart
+  summary: A member's pod is not ready and gets no clients. See its events and its /readyz.
 NoLeader:
   expr: raftlab_leader_id{} == 0
   severity: critical

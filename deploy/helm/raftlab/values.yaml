@@ -1,5 +1,10 @@
 # docs/server/kubernetes.md shows the use of these values.
 
+# The name of the objects. Default: the release's, or RELEASE-ALIAS as a dependency of a chart.
+# Another name is another cluster, with empty volumes.
+fullnameOverride: ""
+# `enabled` is accepted for a parent chart's `condition`. A default here would override its tags.
+
 image:
   repository: ""  # required: build the Dockerfile, and push it to your registry
   tag: ""  # default: the chart's appVersion
@@ -21,8 +26,12 @@ storage:
   size: 8Gi
   class: ""  # default: the cluster's
 
-# An existing secret with the key `password`. Default: a random one, named as the release.
+# An existing secret with the key `password`. Default: a random one, named as the other objects.
 passwordSecret: ""
+# Reserves membership changes and backups for a second, random password, in NAME-admin-password.
+adminPassword: false
+# An existing secret with the key `password`, in place of that one. It implies adminPassword.
+adminPasswordSecret: ""
 # An existing secret with tls.crt, tls.key and ca.crt, for TLS between members and for clients.
 # Setting or clearing it later needs an outage: see "Enable or disable TLS".
 tlsSecret: ""
@@ -41,6 +50,12 @@ spread: required
 nodeSelector:
   kubernetes.io/arch: amd64  # members on different architectures refuse each other
 tolerations: []
+priorityClassName: ""  # of an existing PriorityClass
+serviceAccount:  # The pods mount no token of it.
+  create: false
+  name: ""  # default: as the other objects with `create`, else the namespace's default account
+  annotations: {}
+podLabels: {}  # also of the backups' pods
 podAnnotations: {}
 podSecurityContext:
   runAsNonRoot: true

@@ -44,7 +44,7 @@ class ControlPlaneTest(ProcessTest):
         # Nothing of the user's own configuration, which would name a real cluster.
         self.env = {"HOME": str(self.folder), "REAL_KUBECTL": str(programs / "kubectl"),
                     "PATH": f"{self.folder}/bin:{self.folder}/image:{programs}:/usr/bin:/bin"}
-        self.functions = ""
+        self.functions, self.stops = "", []
         self.make_network()
         self.start_control_plane()
         self.add_nodes_and_volumes()

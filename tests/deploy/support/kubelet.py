@@ -48,7 +48,7 @@ class Pod:
         (self.folder / "root").mkdir(parents=True)
         self.log = self.folder / "log"
         self.containers = self.spec.get("initContainers", []) + self.spec["containers"]
-        self.child = self.status = self.exit_code = None
+        self.child = self.hook = self.status = self.exit_code = None
         self.stopping = False
         self.next_start = self.last_ready = 0
         self.files = {}
@@ -170,11 +170,27 @@ class Pod:
                            {"status": status | {"conditions": [status["conditions"][0] | since]}})
             self.status = status
 
+    def hook_has_ended(self):
+        """Runs the preStop hook, and notes the addresses of the services at its end."""
+        if not (hook := self.containers[0].get("lifecycle", {}).get("preStop")):
+            return True
+        if not self.hook:
+            self.hook = subprocess.Popen(["sh", self.exec_script, *hook["exec"]["command"]])
+        if self.hook.poll() is None:
+            return False
+        self.plane.stops.append(types.SimpleNamespace(
+            address=self.address, code=self.hook.returncode,
+            hosts=(self.plane.folder / "hosts").read_text()))
+        return True
+
     def stop(self):
-        if self.child and not self.stopping:
+        if self.child and not self.stopping and self.hook_has_ended():
             self.child.terminate()
             self.stopping = True
         elif not self.child and self.link:
+            if self.hook:
+                self.hook.kill()
+                self.hook.wait()
             ip(f"link delete {self.link}")  # Its address falls silent, and refuses nothing.
             self.link = None
             with contextlib.suppress(urllib.error.HTTPError):  # A controller may be faster.

@@ -1,7 +1,7 @@
 {{/* Selectors and claims cannot change, so these labels have no version. */}}
 {{- define "raftlab.labels" -}}
 app.kubernetes.io/name: raftlab
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "raftlab.name" . | quote }}
 {{- end }}
 
 {{- define "raftlab.memberLabels" -}}
@@ -15,11 +15,29 @@ labels: {{- include "raftlab.labels" . | nindent 2 }}
 {{- end }}
 
 {{- define "raftlab.clientHost" -}}
-{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "raftlab.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{- define "raftlab.memberDomain" -}}
-{{ .Release.Name }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "raftlab.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "raftlab.passwordSecret" -}}
+{{ .Values.passwordSecret | default (include "raftlab.name" .) }}
+{{- end }}
+
+{{/* Empty without an admin password. */}}
+{{- define "raftlab.adminPasswordSecret" -}}
+{{- if or .Values.adminPassword .Values.adminPasswordSecret -}}
+{{ .Values.adminPasswordSecret | default (print (include "raftlab.name" .) "-admin-password") }}
+{{- end }}
+{{- end }}
+
+{{/* Empty for the namespace's default. After --reuse-values, serviceAccount may be missing. */}}
+{{- define "raftlab.serviceAccount" -}}
+{{- with .Values.serviceAccount -}}
+{{ .name | default (.create | default false | ternary (include "raftlab.name" $) "") }}
+{{- end }}
 {{- end }}
 
 {{- define "raftlab.mib" -}}
@@ -29,6 +47,12 @@ labels: {{- include "raftlab.labels" . | nindent 2 }}
 {{/* What the pods of members and of backups share. It ends within the list of volumes. */}}
 {{- define "raftlab.pod" -}}
 automountServiceAccountToken: false
+{{- with include "raftlab.serviceAccount" . }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 # A service named raftlab would set variables that look like the server's own.
 enableServiceLinks: false
 securityContext: {{ toJson .Values.podSecurityContext }}
@@ -50,8 +74,13 @@ volumes:
               - path: raftlab.conf
                 fieldRef: {fieldPath: "metadata.annotations['raftlab/settings']"}
         - secret:
-            name: {{ .Values.passwordSecret | default .Release.Name | quote }}
+            name: {{ include "raftlab.passwordSecret" . | quote }}
             items: [{key: password, path: password}]
+        {{- with include "raftlab.adminPasswordSecret" . }}
+        - secret:
+            name: {{ quote . }}
+            items: [{key: password, path: admin-password}]
+        {{- end }}
         {{- with .Values.tlsSecret }}
         - secret:
             name: {{ quote . }}

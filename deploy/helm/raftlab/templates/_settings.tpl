@@ -27,8 +27,9 @@ max-memory: {{ $data }}MiB
 {{- end }}
 
 {{- define "raftlab.fixedSettings" -}}
-{{- $short := printf "%s.%s" .Release.Name .Release.Namespace }}
-{{- $hosts := list .Release.Name $short (print $short ".svc") (include "raftlab.clientHost" .) }}
+{{- $name := include "raftlab.name" . }}
+{{- $short := printf "%s.%s" $name .Release.Namespace }}
+{{- $hosts := list $name $short (print $short ".svc") (include "raftlab.clientHost" .) }}
 # Not the volume's root, which has lost+found and belongs to root.
 data: /data/member
 listen: 0.0.0.0:7001
@@ -37,6 +38,9 @@ peer-listen: 0.0.0.0:8001
 sentinel-listen: 0.0.0.0:26379
 http-hosts: {{ concat (.Values.httpHosts | default list) $hosts | compact | join "," | quote }}
 password-file: /etc/raftlab/password
+{{- if include "raftlab.adminPasswordSecret" . }}
+admin-password-file: /etc/raftlab/admin-password
+{{- end }}
 {{- if .Values.tlsSecret }}
 tls-certificate: /etc/raftlab/tls.crt
 tls-key: /etc/raftlab/tls.key

@@ -1,8 +1,9 @@
 {{- if .Values.backup.schedule }}
+{{- $name := include "raftlab.name" . }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ .Release.Name }}-backup
+  name: {{ $name }}-backup
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
@@ -14,6 +15,7 @@ spec:
         metadata:
           labels: {{- include "raftlab.labels" . | nindent 12 }}
             app.kubernetes.io/component: backup
+            {{- with .Values.podLabels }}{{ toYaml . | nindent 12 }}{{ end }}
           annotations:
             raftlab/settings: {{ include "raftlab.settings" . | quote }}
         spec:
@@ -33,9 +35,9 @@ spec:
                   trap 'kill $!; wait; exit 1' TERM
                   raftlab-server admin --settings /etc/raftlab/raftlab.conf \
                     --server {{ include "raftlab.clientHost" . }}:7001 \
-                    backup "{{ .Release.Name }}-$(date -u +%Y%m%dT%H%M%SZ).backup" &
+                    backup "{{ $name }}-$(date -u +%Y%m%dT%H%M%SZ).backup" &
                   wait $!
-                  ls {{ .Release.Name }}-????????T??????Z.backup |
+                  ls {{ $name }}-????????T??????Z.backup |
                     head -n -{{ int .Values.backup.keep }} | xargs -r rm -v
               workingDir: /backups
               resources: {requests: {cpu: 100m}, limits: {memory: 256Mi}}

@@ -1,14 +1,25 @@
 {{- /* The rules that values.schema.json cannot state with a clear message. */}}
-{{- $name := .Release.Name }}
+{{- $name := include "raftlab.name" . }}
 {{- $members := int .Values.members }}
 
 {{- /* It names a service, and with "-backup" a CronJob, whose limit is 52. */}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) }}
-  {{- fail "The release's name must begin with a letter, with no dot and up to 45 characters." }}
+  {{- $rule := "must begin with a letter, with no dot and up to 45 characters" }}
+  {{- fail (printf "The name %s %s. Rename the release, or set fullnameOverride." $name $rule) }}
 {{- end }}
 
 {{- if and .Values.backup.schedule (not .Values.backup.claim) }}
   {{- fail "backup.schedule needs a volume for the files. Set backup.claim." }}
+{{- end }}
+
+{{- if eq (include "raftlab.adminPasswordSecret" .) (include "raftlab.passwordSecret" .) }}
+  {{- fail "The two passwords must differ. Give adminPasswordSecret a secret of its own." }}
+{{- end }}
+
+{{- range include "raftlab.memberLabels" . | fromYaml | keys }}
+  {{- if hasKey ($.Values.podLabels | default dict) . }}
+    {{- fail (printf "podLabels: the chart selects its pods by %s. Remove it." .) }}
+  {{- end }}
 {{- end }}
 
 {{- $disk := .Values.storage.size }}

@@ -1,12 +1,12 @@
 {{- $peers := list }}
 {{- $domain := include "raftlab.memberDomain" . }}
 {{- range until (int .Values.members) }}
-  {{- $peers = append $peers (printf "%s-%d.%s:8001" $.Release.Name . $domain) }}
+  {{- $peers = append $peers (printf "%s-%d.%s:8001" (include "raftlab.name" $) . $domain) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "raftlab.name" . }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 data:
   # Outside the pod template, so that scaling restarts no member.

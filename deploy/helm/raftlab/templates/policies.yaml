@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "raftlab.name" . }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   maxUnavailable: 1
@@ -12,7 +12,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "raftlab.name" . }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   podSelector:

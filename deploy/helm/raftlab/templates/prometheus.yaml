@@ -1,10 +1,12 @@
 {{- if .Values.prometheus.enabled }}
+{{- $name := include "raftlab.name" . }}
+{{- $set := printf "{namespace=%q,statefulset=%q}" .Release.Namespace $name }}
 {{- /* The operator names the job after the monitor. */}}
-{{- $job := printf "{job=\"%s/%s\"}" .Release.Namespace .Release.Name }}
+{{- $job := printf "{job=\"%s/%s\"}" .Release.Namespace $name }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   {{- include "raftlab.metadata" . | nindent 2 }}
     {{- with .Values.prometheus.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
@@ -15,17 +17,17 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   {{- include "raftlab.metadata" . | nindent 2 }}
     {{- with .Values.prometheus.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   groups:
     - name: raftlab
       rules:
-        {{- range $name, $alert := .Files.Get "alerts.yaml" | fromYaml }}
-        - alert: Raftlab{{ $name }}
-          expr: {{ replace "{}" $job $alert.expr | quote }}
-          for: 1m
+        {{- range $title, $alert := .Files.Get "alerts.yaml" | fromYaml }}
+        - alert: Raftlab{{ $title }}
+          expr: {{ $alert.expr | replace "{}" $job | replace "{set}" $set | quote }}
+          for: {{ $alert.for | default "1m" }}
           labels: {severity: {{ $alert.severity | default "warning" }}}
           annotations: {summary: {{ quote $alert.summary }}}
         {{- end }}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "raftlab.name" . }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   selector: {{- include "raftlab.memberLabels" . | nindent 4 }}
@@ -13,7 +13,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "raftlab.name" . }}-members
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   clusterIP: None

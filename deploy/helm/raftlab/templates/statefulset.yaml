@@ -3,11 +3,11 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "raftlab.name" . }}
   {{- include "raftlab.metadata" . | nindent 2 }}
 spec:
   replicas: {{ .Values.members }}
-  serviceName: {{ .Release.Name }}-members
+  serviceName: {{ include "raftlab.name" . }}-members
   # OrderedReady would wait for the first member, which waits for the others.
   podManagementPolicy: Parallel
   minReadySeconds: {{ int .Values.minReadySeconds }}
@@ -25,6 +25,7 @@ spec:
   template:
     metadata:
       labels: {{- include "raftlab.memberLabels" . | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         raftlab/settings: {{ include "raftlab.settings" . | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
@@ -63,12 +64,15 @@ spec:
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - name: RAFTLAB_BOOTSTRAP
-              valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}, key: bootstrap}}
+              valueFrom: {configMapKeyRef: {name: {{ include "raftlab.name" . }}, key: bootstrap}}
           ports:
             - {name: client, containerPort: 7001}
             - {name: sentinel, containerPort: 26379}
             - {name: http, containerPort: 7101}
             - {name: peer, containerPort: 8001}
+          # Services learn late that a pod stops, so its member serves on meanwhile.
+          # The action `sleep` would need Kubernetes 1.30.
+          lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
           # /livez passes while a member loads its data, however long that takes.
           livenessProbe:
             httpGet: {path: /livez, port: http}
@@ -89,8 +93,8 @@ spec:
             {{- if .Values.restore }}
             - {name: backups, mountPath: /backups, readOnly: true}
             {{- end }}
-      # A member saves a snapshot before it stops.
-      terminationGracePeriodSeconds: 600
+      # A member saves a snapshot before it stops. It has 10 minutes after the pause.
+      terminationGracePeriodSeconds: 605
       affinity:
         podAntiAffinity:
           {{- if eq .Values.spread "required" }}
