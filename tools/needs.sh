@@ -93,7 +93,7 @@ dev   ruby-redis          /usr/share/doc/ruby-redis Ruby's client for Redis
 dev   libnss-wrapper      /usr/share/doc/libnss-wrapper nss_wrapper
 dev   python3-jsonschema  module:jsonschema        the Python module jsonschema
 dev   libfaketime         /usr/share/doc/libfaketime libfaketime
-dev   iproute2            ip                       the program ip
+dev,peers iproute2        ip                       the program ip
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4
 dev   libcpp-httplib-dev  <httplib.h>              cpp-httplib, to build release 0.5.0
 dev   pkgconf             pkg-config               pkg-config, to build release 0.5.0
