@@ -47,7 +47,7 @@ constexpr std::uint64_t tailDivisor = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
 
-// Slow disks and links. They lengthen the election timeout up to this, unless the setting is longer.
+// Slow disks and links. They lengthen the election timeout up to this.
 constexpr Duration maxAdaptedTimeout = std::chrono::seconds(10);
 constexpr std::uint64_t maxElectionDoublings = 2;
 constexpr int slowestVoteFactor = 4;  // another member's vote may take so many times as long

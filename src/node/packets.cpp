@@ -39,6 +39,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     if constexpr (requires { identity_.receive(from, it); }) {
       if (const std::optional<Reason> why = identity_.receive(from, it)) close(*why);
     }
+    if constexpr (std::same_as<Kind, SyncReport>) timing_.onReport(from, it);
     if constexpr (std::same_as<Kind, Rpc>) {
       return handleRpc(link, from, it);
     } else if constexpr (std::same_as<Kind, CommitNotice>) {
@@ -59,8 +60,6 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       if (inbox_.leads(it.term)) requestPromotion(it.learner);
     } else if constexpr (std::same_as<Kind, ClockReport>) {
       if (const auto roundTrip = clock_.onReport(from, it)) timing_.onRoundTrip(from, *roundTrip);
-    } else if constexpr (std::same_as<Kind, SyncReport>) {
-      timing_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, DiskReport> || std::same_as<Kind, RoomReport>) {
       space_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {

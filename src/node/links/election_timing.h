@@ -1,9 +1,9 @@
 // Lengthens the election timeout where disks or links are too slow for the configured one.
 //
-// An election takes a sync at the candidate, a round trip, and a sync at a voter. So members measure
-// their round trips, and tell each other how long their syncs take. A disk may also have become
-// slow since, so the timer waits for the member's own vote. If all that is not enough, each failed
-// election doubles the timeout. Safety does not depend on it (§5.6).
+// An election takes a sync at the candidate, a round trip, and a sync at a voter. So members
+// measure their round trips, and tell each other how long their syncs take. A disk may have become
+// slow since, so the timer also waits for the member's own vote. If all that is not enough, each
+// failed election doubles the timeout. Safety does not depend on any of it (§5.6).
 #pragma once
 #include <map>
 #include <optional>

@@ -206,7 +206,7 @@ class SlowRun {
     calmTerm_ = term;
   }
 
-  // Each has then heard of all IP addresses, and a probe of readiness takes as long as storing them.
+  // Afterwards each member has stored the IP addresses of all others.
   void awaitAllLinks() {
     const auto isLinked = [](const SimulatedMember& member) {
       return std::ranges::all_of(member.status().members, &MemberStatus::answers);
