@@ -76,6 +76,8 @@ class Host {
 
   // The IP address at the other end of an open connection. Empty if it is unknown.
   virtual std::string ipOf(LinkId) { return {}; }
+  // The IP addresses that the name in this address had when dial() last looked it up.
+  virtual std::vector<std::string> lastLookupOf(const std::string& /*address*/) { return {}; }
   // As dial(), for the member with that address, but at `numeric`, which needs no name service.
   virtual void dialAt(LinkId link, const std::string& numeric, const std::string& /*address*/) {
     dial(link, numeric);

@@ -35,8 +35,9 @@ constexpr std::uint64_t maxAppendBytes = std::uint64_t{1} << 20;  // or one larg
 constexpr std::uint64_t maxBlocksInFlight = 16;                   // of a snapshot
 // For all followers together. A follower whose request is dropped asks again.
 constexpr std::uint64_t maxPendingBlockReads = 256;
-// So many interruptions of a fetch raise an alarm. Each doubles the wait for a block, as often.
-constexpr std::uint64_t maxFetchInterruptions = 3;
+constexpr std::uint64_t maxFetchInterruptions = 3;  // so many raise an alarm
+constexpr std::uint64_t maxFetchDoublings = 3;      // of the wait for a block, one per interruption
+constexpr std::size_t maxIpsPerMember = 4;          // a stale name may lead to an earlier one
 // The entries that a leader keeps for followers that catch up from a snapshot take at most the sum
 // of these multiples. Those written during a fetch are fewer than the snapshot, unless the follower
 // is too slow ever to catch up. The rest is for the snapshot's age, and for delays.

@@ -7,7 +7,7 @@ namespace raft::node {
 void RunningNode::stop() {
   if (phase_ != Phase::Running) return;
   phase_ = Phase::Stopping;
-  stopAt_ = host_.now() + timeoutsToStop * electionTimeout();
+  stopAt_ = host_.now() + timeoutsToStop * (settings_.electionTimeout + log_.syncTime());
 }
 
 void RunningNode::closeIfExcluded() {

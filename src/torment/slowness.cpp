@@ -1,5 +1,6 @@
 #include "torment/slowness.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdlib>
 #include <cstring>
@@ -10,6 +11,7 @@ namespace raft::torment {
 namespace {
 
 constexpr const char* syncVariable = "TORMENT_SYNC_MICROSECONDS";
+constexpr Duration maxExtraSyncTime = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -22,7 +24,7 @@ void Slowness::obeyVariable() {
   if (text == nullptr) return;
   Duration::rep microseconds = 0;
   std::from_chars(text, text + std::strlen(text), microseconds);
-  runtime::extraSyncTime = Duration(microseconds);
+  runtime::extraSyncTime = std::clamp(Duration(microseconds), Duration(), maxExtraSyncTime);
 }
 
 }  // namespace raft::torment

@@ -9,7 +9,12 @@
 
 namespace raft::node {
 
+// An answer that has waited behind the blocks of a snapshot says nothing about an election.
 void ElectionTiming::onRoundTrip(ServerId peer, Duration roundTrip) {
+  const Leader* leader = server_.as<Leader>();
+  const bool isFetching = leader && server_.configuration.contains(peer) &&
+                          leader->of(peer).nextIndex <= server_.log.baseIndex();
+  if (isFetching) return;
   std::optional<RecentTimes>& recent = peers_[peer].roundTrips;
   if (!recent) recent.emplace(roundTrip);
   recent->add(roundTrip);
@@ -39,10 +44,18 @@ void ElectionTiming::tick(Time now, Duration syncTime) {
   // It falls slowly, since a quick member that has just connected has not answered yet.
   const Duration wanted = std::min(timeForElection(syncTime), maxAdaptedTimeout);
   measured_ = std::max({least, wanted, measured_ - server_.settings.heartbeatInterval});
+  if (isIsolatedLeader()) measured_ = least;
   const Duration needed = backoff * measured_;
   server_.settings.electionTimeoutMin = std::max(least, std::min(needed, maxAdaptedTimeout));
   server_.settings.electionTimeoutMax = 2 * server_.settings.electionTimeoutMin;
   shortenTimer(now);
+}
+
+// Pings wait for no disk. So such a leader has no reason to keep its clients waiting.
+bool ElectionTiming::isIsolatedLeader() const {
+  const ServerSet voters = server_.configuration.voters;
+  return server_.isLeader() &&
+         (voters & (links_.answering() | ServerSet{server_.id})).size() < majority(voters.size());
 }
 
 // It may have been set while a disk was slower.

@@ -40,6 +40,7 @@ class ElectionTiming {
   };
 
   Duration timeForElection(Duration syncTime) const;
+  bool isIsolatedLeader() const;
   void shortenTimer(Time now);
   void report(Duration syncTime);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 #include <tuple>
+#include <utility>
 
 #include "node/limits.h"
 #include "node/words.h"
@@ -14,6 +15,11 @@ namespace {
 
 bool hasHostName(std::string_view address) {
   return !address.starts_with('[') && address.find_first_not_of("0123456789.:") != address.npos;
+}
+
+std::string withIp(const std::string& address, const std::string& ip) {
+  return words(ip.contains(':') ? words("[", ip, "]") : ip, ":",
+               address.substr(address.rfind(':') + 1));
 }
 
 }  // namespace
@@ -28,40 +34,52 @@ LastAddresses::LastAddresses(Host& host, wal::Folder& folder, const Roster& rost
     if (blank == std::string::npos) continue;
     const std::string numeric = line.substr(blank + 1);
     if (isPrintableAddress(numeric) && !hasHostName(numeric))
-      numerics_[line.substr(0, blank)] = numeric;
+      numerics_[line.substr(0, blank)].push_back(numeric);
   }
 }
 
 void LastAddresses::note(const std::string& address, LinkId link) {
   const std::string ip = hasHostName(address) ? host_.ipOf(link) : "";
   if (ip.empty()) return;
-  const std::string numeric = words(ip.contains(':') ? words("[", ip, "]") : ip, ":",
-                                    address.substr(address.rfind(':') + 1));
+  tick();
+  if (!std::exchange(isConfirmed_, true) && !hasSeen(address, ip)) numerics_.clear();
+  const std::string numeric = withIp(address, ip);
   if (numericOf(address) == numeric) return;
   std::erase_if(numerics_, [&](const auto& each) {
-    return each.second == numeric || memberAt(roster_.members, each.first) == nullptr;
+    return each.second.back() == numeric || memberAt(roster_.members, each.first) == nullptr;
   });
-  numerics_[address] = numeric;
+  std::vector<std::string>& seen = numerics_[address];
+  if (seen.size() >= maxIpsPerMember) seen.erase(seen.begin());
+  seen.push_back(numeric);
   isSaved_ = false;
   save();
 }
 
-std::string LastAddresses::numericOf(const std::string& address) const {
-  const auto found = numerics_.find(address);
-  return found == numerics_.end() ? "" : found->second;
+void LastAddresses::tick() {
+  if (isConfirmed_) return;
+  for (const std::string& address : std::views::keys(numerics_)) {
+    for (const std::string& ip : host_.lastLookupOf(address))
+      isConfirmed_ = isConfirmed_ || hasSeen(address, ip);
+  }
 }
 
-std::string LastAddresses::addressOf(const std::string& numeric) const {
-  const auto found =
-      std::ranges::find_if(numerics_, [&](const auto& each) { return each.second == numeric; });
-  return found == numerics_.end() ? "" : found->first;
+bool LastAddresses::hasSeen(const std::string& address, const std::string& ip) const {
+  const auto found = numerics_.find(address);
+  return found != numerics_.end() && std::ranges::count(found->second, withIp(address, ip)) != 0;
+}
+
+std::string LastAddresses::numericOf(const std::string& address) const {
+  const auto found = numerics_.find(address);
+  return found == numerics_.end() || !isConfirmed_ ? "" : found->second.back();
 }
 
 void LastAddresses::save() {
   if (isSaving_ || isSaved_) return;
   isSaving_ = isSaved_ = true;
   std::string text;
-  for (const auto& [address, numeric] : numerics_) text += words(address, " ", numeric, "\n");
+  for (const auto& [address, seen] : numerics_) {
+    for (const std::string& numeric : seen) text += words(address, " ", numeric, "\n");
+  }
   const auto work = [this, text] {
     const auto file = wal::NewFile::create(folder_, wal::addressesFileName);
     if (file && (*file)->file().write(0, text))

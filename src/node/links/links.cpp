@@ -307,6 +307,9 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   const Time now = host_.now();
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);
+  lastAddresses_.tick();
+  std::map<std::string, std::string> named = lastAddressesToDial();
+  std::erase_if(named, [&](const auto& each) { return !missing.insert(each.first).second; });
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });
   probe(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
@@ -318,7 +321,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
       silent.push_back(id);
   }
   for (const LinkId id : silent) close(id, "it is silent");
-  for (const std::string& address : missing) dial(address);
+  for (const std::string& address : missing) dial(address, named[address]);
 }
 
 void Links::reportOnce(const Event& event) {

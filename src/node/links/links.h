@@ -149,8 +149,11 @@ class Links {
 
   // links_dialling.cpp
   std::set<std::string> addressesToDial(const std::vector<std::string>& joiningAddresses) const;
-  void open(const std::string& address, Handshake::Role role);
-  void dial(const std::string& address);
+  // The last IP addresses of the missing members, each with the member's own address.
+  std::map<std::string, std::string> lastAddressesToDial() const;
+  // `named` is the member's own address, if `address` is only where it was last seen.
+  void open(const std::string& address, Handshake::Role role, const std::string& named = {});
+  void dial(const std::string& address, const std::string& named = {});
   void probe(const std::set<std::string>& dialled);
 
   // links_admission.cpp

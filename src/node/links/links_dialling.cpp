@@ -15,9 +15,6 @@ std::set<std::string> Links::addressesToDial(
     if (member.id == roster_.self.id || member.state == MemberRecord::State::Removed) continue;
     if (to(member.id) != 0) continue;
     addresses.insert(member.address);
-    // The name gets a head start, so that two members seldom connect at both addresses.
-    const std::string last = lastAddresses_.numericOf(member.address);
-    if (!last.empty() && silenceOf(member.id) >= settings_.electionTimeout) addresses.insert(last);
     // If both have moved, only a third member may know where the other is.
     for (const auto& [id, link] : links_) {
       const MemberRecord* advertised = machine::find(link.handshake.hello().members, member.id);
@@ -35,16 +32,27 @@ std::set<std::string> Links::addressesToDial(
   return addresses;
 }
 
-void Links::open(const std::string& address, Handshake::Role role) {
+// The name gets a head start, so that two members seldom connect at both addresses.
+std::map<std::string, std::string> Links::lastAddressesToDial() const {
+  std::map<std::string, std::string> named;
+  for (const MemberRecord& member : roster_.members) {
+    if (member.id == roster_.self.id || member.state == MemberRecord::State::Removed) continue;
+    if (to(member.id) != 0 || silenceOf(member.id) < settings_.electionTimeout) continue;
+    const std::string last = lastAddresses_.numericOf(member.address);
+    if (!last.empty() && !memberAt(roster_.members, last)) named[last] = member.address;
+  }
+  return named;
+}
+
+void Links::open(const std::string& address, Handshake::Role role, const std::string& named) {
   Link link{Handshake(handshakes_, role), address, host_.now()};
   sendHandshake(link);
   links_.emplace(++lastId_, std::move(link));
-  const std::string named = lastAddresses_.addressOf(address);
   named.empty() ? host_.dial(lastId_, address) : host_.dialAt(lastId_, address, named);
 }
 
 // Exponential backoff with jitter.
-void Links::dial(const std::string& address) {
+void Links::dial(const std::string& address, const std::string& named) {
   const Time now = host_.now();
   Backoff& backoff = backoffs_[address];
   if (now < backoff.notBefore) return;
@@ -57,7 +65,7 @@ void Links::dial(const std::string& address) {
   const Duration longest = isUrgent ? timeout / dialsPerTimeout : timeoutsBetweenDials * timeout;
   backoff.delay = std::clamp(2 * backoff.delay, timeout / heartbeatsPerTimeout, longest);
   backoff.notBefore = now + random_.between(backoff.delay / 2, backoff.delay);
-  open(address, Handshake::Role::Dialler);
+  open(address, Handshake::Role::Dialler, named);
 }
 
 void Links::dialNow(const std::string& address) {

@@ -136,6 +136,9 @@ class SimulatedMember final : private Host, private Endpoint {
   Time now() override;
   Duration wallTime() override;
   void dial(LinkId link, const std::string& address) override;
+  std::vector<std::string> lastLookupOf(const std::string& address) override {
+    return network_.lookUp(address);
+  }
   std::string ipOf(LinkId link) override { return network_.ipOfPeer(*this, link); }
   void send(LinkId link, std::string bytes) override;
   void flush() override;

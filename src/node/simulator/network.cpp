@@ -11,7 +11,17 @@ namespace raft::node::simulator {
 void Network::listen(Endpoint& endpoint, const std::string& address) {
   listeners_[address] = &endpoint;
   const std::string ip = endpoint.ipAddress();
-  if (!ip.empty()) listeners_[ip + address.substr(address.rfind(':'))] = &endpoint;
+  if (ip.empty()) return;
+  listeners_[ip + address.substr(address.rfind(':'))] = &endpoint;
+  std::vector<std::string>& ips = ips_[address];
+  if (ips.empty() || ips.back() != ip) ips.push_back(ip);
+}
+
+std::vector<std::string> Network::lookUp(const std::string& address) const {
+  const auto found = ips_.find(address);
+  if (found == ips_.end() || unknownNames.contains(address)) return {};
+  const std::vector<std::string>& ips = found->second;
+  return {ips.size() > 1 && staleNames.contains(address) ? ips[ips.size() - 2] : ips.back()};
 }
 
 void Network::afterDelay(std::function<void()> event) {

@@ -41,6 +41,7 @@ class Network {
   void dial(Endpoint& from, LinkId link, const std::string& address);
   void send(Endpoint& from, LinkId link, std::string_view bytes);
   void close(Endpoint& from, LinkId link);
+  std::vector<std::string> lookUp(const std::string& address) const;
   std::string ipOfPeer(const Endpoint& from, LinkId link) const;
   // A socket takes what its link carries in 20 ms.
   bool hasUnsent(const Endpoint& from, LinkId link) const;
@@ -61,7 +62,7 @@ class Network {
   // Each byte, close and refusal is so long on its way. Do not change it while any is.
   Duration oneWayDelay = {};
   Duration lookupTime = {};                 // of a name
-  std::set<std::string> staleNames = {};    // addresses whose name leads to no machine
+  std::set<std::string> staleNames = {};    // addresses whose name has their previous IP
   std::set<std::string> unknownNames = {};  // addresses whose name does not resolve
 
  private:
@@ -102,6 +103,7 @@ class Network {
 
   Timeline& timeline_;
   std::map<std::string, Endpoint*> listeners_ = {};
+  std::map<std::string, std::vector<std::string>> ips_ = {};  // of each address; the latest last
   std::map<std::uint32_t, Time> refusingUntil_ = {};
   std::deque<Connection> connections_ = {};
   std::map<std::pair<std::uint32_t, LinkId>, End> open_ = {};  // by member and link

@@ -42,7 +42,8 @@ class SlowRun {
       : cluster_(seed, seed % 4 == 0 ? 5 : 3, drawSlowSettings(Random::stream(seed, 2, 0))),
         environment_(drawEnvironment(Random::stream(seed, 1, 0))) {
     environment_.applyTo(cluster_);
-    timeline_.note(words("seed ", seed, ": ", environment_.text()));
+    timeline_.note(words("seed ", seed));
+    timeline_.note(environment_.text());
   }
 
   void play() {

@@ -160,15 +160,48 @@ TEST_F(Slowness, AnEntryThatIsTooLargeForTheLinkRaisesAnAlarm) {
   EXPECT_EQ(member.status().problem, "");
 }
 
-TEST_F(Slowness, AllMembersRestartWithoutNamesAndMeetAtTheirLastAddresses) {
+TEST_F(Slowness, AMemberRestartsWithoutNamesAndIsFoundAtItsLastAddress) {
   startIn({});
   timeline.run(100ms);
+  for (SimulatedMember& member : cluster.members)
+    cluster.network.unknownNames.insert(member.settings.address);
   for (SimulatedMember& member : cluster.members) {
     member.crash(Crash::PowerCut);
-    cluster.network.unknownNames.insert(member.settings.address);
+    ASSERT_TRUE(member.start());
+    EXPECT_TRUE(write(member));
   }
-  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
-  for (SimulatedMember& member : cluster.members) EXPECT_TRUE(write(member));
+}
+
+// To all members, that looks like a copy in a network where the others have not started yet.
+TEST_F(Slowness, AFolderOnAnotherMachineWithoutNamesDoesNotReachItsCluster) {
+  startIn({});
+  timeline.run(100ms);
+  SimulatedMember& moved = follower();
+  moved.crash(Crash::Kill);
+  moved.ip = "10.9.9.9";
+  for (SimulatedMember& member : cluster.members)
+    cluster.network.unknownNames.insert(member.settings.address);
+  ASSERT_TRUE(moved.start());
+  timeline.run(10s);
+  EXPECT_EQ(std::ranges::count_if(moved.status().members, &MemberStatus::isConnected), 1);
+}
+
+TEST_F(Slowness, ASlowFollowerDoesNotMakeAnIsolatedLeaderWait) {
+  startIn({});
+  SimulatedMember& member = leader();
+  follower().syncTime = 1500ms;
+  for (int i = 0; i < 20; ++i, timeline.run(500ms)) ASSERT_TRUE(write(member));
+  ASSERT_GT(member.status().electionTimeout, 2s);
+  cluster.isolate(member, 10s);
+  timeline.run(1200ms);
+  EXPECT_TRUE(member.status().noQuorum);
+}
+
+TEST_F(Slowness, AFetchOverAThinLinkDoesNotLengthenTheLeadersTimeout) {
+  startIn({.linkBytesPerSecond = 75'000}, 3500);
+  laggard(1'500'000);
+  timeline.run(15s);
+  EXPECT_EQ(leader().status().electionTimeout, Settings().electionTimeout);
 }
 
 // A proxy may hide a peer's IP address, and a new member may get one that another had.
