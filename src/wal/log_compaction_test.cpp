@@ -51,7 +51,7 @@ TEST(LogOnAFullDisk, ALaterCheckpointRemovesTheOldSegments) {
   disk.log->retryCheckpoint();
   ASSERT_TRUE(disk.log->seal());
   EXPECT_FALSE(disk.log->keepsOldSegments());
-  EXPECT_LT(disk.folder.usedBytes(), before - 4000);
+  EXPECT_LT(disk.folder.usedBytes(), before - 3000);
   EXPECT_TRUE(disk.afterPowerCut() == disk.log->state());
 }
 

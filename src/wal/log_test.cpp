@@ -289,7 +289,7 @@ TEST(Log, AFullDiskRefusesWritesAndRecoversWhenThereIsRoom) {
   Disk disk;
   disk.add(1);
   const std::uint64_t used = disk.folder.usedBytes();
-  disk.folder.setCapacity(used + 100);
+  disk.folder.setCapacity(used);
   const Write large = disk.adding(std::string(1000, 'x'));
   const Write snapshot = {.id = 2, .currentTerm = 1, .snapshot = Snapshot{1, 1}};
   for (const Write& write : {large, snapshot, large}) {

@@ -83,7 +83,11 @@ class SlowRun {
     SimulatedMember& laggard = cluster_.members[leader().number() % cluster_.members.size()];
     crash(laggard, Crash::Kill);
     const Index end = leader().status().commitIndex;
-    await([&] { return leader().status().commitIndex > end + 10; }, patience(), "nothing commits");
+    const auto hasApplied = [&](const SimulatedMember& member) {
+      return !member.isUp() || member.status().lastApplied > end + 10;
+    };
+    await([&] { return std::ranges::all_of(cluster_.members, hasApplied); }, patience(),
+          "nothing is applied");
     ballastBytes_ = timeline_.random.below(800'000);
     leader().contents.ballastBytes = ballastBytes_;
     for (SimulatedMember& member : cluster_.members) {
@@ -104,6 +108,7 @@ class SlowRun {
 
   // As in a rolling restart of pods, whose names follow late.
   void changeAllIps() {
+    timeline_.run(4s);  // until then, a connection may still lead to a machine without power
     awaitAllLinks();
     for (SimulatedMember& member : cluster_.members) {
       if (!isGoing()) return;
