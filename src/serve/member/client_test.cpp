@@ -43,6 +43,12 @@ TEST_F(Clients, FullDisksRefuseALargeRequestAlone) {
 
 TEST_F(Clients, TheLastRoomIsForDeletionsAndReadsNeedNone) {
   fillDisks(keptRoomBytes[0]);
+  const FakeStream& early = connect("publish news 1\r\n");
+  run();
+  EXPECT_EQ(early.received, "");  // while the alarm is new, more room may be found
+  for (int i = 0; i < maxAlarmDelay / tickInterval; ++i) writes.tick();
+  run();
+  EXPECT_THAT(early.received, StartsWith("-OOM"));
   EXPECT_THAT(talk("publish news 1\r\n"), StartsWith("-OOM"));
   EXPECT_EQ(talk("del a\r\nflushall\r\n"), ":0\r\n+OK\r\n");
   EXPECT_THAT(talk("multi\r\ndel a\r\nexec\r\n"), EndsWith("*1\r\n:0\r\n"));
