@@ -16,7 +16,8 @@ void ElectionTiming::onRoundTrip(ServerId peer, Duration roundTrip) {
                           leader->of(peer).nextIndex <= server_.log.baseIndex();
   if (isFetching) return;
   std::optional<RecentTimes>& recent = peers_[peer].roundTrips;
-  if (!recent) recent.emplace(roundTrip);
+  const LinkId link = links_.to(peer);
+  if (std::exchange(peers_[peer].measuredOn, link) != link || !recent) recent.emplace(roundTrip);
   recent->add(roundTrip);
 }
 
@@ -28,7 +29,7 @@ void ElectionTiming::onReport(ServerId from, const SyncReport& report) {
 // The least is the one that has waited behind the fewest bytes.
 std::optional<Duration> ElectionTiming::roundTripTo(ServerId peer) const {
   const auto found = peers_.find(peer);
-  if (found == peers_.end()) return std::nullopt;
+  if (found == peers_.end() || found->second.measuredOn != links_.to(peer)) return std::nullopt;
   return found->second.roundTrips.transform(&RecentTimes::least);
 }
 

@@ -28,13 +28,14 @@ class ElectionTiming {
   // The server must get no Timeout before this time.
   Time timerWaitsUntil() const { return server_.leader() ? Time{} : waitsUntil_; }
 
-  // Nothing until that peer has answered.
+  // Nothing until that peer has answered on the present connection.
   std::optional<Duration> roundTripTo(ServerId peer) const;
 
  private:
   struct Peer {
     std::optional<RecentTimes> roundTrips = {};
     std::optional<Duration> syncTime = {};  // earlier releases tell none
+    LinkId measuredOn = 0;
     LinkId toldOn = 0;
     Duration toldSyncTime = {};
   };
