@@ -7,9 +7,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "machine/forms.h"
 #include "machine/mark.h"
+#include "machine/near_misses.h"
 #include "machine/state_machine.h"
 
 namespace raft::machine {
@@ -35,6 +37,14 @@ class Machine {
   virtual bool keepsState() const { return false; }
   virtual Mark storedMark() const { return {}; }
   virtual void commit(const Mark& /*mark*/) {}
+  virtual bool syncs() const { return false; }
+  virtual void sync(const Mark& /*mark*/) {}
+  // Nothing if the type has no hasData().
+  virtual std::optional<bool> hasData() const { return std::nullopt; }
+  // Whether a function from freeze() still exists. load() requires that none does.
+  virtual bool hasViews() const { return false; }
+  // As in near_misses.h.
+  virtual std::vector<std::string> nearMisses() const { return {}; }
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
@@ -44,6 +54,9 @@ class Machine {
 
 template <StateMachine M>
 class MachineOf final : public Machine {
+  static_assert(KeepsState<M> || !TakesMarkToCommit<M>,
+                "commit() is only called beside a public raft::Mark storedMark() const");
+
  public:
   // `make` returns the state before the first command.
   explicit MachineOf(std::function<M()> make = [] { return M(); })
@@ -65,11 +78,15 @@ class MachineOf final : public Machine {
     return loadFrom(source, *state_);
   }
   Frozen freeze() override {
-    if constexpr (requires { state_->freeze(); }) {
-      const auto frozen = std::make_shared<decltype(state_->freeze())>(state_->freeze());
+    if constexpr (Freezes<M>) {
+      struct View {
+        std::shared_ptr<M> owner;  // the state may point into it
+        decltype(std::declval<M&>().freeze()) state;
+      };
+      const std::shared_ptr<View> frozen(new View{state_, state_->freeze()});
       return [frozen, inForce = version](SnapshotSink& sink) {
         sink.version = inForce;
-        saveTo(sink, *frozen);
+        saveTo(sink, frozen->state);
       };
     } else {
       return nullptr;
@@ -78,7 +95,7 @@ class MachineOf final : public Machine {
   std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
   MachineVersion knownVersion() const override { return knownVersion_; }
   void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
-    if constexpr (requires { state_->onTimeSet(from, to); }) state_->onTimeSet(from, to);
+    if constexpr (LearnsOfTimeSet<M>) state_->onTimeSet(from, to);
   }
   bool keepsState() const override { return KeepsState<M>; }
   Mark storedMark() const override {
@@ -92,10 +109,20 @@ class MachineOf final : public Machine {
       state_->commit(mark);
     }
   }
+  bool syncs() const override { return Syncs<M>; }
+  void sync([[maybe_unused]] const Mark& mark) override {
+    if constexpr (Syncs<M>) state_->sync(mark);
+  }
+  std::optional<bool> hasData() const override {
+    if constexpr (TellsOfData<M>) return static_cast<bool>(state_->hasData());
+    return std::nullopt;
+  }
+  bool hasViews() const override { return state_.use_count() > 1; }
+  std::vector<std::string> nearMisses() const override { return nearMissesIn<M>(); }
 
  private:
   std::function<M()> make_;
-  std::unique_ptr<M> state_;
+  std::shared_ptr<M> state_;
   MachineVersion knownVersion_;
 };
 

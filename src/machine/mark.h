@@ -23,6 +23,19 @@ struct Mark {
   bool operator==(const Mark&) const = default;
 };
 
+namespace machine {
+
+// These hold only for a function that names the type Mark. The braces keep templates out.
+struct NoMark {};
+template <class T>
+concept TakesMarkToCommit = requires(T& state, Mark mark) { state.commit({mark}); } &&
+                            !requires(T& state) { state.commit({NoMark()}); };
+template <class T>
+concept TakesMarkToSync = requires(T& state, Mark mark) { state.sync({mark}); } &&
+                          !requires(T& state) { state.sync({NoMark()}); };
+
+}  // namespace machine
+
 // A StateMachine with these two members survives a restart by itself. A start then applies only the
 // commands that it has not stored.
 //
@@ -35,6 +48,23 @@ struct Mark {
 template <class T>
 concept KeepsState = requires(T& state) {
   { state.storedMark() } -> std::same_as<Mark>;
+} || (machine::TakesMarkToCommit<T> && requires(T& state) {
+                       { state.storedMark() } -> std::convertible_to<Mark>;
+                     });
+
+// Such a class may have two more members.
+//
+//   void sync(const Mark&)   makes the last commit, which has that mark, survive a power cut. The
+//              log is then compacted without a copy of the store. A failure throws.
+//   bool hasData() const     says whether a store without a mark has data. That of a founder
+//              becomes the cluster's first state. Any other member refuses to start with it.
+template <class T>
+concept Syncs = KeepsState<T> && machine::TakesMarkToSync<T> && requires(T& state, Mark mark) {
+  { state.sync(mark) } -> std::same_as<void>;
+};
+template <class T>
+concept TellsOfData = KeepsState<T> && requires(T& state) {
+  { state.hasData() } -> std::convertible_to<bool>;
 };
 
 }  // namespace raft

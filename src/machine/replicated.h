@@ -1,6 +1,7 @@
 // All replicated state of a cluster: the user's machine, the sessions, the time and the members.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -17,6 +18,9 @@ namespace raft::machine {
 const MemberRecord* find(const std::vector<MemberRecord>& members, ServerId id);
 MemberRecord* find(std::vector<MemberRecord>& members, ServerId id);
 
+// The first bytes of a command in quotes, safe for a terminal or a log.
+std::string quote(std::string_view command);
+
 // The place in Payload of what the command of an entry holds. It reads only the first bytes.
 std::optional<std::uint64_t> payloadKindOf(std::string_view stamped);
 template <class Kind>
@@ -31,6 +35,9 @@ struct MachineException : std::runtime_error {
 
   Index entry;  // whose command has thrown, or 0
 };
+
+// Runs `work`. Returns the text of its MachineException, or an empty one.
+std::string failureOf(const std::function<void()>& work);
 
 // The state depends on the entries alone, and any bytes are a safe entry. An exception from the
 // machine becomes a MachineException.
@@ -84,6 +91,12 @@ class ReplicatedState {
   void skipUpTo(Index index) { skipped_ = index; }
   // As load(), and leaves the machine's state as it is.
   bool loadHeader(SnapshotSource& source);
+  // For a machine that syncs(). Gives a snapshot that relies on its store for all but the header.
+  // Requires that `mark` is that of the last commit.
+  void syncAndSaveHeader(const Mark& mark, SnapshotSink& sink);
+  // Whether a snapshot that begins with these bytes is of that kind. load() refuses it.
+  static bool beginsBareHeader(std::string_view bytes);
+  bool hasReadBareHeader = false;  // in the last load() or loadHeader()
 
   const Machine& machine() const { return *machine_; }
   const std::vector<MemberRecord>& members() const { return state_.members; }

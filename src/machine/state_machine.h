@@ -87,6 +87,7 @@ concept Replies = requires(T& state, std::string_view command) {
 //
 //   freeze()   quickly returns an object that Saves the present state. Another thread saves that,
 //              while commands continue. Without it, commands and reads wait for each snapshot.
+//              The view may point into the class's object, which outlives it.
 //   std::uint64_t digest() const   is quick, and equal for equal states, in all programs that know
 //              the version in force. A member whose digest differs from a majority's stops serving.
 //   static constexpr std::uint32_t machineVersion   is the highest version that the class knows; 1

@@ -42,6 +42,7 @@ constexpr auto labels = std::to_array<Label>({
     {"alarmRaised", "alarm"},
     {"alarmCleared", "alarm"},
     {"memberReplaced", "membership"},
+    {"functionIgnored", "start"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -173,6 +174,10 @@ std::string say(const MemberReplaced& it) {
   return words("Member ", it.member, " replaces member ", it.former, " at ", it.address,
                ", and began with an empty data directory. If nobody has emptied that, check its ",
                "path and its volume before you restart another member.");
+}
+std::string say(const FunctionIgnored& it) {
+  return words("The state machine has no public `", it.expected, "`, but something similar, which ",
+               "the runtime does not call. If it should, declare it that way.");
 }
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }

@@ -120,16 +120,22 @@ struct MemberReplaced {  // a new member has the address of a removed one
   std::string address = {};
 };
 
+struct FunctionIgnored {  // the state machine has an optional function's name, but not its form
+  std::string expected = {};
+};
+
 }  // namespace event
 
 // A later release may add types at the end, so give a visitor a case for all others.
-using Event = std::variant<
-    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
-    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
-    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
-    event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised,
-    event::TimeSet, event::AlarmRaised, event::AlarmCleared, event::MemberReplaced>;
+using Event =
+    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
+                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
+                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
+                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
+                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
+                 event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared,
+                 event::MemberReplaced, event::FunctionIgnored>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

@@ -128,6 +128,8 @@ constexpr int timeoutsUntilDisconnect = 10;
 constexpr int timeoutsUntilRefetch = 10;  // after a fetch of a snapshot has stalled or failed
 constexpr int timeoutsUntilSaveRetry = 10;
 constexpr int timeoutsUntilCompaction = 10;  // a leader waits so long for lagging followers
+// A whole snapshot of a store that syncs stays so long after its save, and after each request.
+constexpr int timeoutsToKeepCopy = 2 * timeoutsUntilCompaction;
 constexpr int timeoutsBetweenDigests = 10;
 constexpr int timeoutsToGatherDigests = 2;       // then a difference without a majority is reported
 constexpr int timeoutsUntilDivergedStands = 10;  // without a leader

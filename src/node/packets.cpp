@@ -97,6 +97,7 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
         index <= server_.commitIndex || server_.log.matches(index, install->lastIncludedTerm);
     const bool isRefused = server_.contradictsCommit(index, install->lastIncludedTerm);
     if (!hasEntries && !isRefused && install->term >= server_.currentTerm) {
+      if (transfers_.awaitsSave()) liveness_.onLargeFrame(from);  // as a block would
       transfers_.fetch(link, *envelope);
       return true;
     }

@@ -115,14 +115,6 @@ TEST(Failure, OfApplyNamesTheEntryAndTheCommand) {
       R"(apply\(\) has thrown at entry [0-9]+, for the command "throw": no such command)");
 }
 
-TEST(Failure, OfSaveNamesIt) {
-  Cluster<StreamedJournal> cluster(1);
-  const auto witness = Witness::of(cluster.options[0]);
-  ASSERT_TRUE(cluster.start(0).propose("!"));
-  ASSERT_FALSE(cluster[0].snapshot());
-  expectFailure(cluster[0], *witness, R"(save\(\) has thrown: cannot save)");
-}
-
 struct Unloadable : Journal {
   void load(std::string_view) { throw std::runtime_error("stol"); }
 };

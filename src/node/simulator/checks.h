@@ -42,6 +42,7 @@ class Checks {
   // Runs within the step of a leader that proposes a higher version than any before.
   std::function<void()> onRaise = [] {};
   TimeChecks time;
+  std::uint64_t firstState = 0;  // see Contents
 
  private:
   struct CallRecord {

@@ -1,4 +1,4 @@
-// The simulator's stores, with their state on a disk that never syncs.
+// The simulator's stores, with their state on a disk that syncs only when it is told to.
 #pragma once
 #include <cstdint>
 #include <vector>
@@ -13,6 +13,7 @@ struct StoreFile {
   // Whether load() replaces the file, with the mark of whoever has saved it, before a commit.
   bool loadsAtOnce = false;
   std::uint64_t loads = 0;
+  bool syncs = false;  // its class has sync()
 };
 
 template <class Base>
@@ -41,15 +42,31 @@ class OnDisk : public Base {
     return true;
   }
   Mark storedMark() const { return Mark::fromBytes(file_.commits.back().mark); }
+  bool hasData() const { return open_.firstState != 0; }
   void commit(const Mark& mark) {
     open_.isInTransaction = false;
     open_.mark = mark.bytes();
     file_.commits.emplace_back(open_).isRotten = false;  // that bit has flipped in memory
   }
 
+ protected:
+  StoreFile& file() { return file_; }
+
  private:
   Contents& open_;
   StoreFile& file_;
+};
+
+template <class Base>
+class Syncing : public OnDisk<Base> {
+ public:
+  using OnDisk<Base>::OnDisk;
+
+  void sync(const Mark& mark) {
+    RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
+    std::vector<Contents>& commits = this->file().commits;
+    commits.erase(commits.begin(), commits.end() - 1);
+  }
 };
 
 }  // namespace raft::node::simulator

@@ -53,6 +53,8 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
     if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
   }
   for (SimulatedMember& member : cluster_.members) manage(member);
+  if (hasStoresOnDisk_ && !cluster_.members[0].settings.cluster.empty() && timeline_.oneIn(2))
+    giveFoundersData();
   // The worst moment for a return to an older program.
   cluster_.checks.onRaise = [this] {
     if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });

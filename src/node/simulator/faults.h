@@ -78,6 +78,7 @@ class Faults {
 
   // faults_of_programs.cpp
   void drawProgram(SimulatedMember& member);
+  void giveFoundersData();
   void upgradeOne();
   void upgradeAll();
   void rollBackOne();

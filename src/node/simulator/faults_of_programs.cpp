@@ -25,6 +25,16 @@ void Faults::drawProgram(SimulatedMember& member) {
   // The others show what the state must be.
   member.keepsState = member.losesCommits = hasStoresOnDisk_ && !timeline_.oneIn(5);
   member.store.loadsAtOnce = timeline_.oneIn(2);
+  member.store.syncs = timeline_.oneIn(2);
+}
+
+void Faults::giveFoundersData() {
+  cluster_.checks.firstState = 1 + timeline_.random.below(1000);
+  for (SimulatedMember& member : cluster_.members) {
+    member.keepsState = member.losesCommits = true;
+    member.store.commits = {{.firstState = cluster_.checks.firstState}};
+  }
+  ++timeline_.counters["clusters that begin with data"];
 }
 
 // The time goes back only after a majority's clocks were ahead, which jumpClock() seldom achieves.

@@ -15,6 +15,11 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     beBusy(longApplies.front());
     longApplies.pop_front();
   };
+  if (keepsState && store.syncs) {
+    return std::make_unique<machine::MachineOf<Syncing<M>>>([this, observer, known = knownVersion] {
+      return Syncing<M>(known, contents, observer, store);
+    });
+  }
   if (keepsState) {
     return std::make_unique<machine::MachineOf<OnDisk<M>>>([this, observer, known = knownVersion] {
       return OnDisk<M>(known, contents, observer, store);
@@ -43,18 +48,25 @@ void SimulatedMember::loseCommits() {
     ++timeline_.counters["stores set back across a version"];
 }
 
+// A store that has lost all is refilled from the snapshot and the log. If it had synced, it may be
+// refused instead.
 void SimulatedMember::checkRecovery() {
-  const auto recoveredWith = [&](StoreFile file) {
+  const auto recoveredWith = [&](StoreFile file, bool mayBeRefused) {
     Contents found;
     machine::MachineOf<OnDisk<Store>> machine(
         [&] { return OnDisk<Store>(knownVersion, found, [](const Applied&) {}, file); });
-    if (const auto survivor = readSurvivor(folder, machine); !survivor)
+    const auto survivor = readSurvivor(folder, machine);
+    if (!survivor && !(mayBeRefused && survivor.error().message.contains("it had synced")))
       timeline_.fail(name() + " cannot be recovered: " + survivor.error().message);
-    return std::tuple(found.commands, found.values, found.timeSets);
+    const std::tuple state(found.commands, found.values, found.timeSets, found.firstState);
+    return survivor ? std::optional(state) : std::nullopt;
   };
+  const auto whole = recoveredWith(store, false);
   loseCommits();
   ++timeline_.counters["recoveries from a store"];
-  if (recoveredWith(store) != recoveredWith({}))
+  const auto refilled = recoveredWith({}, store.syncs);
+  if (!refilled) ++timeline_.counters["lost stores refused"];
+  if (recoveredWith(store, false) != whole || (refilled && refilled != whole))
     timeline_.fail(name() + " recovers another state with its store than without");
 }
 

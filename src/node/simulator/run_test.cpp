@@ -146,6 +146,8 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "stores set back across a setTime",
                                    "stores set back across a version",
                                    "recoveries from a store",
+                                   "lost stores refused",
+                                   "clusters that begin with data",
                                    "stamps despite a wrong clock"};
   // The rarest of these happens in one run of fifteen.
   for (std::uint64_t seed = 1; seed <= 300 && (seed <= 20 || !lacking.empty()); ++seed) {

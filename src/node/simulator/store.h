@@ -52,6 +52,7 @@ struct Applied {
   Context context;
   std::string reply;
   std::uint64_t timeSets = 0;  // that the state had before
+  std::uint64_t firstState = 0;
 };
 
 struct Contents {
@@ -68,6 +69,7 @@ struct Contents {
   bool isRotten = false;
   std::uint64_t timeSets = 0;      // the calls of onTimeSet()
   std::uint64_t ballastBytes = 0;  // that make each snapshot longer, and mean nothing
+  std::uint64_t firstState = 0;    // the data that the founders' stores have brought
   // Only a store on disk sets these.
   std::string mark = {};
   MachineVersion lastVersion = 1;  // of a command
@@ -77,7 +79,7 @@ struct Contents {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
     std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
-    return words(all, " ", timeSets, " ", mark);
+    return words(all, " ", timeSets, " ", firstState, " ", mark);
   }
   void save(SnapshotSink& sink) const {
     const std::string all = text(sink.version);
@@ -102,7 +104,8 @@ class Store {
 
   std::string apply(const Context& context, std::string_view command) {
     takeWord(command);
-    Applied applied{contents_.commands++, takeNumber(command), context, "ok", contents_.timeSets};
+    Applied applied{contents_.commands++, takeNumber(command), context, "ok",
+                    contents_.timeSets,   contents_.firstState};
     const auto kind = static_cast<ClientRequest::Kind>(takeNumber(command));
     std::string& value = contents_.values.at(takeNumber(command));
     const std::string_view argument = takeWord(command);
@@ -125,10 +128,12 @@ class Store {
     contents_.flaw = takeNumber(bytes);
     for (std::string& value : contents_.values) value = takeWord(bytes);
     contents_.timeSets = takeNumber(bytes);
+    contents_.firstState = takeNumber(bytes);
     return true;
   }
   std::uint64_t digest() const {
-    std::uint64_t hash = hashWith(contents_.commands, contents_.flaw);
+    RAFT_ASSERT(!contents_.isInTransaction, "a store is committed before its digest is taken");
+    std::uint64_t hash = hashWith(contents_.commands + contents_.firstState, contents_.flaw);
     for (const std::string& value : contents_.values) hash = hashWith(hash, hashOf(value));
     return hash;
   }

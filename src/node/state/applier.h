@@ -1,7 +1,11 @@
 // Applies committed entries, saves snapshots and loads them.
 //
-// A worker has exclusive use of the machine while it loads it, or saves one without freeze().
-// Entries and reads then wait, but the member still votes, stores entries and answers its leader.
+// A worker has exclusive use of the machine while it loads or syncs it, or saves one without
+// freeze(). Entries and reads then wait, but the member still votes, stores entries and answers its
+// leader.
+//
+// The snapshot of a machine that syncs() is a bare header. A whole one is saved only when a
+// follower asks for it, and soon gives way to a bare header again.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -62,6 +66,12 @@ class Applier {
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
   void onSnapshotLost(Index index) { isNewestLost_ |= index == newestSnapshot_; }
   bool isReplacing(Index snapshot) const { return isNewestLost_ && snapshot == newestSnapshot_; }
+  // A follower has asked for that snapshot, which is a bare header.
+  void requestWhole(Index index) { isWholeWanted_ |= index == newestSnapshot_ && !isNewestWhole_; }
+  // A follower is fetching a snapshot.
+  void onBlockRequest();
+  // Whether only another entry is missing for a bare header to replace a whole snapshot.
+  bool awaitsEntry() const { return hasUnusedCopy() && lastApplied_ == newestSnapshot_; }
   // Starts a snapshot if one is due or requested, and applies nothing.
   void saveIfDue();
   // The last entry with commands that it has applied since it was given a snapshot, or 0.
@@ -73,7 +83,8 @@ class Applier {
   Index lastApplied() const { return lastApplied_; }
   // The index of the newest snapshot that it has saved, or 0.
   Index lastSaved() const { return lastSaved_; }
-  // The size of the last snapshot that it has saved or loaded.
+  // The size of the last snapshot that it has saved or loaded. For a bare header, a guess at what a
+  // whole one would cost.
   std::uint64_t snapshotBytes() const { return snapshotBytes_; }
   // Why the last save failed. Empty if it did not. A failed save is repeated after a while.
   const std::string& saveProblem() const { return saveProblem_; }
@@ -86,9 +97,14 @@ class Applier {
   };
 
   void applyNext();
-  void onSaved(Index index, std::uint64_t size, const Backlog& covered);
+  bool hasUnusedCopy() const;
+  bool isSyncDue() const;
+  void onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole);
   void onSaveFailed(const wal::Error& error);
   void save();
+  void sync();
+  using SaveJob = std::function<wal::Result<std::uint64_t>()>;
+  void runSave(SaveJob job, bool needsMachine, bool isWhole);
   void onDiscarded();
   void loadIfDue();
   void load();
@@ -118,11 +134,15 @@ class Applier {
   bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
   bool isNewestLost_ = false;
+  bool isNewestWhole_;
+  bool isWholeWanted_ = false;
   std::string saveProblem_ = {};
   Backlog backlog_ = {};
   Backlog threshold_ = {};  // a snapshot is due when either part is passed
   Duration lastSaveTook_ = {};
   Time saveNotBefore_ = {};
+  Time syncNotBefore_ = {};
+  Time copyNeededUntil_ = {};
 };
 
 }  // namespace raft::node

@@ -37,8 +37,14 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
   if (log.baseIndex() != Index{0}) {
     const auto size = readSnapshot(folder, log.baseIndex(), state,
                                    isKept ? SnapshotPart::Header : SnapshotPart::All);
+    if (state.hasReadBareHeader && !isKept) {
+      return storeDoesNotFit(folder, words("lacks the entries up to ", log.baseIndex(), ", which ",
+                                           "it had synced, and the data directory has no copy. ",
+                                           "Put the right store back, or replace the member."));
+    }
     if (!size) return std::unexpected(size.error());
     resumed.snapshotBytes = *size;
+    resumed.isSnapshotWhole = !state.hasReadBareHeader;
   } else if (!isOwn && stored != Mark()) {
     return storeDoesNotFit(folder,
                            "belongs to another data directory. Start the member with that "
@@ -49,7 +55,7 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
   const wal::Result<std::uint64_t> bytes =
       replay(folder, log, log.baseIndex(), stored.index, state);
   if (!bytes) return std::unexpected(bytes.error());
-  return Resumed{stored, resumed.snapshotBytes, *bytes};
+  return Resumed{stored, resumed.snapshotBytes, *bytes, resumed.isSnapshotWhole};
 }
 
 wal::Result<std::uint64_t> replay(const wal::Folder& folder, const Log& log, Index after,

@@ -23,6 +23,7 @@ class SnapshotTransfers {
   struct Callbacks {
     std::function<void(const Envelope&)> fetched;  // the InstallSnapshot that was held back
     std::function<void(Index, const wal::Error&)> unreadable;
+    std::function<void(Index)> bareHeader;  // a follower has asked for one
   };
 
   SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, const Server& server,
@@ -38,6 +39,8 @@ class SnapshotTransfers {
   // The follower's part. Requires an InstallSnapshot::Request.
   void fetch(LinkId link, const Envelope& install);
   void receive(LinkId link, const BlockResponse& block);
+  // Whether the leader has answered that it must first save a whole snapshot.
+  bool awaitsSave() const { return awaitsSave_; }
   // More bytes of a large frame have arrived. The next block is that one, or waits behind it.
   void onLargeFrame(LinkId link);
   // Asks again for blocks that do not come, and abandons a fetch that is of no use any more.
@@ -89,6 +92,7 @@ class SnapshotTransfers {
   bool hasFailedToStore_ = false;    // since the last complete fetch; retries are not logged
   std::uint64_t pendingReads_ = 0;   // blocks for followers
   std::uint64_t interruptions_ = 0;  // since this member has needed a snapshot
+  bool awaitsSave_ = false;
   Index neededIndex_ = 0;
   Index failedIndex_ = 0;
   std::string storeProblem_ = {};

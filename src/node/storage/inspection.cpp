@@ -53,7 +53,7 @@ wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspec
   if (!log->state().snapshot.exists()) return {};
   machine::ReplicatedState state(machine);
   const auto loaded = readSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
-  if (!loaded) return std::unexpected(loaded.error());
+  if (!loaded && !state.hasReadBareHeader) return std::unexpected(loaded.error());
   return {};
 }
 

@@ -184,7 +184,9 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, Mar
   const Index stored = survivor.state.storedMark().index;
   if (survivor.last >= stored) return {};
   return refusal("the state machine's store", stored,
-                 " Move the store away, so that the snapshot and the log build a new one.");
+                 survivor.state.machine().syncs()
+                     ? " Restore a backup instead."
+                     : " Move the store away, so that the snapshot and the log build a new one.");
 }
 
 // The replicated table has all of a lost member file that a new cluster needs.

@@ -1,0 +1,141 @@
+// Stores that begin with data, and stores that sync in place of a snapshot.
+#include "node/simulator/members_fixture.h"
+
+namespace raft::node::simulator::large_store_test {
+namespace {
+
+using testing::HasSubstr;
+
+class LargeStore : public Members {
+ protected:
+  static constexpr std::uint64_t ballastBytes = 20'000;
+
+  void SetUp() override {
+    for (SimulatedMember& each : cluster.members) giveStore(each);
+  }
+  static SimulatedMember& giveStore(SimulatedMember& member, std::uint64_t data = 0) {
+    member.keepsState = true;
+    member.store = {.commits = {{.ballastBytes = ballastBytes, .firstState = data}}, .syncs = true};
+    return member;
+  }
+  static bool hasCopy(const SimulatedMember& member) {
+    return std::ranges::any_of(member.folder.files(), [](const auto& file) {
+      return file.first.contains("snapshot") && file.second.size() > ballastBytes;
+    });
+  }
+  static void expectRefusal(SimulatedMember& member, const std::string& why) {
+    const auto files = member.folder.files();
+    const auto commits = member.store.commits;
+    const Result<> started = member.start();
+    ASSERT_FALSE(started);
+    EXPECT_THAT(started.error().message, HasSubstr(why));
+    EXPECT_TRUE(member.folder.files() == files);
+    EXPECT_TRUE(member.store.commits == commits);
+  }
+};
+
+TEST_F(LargeStore, TheLogIsCompactedWithoutACopy) {
+  Members::SetUp();
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(write(leader(), std::string(100, 'x')));
+    ASSERT_FALSE(std::ranges::any_of(cluster.members, hasCopy));
+  }
+  EXPECT_GT(timeline.counters["snapshots taken"], 10U);
+  restart(follower());
+  EXPECT_TRUE(write(follower()));
+  EXPECT_EQ(follower().store.loads, 0U);
+}
+
+TEST_F(LargeStore, AJoinerGetsACopyWhichThenVanishesEvenWithoutCommands) {
+  Members::SetUp();
+  ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+  SimulatedMember& added = giveStore(joiner());
+  ASSERT_TRUE(added.start());
+  ASSERT_TRUE(votes(added));
+  EXPECT_EQ(added.store.loads, 1U);
+  EXPECT_TRUE(hasCopy(leader()));
+  EXPECT_TRUE(eventually([&] { return std::ranges::none_of(cluster.members, hasCopy); }));
+}
+
+TEST_F(LargeStore, TheOnlyFollowerWaitsForASlowCopyWithoutAnElectionOrAnAlarm) {
+  Members::SetUp();
+  SimulatedMember& first = leader();
+  SimulatedMember& laggard = follower();
+  laggard.crash(Crash::Kill);
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(first, std::string(200, 'x')));
+  timeline.run(1s);
+  const Term term = first.status().term;
+  first.stall(Worker::Machine, 20s);
+  ASSERT_TRUE(laggard.start());
+  timeline.run(1s);
+  cluster.members[laggard.number() % 3].crash(Crash::Kill);
+  EXPECT_TRUE(cluster.await(laggard.call({}, 30s)));
+  EXPECT_EQ(first.status().term, term);
+  EXPECT_FALSE(laggard.hasReported("interrupted"));
+}
+
+TEST_F(LargeStore, AMemberThatMissedLittleNeedsNoCopy) {
+  Members::SetUp();
+  SimulatedMember& laggard = follower();
+  laggard.crash(Crash::Kill);
+  ASSERT_TRUE(write(leader()));
+  ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+  ASSERT_TRUE(laggard.start());
+  EXPECT_TRUE(write(laggard));
+  EXPECT_EQ(laggard.store.loads, 0U);
+}
+
+TEST_F(LargeStore, AStoreThatHasLostASyncedCommitIsRefused) {
+  Members::SetUp();
+  SimulatedMember& member = follower();
+  const StoreFile earlier = member.store;
+  ASSERT_TRUE(write(member));
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  member.crash(Crash::Kill);
+  for (const StoreFile& store : {earlier, leader().store, StoreFile{.syncs = true}}) {
+    member.store = store;
+    expectRefusal(member, "which it had synced");
+  }
+}
+
+TEST_F(LargeStore, AClassThatLosesItsSyncStillServesCopies) {
+  Members::SetUp();
+  for (SimulatedMember& each : cluster.members) {
+    ASSERT_TRUE(cluster.await(each.snapshot(5s)));
+    each.store.syncs = false;
+    restart(each);
+  }
+  SimulatedMember& added = joiner();
+  ASSERT_TRUE(added.start());
+  EXPECT_TRUE(votes(added));
+}
+
+TEST_F(LargeStore, EqualFoundersBringTheirDataAndAJoinerGetsIt) {
+  cluster.checks.firstState = 7;
+  for (SimulatedMember& each : cluster.members) giveStore(each, 7);
+  Members::SetUp();
+  SimulatedMember& added = giveStore(joiner());
+  ASSERT_TRUE(added.start());
+  EXPECT_TRUE(write(added));
+  EXPECT_EQ(added.contents.firstState, 7U);
+}
+
+TEST_F(LargeStore, FoundersWithDifferentStoresElectNobody) {
+  giveStore(cluster.members[0], 7);
+  for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
+  timeline.run(10s);
+  EXPECT_EQ(cluster.leader(), nullptr);
+  EXPECT_TRUE(cluster.members[0].hasReported("must all have the same store"));
+  EXPECT_EQ(cluster.members[0].contents.firstState, 7U);
+}
+
+TEST_F(LargeStore, AJoinerWithDataOfItsOwnIsRefused) {
+  Members::SetUp();
+  SimulatedMember& added = giveStore(joiner(), 7);
+  expectRefusal(added, "has data of its own");
+  added.settings.bootstrap = std::exchange(added.settings.join, {});
+  expectRefusal(added, "has data of its own");
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::large_store_test

@@ -1,0 +1,92 @@
+#include "node/state/first_state.h"
+
+#include <utility>
+
+#include "node/state/snapshot_stream.h"
+#include "node/words.h"
+#include "raft/random.h"
+
+namespace raft::node {
+
+namespace {
+
+Mark firstMarkOf(const Roster& roster) { return markOf(roster, 1, 1); }
+
+// It skips the first piece, which is the header of the ReplicatedState.
+class HashingSink final : public SnapshotSink {
+ public:
+  void write(std::string_view bytes) override {
+    if (std::exchange(hasHeader_, true) && !bytes.empty()) hash = hashWith(hash, hashOf(bytes));
+  }
+  std::uint64_t hash = 0;  // 0: the machine has saved no byte
+
+ private:
+  bool hasHeader_ = false;
+};
+
+std::uint64_t hashOfSave(const machine::ReplicatedState& state) {
+  HashingSink sink;
+  state.save(sink);
+  return sink.hash;
+}
+
+// The save() of a class that never needed one may throw.
+bool savesBytes(const machine::ReplicatedState& state) {
+  std::uint64_t hash = 0;
+  return machine::failureOf([&] { hash = hashOfSave(state); }).empty() && hash != 0;
+}
+
+}  // namespace
+
+wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& settings,
+                                   const Persistent& stored, const machine::ReplicatedState& state,
+                                   Roster& roster) {
+  const machine::Machine& machine = state.machine();
+  if (!machine.keepsState() || stored.snapshot.exists()) return false;
+  const bool isNew = roster.founders != 0 && stored.currentTerm == Term{0};
+  const Mark mark = state.storedMark();
+  if (mark != Mark()) return isNew && mark == firstMarkOf(roster);
+  // If the class cannot tell, a snapshot of an empty store does no harm to an only founder.
+  const std::optional<bool> hasData = machine.hasData();
+  if (!hasData) return isNew && roster.founders == 1 && savesBytes(state);
+  if (!*hasData) return false;
+  if (isNew && roster.founders == 1) return true;
+  if (isNew && settings.cluster.size() == roster.founders) {
+    const std::optional<std::uint64_t> digest = state.digest();
+    const std::uint64_t data = digest ? *digest : hashOfSave(state);
+    roster.cluster = hashWith(hashOfAddresses(settings.cluster), data) | 1;
+    return true;
+  }
+  return std::unexpected(wal::Error(
+      wal::Error::Code::Refused,
+      words(folder.pathOf(""), ": the state machine's store has data of its own. To make that the ",
+            "first state of a new cluster, give this member a new data directory, and only its ",
+            "own address in ", settings.names.cluster, ". To join a cluster, move the store away. ",
+            "Nothing was changed.")));
+}
+
+wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,
+                                    const Roster& roster, wal::Log& log,
+                                    machine::ReplicatedState& state) {
+  const Mark mark = firstMarkOf(roster);
+  const bool syncs = state.machine().syncs();
+  state.commit(mark);
+  const auto save = [&](SnapshotSink& sink) {
+    syncs ? state.syncAndSaveHeader(mark, sink) : state.save(sink);
+  };
+  const auto size = saveSnapshot(folder, mark.index, settings.blockBytes, save);
+  if (!size) return std::unexpected(size.error());
+  Write write{.id = 0, .currentTerm = mark.term};
+  write.snapshot = Snapshot{.lastIncludedIndex = mark.index,
+                            .lastIncludedTerm = mark.term,
+                            .configuration = ServerSet::firstServers(roster.founders)};
+  if (const wal::Result<> written = log.append({&write, 1}); !written)
+    return std::unexpected(written.error());
+  return Resumed{.applied = mark, .snapshotBytes = *size, .isSnapshotWhole = !syncs};
+}
+
+bool hasOnlyFirstState(const Roster& roster, const Log& log) {
+  return roster.founders > 1 && log.baseIndex() == Index{1} && log.lastIndex() == Index{1};
+}
+
+}  // namespace raft::node

@@ -1,0 +1,170 @@
+// Classes with a store of their own, written as for 0.14.0, in real members.
+#include <atomic>
+#include <future>
+#include <map>
+#include <thread>
+
+#include <gmock/gmock.h>
+
+#include "runtime/cluster_test_support.h"
+
+namespace raft::runtime::kept_state_test {
+namespace {
+
+using testing::HasSubstr;
+
+struct File {
+  std::string text;
+  Mark mark;
+};
+
+// What a test knows of one member's objects.
+struct Place {
+  File file;
+  std::atomic<bool> isFull = false;
+  std::atomic<bool> holdsSaves = false;
+  std::atomic<bool> holdsCommands = false;
+  std::atomic<int> views = 0;
+  std::atomic<bool> hasOrphanedView = false;
+  std::atomic<int> digests = 0;
+  std::atomic<bool> hasDigestedOpenTransaction = false;
+};
+
+void waitWhile(const std::atomic<bool>& holds) {
+  while (holds) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+}
+
+class Store {
+ public:
+  explicit Store(Place& place) : place_(place), text_(place.file.text) {}
+  Store(const Store&) = delete;
+  ~Store() { place_.hasOrphanedView = place_.hasOrphanedView || place_.views != 0; }
+
+  std::string apply(std::string_view command) {
+    waitWhile(place_.holdsCommands);
+    return text_ += command;
+  }
+  const Mark& storedMark() const { return place_.file.mark; }
+  void commit(const Mark& mark) { place_.file = {text_, mark}; }
+  void load(std::string_view bytes) { text_ = bytes; }
+  std::string save() const { return freeze().save(); }
+  std::uint64_t digest() const {
+    ++place_.digests;
+    if (text_ != place_.file.text) place_.hasDigestedOpenTransaction = true;
+    return place_.file.text.size();
+  }
+
+  struct View {
+    std::string save() const {
+      waitWhile(place->holdsSaves);
+      if (place->isFull) throw std::runtime_error("no room for a scratch file");
+      return text;
+    }
+    std::shared_ptr<Place> place;
+    std::string text;
+  };
+  View freeze() const {
+    ++place_.views;
+    return {{&place_, [](Place* place) { --place->views; }}, place_.file.text};
+  }
+
+ private:
+  Place& place_;
+  std::string text_;
+};
+
+class KeptState : public testing::Test {
+ protected:
+  ~KeptState() override {
+    for (Place& place : places) place.holdsSaves = place.holdsCommands = false;
+  }
+  Replica<Store>& start(const Options& options, std::size_t i) {
+    replicas.erase(i);
+    auto opened = Replica<Store>::open(options, [this, i] { return Store(places.at(i)); });
+    if (!opened) throw std::runtime_error(opened.error().message);
+    return replicas.emplace(i, std::move(*opened)).first->second;
+  }
+
+  Cluster<> one{1};
+  Cluster<> three{3};
+  std::array<Place, 3> places;
+  std::map<std::size_t, Replica<Store>> replicas;
+};
+
+TEST_F(KeptState, AStoredMarkMayBeAReference) {
+  ASSERT_TRUE(start(one.options[0], 0).propose("a"));
+  EXPECT_EQ(shown(start(one.options[0], 0).propose("b")), "ab");
+}
+
+TEST_F(KeptState, TheDataOfAnOnlyFounderReachesThoseThatJoin) {
+  places[0].file.text = "old";
+  start(one.options[0], 0);
+  one.options[1].join = {one.options[0].address};
+  EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
+}
+
+TEST_F(KeptState, AnExceptionFromSaveRaisesAnAlarmAndAnotherTry) {
+  Replica<Store>& replica = start(one.options[0], 0);
+  ASSERT_TRUE(replica.propose("a"));
+  places[0].isFull = true;
+  EXPECT_THAT(shown(replica.snapshot()), HasSubstr("save() has thrown: no room"));
+  EXPECT_TRUE(
+      eventually([&] { return replica.status().problemCode == Error::Code::SnapshotFails; }));
+  ASSERT_TRUE(replica.propose("b"));
+  places[0].isFull = false;
+  EXPECT_TRUE(eventually([&] {
+    const Status status = replica.status();
+    return status.snapshotIndex != Index{0} && status.alarms.empty();
+  }));
+}
+
+TEST_F(KeptState, DigestSeesNoOpenTransaction) {
+  Replica<Store>& replica = start(one.options[0], 0);
+  ASSERT_TRUE(replica.propose("a"));
+  EXPECT_TRUE(eventually([&] {
+    for (int i = 0; i < 100; ++i) replica.propose("b", [](const auto&) {});
+    return places[0].digests > 3;
+  }));
+  EXPECT_FALSE(places[0].hasDigestedOpenTransaction);
+}
+
+TEST_F(KeptState, AFetchedSnapshotWaitsForTheViewOfABackup) {
+  for (std::size_t i = 0; i < 3; ++i) start(three.options.at(i), i);
+  ASSERT_TRUE(replicas.at(0).transfer(replicas.at(0).status().id));
+  Replica<Store>& follower = replicas.at(2);
+  ASSERT_TRUE(follower.propose("a"));
+  places[2].holdsSaves = true;
+  auto backup = std::async([&] { return follower.backup(three.scratch / "backup"); });
+  EXPECT_TRUE(eventually([&] { return places[2].views == 1; }));
+  places[2].holdsCommands = true;  // its loop stands still, so it misses the entries after this one
+  EXPECT_TRUE(replicas.at(0).propose("b"));
+  EXPECT_TRUE(eventually([&] {
+    const ServerId id = follower.status().id;
+    const std::vector<MemberStatus> members = replicas.at(0).status().members;
+    return !std::ranges::find(members, id, &MemberStatus::id)->isConnected;
+  }));
+  for (const char* command : {"c", "d"}) EXPECT_TRUE(replicas.at(0).propose(command));
+  const Index snapshot = replicas.at(0).snapshot().value_or(0);
+  places[2].holdsCommands = false;
+  EXPECT_TRUE(eventually([&] { return follower.status().snapshotIndex == snapshot; }));
+  std::this_thread::sleep_for(std::chrono::milliseconds(200));  // for a load that must not come
+  places[2].holdsSaves = false;
+  EXPECT_EQ(shown(backup.get()), "ok");
+  EXPECT_EQ(shown(follower.propose("e")), "abcde");
+  EXPECT_FALSE(places[2].hasOrphanedView);
+}
+
+struct FreezesAccounts : Journal {
+  void freeze(int) {}
+};
+
+TEST(NearMiss, IsLogged) {
+  Cluster<FreezesAccounts> cluster(1);
+  std::string log;
+  cluster.options[0].log = [&](const std::string& sentence) { log += sentence; };
+  cluster.start(0).stop();
+  EXPECT_THAT(log, HasSubstr("has no public `View freeze()`"));
+}
+
+}  // namespace
+}  // namespace raft::runtime::kept_state_test
