@@ -1,6 +1,7 @@
 // A replicated SQLite database (docs/runtime.md). It answers each line of its input.
 #include "database.h"
 
+#include <cstdlib>
 #include <iostream>
 
 #include <raftlab/runtime/replica.h>
@@ -32,6 +33,7 @@ int main(int argc, char** argv) try {
                  "[cluster ADDRESS... | join ADDRESS... | restore FILE | recover]\n";
     return 2;
   }
+  ::setenv("TZ", "UTC", 1);  // SQL's 'localtime' must be the same at all members
   raft::Options options{.data = argv[1], .address = argv[2]};
   if (hasPeers) (mode == "join" ? options.join : options.cluster).assign(argv + 4, argv + argc);
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };

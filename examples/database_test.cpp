@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include <gtest/gtest.h>
+#include <raftlab/runtime/check_machine.h>
 
 namespace {
 
@@ -23,10 +24,11 @@ class Sql : public testing::Test {
  protected:
   void SetUp() override {
     ASSERT_NE(mkdtemp(folder.data()), nullptr);
-    ASSERT_EQ(reopen().apply("CREATE TABLE t(n UNIQUE); INSERT INTO t VALUES(1)"), "");
+    ASSERT_EQ(reopen().apply({}, "CREATE TABLE t(n UNIQUE); INSERT INTO t VALUES(1)"), "");
     db->commit({1, 1, 1});
   }
   void TearDown() override { std::filesystem::remove_all(folder); }
+  std::string apply(const std::string& sql) { return db->apply(context, sql); }
   Database& reopen() {
     db.reset();
     return *(db = std::make_unique<Database>(folder + "/db"));
@@ -34,19 +36,37 @@ class Sql : public testing::Test {
 
   std::string folder = testing::TempDir() + "raftlab-XXXXXX";
   std::unique_ptr<Database> db;
+  raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1};
 };
 
 TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
-  db->apply("INSERT INTO t VALUES(2)");
-  for (const std::string bad :
-       {"COMMIT", "ROLLBACK", "RELEASE command", "INSERT OR ROLLBACK INTO t VALUES(1)", "nonsense",
-        "PRAGMA query_only=ON", "ATTACH '' AS other", "VACUUM", "DROP TABLE raft_mark",
-        "SELECT * FROM raft_mark", "CREATE TEMP TABLE u(n)", "SELECT random()", "SELECT date()",
-        "SELECT * FROM dbstat", "SELECT * FROM pragma_database_list",
-        "SELECT fts3_tokenizer('simple')", "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT)",
-        "CREATE TABLE u(n DEFAULT CURRENT_TIME); INSERT INTO u DEFAULT VALUES"}) {
-    EXPECT_TRUE(db->apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
-    EXPECT_EQ(db->apply("SELECT n FROM t"), "1 2") << bad;
+  apply("INSERT INTO t VALUES(2)");
+  for (const std::string bad : {"COMMIT",
+                                "ROLLBACK",
+                                "RELEASE command",
+                                "INSERT OR ROLLBACK INTO t VALUES(1)",
+                                "nonsense",
+                                "PRAGMA query_only=ON",
+                                "ATTACH '' AS other",
+                                "VACUUM",
+                                "DROP TABLE raft_mark",
+                                "SELECT * FROM raft_mark",
+                                "CREATE TEMP TABLE u(n)",
+                                "SELECT changes()",
+                                "SELECT * FROM dbstat",
+                                "SELECT * FROM pragma_database_list",
+                                "SELECT fts3_tokenizer('simple')",
+                                "CREATE INDEX i ON t(\"email\")",
+                                "INSERT INTO t(rowid) VALUES(9223372036854775807)",
+                                "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT);"
+                                "INSERT INTO u VALUES(9223372036854775806), (NULL), (NULL)",
+                                "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT);"
+                                "INSERT INTO sqlite_sequence VALUES('u', 9223372036854775807)",
+                                "CREATE TABLE u(n REFERENCES t(n)); INSERT INTO u VALUES(9)",
+                                "CREATE TABLE u(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED); "
+                                "INSERT INTO u VALUES(9)"}) {
+    EXPECT_TRUE(apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
+    EXPECT_EQ(apply("SELECT n FROM t"), "1 2") << bad;
   }
   EXPECT_EQ(reopen().query("SELECT n FROM t"), "1");
   EXPECT_ANY_THROW(db->query("SELECT 1; DELETE FROM t"));
@@ -55,7 +75,7 @@ TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
 TEST_F(Sql, AFrozenViewOutlivesItsObjectAndALoad) {
   Bytes first, second, none;
   db->save(first);
-  db->apply("INSERT INTO t VALUES(2)");
+  apply("INSERT INTO t VALUES(2)");
   db->commit({2, 1, 1});
   const Database::Frozen frozen = db->freeze();
   reopen().load(first);
@@ -67,11 +87,66 @@ TEST_F(Sql, AFrozenViewOutlivesItsObjectAndALoad) {
   EXPECT_EQ(db->storedMark().bytes(), "2-1-1");
 }
 
+TEST_F(Sql, AnOrdinarySchemaWorks) {
+  EXPECT_EQ(
+      apply("CREATE TABLE u(id INTEGER PRIMARY KEY AUTOINCREMENT, at DEFAULT CURRENT_TIMESTAMP,"
+            " n REFERENCES t(n) ON DELETE CASCADE); ALTER TABLE u RENAME TO v"),
+      "");
+  EXPECT_EQ(apply("INSERT INTO v(n) VALUES(1); SELECT last_insert_rowid(), at FROM v"),
+            "1|1970-01-02 00:01:01");
+  EXPECT_EQ(apply("DELETE FROM t; SELECT count(*) FROM v; DROP TABLE v"), "0");
+}
+
+TEST_F(Sql, RandomnessFollowsTheSeed) {
+  const std::string sql = "SELECT random(), hex(randomblob(8))";
+  const std::string first = apply(sql);
+  EXPECT_EQ(apply(sql), first);
+  ++context.seed;
+  EXPECT_NE(apply(sql), first);
+}
+
+TEST_F(Sql, AFileWithOtherPagesAndAnotherEncodingHasDataAndCanBeLoaded) {
+  Sqlite(folder + "/old")
+      .run("PRAGMA page_size=1024; PRAGMA encoding='UTF-16'; CREATE TABLE t AS SELECT 'old' AS n");
+  const Database old(folder + "/old");
+  EXPECT_TRUE(old.hasData());
+  Bytes bytes;
+  old.save(bytes);
+  reopen().load(bytes);
+  db->commit({2, 1, 1});
+  db->sync({2, 1, 1});
+  EXPECT_EQ(apply("SELECT n FROM t"), "old");
+}
+
+TEST_F(Sql, AFailedSaveLeavesNoFile) {
+  struct Full final : raft::SnapshotSink {
+    void write(std::string_view) override { throw std::runtime_error("full"); }
+  } full;
+  EXPECT_ANY_THROW(db->save(full));
+  EXPECT_FALSE(std::filesystem::exists(folder + "/db.saving"));
+}
+
+TEST(Database, KeepsAllRules) {
+  const auto make = [](const std::string& directory) { return Database(directory + "/db"); };
+  const auto next = [](raft::Random& random) -> std::string {
+    const std::string key = std::to_string(random.below(20));
+    switch (random.below(6)) {
+      case 0: return "CREATE TABLE t(k PRIMARY KEY, v, at DEFAULT CURRENT_TIMESTAMP)";
+      case 1: return "INSERT OR ROLLBACK INTO t(k, v) VALUES(" + key + ", random())";
+      case 2: return "REPLACE INTO t(k, v) VALUES(" + key + ", last_insert_rowid())";
+      case 3: return "DELETE FROM t WHERE k = " + key;
+      default: return "SELECT * FROM t";
+    }
+  };
+  const raft::Result<> checked = raft::checkMachine<Database>(make, next, 1);
+  EXPECT_TRUE(checked) << checked.error().message;
+}
+
 TEST_F(Sql, ADamagedFileThrowsAndGivesNoReply) {
   db.reset();
   std::fstream(folder + "/db").seekp(-4096, std::ios::end) << std::string(4096, 'x');
   reopen();
-  EXPECT_ANY_THROW(db->apply("INSERT INTO t VALUES(2)"));
+  EXPECT_ANY_THROW(apply("INSERT INTO t VALUES(2)"));
 }
 
 }  // namespace

@@ -9,15 +9,26 @@
 
 class Sqlite {
  public:
-  explicit Sqlite(const std::string& path) : path_(path) {
+  explicit Sqlite(const std::string& path, const char* vfs = nullptr) : path_(path) {
     sqlite3* opened = nullptr;
-    const int code = sqlite3_open(path.c_str(), &opened);
+    const int code =
+        sqlite3_open_v2(path.c_str(), &opened, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, vfs);
     db_.reset(opened);
     check(code);
     sqlite3_busy_timeout(get(), 600'000);  // a connection that closes may be writing a checkpoint
   }
   sqlite3* get() const { return db_.get(); }
   bool isInTransaction() const { return sqlite3_get_autocommit(get()) == 0; }
+  // Of a foreign key that only a COMMIT would check.
+  bool hasDeferredViolation() const {
+    int has = 0, ignored = 0;
+    check(sqlite3_db_status(get(), SQLITE_DBSTATUS_DEFERRED_FKS, &has, &ignored, 0));
+    return has != 0;
+  }
+  void define(const char* name, int arguments,
+              void (*function)(sqlite3_context*, int, sqlite3_value**)) const {
+    check(sqlite3_create_function(get(), name, arguments, SQLITE_UTF8, {}, function, {}, {}));
+  }
 
   // Gives the rows as "1|a 2|b", or a mistake in the SQL. A failure of disk or memory throws.
   std::expected<std::string, std::string> attempt(const std::string& sql) const {
@@ -39,6 +50,14 @@ class Sqlite {
     const int code = copy != nullptr ? sqlite3_backup_step(copy, -1) : SQLITE_ERROR;
     sqlite3_backup_finish(copy);
     if (code != SQLITE_DONE) check(code);
+  }
+  // A checkpoint would not sync the commits that a reader keeps it from copying.
+  void syncWriteAheadLog() const {
+    sqlite3_file* log = nullptr;
+    check(sqlite3_file_control(get(), "main", SQLITE_FCNTL_JOURNAL_POINTER,
+                               static_cast<void*>(&log)));
+    check(log != nullptr && log->pMethods != nullptr ? log->pMethods->xSync(log, SQLITE_SYNC_FULL)
+                                                     : SQLITE_MISUSE);
   }
   void check(int code) const {
     if (code != SQLITE_OK) throw std::runtime_error(path_ + ": " + sqlite3_errstr(code));

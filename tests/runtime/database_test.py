@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import random
+import sqlite3
 import threading
 
 from runtime.support import BankTest
@@ -113,3 +114,29 @@ class Database(BankTest):
         self.assertEqual(self.members[5].end(), 0)
         self.start(5)
         self.assertEqual(self.check(5, backed_up), restored)
+
+    def give_file(self, place, rows):
+        (self.folder / str(place)).mkdir()
+        with contextlib.closing(sqlite3.connect(self.folder / str(place) / "state.db")) as file:
+            file.execute("CREATE TABLE t(n)")
+            file.executemany("INSERT INTO t VALUES(?)", ((n,) for n in range(rows)))
+            file.commit()
+
+    def test_a_file_with_rows_becomes_the_first_state(self):
+        self.give_file(0, 1000)
+        self.start(0, "cluster", self.addresses[0])
+        for place in (1, 2):
+            self.start(place, "join", self.addresses[0])
+        self.insist(2, "INSERT INTO t VALUES(1000)")
+        for place in range(3):
+            self.assertEqual(self.insist(place, "SELECT count(*) FROM t"), "1001")
+        self.give_file(3, 5)
+        self.assertEqual(self.start(3, "join", self.addresses[0]).end(), 1)
+        self.assertIn("has data of its own", self.members[3].log.read_text("utf-8"))
+
+    def test_founders_with_equal_files_serve_them(self):
+        for place in range(3):
+            self.give_file(place, 10)
+            self.start(place, "cluster", *self.addresses[:3])
+        for place in range(3):
+            self.assertEqual(self.insist(place, "SELECT count(*) FROM t"), "10")
