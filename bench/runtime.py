@@ -182,61 +182,6 @@ def print_costs(name: str, member: Member, mebibytes: int) -> None:
           f" longest work {work:.1f} ms", flush=True)
 
 
-def database(program: pathlib.Path, mebibytes: int) -> None:
-    if not program.exists():
-        print("The example with SQLite is not built, so it is not measured.")
-        return
-    print(f"A state of {mebibytes} MiB in SQLite.", flush=True)
-    with contextlib.ExitStack() as stack:
-        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=program.parent)))
-        addresses = [reserve(stack) for _ in range(3)]
-
-        def start(place: int) -> Member:
-            member = Member([str(program), str(folder / str(place)), addresses[place], "cluster",
-                             *addresses], folder / f"{place}.log")
-            stack.enter_context(member.process)
-            stack.callback(member.process.kill)
-            return member
-
-        first, second, third = map(start, range(3))
-        fill_database(first, mebibytes)
-        snapshot_with(0, first, second, third)
-        peaks = []
-        for title, missed in ("restart after a kill", 0), ("catch-up, 1,000 commands", 1000):
-            peaks.append(third.peak_bytes())
-            third.process.kill()
-            third.process.wait()
-            for _ in range(missed):
-                first.expect("INSERT INTO later VALUES(zeroblob(100))")
-            if missed:
-                snapshot_with(missed, first, second)
-            third = start(2)
-            await_rows(third, missed)
-            read, written = (count / MIB for count in third.bytes_read_and_written())
-            share = 100 * max(read, written) / mebibytes
-            print(f"  {title:26} reads {read:.1f} MiB, writes {written:.1f} MiB:"
-                  f" {share:.1f} % of the state{verdict('5', share < 5)}", flush=True)
-        peak = max(*peaks, *(one.peak_bytes() for one in (first, second, third))) / MIB
-        print(f"  {'peak memory of any member':26} {peak:.0f} MiB{verdict('256', peak < 256)}")
-
-
-def fill_database(member: Member, mebibytes: int) -> None:
-    member.expect("CREATE TABLE bulk(bytes); CREATE TABLE later(bytes)")
-    for _ in range(mebibytes):  # a row fills a page of 4 KiB
-        member.expect("WITH n(i) AS (VALUES(1) UNION ALL SELECT i + 1 FROM n WHERE i < 256) "
-                      "INSERT INTO bulk SELECT zeroblob(4000) FROM n")
-
-
-def await_rows(member: Member, rows: int) -> None:
-    member.wait_until(lambda: member.answer("SELECT count(*) FROM later") == str(rows), "all rows")
-
-
-def snapshot_with(rows: int, *members: Member) -> None:
-    for member in members:
-        await_rows(member, rows)
-        member.expect(".snapshot")
-
-
 def measure(program: pathlib.Path, quick: bool) -> None:
     if not program.exists():
         print("The runtime is not built, so it is not measured.")

@@ -1,7 +1,9 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
+import concurrent.futures
 import pathlib
 import signal
+import statistics
 import time
 
 import server_distance
@@ -32,7 +34,9 @@ QUEUE_ROWS = {
     "types-memory": server_types.memory,
 }
 ROUND_TRIPS = {"round-trip1": 0.001, "round-trip60": 0.06}  # in seconds
-ROWS = [*LOADS, *FAULT_ROWS, *ROUND_TRIPS, "memory", "peak-memory", *QUEUE_ROWS, "system-calls"]
+ROWS = [*LOADS, *FAULT_ROWS, *ROUND_TRIPS, "memory", "peak-memory", "overwrites", *QUEUE_ROWS,
+        "system-calls"]
+VALUE_BYTES = 256  # of server_load's SET
 
 
 def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
@@ -82,6 +86,29 @@ def peak_memory(bench: Bench, keys: int) -> None:
         print(f"  {name:14} {size / (1 << 20):6.0f} MiB{ratio(name, peaks)}", flush=True)
 
 
+def overwrites(bench: Bench, keys: int) -> None:
+    written: Figures = {}
+    resident: Figures = {}
+    for kind in (Ours, Redis):
+        with bench.running(kind) as stores, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            for store in stores:
+                bench.fill(store, keys)
+                member = store.leader()
+                before, samples, rounds = member.written_bytes(), [], 4
+                for _ in range(rounds):
+                    load = pool.submit(bench.fill, store, keys)
+                    while not concurrent.futures.wait([load], 0.1).done:
+                        samples.append(member.resident_bytes())
+                    load.result()
+                written[store.name] = (member.written_bytes() - before) / (
+                    rounds * keys * VALUE_BYTES)
+                resident[store.name] = statistics.median(samples) / (1 << 20)
+    print(f"While {keys:,} keys are overwritten four times, one server:")
+    for name in written:
+        print(f"  {name:14} writes {written[name]:.1f} bytes for each byte of values,"
+              f" and holds a median of {resident[name]:.0f} MiB{ratio(name, resident)}", flush=True)
+
+
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("for the part server")
     group.add_argument("--rows", nargs="+", choices=[*ROWS, "faults", "queues"], default=ROWS,
@@ -116,6 +143,8 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
         memory(bench, scale.elements)
     if "peak-memory" in arguments.rows:
         peak_memory(bench, scale.elements * 13 // 10)
+    if "overwrites" in arguments.rows:
+        overwrites(bench, scale.elements)
     for name, row in QUEUE_ROWS.items():
         if name in arguments.rows or "queues" in arguments.rows:
             row(bench, scale)

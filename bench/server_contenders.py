@@ -62,6 +62,11 @@ class Process:
         status = pathlib.Path(f"/proc/{self.child.pid}/status").read_text()
         return 1024 * int(re.findall(field + r":\s*(\d+)", status)[0])
 
+    def written_bytes(self) -> int:
+        """With those of its children that have ended, such as Redis's rewrites."""
+        counts = pathlib.Path(f"/proc/{self.child.pid}/io").read_text()
+        return int(re.findall(r"wchar: (\d+)", counts)[0])
+
     def info(self, section: str) -> dict[str, str]:
         """The fields of INFO."""
         with self.beside(), socket.create_connection((HOST, self.port), 30) as connection:
