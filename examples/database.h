@@ -9,7 +9,7 @@
 #include <raftlab/machine/mark.h>
 #include <raftlab/machine/state_machine.h>
 
-#include "sql_context.h"
+#include "user_sql.h"
 
 class Database {
  public:
@@ -20,22 +20,24 @@ class Database {
   std::string apply(const raft::Context& context, std::string_view command) {
     if (!db_.isInTransaction()) db_.run("BEGIN");
     db_.run("SAVEPOINT command");
-    const Rows rows = execute(context, std::string(command));
+    const auto rows = UserSql(db_).execute(context, std::string(command));
     if (rows) uncommitted_.emplace_back(context, command);
     if (db_.isInTransaction()) {
       db_.run(rows ? "RELEASE command" : "ROLLBACK TO command; RELEASE command");
     } else {  // such as INSERT OR ROLLBACK has undone the earlier commands, too
       db_.run("BEGIN");
-      for (const auto& [itsContext, sql] : uncommitted_) execute(itsContext, sql).value();
+      for (const auto& [itsContext, sql] : uncommitted_)
+        UserSql(db_).execute(itsContext, sql).value();
     }
     return rows ? *rows : "error: " + rows.error();
   }
   std::string query(const std::string& sql) const {
-    const Rows rows = runForUser(freeze().view, sql);
+    const auto rows = UserSql(freeze().view).run(sql);
     return rows ? *rows : "error: " + rows.error();
   }
 
   bool hasData() const {
+    UserSql::requireReplicable(db_);
     return !db_.run("SELECT 1 FROM sqlite_master WHERE name != 'raft_mark'").empty();
   }
   raft::Mark storedMark() const { return raft::Mark::fromBytes(db_.run(selectMark)); }
@@ -44,7 +46,7 @@ class Database {
     if (db_.isInTransaction()) db_.run("COMMIT");
     uncommitted_.clear();
   }
-  void sync(const raft::Mark&) { db_.syncWriteAheadLog(); }
+  void sync(const raft::Mark&) { db_.syncFiles(); }
 
   // A read transaction on a connection of its own. No later commit or load() changes what it sees.
   struct Frozen {
@@ -52,11 +54,21 @@ class Database {
       static std::mutex mutex;  // a snapshot and a backup may both want the file
       const std::lock_guard lock(mutex);
       const ScratchFile scratch{copy};
+      requireRoom(std::stoull(view.run("PRAGMA page_count")) *
+                  std::stoull(view.run("PRAGMA page_size")));
       Sqlite(copy).copyFrom(view);
       std::ifstream file(copy, std::ios::binary);
-      for (std::string piece(pieceBytes, 0); file.read(piece.data(), pieceBytes).gcount() > 0;)
+      for (std::string piece(pieceBytes, 0); file.read(piece.data(), pieceBytes).gcount() > 0;) {
+        requireRoom(pieceBytes);  // the sink may write to this disk
         sink.write({piece.data(), static_cast<std::size_t>(file.gcount())});
+      }
       if (file.bad() || !file.eof()) throw std::runtime_error("cannot read " + copy);
+    }
+    // A save may fail, but a commit must not find the disk full.
+    void requireRoom(std::uint64_t bytes) const {
+      const std::filesystem::path directory = std::filesystem::absolute(copy).parent_path();
+      if (std::filesystem::space(directory).available >= bytes + spareBytes) return;
+      throw std::runtime_error(directory.string() + " has no room for a copy of the database");
     }
     Sqlite view;
     std::string copy;
@@ -83,8 +95,8 @@ class Database {
   }
 
  private:
-  using Rows = std::expected<std::string, std::string>;
   static constexpr int pieceBytes = 1 << 16;
+  static constexpr std::uint64_t spareBytes = 32 << 20;
   static constexpr const char* selectMark = "SELECT bytes FROM raft_mark";
 
   struct ScratchFile {
@@ -96,54 +108,10 @@ class Database {
     Sqlite db = SqlContext::open(path);
     // No commit syncs: Raft's log has what a power cut takes back.
     db.run("PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL");
-    db.run("PRAGMA journal_size_limit=8000000; PRAGMA foreign_keys=ON");
+    db.run("PRAGMA journal_size_limit=8000000");
     db.run("CREATE TABLE IF NOT EXISTS raft_mark AS SELECT '' AS bytes");
-    db.check(sqlite3_drop_modules(db.get(), nullptr));  // virtual tables
-    // An index on the string "email" would become corrupt when a column gets that name.
-    db.check(sqlite3_db_config(db.get(), SQLITE_DBCONFIG_DQS_DDL, 0, nullptr));
+    UserSql::restrict(db);
     return db;
-  }
-
-  // Whatever would fail the batch's COMMIT, or differ between members, is an error of the command.
-  Rows execute(const raft::Context& context, const std::string& sql) {
-    const SqlContext world(context);
-    sqlite3_set_last_insert_rowid(db_.get(), 0);
-    // After the largest rowid, SQLite picks random ones, or reports a full disk.
-    bool hasLargestRowid = false;
-    const auto watch = [](void* found, int action, const char*, const char*, sqlite3_int64 rowid) {
-      if (action != SQLITE_DELETE && rowid == INT64_MAX) *static_cast<bool*>(found) = true;
-    };
-    sqlite3_update_hook(db_.get(), watch, &hasLargestRowid);
-    Rows rows;
-    try {
-      rows = runForUser(db_, sql);
-    } catch (const std::runtime_error&) {
-      if (!hasLargestRowid) throw;
-    }
-    sqlite3_update_hook(db_.get(), nullptr, nullptr);
-    if (hasLargestRowid) return std::unexpected("the largest rowid is reserved");
-    if (db_.hasDeferredViolation()) return std::unexpected("FOREIGN KEY constraint failed");
-    if (!db_.run("SELECT 1 FROM temp.sqlite_master").empty())
-      return std::unexpected("a restart would lose a temporary object");
-    return rows;
-  }
-  static Rows runForUser(const Sqlite& db, const std::string& sql) {
-    sqlite3_set_authorizer(db.get(), authorize, nullptr);
-    const auto end = [](sqlite3* it) { sqlite3_set_authorizer(it, nullptr, nullptr); };
-    const std::unique_ptr<sqlite3, decltype(end)> authorized(db.get());
-    return db.attempt(sql);
-  }
-  // The transaction, the connection, the mark and AUTOINCREMENT's counters are not the user's.
-  static int authorize(void*, int action, const char* a, const char* b, const char*, const char*) {
-    for (int each :
-         {SQLITE_TRANSACTION, SQLITE_SAVEPOINT, SQLITE_PRAGMA, SQLITE_ATTACH, SQLITE_ANALYZE})
-      if (action == each) return SQLITE_DENY;
-    const auto is = [](const char* name, const char* other) {
-      return name != nullptr && sqlite3_stricmp(name, other) == 0;
-    };
-    const bool setsCounter = action == SQLITE_INSERT || (action == SQLITE_UPDATE && is(b, "seq"));
-    if (is(a, "sqlite_sequence") && setsCounter) return SQLITE_DENY;
-    return is(a, "raft_mark") || is(b, "raft_mark") ? SQLITE_DENY : SQLITE_OK;
   }
 
   std::string path_;

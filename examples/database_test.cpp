@@ -41,30 +41,31 @@ class Sql : public testing::Test {
 
 TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
   apply("INSERT INTO t VALUES(2)");
-  for (const std::string bad : {"COMMIT",
-                                "ROLLBACK",
-                                "RELEASE command",
-                                "INSERT OR ROLLBACK INTO t VALUES(1)",
-                                "nonsense",
-                                "PRAGMA query_only=ON",
-                                "ATTACH '' AS other",
-                                "VACUUM",
-                                "DROP TABLE raft_mark",
-                                "SELECT * FROM raft_mark",
-                                "CREATE TEMP TABLE u(n)",
-                                "SELECT changes()",
-                                "SELECT * FROM dbstat",
-                                "SELECT * FROM pragma_database_list",
-                                "SELECT fts3_tokenizer('simple')",
-                                "CREATE INDEX i ON t(\"email\")",
-                                "INSERT INTO t(rowid) VALUES(9223372036854775807)",
-                                "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT);"
-                                "INSERT INTO u VALUES(9223372036854775806), (NULL), (NULL)",
-                                "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT);"
-                                "INSERT INTO sqlite_sequence VALUES('u', 9223372036854775807)",
-                                "CREATE TABLE u(n REFERENCES t(n)); INSERT INTO u VALUES(9)",
-                                "CREATE TABLE u(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED); "
-                                "INSERT INTO u VALUES(9)"}) {
+  for (const std::string bad :
+       {"COMMIT",
+        "ROLLBACK",
+        "RELEASE command",
+        "INSERT OR ROLLBACK INTO t VALUES(1)",
+        "nonsense",
+        "PRAGMA query_only=ON",
+        "ATTACH '' AS other",
+        "VACUUM",
+        "DROP TABLE raft_mark",
+        "SELECT * FROM raft_mark",
+        "CREATE TEMP TABLE u(n)",
+        "SELECT changes()",
+        "SELECT * FROM dbstat",
+        "SELECT * FROM pragma_database_list",
+        "SELECT fts3_tokenizer('simple')",
+        "CREATE INDEX i ON t(\"email\")",
+        "INSERT INTO t(rowid) VALUES(9223372036854775807)",
+        "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT);"
+        "INSERT INTO u VALUES(9223372036854775806), (NULL), (NULL)",
+        "CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT, m UNIQUE);"
+        "INSERT OR IGNORE INTO u VALUES(1, 1), (9223372036854775807, 1), (NULL, 2)",
+        "CREATE TABLE u(n REFERENCES t(n)); INSERT INTO u VALUES(9)",
+        "CREATE TABLE u(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED); "
+        "INSERT INTO u VALUES(9)"}) {
     EXPECT_TRUE(apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
     EXPECT_EQ(apply("SELECT n FROM t"), "1 2") << bad;
   }
@@ -95,6 +96,24 @@ TEST_F(Sql, AnOrdinarySchemaWorks) {
   EXPECT_EQ(apply("INSERT INTO v(n) VALUES(1); SELECT last_insert_rowid(), at FROM v"),
             "1|1970-01-02 00:01:01");
   EXPECT_EQ(apply("DELETE FROM t; SELECT count(*) FROM v; DROP TABLE v"), "0");
+}
+
+TEST_F(Sql, NoSchemaFailsACommitOrCorruptsAnIndex) {
+  db.reset();
+  Sqlite(folder + "/db")
+      .run(R"(CREATE INDEX i ON t("email"); CREATE INDEX j ON t(n) WHERE oid > 5)");
+  reopen();
+  EXPECT_EQ(apply("ALTER TABLE t ADD COLUMN email; ALTER TABLE t ADD oid DEFAULT 9 CHECK(oid > 0);"
+                  "DELETE FROM t WHERE n = 1; CREATE TABLE u(n REFERENCES raft_mark(bytes))"),
+            "");
+  db->commit({2, 1, 1});
+  EXPECT_EQ(apply("PRAGMA quick_check; SELECT value FROM json_each('[7]')"), "ok 7");
+}
+
+TEST_F(Sql, AFileThatCannotBeReplicatedIsRefused) {
+  Sqlite(folder + "/a").run("CREATE TABLE t(n); INSERT INTO t(rowid) VALUES(9223372036854775807)");
+  Sqlite(folder + "/b").run("CREATE VIRTUAL TABLE t USING fts5(n)");
+  for (const char* name : {"/a", "/b"}) EXPECT_ANY_THROW(Database(folder + name).hasData());
 }
 
 TEST_F(Sql, RandomnessFollowsTheSeed) {

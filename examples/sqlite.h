@@ -1,6 +1,8 @@
 // A connection to SQLite, for database.h. It knows nothing of replication.
 #pragma once
+#include <cerrno>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -31,11 +33,19 @@ class Sqlite {
   }
 
   // Gives the rows as "1|a 2|b", or a mistake in the SQL. A failure of disk or memory throws.
-  std::expected<std::string, std::string> attempt(const std::string& sql) const {
+  // `afterEach` follows each statement, and returns a code of SQLite.
+  std::expected<std::string, std::string> attempt(
+      const std::string& sql, const std::function<int()>& afterEach = {}) const {
     std::string rows;
-    const int code = sqlite3_exec(get(), sql.c_str(), addRow, &rows, nullptr);
+    int code = SQLITE_OK;
+    errno = 0;
+    for (const char* rest = sql.c_str(); code == SQLITE_OK && *rest != 0;) {
+      code = runNext(rest, rows);
+      if (code == SQLITE_OK && afterEach) code = afterEach();
+    }
     for (int each : {SQLITE_ERROR, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG, SQLITE_AUTH})
       if (code == each) return std::unexpected(sqlite3_errmsg(get()));
+    if (code == SQLITE_FULL && errno == 0) return std::unexpected("AUTOINCREMENT has no id left");
     check(code);
     return rows.erase(0, 1);
   }
@@ -52,22 +62,30 @@ class Sqlite {
     if (code != SQLITE_DONE) check(code);
   }
   // A checkpoint would not sync the commits that a reader keeps it from copying.
-  void syncWriteAheadLog() const {
-    sqlite3_file* log = nullptr;
-    check(sqlite3_file_control(get(), "main", SQLITE_FCNTL_JOURNAL_POINTER,
-                               static_cast<void*>(&log)));
-    check(log != nullptr && log->pMethods != nullptr ? log->pMethods->xSync(log, SQLITE_SYNC_FULL)
-                                                     : SQLITE_MISUSE);
+  void syncFiles() const {
+    for (int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
+      sqlite3_file* file = nullptr;
+      check(sqlite3_file_control(get(), "main", which, static_cast<void*>(&file)));
+      const bool isOpen = file != nullptr && file->pMethods != nullptr;
+      check(isOpen ? file->pMethods->xSync(file, SQLITE_SYNC_FULL) : SQLITE_MISUSE);
+    }
   }
   void check(int code) const {
     if (code != SQLITE_OK) throw std::runtime_error(path_ + ": " + sqlite3_errstr(code));
   }
 
  private:
-  static int addRow(void* rows, int count, char** values, char**) {
-    for (int i = 0; i < count; ++i)
-      static_cast<std::string*>(rows)->append(i ? "|" : " ").append(values[i] ? values[i] : "");
-    return 0;
+  int runNext(const char*& sql, std::string& rows) const {
+    sqlite3_stmt* statement = nullptr;
+    const int code = sqlite3_prepare_v2(get(), sql, -1, &statement, &sql);
+    if (statement == nullptr) return code;
+    while (sqlite3_step(statement) == SQLITE_ROW) {
+      for (int i = 0; i < sqlite3_column_count(statement); ++i) {
+        const auto* text = reinterpret_cast<const char*>(sqlite3_column_text(statement, i));
+        rows.append(i ? "|" : " ").append(text ? text : "");
+      }
+    }
+    return sqlite3_finalize(statement);
   }
 
   std::string path_;

@@ -54,9 +54,6 @@ class Machine {
 
 template <StateMachine M>
 class MachineOf final : public Machine {
-  static_assert(KeepsState<M> || !TakesMarkToCommit<M>,
-                "commit() is only called beside a public raft::Mark storedMark() const");
-
  public:
   // `make` returns the state before the first command.
   explicit MachineOf(std::function<M()> make = [] { return M(); })

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "raft/types.h"
 
@@ -33,6 +34,8 @@ concept TakesMarkToCommit = requires(T& state, Mark mark) { state.commit({mark})
 template <class T>
 concept TakesMarkToSync = requires(T& state, Mark mark) { state.sync({mark}); } &&
                           !requires(T& state) { state.sync({NoMark()}); };
+template <class T>
+using StoredMarkOf = decltype(std::declval<T&>().storedMark());
 
 }  // namespace machine
 
@@ -46,11 +49,9 @@ concept TakesMarkToSync = requires(T& state, Mark mark) { state.sync({mark}); } 
 // Changes without a commit must vanish with the object. load() replaces all of the store,
 // atomically or as a part of the next commit. Both report a failure by an exception.
 template <class T>
-concept KeepsState = requires(T& state) {
-  { state.storedMark() } -> std::same_as<Mark>;
-} || (machine::TakesMarkToCommit<T> && requires(T& state) {
-                       { state.storedMark() } -> std::convertible_to<Mark>;
-                     });
+concept KeepsState =
+    std::same_as<machine::StoredMarkOf<T>, Mark> ||
+    (std::convertible_to<machine::StoredMarkOf<T>, Mark> && machine::TakesMarkToCommit<T>);
 
 // Such a class may have two more members.
 //

@@ -18,27 +18,26 @@ struct OptionalNames {
 template <class M>
 struct NameProbe : M, OptionalNames {};
 
+// clang-format off
 template <class M>
 constexpr OptionalNames optionalNamesIn() {
   if constexpr (std::is_final_v<M>) {  // only public members without overloads show
-    return {.freeze = requires {&M::freeze;
+    return {.freeze = requires { &M::freeze; },
+            .digest = requires { &M::digest; },
+            .onTimeSet = requires { &M::onTimeSet; },
+            .storedMark = requires { &M::storedMark; },
+            .sync = requires { &M::sync; },
+            .hasData = requires { &M::hasData; }};
+  } else {
+    return {.freeze = !requires { &NameProbe<M>::freeze; },
+            .digest = !requires { &NameProbe<M>::digest; },
+            .onTimeSet = !requires { &NameProbe<M>::onTimeSet; },
+            .storedMark = !requires { &NameProbe<M>::storedMark; },
+            .sync = !requires { &NameProbe<M>::sync; },
+            .hasData = !requires { &NameProbe<M>::hasData; }};
   }
-  , .digest = requires { &M::digest; }, .onTimeSet = requires { &M::onTimeSet; },
-      .storedMark = requires { &M::storedMark; }, .sync = requires { &M::sync; },
-      .hasData = requires { &M::hasData; }
-};
-}  // namespace raft::machine
-else {
-  return {.freeze = !requires {&NameProbe<M>::freeze;
 }
-, .digest = !requires { &NameProbe<M>::digest; },
-    .onTimeSet = !requires { &NameProbe<M>::onTimeSet; },
-    .storedMark = !requires { &NameProbe<M>::storedMark; },
-    .sync = !requires { &NameProbe<M>::sync; }, .hasData = !requires { &NameProbe<M>::hasData; }
-}
-;
-}
-}
+// clang-format on
 
 template <class M>
 concept Freezes = requires(M& state) { state.freeze(); };
@@ -57,7 +56,7 @@ std::vector<std::string> nearMissesIn() {
   if (has.digest && !HasDigest<M>) forms.emplace_back("std::uint64_t digest() const");
   if (has.onTimeSet && !LearnsOfTimeSet<M>)
     forms.emplace_back("void onTimeSet(raft::Duration from, raft::Duration to)");
-  if ((has.storedMark || TakesMarkToSync<M>) && !KeepsState<M>)
+  if ((has.storedMark || TakesMarkToCommit<M> || TakesMarkToSync<M>) && !KeepsState<M>)
     forms.emplace_back("raft::Mark storedMark() const");
   if (has.sync && KeepsState<M> && !Syncs<M>) forms.emplace_back("void sync(const raft::Mark&)");
   if (has.hasData && KeepsState<M> && !TellsOfData<M>) forms.emplace_back("bool hasData() const");

@@ -91,7 +91,7 @@ class ReplicatedState {
   void skipUpTo(Index index) { skipped_ = index; }
   // As load(), and leaves the machine's state as it is.
   bool loadHeader(SnapshotSource& source);
-  // For a machine that syncs(). Gives a snapshot that relies on its store for all but the header.
+  // Gives a snapshot that relies on the machine's store for all but the header.
   // Requires that `mark` is that of the last commit.
   void syncAndSaveHeader(const Mark& mark, SnapshotSink& sink);
   // Whether a snapshot that begins with these bytes is of that kind. load() refuses it.

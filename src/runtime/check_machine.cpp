@@ -184,12 +184,13 @@ class Trials {
 
   void checkForm() {
     Subject subject(make_);
-    known_ = subject.machine().knownVersion();
     for (const std::string& expected : subject.machine().nearMisses())
-      throw std::runtime_error("the class has something similar to `" + expected + "`");
+      throw std::runtime_error(
+          "all other rules hold, but the runtime ignores something similar to `" + expected + "`");
   }
   void checkNewStore() {
     Subject subject(make_);
+    known_ = subject.machine().knownVersion();
     if (subject.machine().storedMark() != Mark()) throw std::runtime_error("it has a mark");
     if (subject.machine().hasData() == true) throw std::runtime_error("hasData() is true");
   }
@@ -275,7 +276,6 @@ struct Rule {
 };
 
 constexpr auto rules = std::to_array<Rule>({
-    {&Trials::checkForm, "An object can be made, and its optional functions have the right form"},
     {&Trials::checkNewStore, "A new store has no mark and no data"},
     {&Trials::record, "No command throws"},
     {&Trials::repeat, "apply() is deterministic: it takes time and randomness from its Context"},
@@ -288,6 +288,7 @@ constexpr auto rules = std::to_array<Rule>({
     {&Trials::loadIntoNew, "save() and load() carry all of the state"},
     {&Trials::loadOverOld, "load() replaces all that the store had"},
     {&Trials::saveViews, "The view from freeze() does not see later commands"},
+    {&Trials::checkForm, "A member with the name of an optional function has its form"},
 });
 
 }  // namespace

@@ -166,6 +166,9 @@ TEST(NearMisses, AreFoundAndStillCompile) {
     int storedMark() const { return 0; }
     void commit(int) {}
   };
+  struct OnlyCommits : Plain {
+    void commit(const Mark&) {}
+  };
   struct SyncsWithStatus : Kept {
     bool sync(const Mark&) { return true; }
   };
@@ -179,6 +182,7 @@ TEST(NearMisses, AreFoundAndStillCompile) {
   EXPECT_THAT(nearMissOf<HidesDigest>(), HasSubstr("digest()"));
   EXPECT_THAT(nearMissOf<TakesMilliseconds>(), HasSubstr("onTimeSet("));
   EXPECT_THAT(nearMissOf<HasAnotherMark>(), HasSubstr("storedMark()"));
+  EXPECT_THAT(nearMissOf<OnlyCommits>(), HasSubstr("storedMark()"));
   EXPECT_THAT(nearMissOf<SyncsWithStatus>(), HasSubstr("sync("));
   EXPECT_THAT(nearMissOf<HasDataAt>(), HasSubstr("hasData()"));
   EXPECT_FALSE(raft::checkMachine<HasDataAt>([] { return HasDataAt(); }, nextCommand, 1));

@@ -94,11 +94,22 @@ class KeptState : public testing::Test {
 TEST_F(KeptState, AStoredMarkMayBeAReference) {
   ASSERT_TRUE(start(one.options[0], 0).propose("a"));
   EXPECT_EQ(shown(start(one.options[0], 0).propose("b")), "ab");
+  replicas.clear();
+  EXPECT_EQ(places[0].file.text, "ab");
 }
 
 TEST_F(KeptState, TheDataOfAnOnlyFounderReachesThoseThatJoin) {
   places[0].file.text = "old";
   start(one.options[0], 0);
+  one.options[1].join = {one.options[0].address};
+  EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
+}
+
+TEST_F(KeptState, TheDataReachesThemEvenIfTheFirstSaveThrows) {
+  places[0].file.text = "old";
+  places[0].isFull = true;
+  start(one.options[0], 0);
+  places[0].isFull = false;
   one.options[1].join = {one.options[0].address};
   EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
 }

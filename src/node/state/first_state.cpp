@@ -30,10 +30,9 @@ std::uint64_t hashOfSave(const machine::ReplicatedState& state) {
   return sink.hash;
 }
 
-// The save() of a class that never needed one may throw.
-bool savesBytes(const machine::ReplicatedState& state) {
+bool maySaveBytes(const machine::ReplicatedState& state) {
   std::uint64_t hash = 0;
-  return machine::failureOf([&] { hash = hashOfSave(state); }).empty() && hash != 0;
+  return !machine::failureOf([&] { hash = hashOfSave(state); }).empty() || hash != 0;
 }
 
 }  // namespace
@@ -48,13 +47,12 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
   if (mark != Mark()) return isNew && mark == firstMarkOf(roster);
   // If the class cannot tell, a snapshot of an empty store does no harm to an only founder.
   const std::optional<bool> hasData = machine.hasData();
-  if (!hasData) return isNew && roster.founders == 1 && savesBytes(state);
+  if (!hasData) return isNew && roster.founders == 1 && maySaveBytes(state);
   if (!*hasData) return false;
   if (isNew && roster.founders == 1) return true;
   if (isNew && settings.cluster.size() == roster.founders) {
-    const std::optional<std::uint64_t> digest = state.digest();
-    const std::uint64_t data = digest ? *digest : hashOfSave(state);
-    roster.cluster = hashWith(hashOfAddresses(settings.cluster), data) | 1;
+    // A digest() may cover only what commands have changed.
+    roster.cluster = hashWith(hashOfAddresses(settings.cluster), hashOfSave(state)) | 1;
     return true;
   }
   return std::unexpected(wal::Error(
@@ -62,19 +60,22 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
       words(folder.pathOf(""), ": the state machine's store has data of its own. To make that the ",
             "first state of a new cluster, give this member a new data directory, and only its ",
             "own address in ", settings.names.cluster, ". To join a cluster, move the store away. ",
-            "Nothing was changed.")));
+            "Its data is untouched.")));
 }
 
 wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,
                                     const Roster& roster, wal::Log& log,
                                     machine::ReplicatedState& state) {
   const Mark mark = firstMarkOf(roster);
-  const bool syncs = state.machine().syncs();
   state.commit(mark);
-  const auto save = [&](SnapshotSink& sink) {
-    syncs ? state.syncAndSaveHeader(mark, sink) : state.save(sink);
+  wal::Result<std::uint64_t> size;
+  const auto saveBy = [&](const machine::Machine::Frozen& save) {
+    size = saveSnapshot(folder, mark.index, settings.blockBytes, save);
   };
-  const auto size = saveSnapshot(folder, mark.index, settings.blockBytes, save);
+  const auto saveWhole = [&] { saveBy([&](SnapshotSink& sink) { state.save(sink); }); };
+  // If save() throws, it is tried again when another member needs the data.
+  const bool isWhole = !state.machine().syncs() && machine::failureOf(saveWhole).empty();
+  if (!isWhole) saveBy([&](SnapshotSink& sink) { state.syncAndSaveHeader(mark, sink); });
   if (!size) return std::unexpected(size.error());
   Write write{.id = 0, .currentTerm = mark.term};
   write.snapshot = Snapshot{.lastIncludedIndex = mark.index,
@@ -82,7 +83,7 @@ wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& setting
                             .configuration = ServerSet::firstServers(roster.founders)};
   if (const wal::Result<> written = log.append({&write, 1}); !written)
     return std::unexpected(written.error());
-  return Resumed{.applied = mark, .snapshotBytes = *size, .isSnapshotWhole = !syncs};
+  return Resumed{.applied = mark, .snapshotBytes = *size, .isSnapshotWhole = isWhole};
 }
 
 bool hasOnlyFirstState(const Roster& roster, const Log& log) {
