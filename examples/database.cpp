@@ -33,7 +33,8 @@ int main(int argc, char** argv) try {
                  "[cluster ADDRESS... | join ADDRESS... | restore FILE | recover]\n";
     return 2;
   }
-  ::setenv("TZ", "UTC", 1);  // SQL's 'localtime' must be the same at all members
+  // SQL's 'localtime' must be the same at all members.
+  ::setenv("TZ", "UTC", 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs yet
   raft::Options options{.data = argv[1], .address = argv[2]};
   if (hasPeers) (mode == "join" ? options.join : options.cluster).assign(argv + 4, argv + argc);
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };

@@ -100,7 +100,7 @@ class Database {
   static constexpr const char* selectMark = "SELECT bytes FROM raft_mark";
 
   struct ScratchFile {
-    ~ScratchFile() { std::remove(path.c_str()); }
+    ~ScratchFile() { static_cast<void>(std::remove(path.c_str())); }
     std::string path;
   };
 

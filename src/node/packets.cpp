@@ -105,9 +105,18 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   if (const auto* response = std::get_if<AppendEntries::Response>(&envelope->message))
     links_.onAppendResponse(from, *response);
   if (server_.id != ServerId{0}) liveness_.onMessage(*envelope);
+  forgetLeaderIfItStands(*envelope);
   stepUnlessStandingBack(std::move(*envelope));
   closeIfContradicted();
   return true;
+}
+
+// It has stepped down, or has restarted too quickly for the CrashDetector.
+void RunningNode::forgetLeaderIfItStands(const Envelope& envelope) {
+  const auto* request = std::get_if<PreVote::Request>(&envelope.message);
+  if (!request || envelope.from != server_.leader() || request->term <= server_.currentTerm) return;
+  liveness_.forget({envelope.from});
+  step(Timeout{{envelope.from}});
 }
 
 void RunningNode::stepUnlessStandingBack(Envelope envelope) {

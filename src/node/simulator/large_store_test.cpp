@@ -13,6 +13,10 @@ class LargeStore : public Members {
   void SetUp() override {
     for (SimulatedMember& each : cluster.members) giveStore(each);
   }
+  void startAll() {
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(write(each));
+  }
   static SimulatedMember& giveStore(SimulatedMember& member, std::uint64_t data = 0) {
     member.keepsState = true;
     member.store = {.commits = {{.ballastBytes = ballastBytes, .firstState = data}}, .syncs = true};
@@ -35,7 +39,7 @@ class LargeStore : public Members {
 };
 
 TEST_F(LargeStore, TheLogIsCompactedWithoutACopy) {
-  Members::SetUp();
+  startAll();
   for (int i = 0; i < 100; ++i) {
     ASSERT_TRUE(write(leader(), std::string(100, 'x')));
     ASSERT_FALSE(std::ranges::any_of(cluster.members, hasCopy));
@@ -47,7 +51,7 @@ TEST_F(LargeStore, TheLogIsCompactedWithoutACopy) {
 }
 
 TEST_F(LargeStore, AJoinerGetsACopyWhichThenVanishesEvenWithoutCommands) {
-  Members::SetUp();
+  startAll();
   ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
   SimulatedMember& added = giveStore(joiner());
   ASSERT_TRUE(added.start());
@@ -58,7 +62,7 @@ TEST_F(LargeStore, AJoinerGetsACopyWhichThenVanishesEvenWithoutCommands) {
 }
 
 TEST_F(LargeStore, TheOnlyFollowerWaitsForASlowCopyWithoutAnElectionOrAnAlarm) {
-  Members::SetUp();
+  startAll();
   SimulatedMember& first = leader();
   SimulatedMember& laggard = follower();
   laggard.crash(Crash::Kill);
@@ -75,7 +79,7 @@ TEST_F(LargeStore, TheOnlyFollowerWaitsForASlowCopyWithoutAnElectionOrAnAlarm) {
 }
 
 TEST_F(LargeStore, AMemberThatMissedLittleNeedsNoCopy) {
-  Members::SetUp();
+  startAll();
   SimulatedMember& laggard = follower();
   laggard.crash(Crash::Kill);
   ASSERT_TRUE(write(leader()));
@@ -86,7 +90,7 @@ TEST_F(LargeStore, AMemberThatMissedLittleNeedsNoCopy) {
 }
 
 TEST_F(LargeStore, AStoreThatHasLostASyncedCommitIsRefused) {
-  Members::SetUp();
+  startAll();
   SimulatedMember& member = follower();
   const StoreFile earlier = member.store;
   ASSERT_TRUE(write(member));
@@ -99,7 +103,7 @@ TEST_F(LargeStore, AStoreThatHasLostASyncedCommitIsRefused) {
 }
 
 TEST_F(LargeStore, AClassThatLosesItsSyncStillServesCopies) {
-  Members::SetUp();
+  startAll();
   for (SimulatedMember& each : cluster.members) {
     ASSERT_TRUE(cluster.await(each.snapshot(5s)));
     each.store.syncs = false;
@@ -113,7 +117,7 @@ TEST_F(LargeStore, AClassThatLosesItsSyncStillServesCopies) {
 TEST_F(LargeStore, EqualFoundersBringTheirDataAndAJoinerGetsIt) {
   cluster.checks.firstState = 7;
   for (SimulatedMember& each : cluster.members) giveStore(each, 7);
-  Members::SetUp();
+  startAll();
   SimulatedMember& added = giveStore(joiner());
   ASSERT_TRUE(added.start());
   EXPECT_TRUE(write(added));
@@ -130,7 +134,7 @@ TEST_F(LargeStore, FoundersWithDifferentStoresElectNobody) {
 }
 
 TEST_F(LargeStore, AJoinerWithDataOfItsOwnIsRefused) {
-  Members::SetUp();
+  startAll();
   SimulatedMember& added = giveStore(joiner(), 7);
   expectRefusal(added, "has data of its own");
   added.settings.bootstrap = std::exchange(added.settings.join, {});

@@ -94,6 +94,16 @@ TEST_F(Slowness, DisksThatBecameSlowWhileIdleElectALeaderWithinFiveSeconds) {
   }
 }
 
+TEST_F(Slowness, ALeaderThatRestartsAtOnceIsNotWaitedFor) {
+  for (SimulatedMember& member : cluster.members) member.settings.electionTimeout = 10s;
+  startIn({});
+  SimulatedMember& old = leader();
+  old.crash(Crash::Kill);
+  old.settings.electionTimeout = 300ms;
+  ASSERT_TRUE(old.start());
+  EXPECT_TRUE(cluster.await(old.call({}, 5s)));
+}
+
 TEST_F(Slowness, TheOnlyFollowerAnswersWhileItCompactsItsLog) {
   startIn({.syncTime = 120ms}, 2000);
   follower().crash(Crash::Kill);
