@@ -64,8 +64,8 @@ TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
         ("CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT, m UNIQUE);"
          "INSERT OR IGNORE INTO u VALUES(1, 1), (9223372036854775807, 1), (NULL, 2)"),
         "CREATE TABLE u(n REFERENCES t(n)); INSERT INTO u VALUES(9)",
-        "CREATE TABLE u(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED); "
-        "INSERT INTO u VALUES(9)"}) {
+        ("CREATE TABLE u(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED); "
+         "INSERT INTO u VALUES(9)")}) {
     EXPECT_TRUE(apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
     EXPECT_EQ(apply("SELECT n FROM t"), "1 2") << bad;
   }
