@@ -53,7 +53,8 @@ wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspec
   if (!log->state().snapshot.exists()) return {};
   machine::ReplicatedState state(machine);
   const auto loaded = readSnapshot(folder, log->state().snapshot.lastIncludedIndex, state);
-  if (!loaded && !state.hasReadBareHeader) return std::unexpected(loaded.error());
+  found.hasBareHeader = state.hasReadBareHeader;
+  if (!loaded && !found.hasBareHeader) return std::unexpected(loaded.error());
   return {};
 }
 

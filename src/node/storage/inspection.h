@@ -33,6 +33,7 @@ struct Inspection {
   std::optional<RosterFile> member = {};  // nothing if its file cannot be read
   std::optional<LogSummary> log = {};     // nothing if a start cannot read it
   wal::Survey survey = {};
+  bool hasBareHeader = false;  // as its snapshot: the state is in the machine's own store
 
   Verdict verdict() const;
 };

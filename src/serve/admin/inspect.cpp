@@ -203,8 +203,9 @@ bool reviseIfForeign(node::Inspection& found, wal::Folder& folder, bool isInUse)
   if (!again) return false;
   if (again->log.value_or(node::LogSummary()).snapshotIndex == Index{0})
     std::ignore = node::readSurvivor(folder, probe);  // only the commands can tell
-  if (probe.isForeign()) found = std::move(*again);
-  return probe.isForeign();
+  const bool isForeign = probe.isForeign() || again->hasBareHeader;
+  if (isForeign) found = std::move(*again);
+  return isForeign;
 }
 
 InspectionReport inspectFolder(const std::string& path) {
@@ -216,7 +217,8 @@ InspectionReport inspectFolder(const std::string& path) {
   const bool isInUse = wasInUse || (*folder)->isLockedByAnother();
   if (found && isInUse) found = node::confirmDamage(**folder, store, std::move(*found));
   if (!found) return unreadable(found.error().message);
-  const bool isForeign = reviseIfForeign(*found, **folder, isInUse) || store.isForeign();
+  const bool isForeign =
+      reviseIfForeign(*found, **folder, isInUse) || store.isForeign() || found->hasBareHeader;
   for (const wal::Damage& each : found->survey.damage) {
     if (each.code != wal::Error::Code::PermissionDenied) continue;
     return unreadable(each.sentence + " Run this as the member's user.");
