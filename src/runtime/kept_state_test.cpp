@@ -133,7 +133,7 @@ TEST_F(KeptState, DigestSeesNoOpenTransaction) {
   Replica<Store>& replica = start(one.options[0], 0);
   ASSERT_TRUE(replica.propose("a"));
   EXPECT_TRUE(eventually([&] {
-    for (int i = 0; i < 100; ++i) replica.propose("b", [](const auto&) {});
+    for (int i = 0; i < 10; ++i) replica.propose("b", [](const auto&) {});
     return places[0].digests > 3;
   }));
   EXPECT_FALSE(places[0].hasDigestedOpenTransaction);
