@@ -183,11 +183,19 @@ TEST(Replica, AnExceptionOfACallbackStopsTheMember) {
   expectStopped(cluster[0], "A callback has thrown: a mistake");
 }
 
+struct Unsyncable : Journal {
+  Mark storedMark() const { return {}; }
+  void commit(const Mark&) {}
+  void sync(const Mark&) const {
+    if (text->starts_with('!')) throw std::runtime_error("cannot sync");
+  }
+};
+
 TEST(Replica, AnExceptionOfAJobStopsTheMember) {
-  Cluster<StreamedJournal> cluster(1);
+  Cluster<Unsyncable> cluster(1);
   cluster.options[0].snapshotAfterBytes = 1000;
   cluster.start(0).propose(std::string(5000, '!'), nullptr);
-  expectStopped(cluster[0], "cannot save");
+  expectStopped(cluster[0], "cannot sync");
 }
 
 // A member misses commands that the others then have in snapshots alone. Then all restart.
