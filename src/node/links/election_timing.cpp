@@ -71,7 +71,8 @@ void ElectionTiming::shortenTimer(Time now) {
   }
 }
 
-// After its own write, a candidate waits for those of the voters, which may be slower.
+// After its own write, a candidate waits for those of the voters, which may be slower. A stall says
+// nothing about their disks, but they still need time, since the requests leave only after it.
 void ElectionTiming::turn(Time now) {
   const auto vote = std::ranges::find_if(server_.writing, &Server::Writing::promise);
   if (vote != server_.writing.end()) {
@@ -79,7 +80,7 @@ void ElectionTiming::turn(Time now) {
     waitsUntil_ = vote->asked + server_.settings.beyond.writeTimeout;
   } else if (const std::optional<Time> since = std::exchange(votingSince_, std::nullopt)) {
     const Duration took = now - *since;
-    waitsUntil_ = took < maxVoteTime ? now + (slowestVoteFactor * took) : now;
+    waitsUntil_ = now + (took < maxVoteTime ? slowestVoteFactor * took : maxVoteTime);
   }
 }
 

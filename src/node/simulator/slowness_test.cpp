@@ -94,6 +94,21 @@ TEST_F(Slowness, DisksThatBecameSlowWhileIdleElectALeaderWithinFiveSeconds) {
   }
 }
 
+TEST_F(Slowness, ACandidateWhoseVoteHasStalledWaitsForTheAnswers) {
+  startIn({});
+  SimulatedMember& candidate = follower();
+  SimulatedMember& old = leader();
+  for (SimulatedMember& member : cluster.members) member.syncTime = 200ms;
+  candidate.syncTime = maxVoteTime + 100ms;
+  const Term term = old.status().term;
+  old.crash(Crash::Kill);
+  ASSERT_TRUE(eventually([&] { return candidate.status().term > term; }));
+  ASSERT_EQ(candidate.status().role, RoleName::Candidate);
+  cluster.isolate(candidate, maxVoteTime + 500ms);
+  timeline.run(maxVoteTime + 400ms);
+  EXPECT_EQ(candidate.status().role, RoleName::Candidate);
+}
+
 TEST_F(Slowness, ALeaderThatRestartsAtOnceIsNotWaitedFor) {
   for (SimulatedMember& member : cluster.members) member.settings.electionTimeout = 10s;
   startIn({});
