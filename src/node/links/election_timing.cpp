@@ -71,8 +71,8 @@ void ElectionTiming::shortenTimer(Time now) {
   }
 }
 
-// After its own write, a candidate waits for those of the voters, which may be slower. A stall says
-// nothing about their disks, but they still need time, since the requests leave only after it.
+// After its own write, a member waits for those of the voters, which may be slower. A stall says
+// nothing about their disks, but they still need time, since its messages leave only after it.
 void ElectionTiming::turn(Time now) {
   const auto vote = std::ranges::find_if(server_.writing, &Server::Writing::promise);
   if (vote != server_.writing.end()) {
@@ -81,6 +81,8 @@ void ElectionTiming::turn(Time now) {
   } else if (const std::optional<Time> since = std::exchange(votingSince_, std::nullopt)) {
     const Duration took = now - *since;
     waitsUntil_ = now + (took < maxVoteTime ? slowestVoteFactor * took : maxVoteTime);
+  } else if (server_.leader()) {
+    waitsUntil_ = {};  // that election is over
   }
 }
 
