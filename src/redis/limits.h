@@ -16,14 +16,19 @@ namespace raft::redis {
 // still apply it alike. The fields are stored data, and their defaults are not.
 
 struct Limits {
-  std::uint64_t requestBytes = std::uint64_t{8} << 20;  // of a command, a transaction, a value
-  std::uint64_t replyBytes = std::uint64_t{64} << 20;   // of a reply, and of a client's unread ones
-  std::uint64_t memoryBytes = std::uint64_t{1} << 30;   // of keys, values and scripts; 0: no limit
-  std::uint64_t scriptInstructions = 50'000'000;        // of one script or transaction
+  std::uint64_t requestBytes = std::uint64_t{15} << 20;  // of a command, a transaction, a value
+  std::uint64_t replyBytes = std::uint64_t{64} << 20;  // of a reply, and of a client's unread ones
+  std::uint64_t memoryBytes = std::uint64_t{1} << 30;  // of keys and values; 0: no limit
+  std::uint64_t scriptInstructions = 50'000'000;       // of one script or transaction
   std::uint64_t scriptBytes = std::uint64_t{256} << 20;  // that one script may allocate
 };
 
 // 2. Limits of the store. All of these are stored data, and must never change.
+
+// The highest memory limit that an operator can set.
+constexpr std::uint64_t maxMemoryBytes = std::uint64_t{1} << 40;
+// A request with this as its Limits::memoryBytes is exempt from the cluster's `maxmemory`, too.
+constexpr std::uint64_t exemptMemoryBytes = std::uint64_t{1} << 60;
 
 // Work is counted in steps: copying a byte is one. Commands charge the work that is out of
 // proportion to the size of their request and reply.
@@ -103,6 +108,23 @@ constexpr std::uint64_t fixedErrorBytes = 512;
 constexpr std::uint64_t maxKeysFreedAtNewTime = 1024;
 constexpr std::uint64_t maxKeysFreedAtSameTime = 16;
 
+// Eviction takes the best of so many keys, as in Redis by default.
+constexpr int evictionSamples = 5;
+constexpr std::uint64_t workPerEviction = evictionSamples * workPerLookup;
+// A command evicts as much as it has added. An older excess, as after the limit was lowered, goes
+// in steps of so many keys.
+constexpr std::uint64_t maxExtraEvictionsPerCommand = 16;
+constexpr std::uint64_t maxEvictionsPerEmptyRequest = 1024;
+
+// The budget of each pool of the script cache. The first is as in Redis 7.4.
+constexpr std::uint64_t maxEvaluatedScripts = 500;
+constexpr std::uint64_t maxScriptsPerPool = 10'000;
+constexpr std::uint64_t maxScriptPoolBytes = std::uint64_t{16} << 20;
+
+// To undo a change within a larger string, a savepoint keeps only the old bytes, and this overhead.
+constexpr std::uint64_t maxCopiedStringBytes = 256;
+constexpr std::uint64_t patchOverheadBytes = 64;
+
 // The keys that one connection watches.
 constexpr std::size_t maxWatches = 4096;
 // The size of the table in which WATCH finds deleted keys.
@@ -131,8 +153,8 @@ constexpr std::size_t maxStructIntegerBytes = 32;
 constexpr std::size_t maxShebangBytes = 1024;
 constexpr std::size_t maxCompileErrorBytes = 1024;
 
-// The scripts that a member keeps compiled, and the size of their texts. From version 2 on, running
-// a kept script does not pay for compiling while the store has no more than that.
+// The scripts that a member keeps compiled, and the size of their texts. Running a script does not
+// pay for compiling while its request has no more than that; in versions 2 and 3, the whole store.
 constexpr std::uint64_t maxCompiledScripts = 1024;
 constexpr std::uint64_t maxCompiledTextBytes = std::uint64_t{2} << 20;
 // A script is not kept compiled if the compiler takes more memory than this for it.
@@ -140,6 +162,7 @@ constexpr std::uint64_t compiledBytesPerScript = std::uint64_t{16} << 10;
 constexpr std::uint64_t compiledBytesPerByte = 48;
 // The instructions for each byte of a script up to which compiling is free. Most take 3.
 constexpr std::uint64_t maxRefundPerByte = 16;
+constexpr std::uint64_t workPerCompiledByte = 3 * workPerInstruction;
 
 }  // namespace lua
 
@@ -245,6 +268,7 @@ static_assert(maxSubscriptions == 100'000 && maxSubscribedNameBytes >> 20 == 8 &
 // The defaults.
 static_assert(Limits{}.requestBytes <= maxItemBytes, "Every value of a request fits into an item.");
 static_assert(Limits{}.requestBytes < Limits{}.replyBytes, "A client can read every value back.");
+static_assert(Limits{}.requestBytes + scriptOverheadBytes <= maxScriptPoolBytes);
 static_assert(Limits{}.scriptBytes <= lua::maxHeapBytes);
 static_assert(Limits{}.scriptInstructions < lua::maxInstructions);
 

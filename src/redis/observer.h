@@ -32,6 +32,9 @@ struct Observer {
   std::function<void(Args words)> onCensus = [](Args) {};
   // After each request that has read keys. Store::read() calls it too, on any thread.
   std::function<void(Lookups)> onLookups = [](Lookups) {};
+  // For each key that has expired and is freed or replaced, and for each that is evicted.
+  std::function<void()> onExpired = [] {};
+  std::function<void()> onEvicted = [] {};
 };
 
 }  // namespace raft::redis

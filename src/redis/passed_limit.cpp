@@ -5,7 +5,7 @@
 namespace raft::redis {
 namespace {
 
-std::string causeOf(PassedLimit limit, const Limits& limits) {
+std::string causeOf(PassedLimit limit, const Limits& limits, std::string_view unsupported) {
   using std::to_string;
   switch (limit) {
     case PassedLimit::Instructions:
@@ -38,6 +38,9 @@ std::string causeOf(PassedLimit limit, const Limits& limits) {
     case PassedLimit::GroupNames:
       return "XREADGROUP names too many streams for so long a group and consumer, a limit without "
              "a flag: read fewer at once, or use shorter names.";
+    case PassedLimit::Unsupported:
+      return "the script calls '" + std::string(unsupported) +
+             "', which this server does not support in scripts: remove that call.";
     case PassedLimit::Transaction:
       return "its commands have more than " + to_string(limits.requestBytes) +
              " bytes: split it, or raise --max-request.";
@@ -51,11 +54,12 @@ std::string causeOf(PassedLimit limit, const Limits& limits) {
 
 }  // namespace
 
-std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction) {
+std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction,
+                           std::string_view unsupported) {
   std::string text = isTransaction ? "EXECABORT Transaction discarded because of: " : "";
   if (limit == PassedLimit::Memory) text += "OOM ";
   if (text.empty()) text = "ERR ";
-  return text.append(causeOf(limit, limits)).append(nothingHasChanged);
+  return text.append(causeOf(limit, limits, unsupported)).append(nothingHasChanged);
 }
 
 }  // namespace raft::redis

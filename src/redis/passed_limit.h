@@ -18,8 +18,9 @@ enum class PassedLimit : std::uint8_t {
   Nesting,  // of a pattern or a reply of Lua, or of the input of cmsgpack
   Request,  // by a string, or by a command of a script
   Reply,
-  Memory,      // after a start that Redis would have allowed
-  GroupNames,  // of XREADGROUP
+  Memory,       // after a start that Redis would have allowed
+  GroupNames,   // of XREADGROUP
+  Unsupported,  // a script calls what only Redis has
   // A session refuses a transaction at these two, before it sends it.
   Transaction,
   Subscriptions,
@@ -29,6 +30,8 @@ enum class PassedLimit : std::uint8_t {
 constexpr std::string_view nothingHasChanged = " Nothing has changed.";
 
 // The error reply, which names the limit and its flag. These words are stored data.
-std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction);
+// `unsupported` is the name of the command or function for PassedLimit::Unsupported.
+std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction,
+                           std::string_view unsupported = {});
 
 }  // namespace raft::redis

@@ -40,6 +40,7 @@ class Savepoint {
   std::vector<std::string_view> changedKeys_ = {};  // those, in the order of their first change
   bool haveAllKeysChanged_ = false;
   std::vector<Message> messages_ = {};
+  std::uint64_t expiredKeys_ = 0;
 };
 
 }  // namespace raft::redis

@@ -60,7 +60,9 @@ struct ServerContext {
   // Whether the member loads its data, at its start or from the leader.
   std::function<bool()> isLoading = [] { return false; };
   // As far as this member has applied the log. Null while it loads its data.
-  std::function<const ClusterSettings*()> clusterSettings = [] { return nullptr; };
+  std::function<const Dataset*()> data = [] { return nullptr; };
+  // Empty if all members can take this `maxmemory`. Otherwise the reason.
+  std::function<std::string(std::uint64_t)> whyTooMuchMemory = [](std::uint64_t) { return ""; };
   std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
   // Unless this sentence is empty, the commands that may add data are refused.
   std::string whyNoRoom = {};
@@ -78,6 +80,8 @@ struct ServerContext {
   // Returns nothing if this version is in force. The rejection names `what`.
   std::optional<Rejection> checkInForce(MachineVersion version, std::string_view what);
   bool offers(const CommandSpec& command) { return !checkInForce(command); }
+  // The cluster's `maxmemory` as far as this member knows it, or else its own limit.
+  std::uint64_t memoryLimit() const;
 };
 
 // The commands that a client has queued between MULTI and EXEC.
@@ -174,6 +178,7 @@ class RespSession {
   enum class CatchUp : std::uint8_t { NotTried, Pending, Done };
 
   bool fitsBatch(const CommandSpec& command) const;
+  bool mayBeRead(const CommandSpec& command) const;
   bool addToBatch(const CommandSpec& command, PendingRequest& request);
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;

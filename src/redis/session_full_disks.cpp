@@ -25,7 +25,8 @@ bool RespSession::mayAddData(const CommandSpec& command) const {
 bool RespSession::fitsBatchOnFullDisks(const CommandSpec& command,
                                        const PendingRequest& request) const {
   const bool writes = std::holds_alternative<CommandSpec::WriteHandler>(command.handler);
-  if (!isWaiting() || (request.isReadOnly && !writes)) return true;
+  if (!isWaiting()) return true;
+  if (request.isReadOnly && !writes && !pending_.back().command->has(CommandSpec::Pop)) return true;
   return pending_.back().command == &command &&
          request.bytes.size() + parser_.length() <= batchBytesOnFullDisks;
 }

@@ -26,7 +26,7 @@ struct InProcessServer {
       .closed = [](std::uint64_t) {},
       .whyNotInForce =
           [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; },
-      .clusterSettings = [this] { return &store.data().settings; }};
+      .data = [this] { return &store.data(); }};
   MachineVersion version = latestVersion;  // in force
   Store store = {};
   Millis clock = 1'000'000;

@@ -8,8 +8,10 @@
 //       sets of integers; it has the rows with `.since = 3` and the reports of pubsub/census.h, and
 //       PUBLISH gives a script 1, or an error on Sentinel's channels; its snapshots have their
 //       digest; it has isDiskFull of request.h, and charges more for lookups in a large Lua heap
+//   4   gives scripts a budget of their own, and a price that no other client's scripts change;
+//       undoes a script that calls what only Redis has; has the settings for memory, and eviction
 //
-// These versions never change: not their commands, options, prices or words. Their recorded logs
+// A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
 #pragma once
 #include "machine/state_machine.h"
@@ -18,11 +20,14 @@
 namespace raft::redis {
 
 // The highest version that this program knows.
-constexpr MachineVersion latestVersion = 3;
+constexpr MachineVersion latestVersion = 4;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }
 constexpr bool savesDigest(MachineVersion version) { return version.value >= 3; }
+constexpr bool budgetsScripts(MachineVersion version) { return version.value >= 4; }
+constexpr bool undoesUnsupported(MachineVersion version) { return version.value >= 4; }
+constexpr bool undoesByPatches(MachineVersion version) { return version.value >= 4; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

@@ -64,6 +64,7 @@ constexpr auto minQuorumGrace = std::chrono::milliseconds(700);
 // At each tick, the member expires keys and publishes its metrics.
 constexpr auto tickInterval = std::chrono::milliseconds(100);
 
+static_assert(redis::Limits{}.requestBytes <= maxRequestBytes);
 static_assert(maxRequestBytes < node::maxCommandBytes);
 static_assert(maxOpenWriteBytes + maxRequestBytes < node::maxWaitingBytes);
 static_assert(clientReadBytes <= maxClientBacklogBytes);
@@ -103,6 +104,9 @@ constexpr std::ptrdiff_t maxRecentLinesPerKind = 12;
 // --log-replication tells of this many writes. It then only counts, until they pause for this long.
 constexpr std::uint64_t maxLoggedWritesPerBurst = 3;
 constexpr auto writeBurstPause = std::chrono::seconds(1);
+// A member warns when its data reaches the first part of the limit, and again after the second.
+constexpr std::uint64_t memoryNearlyFullPercent = 80;
+constexpr std::uint64_t memoryRelievedPercent = 70;
 
 static_assert(logWriteTimeout < livenessTimeout);
 

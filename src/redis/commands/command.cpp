@@ -1,5 +1,6 @@
 #include "redis/commands/command.h"
 
+#include <algorithm>
 #include <array>
 #include <functional>
 
@@ -43,6 +44,16 @@ void help(const StatelessCall& call) {
 }
 
 constexpr CommandSpec helpSpec = {.name = "help", .arity = 2, .handler = help};
+
+// Without its keys, a pop gives the reply or the error that it gives in an empty store.
+void popAsRead(const CommandSpec& command, const ReadCall& call) {
+  if (!isEmptyPop(command, call.args, call.keys())) {
+    call.request.validUntil = 0;
+    return;
+  }
+  Dataset empty;
+  execute(command, WriteCall{call.args, call.reply, empty, call.request});
+}
 
 }  // namespace
 
@@ -169,15 +180,18 @@ ResolvedCommand resolve(Args args, MachineVersion version) {
   return command;
 }
 
-bool isOverMemoryLimit(const Dataset& data, const Limits& limits, bool mayOverdraw) {
+bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool mayOverdraw) {
+  const Limits& limits = request.limits;
   const std::uint64_t excess = mayOverdraw ? memoryOverdraftFactor * limits.requestBytes : 0;
-  return limits.memoryBytes != 0 && data.bytes() > limits.memoryBytes + excess;
+  return limits.memoryBytes != 0 &&
+         data.countedBytes(request.version) > limits.memoryBytes + excess;
 }
 
 bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
   const Limits& limits = call.request.limits;
   const std::uint64_t available =
-      limits.memoryBytes - std::min(limits.memoryBytes, call.data.bytes());
+      limits.memoryBytes -
+      std::min(limits.memoryBytes, call.data.countedBytes(call.request.version));
   return limits.memoryBytes == 0 || bytes <= available || bytes - available <= limits.requestBytes;
 }
 
@@ -189,7 +203,8 @@ bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes) {
   const Limits& limits = call.request.limits;
   const std::uint64_t most =
       (workerMemoryFactor * limits.memoryBytes) + (memoryOverdraftFactor * limits.requestBytes);
-  const bool hasRoom = bytes == 0 || limits.memoryBytes == 0 || call.data.bytes() + bytes <= most;
+  const bool hasRoom = bytes == 0 || limits.memoryBytes == 0 ||
+                       call.data.countedBytes(call.request.version) + bytes <= most;
   if (!hasRoom) refuseAtMemoryLimit(call);
   return hasRoom;
 }
@@ -226,7 +241,7 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
   }
   if (command.has(CommandSpec::DenyOom) &&
       ((call.request.isDiskFull && !mayOverdraw) ||
-       isOverMemoryLimit(call.data, call.request.limits, mayOverdraw))) {
+       isOverMemoryLimit(call.data, call.request, mayOverdraw))) {
     return mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
   }
   const Lookups before = call.request.lookups;  // as in Redis, only reads count
@@ -241,7 +256,17 @@ void execute(const CommandSpec& command, const ReadCall& call) {
   if (const auto* stateless = std::get_if<CommandSpec::StatelessHandler>(&command.handler)) {
     return (*stateless)({call.args, call.reply, call.request.version, call.request.database});
   }
+  if (command.has(CommandSpec::Pop)) return popAsRead(command, call);
   call.reply.error("ERR '" + std::string(command.name) + "' cannot run here");
+}
+
+bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys) {
+  if (!command.has(CommandSpec::Pop)) return false;
+  if (command.keys.countAt == 0) return keys.find(args[1]) == nullptr;
+  const std::int64_t count = parseInteger(args[1]).value_or(0);
+  return count > 0 && count <= std::ssize(args) - 2 &&
+         std::ranges::none_of(args.subspan(2, static_cast<std::size_t>(count)),
+                              [&](std::string_view key) { return keys.find(key) != nullptr; });
 }
 
 }  // namespace raft::redis

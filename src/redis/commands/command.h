@@ -49,10 +49,24 @@ struct RequestState {
   // A transaction of version 3 has begun below the memory limit. That admits its scripts.
   bool mayOverdraw = false;
   bool isDiskFull = false;  // RequestHeader::isDiskFull
+  bool isTransaction = false;
+  std::string_view unsupported = {};  // for PassedLimit::Unsupported
+  // Hashes of the scripts that have run, as far as a member can keep them compiled, and their size.
+  std::vector<std::uint64_t> distinctScripts = {};
+  std::uint64_t distinctScriptBytes = 0;
+  // Work that other clients' scripts cause. It counts only against entryWorkBudget, so no reply
+  // depends on it.
+  std::uint64_t sharedWork = 0;
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {
     if (undoesAtLimits(version) && passedLimit == PassedLimit::None) passedLimit = limit;
+  }
+  // As notePassed(), for a call that Redis would have allowed a script. `name` is a literal.
+  void noteUnsupported(std::string_view name) {
+    if (!undoesUnsupported(version)) return;
+    unsupported = name;
+    notePassed(PassedLimit::Unsupported);
   }
   // Whether a command may take so many steps. If it returns false, it has replied with an error,
   // and the command must do nothing.
@@ -166,6 +180,7 @@ struct CommandSpec {
     // COMMAND does not show those that follow.
     Undoable = 512,  // it may write and then reach a limit, so it runs within a Savepoint
     Report = 1024,   // its SessionHandler changes nothing, and may write a long reply
+    Pop = 2048,      // it changes nothing if its first key, or each of its counted keys, is missing
   };
 
   std::string_view name = {};  // in lower case; a subcommand is `script|load`
@@ -212,12 +227,15 @@ ResolvedCommand resolve(Args args, MachineVersion version);
 // Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
 // while isOverMemoryLimit().
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw = false);
-// Runs a resolved command that has a stateless or read handler.
+// Runs a resolved command that has a stateless or read handler, or is a CommandSpec::Pop. A pop that
+// finds a key lets the request go through the log.
 void execute(const CommandSpec& command, const ReadCall& call);
+// Whether the command is a CommandSpec::Pop whose keys are missing.
+bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys);
 
 // Whether the data exceeds Limits::memoryBytes. `mayOverdraw` raises that limit by
 // memoryOverdraftFactor, so that a transaction or a script does not fail halfway.
-bool isOverMemoryLimit(const Dataset& data, const Limits& limits, bool mayOverdraw = false);
+bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool mayOverdraw = false);
 
 // Whether this many new bytes exceed the memory limit by no more than a single large value could.
 // A command that may need far more memory than its request has bytes checks that in advance.

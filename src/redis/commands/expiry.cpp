@@ -65,9 +65,14 @@ void ttlGeneric(const ReadCall& call, TimeFormat format) {
   const Item* item = call.find(call.args[1]);
   if (item == nullptr) return call.reply.integer(-2);
   if (item->deadline() == never) return call.reply.integer(-1);
-  const Millis time = item->deadline() - (format.isAbsolute ? 0 : call.now());
+  const Millis time = item->deadline() - (format.isAbsolute ? 0 : call.data.now());
   const bool roundsUp = time % format.unit * 2 >= format.unit;
   call.reply.integer(time / format.unit + (roundsUp ? 1 : 0));
+  if (format.isAbsolute) return;
+  // The reply goes by the last entry's time, so it is linearizable. It needs a new entry only once
+  // the member's clock would give another.
+  const Millis unchangedFor = ((time % format.unit) + (format.unit / 2)) % format.unit;
+  call.request.validUntil = std::min(call.request.validUntil, call.data.now() + unchangedFor + 1);
 }
 
 void persistCommand(const WriteCall& call) {

@@ -42,7 +42,9 @@ std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> introspectionCommands();
 std::span<const CommandSpec> slowlogCommands();
 
-// Rejects a CONFIG SET with an unknown name. Its value may be a password, which no log may get.
-std::optional<Rejection> checkSettingNames(Args configSet);
+struct ServerContext;
+// Rejects a CONFIG SET for the reasons that only a member knows. It also rejects an unknown name,
+// whose value may be a password, which no log may get.
+std::optional<Rejection> checkConfigSet(Args args, ServerContext& server, bool isAdmin);
 
 }  // namespace raft::redis

@@ -48,7 +48,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
     case NoRoom: return std::string(disksAreFull) + rejection.reason;
-    case UnknownSetting:
+    case RefusedSetting:
     case SentinelRule: return rejection.reason;
     case NotInForce:
       return "'" + std::string(rejection.command) + "' needs version " +

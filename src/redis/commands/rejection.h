@@ -21,7 +21,7 @@ enum class RejectionCode : std::uint8_t {
   OutOfMemory,
   NotInForce,  // the command is of a later version than the one in force
   NoRoom,      // the command may add data, and the disks are full
-  UnknownSetting,
+  RefusedSetting,
   SentinelRule,
 };
 

@@ -99,7 +99,7 @@ bool checkRoomForDelivery(const WriteCall& call, std::string_view consumer,
   constexpr std::uint64_t recordBytes = 92;  // of a pending entry; a consumer has fewer
   const std::uint64_t nameBytes = 2 * consumer.size() * newConsumers;
   if (newConsumers > 0 && consumer.size() > maxShortConsumerBytes &&
-      (isOverMemoryLimit(call.data, call.request.limits) || !fitsInMemory(call, nameBytes))) {
+      (isOverMemoryLimit(call.data, call.request) || !fitsInMemory(call, nameBytes))) {
     refuseAtMemoryLimit(call);
     return false;
   }

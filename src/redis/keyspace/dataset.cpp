@@ -5,11 +5,35 @@
 #include <utility>
 
 #include "raft/little_endian.h"
+#include "redis/versions.h"
 
 namespace raft::redis {
+namespace {
 
-Dataset::Undo Dataset::beginUndo() {
-  for (Keyspace& keys : databasesInUse()) keys.beginUndoLog();
+// Returns no bytes for the defaults, which are all that versions 1 to 3 have.
+std::string encodeMemorySettings(const MemorySettings& memory) {
+  std::string bytes;
+  if (memory == MemorySettings()) return bytes;
+  appendLittleEndian<8>(bytes, memory.limit ? *memory.limit + 1 : 0);
+  appendLittleEndian<1>(bytes, memory.policyIndex);
+  appendLittleEndian<2>(bytes, memory.databases);
+  return bytes;
+}
+
+bool loadMemorySettings(SnapshotSource& source, MemorySettings& memory) {
+  const std::string_view bytes = source.read(8 + 1 + 2);
+  if (bytes.size() != 8 + 1 + 2) return false;
+  if (const std::uint64_t limit = loadLittleEndian<8>(bytes); limit != 0) memory.limit = limit - 1;
+  memory.policyIndex = static_cast<std::uint8_t>(bytes[8]);
+  memory.databases = static_cast<std::uint16_t>(loadLittleEndian<2>(bytes.substr(9)));
+  return memory != MemorySettings() && memory.limit.value_or(0) <= maxMemoryBytes &&
+         memory.policyIndex < evictionPolicies.size();
+}
+
+}  // namespace
+
+Dataset::Undo Dataset::beginUndo(bool patchesStrings) {
+  for (Keyspace& keys : databasesInUse()) keys.beginUndoLog(patchesStrings);
   return {inUse_, scripts, settings, parked};
 }
 
@@ -40,6 +64,8 @@ std::uint64_t Dataset::digest() const {
   if (settings != ClusterSettings()) {
     digest = hashWith(hashWith(digest, settings.redelivery ? 1 : 0), settings.keyspaceEvents);
   }
+  if (settings.memory != MemorySettings())
+    digest = xxh3(encodeMemorySettings(settings.memory), digest);
   return digest ^ scripts.digest() ^ parked.digest();
 }
 
@@ -47,6 +73,10 @@ std::uint64_t Dataset::bytes() const {
   std::uint64_t bytes = scripts.bytes() + parked.bytes();
   for (const Keyspace& keys : databasesInUse()) bytes += keys.bytes();
   return bytes;
+}
+
+std::uint64_t Dataset::countedBytes(MachineVersion version) const {
+  return bytes() - (budgetsScripts(version) ? scripts.bytes() : 0);
 }
 
 void Dataset::settleMemory() {
@@ -73,9 +103,11 @@ Dataset::Frozen Dataset::freeze() const {
 
 void Dataset::Frozen::save(SnapshotSink& sink) const {
   if (hasExtras()) {
-    std::string head(1, settings.redelivery ? 1 : 0);
+    const std::string memory = encodeMemorySettings(settings.memory);
+    std::string head;
+    appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U));
     appendLittleEndian<4>(head, settings.keyspaceEvents);
-    sink.write(head);
+    sink.write(head + memory);
     parked.save(sink);
   }
   databases[0].save(sink);
@@ -85,8 +117,9 @@ void Dataset::Frozen::save(SnapshotSink& sink) const {
 
 bool Dataset::loadExtras(SnapshotSource& source) {
   const std::string_view head = source.read(1 + 4);
-  if (head.size() != 1 + 4 || (head[0] != 0 && head[0] != 1)) return false;
-  settings = {head[0] == 1, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
+  if (head.size() != 1 + 4 || (head[0] & ~3) != 0) return false;
+  settings = {(head[0] & 1) != 0, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
+  if ((head[0] & 2) != 0 && !loadMemorySettings(source, settings.memory)) return false;
   updateEventSources();
   return parked.load(source) && freeze().hasExtras();
 }

@@ -46,8 +46,8 @@ class Dataset {
     ClusterSettings settings = {};
     ParkedPops parked = {};
   };
-  // Begins the undo log of each database in use.
-  Undo beginUndo();
+  // Begins the undo log of each database in use, as Keyspace::beginUndoLog().
+  Undo beginUndo(bool patchesStrings);
   // Takes back all changes since then. The caller then ends the logs, and sets the observer again.
   void undo(const Undo& before);
 
@@ -56,8 +56,9 @@ class Dataset {
   Millis nextDeadline() const;
   std::uint64_t keyCount() const;
   std::uint64_t digest() const;
-  // The memory usage that counts against Limits::memoryBytes.
+  // The memory usage, and the part of it that counts against Limits::memoryBytes.
   std::uint64_t bytes() const;
+  std::uint64_t countedBytes(MachineVersion version) const;
 
   // Call it after each request, so that the writes to one database free the garbage of the others.
   void settleMemory();
@@ -68,7 +69,9 @@ class Dataset {
 
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
   // scripts, and then the other databases in use, to the end. With extras, these come first:
-  // `redelivery` in one byte, `keyspaceEvents` in four little-endian bytes, and the parked pops.
+  // a byte with 1 for `redelivery` and 2 for memory settings, `keyspaceEvents` in four bytes, any
+  // memory settings, and the parked pops. The memory settings are the limit plus 1, or 0, in eight
+  // bytes, the policy in one, and the databases in two. Numbers are little-endian.
   struct Frozen {
     bool hasExtras() const { return settings != ClusterSettings() || parked.size() != 0; }
     void save(SnapshotSink& sink) const;

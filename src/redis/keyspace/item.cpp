@@ -90,6 +90,14 @@ void Item::write(ItemPointer& item, std::uint64_t offset, std::string_view bytes
   item->valueHash_ += hashOfBlocks(item->value(), begin, end);
 }
 
+void Item::truncate(ItemPointer& item, std::uint64_t size) {
+  makeUnique(item, item->valueSize_);
+  item->valueHash_ -= hashOfBlocks(item->value(), size, item->valueSize_);
+  item->valueSize_ = static_cast<std::uint32_t>(size);
+  item->valueHash_ += hashOfBlocks(item->value(), size, size);
+  if (item->capacity_ > 2 * size) item = copyOf(*item, size);  // no limit counts spare capacity
+}
+
 std::uint64_t Item::digest() const {
   const std::uint64_t contents =
       type() == ValueType::String ? valueHash_ : hashWith(elements().digest(), type_);
@@ -125,13 +133,17 @@ void Item::makeUnique(ItemPointer& item, std::uint64_t valueSize) {
   const std::uint64_t grown = std::min(maxItemBytes, std::uint64_t{item->valueSize_} * 5 / 4);
   const std::uint64_t capacity =
       valueSize > item->valueSize_ ? std::max(valueSize, grown) : valueSize;
-  ItemPointer copy = item->type() == ValueType::String
-                         ? allocate(item->key(), item->value(), capacity)
-                         : make(item->key(), item->type(), item->elements());
-  copy->deadline_ = item->deadline_;
-  copy->revision_ = item->revision_;
-  copy->valueHash_ = item->valueHash_;
-  item = std::move(copy);
+  item = copyOf(*item, capacity);
+}
+
+ItemPointer Item::copyOf(const Item& item, std::uint64_t capacity) {
+  ItemPointer copy = item.type() == ValueType::String
+                         ? allocate(item.key(), item.value(), capacity)
+                         : make(item.key(), item.type(), item.elements());
+  copy->deadline_ = item.deadline_;
+  copy->revision_ = item.revision_;
+  copy->valueHash_ = item.valueHash_;
+  return copy;
 }
 
 // The hash of a value is a sum over its blocks, so a write hashes only the blocks that it touches.

@@ -31,12 +31,14 @@ class Item {
   // The key and the value each have at most maxItemBytes.
   static ItemPointer make(std::string_view key, std::string_view value);
   static ItemPointer make(std::string_view key, ValueType type, Elements elements);
-  // These four copy on write: they replace the item with a copy if it is shared or too small.
+  // These five copy on write: they replace the item with a copy if it is shared or too small.
   static void setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision);
   // Requires a string. `value` may point into it. Afterwards the item needs new metadata.
   static void assign(ItemPointer& item, std::string_view value);
   // Requires a string. Zeros fill a gap between the value and `offset`.
   static void write(ItemPointer& item, std::uint64_t offset, std::string_view bytes);
+  // Requires a string of at least this size.
+  static void truncate(ItemPointer& item, std::uint64_t size);
   // Requires another type.
   static Elements& editElements(ItemPointer& item);
 
@@ -67,6 +69,7 @@ class Item {
 
   Item() = default;
   static ItemPointer allocate(std::string_view key, std::string_view value, std::uint64_t capacity);
+  static ItemPointer copyOf(const Item& item, std::uint64_t capacity);
   static void destroy(Item* item);
   static void makeUnique(ItemPointer& item, std::uint64_t valueSize);
   static std::uint64_t hashOfBlocks(std::string_view value, std::uint64_t begin, std::uint64_t end);

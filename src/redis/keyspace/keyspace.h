@@ -64,6 +64,8 @@ class Keyspace {
   void setTimeBack(Millis from, Millis to);
   // Frees all keys that have expired, however many they are.
   void freeExpired();
+  // Frees the key with the earliest deadline. Requires that it has expired.
+  void expireFirst();
   Millis now() const { return state_.now; }
   std::uint64_t salt() const { return state_.salt; }
   // The earliest deadline of a key that is not freed yet, or `never`.
@@ -81,6 +83,11 @@ class Keyspace {
   // the next cursor, which is below 2^53. Cursor 0 is the beginning and the end.
   std::uint64_t scan(std::uint64_t cursor, std::uint64_t count,
                      const std::function<void(const Item&)>& visit) const;
+
+  // For sampling: all items, or those with a deadline in its order. Expired ones are among them.
+  const ItemTree& items(bool withDeadline) const {
+    return withDeadline ? byDeadline_ : state_.items;
+  }
 
   // Keys and values have at most maxItemBytes. `value` may point into an item.
   void set(std::string_view key, std::string_view value, Millis deadline = never);
@@ -107,7 +114,8 @@ class Keyspace {
   static void swap(Keyspace& one, Keyspace& other);
 
   // From now on, it logs what undo() needs. Neither advance() nor setTimeBack() may run meanwhile.
-  void beginUndoLog();
+  // With `patchesStrings`, write() and setDeadline() do not copy a large string.
+  void beginUndoLog(bool patchesStrings);
   // Takes back all changes since then, without events. Only endUndoLog() may follow.
   void undo();
   // Returns the bytes of the strings that it has copied for the log.
@@ -125,7 +133,8 @@ class Keyspace {
   // The number of keys that have expired and are not freed yet.
   std::uint64_t expiredCount() const;
   // The memory usage, by a formula that is the same on all members. Expired keys count until freed.
-  std::uint64_t bytes() const { return bytes_; }
+  std::uint64_t bytes() const { return bytes_.all; }
+  std::uint64_t bytesWithDeadline() const { return bytes_.withDeadline; }
   std::uint64_t digest() const;
 
   // Each write frees as many bytes of garbage as it adds, so data and garbage together do not grow
@@ -160,20 +169,37 @@ class Keyspace {
   void endEdit(Edit& edit, bool hasChanged);
   void freeGarbageFor(std::uint64_t newBytes);
 
+  struct Bytes {
+    std::uint64_t all = 0;
+    std::uint64_t withDeadline = 0;
+  };
+  // Takes back the changes that a string has had in place.
+  struct Patches {
+    std::uint64_t size = 0;
+    Millis deadline = never;
+    std::uint64_t revision = 0;
+    std::vector<std::pair<std::uint64_t, std::string>> parts = {};  // offsets and old bytes
+    std::uint64_t bytes = 0;                                        // the memory of `parts`
+  };
   // What was there before the first change of each part.
   struct UndoLog {
     std::map<std::string, ItemPointer, std::less<>> items = {};   // null: the key was missing
     std::map<std::uint64_t, Tombstones::Bucket> tombstones = {};  // by their place
+    std::map<std::string, Patches, std::less<>> patches = {};     // older than the key's item above
+    bool patchesStrings = false;
     std::uint64_t revision = 0;
     std::uint64_t tombstoneDigest = 0;
     bool hadTombstones = false;
     // Before clear() or swap(): `state_` and the two members that are derived from it.
-    std::optional<std::tuple<Frozen, ItemTree, std::uint64_t>> contents = {};
+    std::optional<std::tuple<Frozen, ItemTree, Bytes>> contents = {};
 
     std::uint64_t copiedBytes = 0;
     std::uint64_t delayedBytes = 0;  // of freeGarbageFor()
   };
   bool logOldItem(std::string_view key, const ItemPointer& old);
+  void logRewrite(const ItemPointer& item);
+  bool logPatch(const Item& item, std::uint64_t offset, std::uint64_t size);
+  void undoPatches(std::string_view key, const Patches& patches);
   void logContents();
   void addTombstone(std::uint64_t rank, std::uint64_t revision);
 
@@ -185,7 +211,7 @@ class Keyspace {
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
   void rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change);
   void remove(ItemTree::SortKey sortKey);
-  void expireFirst();
+  void countIfExpired(const Item& old) const;
   void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;
   void noteChange(const Item& item) const;
 
@@ -193,7 +219,7 @@ class Keyspace {
 
   // Derived from the items, so snapshots leave them out.
   ItemTree byDeadline_ = {};  // the items that have a deadline
-  std::uint64_t bytes_ = 0;
+  Bytes bytes_ = {};
 
   mutable Garbage garbage_ = {};
   std::uint64_t debtBytes_ = 0;  // written, with no garbage freed for them yet

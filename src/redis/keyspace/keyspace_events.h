@@ -20,7 +20,7 @@ enum class EventClass : std::uint16_t {
   Hash = 64,
   SortedSet = 128,
   Expired = 256,
-  Evicted = 512,  // has no events
+  Evicted = 512,
   Stream = 1024,
   Module = 2048,  // has no events
   NewKey = 4096,

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <stdexcept>
+#include <utility>
 #include <vector>
 
 #include <openssl/sha.h>
@@ -20,17 +21,41 @@ struct ScriptCache::Script {
 };
 
 // A digital search tree: each level branches on the next digit of the SHA-1. Copies of the cache
-// share their nodes, so add() copies the path that it changes.
+// share their nodes, so a change copies its path.
 struct ScriptCache::Node {
   std::shared_ptr<const Script> script = {};
+  std::uint64_t rank = 0;
   std::array<std::shared_ptr<const Node>, 4> children = {};
 
   static std::size_t branch(std::string_view sha, std::size_t depth) {
     return static_cast<unsigned char>(sha[depth % sha.size()]) % 4;
   }
+  static Node& copyAt(std::shared_ptr<const Node>& slot) {
+    const auto copy = std::make_shared<Node>(*slot);
+    slot = copy;
+    return *copy;
+  }
+  // Removes a leaf of this subtree, and returns it.
+  static std::shared_ptr<const Node> takeLeaf(std::shared_ptr<const Node>& slot) {
+    for (std::size_t i = 0; i < slot->children.size(); ++i) {
+      if (slot->children[i] != nullptr) return takeLeaf(copyAt(slot).children[i]);
+    }
+    return std::exchange(slot, nullptr);
+  }
+  std::uint64_t bytes() const { return script->text.size() + scriptOverheadBytes; }
+  std::uint64_t digest() const {
+    return rank == 0 ? hashOf(script->sha) : hashWith(hashOf(script->sha), rank);
+  }
 };
 
 namespace {
+
+constexpr std::uint64_t ranksPerPool = std::uint64_t{1} << 56;
+constexpr std::uint64_t hasRanksBit = std::uint64_t{1} << 63;
+
+std::uint64_t firstRankOf(ScriptCache::Pool pool) {
+  return std::to_underlying(pool) * ranksPerPool;
+}
 
 void saveScriptNumber(SnapshotSink& sink, std::uint64_t number) {
   std::array<char, 8> bytes = {};
@@ -59,29 +84,78 @@ std::string sha1Hex(std::string_view bytes) {
   return hex;
 }
 
-std::shared_ptr<const std::string> ScriptCache::find(std::string_view sha) const {
-  if (sha.empty()) return nullptr;
-  const Node* node = root_.get();
-  for (std::size_t depth = 0; node != nullptr; ++depth) {
-    if (node->script->sha == sha) return {node->script, &node->script->text};
+const ScriptCache::Node* ScriptCache::findNode(std::string_view sha) const {
+  const Node* node = sha.empty() ? nullptr : root_.get();
+  for (std::size_t depth = 0; node != nullptr && node->script->sha != sha; ++depth) {
     node = node->children[Node::branch(sha, depth)].get();
   }
-  return nullptr;
+  return node;
+}
+
+std::shared_ptr<const std::string> ScriptCache::find(std::string_view sha) const {
+  const Node* node = findNode(sha);
+  if (node == nullptr) return nullptr;
+  return {node->script, &node->script->text};
+}
+
+// Returns the pointer to the script's node, or the null pointer where that belongs.
+std::shared_ptr<const ScriptCache::Node>& ScriptCache::slotToChange(std::string_view sha) {
+  std::shared_ptr<const Node>* slot = &root_;
+  for (std::size_t depth = 0; *slot != nullptr && (*slot)->script->sha != sha; ++depth) {
+    slot = &Node::copyAt(*slot).children[Node::branch(sha, depth)];
+  }
+  return *slot;
+}
+
+// Does nothing if the script is there.
+void ScriptCache::insert(std::shared_ptr<const Script> script, std::uint64_t rank) {
+  std::shared_ptr<const Node>& slot = slotToChange(script->sha);
+  if (slot != nullptr) return;
+  byRank_.exchange({rank, script->sha}, Item::make(script->sha, ""));
+  slot = std::make_shared<Node>(Node{std::move(script), rank});
+  poolBytes_.at(rank / ranksPerPool) += slot->bytes();
+  digest_ += slot->digest();
+}
+
+// Requires that the script is there. Any leaf below its node can take that place.
+std::shared_ptr<const ScriptCache::Script> ScriptCache::remove(const std::string& sha) {
+  std::shared_ptr<const Node>& slot = slotToChange(sha);
+  const std::shared_ptr<const Node> old = slot;
+  const std::shared_ptr<const Node> leaf = Node::takeLeaf(slot);
+  if (slot != nullptr)
+    slot = std::make_shared<Node>(Node{leaf->script, leaf->rank, slot->children});
+  byRank_.exchange({old->rank, sha}, {});
+  poolBytes_.at(old->rank / ranksPerPool) -= old->bytes();
+  digest_ -= old->digest();
+  return old->script;
 }
 
 void ScriptCache::add(std::string_view text) {
-  const std::string sha = sha1Hex(text);
-  if (find(sha) != nullptr) return;
-  std::shared_ptr<const Node>* slot = &root_;
-  for (std::size_t depth = 0; *slot != nullptr; ++depth) {
-    const auto copy = std::make_shared<Node>(**slot);
-    *slot = copy;
-    slot = &copy->children[Node::branch(sha, depth)];
+  insert(std::make_shared<Script>(Script{sha1Hex(text), std::string(text)}), 0);
+}
+
+void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool) {
+  const Node* node = findNode(sha);
+  const bool stays = node != nullptr && node->rank / ranksPerPool <= std::to_underlying(pool);
+  if (stays) pool = static_cast<Pool>(node->rank / ranksPerPool);
+  if (!stays || clock_ == 0) ++clock_;
+  const std::uint64_t rank = firstRankOf(pool) + clock_;
+  if (stays && node->rank == rank) return;
+  insert(node != nullptr ? remove(sha) : std::make_shared<Script>(Script{sha, std::string(text)}),
+         rank);
+  if (!stays) trim(pool);
+}
+
+// An earlier version may have left millions of scripts, so one call drops a bounded number.
+void ScriptCache::trim(Pool pool) {
+  const std::uint64_t most = pool == Pool::Evaluated ? maxEvaluatedScripts : maxScriptsPerPool;
+  const std::uint64_t first = byRank_.countBelow(firstRankOf(pool));
+  const std::uint64_t count = byRank_.countBelow(firstRankOf(pool) + ranksPerPool) - first;
+  const std::uint64_t& bytes = poolBytes_.at(std::to_underlying(pool));
+  for (std::uint64_t dropped = 0; dropped < most; ++dropped) {
+    if (count - dropped <= most && bytes <= maxScriptPoolBytes) return;
+    remove(std::string(byRank_.at(first).key()));
   }
-  *slot = std::make_shared<Node>(Node{std::make_shared<Script>(Script{sha, std::string(text)})});
-  ++size_;
-  bytes_ += text.size() + scriptOverheadBytes;
-  digest_ += hashOf(sha);
 }
 
 void ScriptCache::save(SnapshotSink& sink) const {
@@ -93,8 +167,10 @@ void ScriptCache::save(SnapshotSink& sink) const {
     }
   }
   std::ranges::sort(nodes, [](auto* a, auto* b) { return a->script->sha < b->script->sha; });
-  saveScriptNumber(sink, nodes.size());
+  saveScriptNumber(sink, nodes.size() | (clock_ != 0 ? hasRanksBit : 0));
+  if (clock_ != 0) saveScriptNumber(sink, clock_);
   for (const Node* node : nodes) {
+    if (clock_ != 0) saveScriptNumber(sink, node->rank);
     saveScriptNumber(sink, node->script->text.size());
     sink.write(node->script->text);
     if (sha1Hex(node->script->text) != node->script->sha) sink.isCorrupt = true;
@@ -102,14 +178,21 @@ void ScriptCache::save(SnapshotSink& sink) const {
 }
 
 bool ScriptCache::load(SnapshotSource& source) {
-  const std::optional<std::uint64_t> count = loadScriptNumber(source);
-  if (!count) return false;
-  for (std::uint64_t i = 0; i < *count; ++i) {
+  const std::optional<std::uint64_t> head = loadScriptNumber(source);
+  if (!head) return false;
+  const bool hasRanks = (*head & hasRanksBit) != 0;
+  const std::uint64_t count = *head & ~hasRanksBit;
+  if (hasRanks) clock_ = loadScriptNumber(source).value_or(0);
+  if (hasRanks && (clock_ == 0 || clock_ > ranksPerPool / 2)) return false;
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const std::uint64_t rank = hasRanks ? loadScriptNumber(source).value_or(UINT64_MAX) : 0;
+    if (rank / ranksPerPool >= poolBytes_.size() || rank % ranksPerPool > clock_) return false;
     const std::optional<std::uint64_t> length = loadScriptNumber(source);
     if (!length || *length > source.left()) return false;
-    add(source.read(*length));
+    const std::string_view text = source.read(*length);
+    insert(std::make_shared<Script>(Script{sha1Hex(text), std::string(text)}), rank);
   }
-  return size_ == *count;
+  return size() == count;
 }
 
 }  // namespace raft::redis

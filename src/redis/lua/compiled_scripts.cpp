@@ -25,8 +25,13 @@ bool isCacheable(lua_State* state) {
   const Meter::Reading reading = sandbox.reading();
   // Functions that nest deeply make the compiler move the stack, which a run changes.
   return sandbox.heap().isInImage(layout::threadOf(state).registers) && sandbox.allows(reading) &&
-         sandbox.script.keptText->size() <= maxCompiledTextBytes &&
          reading.heapBytes <= compiledBytesPerScript + (compiledBytesPerByte * size);
+}
+
+void refundCompiling(Sandbox& sandbox) {
+  if (!sandbox.script.refundsCompiling) return;
+  const std::uint64_t compilingPrice = sandbox.spent() - price::newState;
+  sandbox.refund(std::min(compilingPrice, maxRefundPerByte * sandbox.script.source.size()));
 }
 
 }  // namespace
@@ -99,7 +104,11 @@ void CompiledScript::endRun(lua_State* state) {
 
 void CompiledScripts::push(lua_State* state) {
   Sandbox& sandbox = Sandbox::of(state);
-  if (sandbox.script.keptText == nullptr) return compile(state);
+  if (sandbox.script.keptText == nullptr) {
+    compile(state);
+    if (isCacheable(state)) refundCompiling(sandbox);
+    return;
+  }
   const auto found = scripts_.find(sandbox.script.keptText.get());
   if (found != scripts_.end() && sandbox.allows(found->second.reading())) {
     running_ = &found->second;
@@ -107,9 +116,7 @@ void CompiledScripts::push(lua_State* state) {
   } else {
     running_ = compileAndAdd(state);
   }
-  if (running_ == nullptr || !sandbox.script.refundsCompiling) return;
-  const std::uint64_t compilingPrice = sandbox.spent() - price::newState;
-  sandbox.refund(std::min(compilingPrice, maxRefundPerByte * sandbox.script.source.size()));
+  if (running_ != nullptr) refundCompiling(sandbox);
 }
 
 // Only the compiler's run in the heap gives the right price: it hashes an address. So a script that
@@ -119,17 +126,30 @@ CompiledScript* CompiledScripts::compileAndAdd(lua_State* state) {
   const std::span<char> image = sandbox.heap().imageArea();
   imageBefore_.assign(image.data(), image.size());
   compile(state);
-  if (!isCacheable(state)) return nullptr;
   const std::string* text = sandbox.script.keptText.get();
-  if (scripts_.size() == maxCompiledScripts || textBytes_ + text->size() > maxCompiledTextBytes) {
-    scripts_.clear();
-    textBytes_ = 0;
-  }
+  if (!isCacheable(state) || text->size() > maxCompiledTextBytes) return nullptr;
+  makeRoom(text->size());
   textBytes_ += text->size();
   imageBefore_.copy(image.data(), image.size());
   const auto [added, isNew] = scripts_.try_emplace(text, state, sandbox.reading(), imageBefore_);
   RAFT_ASSERT(isNew, "A script that is cacheable under these limits is a hit.");
   return &added->second;
+}
+
+// Dropped scripts go first, so that a stream of new ones does not make all others compile again.
+void CompiledScripts::makeRoom(std::uint64_t textBytes) {
+  const auto isFull = [&] {
+    return scripts_.size() == maxCompiledScripts || textBytes_ + textBytes > maxCompiledTextBytes;
+  };
+  if (!isFull()) return;
+  std::erase_if(scripts_, [&](const auto& each) {
+    if (!each.second.isOrphan()) return false;
+    textBytes_ -= each.first->size();
+    return true;
+  });
+  if (!isFull()) return;
+  scripts_.clear();
+  textBytes_ = 0;
 }
 
 void CompiledScripts::endRun(lua_State* state) {

@@ -26,6 +26,8 @@ class CompiledScript {
 
   // Of the meter after compiling.
   const Meter::Reading& reading() const { return reading_; }
+  // Whether the store has dropped the script.
+  bool isOrphan() const { return text_.use_count() == 1; }
   // Leaves the state as compile() would.
   void push(lua_State* state);
   // Undoes what a run has changed in the script's objects.
@@ -63,6 +65,7 @@ class CompiledScripts {
 
  private:
   CompiledScript* compileAndAdd(lua_State* state);
+  void makeRoom(std::uint64_t textBytes);
 
   // The key is the text's address and not its SHA-1, which two texts can share.
   std::map<const std::string*, CompiledScript> scripts_ = {};

@@ -10,7 +10,7 @@ namespace raft::redis {
 namespace {
 
 bool isMemoryFull(const WriteCall& call) {
-  return !call.request.mayOverdraw && isOverMemoryLimit(call.data, call.request.limits);
+  return !call.request.mayOverdraw && isOverMemoryLimit(call.data, call.request);
 }
 
 // A script's source and the flags of its shebang, such as `#!lua flags=no-writes,allow-oom`.
@@ -85,12 +85,38 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
   return hasCompiled;
 }
 
-// While every member can hold all scripts compiled, it adds each at most twice: once more if
-// older scripts fill its cache. With more scripts, each run may have to compile, and so each pays.
-bool refundsCompiling(const WriteCall& call) {
-  const ScriptCache& scripts = call.data.scripts;
-  return call.request.version.value >= 2 && scripts.size() <= lua::maxCompiledScripts &&
-         scripts.bytes() <= lua::maxCompiledTextBytes;
+bool fitCompiled(std::uint64_t scripts, std::uint64_t bytes) {
+  return scripts <= lua::maxCompiledScripts && bytes <= lua::maxCompiledTextBytes;
+}
+
+// While a member can hold all scripts of a request compiled, it adds each at most twice: once more
+// if older scripts fill its cache. With more scripts, each run may have to compile, and so each
+// pays. Versions 2 and 3 count all scripts of the store instead.
+bool refundsCompiling(const WriteCall& call, std::string_view sha, std::uint64_t size,
+                      bool isKept) {
+  RequestState& request = call.request;
+  const bool staysCompiled =
+      isKept && fitCompiled(call.data.scripts.size(), call.data.scripts.bytes());
+  if (!budgetsScripts(request.version)) return request.version.value >= 2 && staysCompiled;
+  std::vector<std::uint64_t>& seen = request.distinctScripts;
+  const std::uint64_t hash = xxh3(sha, 0);
+  if (seen.size() <= lua::maxCompiledScripts && std::ranges::find(seen, hash) == seen.end()) {
+    seen.push_back(hash);
+    request.distinctScriptBytes += size;
+    if (!staysCompiled) request.sharedWork += lua::workPerCompiledByte * size;
+  }
+  return fitCompiled(seen.size(), request.distinctScriptBytes);
+}
+
+bool hasRoomForScript(const WriteCall& call) {
+  return budgetsScripts(call.request.version) || !isMemoryFull(call);
+}
+
+void keepScript(const WriteCall& call, const std::string& sha, std::string_view text,
+                ScriptCache::Pool pool) {
+  ScriptCache& scripts = call.data.scripts;
+  if (budgetsScripts(call.request.version)) return scripts.use(sha, text, pool);
+  if (scripts.find(sha) == nullptr) scripts.add(text);
 }
 
 enum class ScriptBy : std::uint8_t { Text, Sha };
@@ -109,29 +135,31 @@ void evalScript(const WriteCall& call) {
   const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
   const std::shared_ptr<const std::string> kept = call.data.scripts.find(sha);
   if (by == ScriptBy::Sha && kept == nullptr) return call.reply.error(noScript);
-  // Over the memory limit a script still runs, since it may delete keys. But it is not kept.
-  const bool shouldKeep = kept == nullptr && !isMemoryFull(call);
-  const auto keys = static_cast<std::size_t>(*count);
-  const lua::Script script = {.sha = sha,
-                              .keys = words.first(keys),
-                              .arguments = words.subspan(keys),
-                              .isReadOnly = isReadOnly,
-                              .keptText = kept,
-                              .refundsCompiling = refundsCompiling(call)};
+  const bool mayKeep = hasRoomForScript(call);  // it runs in any case, since it may delete keys
   const std::string_view text = kept != nullptr ? *kept : call.args[1];
-  if (runScript(call, text, script) && shouldKeep) call.data.scripts.add(text);
+  const auto keys = static_cast<std::size_t>(*count);
+  const lua::Script script = {
+      .sha = sha,
+      .keys = words.first(keys),
+      .arguments = words.subspan(keys),
+      .isReadOnly = isReadOnly,
+      .keptText = kept,
+      .refundsCompiling = refundsCompiling(call, sha, text.size(), kept != nullptr)};
+  if (!runScript(call, text, script) || !mayKeep) return;
+  const bool isReused = by == ScriptBy::Sha || call.request.isTransaction;
+  keepScript(call, sha, text, isReused ? ScriptCache::Pool::Reused : ScriptCache::Pool::Evaluated);
 }
 
 void scriptLoad(const WriteCall& call) {
   const std::string_view text = call.args[2];
   const std::string sha = sha1Hex(text);
   if (call.data.scripts.find(sha) == nullptr) {
-    if (isMemoryFull(call)) return replyOverMemoryLimit(call);
+    if (!hasRoomForScript(call)) return replyOverMemoryLimit(call);
     const auto parsed = parseShebang(text);
     if (!parsed) return call.reply.error(parsed.error());
     if (const auto error = lua::checkSyntax(parsed->source, call)) return call.reply.error(*error);
-    call.data.scripts.add(text);
   }
+  keepScript(call, sha, text, ScriptCache::Pool::Loaded);
   call.reply.bulk(sha);
 }
 

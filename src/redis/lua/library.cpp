@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "redis/lua/unsupported.h"
+
 namespace raft::redis::lua {
 namespace {
 
@@ -141,8 +143,9 @@ int unpackTable(lua_State* state) {
 }
 
 int raiseMissingGlobal(lua_State* state) {
-  return luaL_error(state, "Script attempted to access nonexistent global variable '%s'",
-                    luaL_checkstring(state, 2));
+  const char* name = luaL_checkstring(state, 2);
+  stopAtUnsupportedGlobal(Sandbox::of(state), name);
+  return luaL_error(state, "Script attempted to access nonexistent global variable '%s'", name);
 }
 
 constexpr LibraryFunction nextFunction = {"next", nextPair, 1, 0};
@@ -268,6 +271,12 @@ void keepMeteredFunctions(lua_State* state, std::span<const LibraryFunction> spe
   lua_replace(state, -2);
 }
 
+void addMeteredFunction(lua_State* state, const LibraryFunction& spec) {
+  lua_pushnil(state);
+  meterFunction(state, spec);
+  lua_setfield(state, -2, spec.name);
+}
+
 void pushLibrary(lua_State* state, lua_CFunction open, std::span<const LibraryFunction> specs) {
   lua_pushcfunction(state, open);
   lua_call(state, 0, 1);
@@ -320,6 +329,7 @@ void openLibraries(lua_State* state, MachineVersion version) {
     pushStructLibrary(state);
     lua_setfield(state, -2, "struct");
   }
+  if (undoesUnsupported(version)) addRemainingFunctions(state);
   lua_pushstring(state, LUA_VERSION);
   lua_setfield(state, -2, "_VERSION");
   lua_pushvalue(state, -1);

@@ -65,6 +65,8 @@ struct LibraryFunction {
 // Replaces the table on top of the stack with one that has just these functions. The entries must
 // outlive the state.
 void keepMeteredFunctions(lua_State* state, std::span<const LibraryFunction> specs);
+// Adds a function to the table on top of the stack. The entry must outlive the state.
+void addMeteredFunction(lua_State* state, const LibraryFunction& spec);
 // Opens a library, and pushes what keepMeteredFunctions() leaves of it.
 void pushLibrary(lua_State* state, lua_CFunction open, std::span<const LibraryFunction> specs);
 

@@ -19,7 +19,7 @@ struct Script {
   bool mayOverdraw = false;  // as for execute()
   // The store's text, of which `source` is the end. Only such a script is kept compiled.
   std::shared_ptr<const std::string> keptText = {};
-  bool refundsCompiling = false;  // if it is kept compiled
+  bool refundsCompiling = false;  // if it can be kept compiled
 };
 
 // These functions add their work to RequestState::scriptInstructions.

@@ -4,6 +4,7 @@
 #include "redis/commands/doubles.h"
 #include "redis/commands/streams_read.h"
 #include "redis/lua/library.h"
+#include "redis/lua/unsupported.h"
 #include "redis/protocol/version.h"
 
 namespace raft::redis::lua {
@@ -95,6 +96,7 @@ int callCommand(lua_State* state) {
     lua_settop(state, 0);
     pushReply(state, reply);
   } else {
+    if (error.empty()) stopAtUnsupportedCommand(sandbox);
     sandbox.charge(32);
     pushError(state, command.error());
   }

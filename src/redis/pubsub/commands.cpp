@@ -20,6 +20,7 @@ void publish(const WriteCall& call) {
   const std::string_view message = call.args[2];
   if (!call.request.spend(workPerLookup + channel.size() + message.size(), call.reply)) return;
   if (kind == Kind::Channel && call.request.version.value >= 3 && isSentinelChannel(channel)) {
+    call.request.noteUnsupported("publish on a channel of Sentinel");
     return call.reply.error("ERR " + std::string(sentinelChannelIsReserved));
   }
   call.request.heldMessageBytes += frameOverheadBytes + channel.size() + message.size();

@@ -229,7 +229,8 @@ std::vector<std::string> BlockingCommand::requestsToPutBack(std::string_view rep
   for (Args rest = Args(scalars).subspan(1); !rest.empty();) {
     const Args chunk = waiting::firstChunk(rest, hasScores ? 2 : 1);
     rest = rest.subspan(chunk.size());
-    requests.push_back(beginRequest({.limits = {.memoryBytes = 0}, .database = header_.database}));
+    requests.push_back(
+        beginRequest({.limits = {.memoryBytes = exemptMemoryBytes}, .database = header_.database}));
     appendCommand(requests.back(), waiting::undoOf(shape_, scalars.front(), chunk));
   }
   return requests;

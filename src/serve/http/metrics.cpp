@@ -135,7 +135,12 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
 void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
   out.gauge("raftlab_data_bytes", sample.dataBytes, "The data, as --max-memory counts it.");
-  out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes, "--max-memory; 0 is no limit.");
+  out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes,
+            "The cluster's maxmemory, or else --max-memory; 0 is no limit.");
+  out.gauge("raftlab_data_evictable_bytes", sample.evictableBytes,
+            "The part of the data that eviction may remove.");
+  out.counter("raftlab_expired_keys_total", sample.expiredKeys, "Keys that have expired.");
+  out.counter("raftlab_evicted_keys_total", sample.evictedKeys, "Keys that were evicted.");
   out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
   out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,

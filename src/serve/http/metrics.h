@@ -57,6 +57,9 @@ struct MetricsSample {
   std::uint64_t keys = 0;
   std::uint64_t dataBytes = 0;
   std::uint64_t maxDataBytes = 0;  // 0: no limit
+  std::uint64_t evictableBytes = 0;
+  std::uint64_t expiredKeys = 0;
+  std::uint64_t evictedKeys = 0;
   std::uint64_t clients = 0;
   std::uint64_t blockedClients = 0;
   std::uint64_t refusedClients = 0;

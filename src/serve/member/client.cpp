@@ -207,8 +207,8 @@ void ClientConnection::submit(redis::PendingRequest request) {
   }
   if (request.mayBlock) {
     // Also while it waits, or a job that returns could go to the vanished machine once more.
-    const redis::ClusterSettings* settings = shared_.service.clusterSettings();
-    if (settings != nullptr && settings->redelivery) connection_->watchPeer();
+    const redis::Dataset* data = shared_.service.data();
+    if (data != nullptr && data->settings.redelivery) connection_->watchPeer();
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }

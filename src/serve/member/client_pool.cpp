@@ -151,10 +151,11 @@ void ClientPool::noteMemoryLimit() {
   if (!shared_.service.statistics.hasRefusedForMemory) return;
   if (std::exchange(hasLoggedMemoryLimit_, true)) return;
   writeLog({"other", "memoryLimitReached",
-            node::words("This member has refused a write with OOM: the data may have ",
-                        shared_.service.limits.memoryBytes,
-                        " bytes. Delete keys, or raise --max-memory at all members. Further "
-                        "refusals are not logged.")});
+            node::words(
+                "This member has refused a write with OOM: the data may have ",
+                shared_.service.memoryLimit(),
+                " bytes. Delete keys, or override --max-memory with CONFIG SET maxmemory. Further "
+                "refusals are not logged.")});
 }
 
 void ClientPool::dropSlowClients() {

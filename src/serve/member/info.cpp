@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "raft/quorum.h"
+#include "redis/eviction.h"
 #include "redis/waiting/waiters.h"
 #include "serve/admin/status_text.h"
 #include "serve/limits.h"
@@ -51,15 +52,18 @@ Fields raftFields(const Status& status) {
 }
 
 Fields memoryFields(const ServerSettings& settings, const ServerStats& stats,
-                    const redis::Store* store) {
+                    const redis::Store* store, MachineVersion version) {
   if (store == nullptr) return processMemoryFields();
   const redis::Dataset& data = store->data();
+  const std::uint64_t used = data.countedBytes(version);
   Fields fields;
-  addBytes(fields, "used_memory", data.bytes());  // redis-cli takes the first name that begins so
+  addBytes(fields, "used_memory", used);  // redis-cli takes the first name that begins so
   std::ranges::move(processMemoryFields(), std::back_inserter(fields));
-  addBytes(fields, "used_memory_peak", std::max(stats.peakDataBytes, data.bytes()));
-  addBytes(fields, "maxmemory", settings.limits.memoryBytes);
-  fields.emplace_back("maxmemory_policy", "noeviction");
+  addBytes(fields, "used_memory_peak", std::max(stats.peakDataBytes, used));
+  addBytes(fields, "used_memory_scripts", data.scripts.bytes());
+  addBytes(fields, "maxmemory", redis::memoryLimitOf(data, settings.limits));
+  fields.emplace_back("maxmemory_policy", data.settings.memory.policy().name);
+  fields.emplace_back("maxmemory_source", data.settings.memory.limit ? "cluster" : "flag");
   fields.emplace_back("number_of_cached_scripts", to_string(data.scripts.size()));
   fields.emplace_back("parked_pops", to_string(data.parked.size()));
   return fields;
@@ -99,6 +103,8 @@ Fields statsFields(const redis::ServerContext& service, const ServerStats& stats
           {"instantaneous_input_kbps", fmt::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
           {"instantaneous_output_kbps", fmt::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
           {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
+          {"expired_keys", to_string(stats.expiredKeys - stats.expiredAtReset)},
+          {"evicted_keys", to_string(stats.evictedKeys - stats.evictedAtReset)},
           {"keyspace_hits", to_string(stats.hits)},
           {"keyspace_misses", to_string(stats.misses)},
           {"limit_errors", to_string(service.statistics.limitErrors)},
@@ -126,14 +132,12 @@ void ServerStats::sampleRates(const redis::ServerContext& service) {
   recentTraffic.push_back(trafficOf(service));
 }
 
-void ServerStats::notePeak(const redis::Store* store) {
-  if (store != nullptr) peakDataBytes = std::max(peakDataBytes, store->data().bytes());
-}
-
 void ServerStats::reset(const redis::ServerContext& service) {
   peakDataBytes = 0;
   connectionsAtReset = connections;
   refusedAtReset = refusedConnections;
+  expiredAtReset = expiredKeys;
+  evictedAtReset = evictedKeys;
   trafficAtReset = trafficOf(service);
   hits = misses = 0;
 }
@@ -158,7 +162,7 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
             {"blocked_clients", to_string(service.waiters->blockedCount())},
             {"total_blocking_keys", to_string(service.waiters->keyCount())},
             {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
-          {"Memory", memoryFields(settings, stats, store)},
+          {"Memory", memoryFields(settings, stats, store, status.version)},
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats", statsFields(service, stats)},
           // Each member takes writes, so to a client each is a master.
@@ -175,8 +179,6 @@ Fields configParameters(const ServerSettings& settings) {
           {"cluster-enabled", "no"},
           {"databases", to_string(redis::databaseCount)},
           {"maxclients", to_string(settings.maxClients)},
-          {"maxmemory", to_string(settings.limits.memoryBytes)},
-          {"maxmemory-policy", "noeviction"},
           {"port", portOf(settings.listen)},
           {"proto-max-bulk-len", to_string(settings.limits.requestBytes)},
           {"save", ""},

@@ -28,9 +28,13 @@ struct ServerStats {
   std::uint64_t connections = 0;
   std::uint64_t refusedConnections = 0;
   std::uint64_t peakDataBytes = 0;
+  std::uint64_t expiredKeys = 0;
+  std::uint64_t evictedKeys = 0;
   // INFO counts from these values. The counters themselves never fall: they give ids and metrics.
   std::uint64_t connectionsAtReset = 0;
   std::uint64_t refusedAtReset = 0;
+  std::uint64_t expiredAtReset = 0;
+  std::uint64_t evictedAtReset = 0;
   Traffic trafficAtReset = {};
   std::deque<Traffic> recentTraffic = {};  // at the last ticks
   std::atomic<std::uint64_t> hits = 0;
@@ -40,8 +44,6 @@ struct ServerStats {
   void addLookups(redis::Lookups lookups);
   // Call it every tickInterval.
   void sampleRates(const redis::ServerContext& service);
-  // `store` may be null.
-  void notePeak(const redis::Store* store);
   // For CONFIG RESETSTAT.
   void reset(const redis::ServerContext& service);
 };

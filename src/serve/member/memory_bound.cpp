@@ -54,4 +54,26 @@ std::optional<std::string> checkCgroupMemory(const ServerSettings& settings,
                      "or --snapshot-after.");
 }
 
+std::optional<std::uint64_t> memoryCeiling(const ServerSettings& settings,
+                                           const std::filesystem::path& root) {
+  const std::uint64_t limit = cgroupMemoryLimit(root);
+  if (limit == noCgroupLimit) return std::nullopt;
+  const std::uint64_t fixed =
+      residentBound(settings) - (residentBytesPerDataByte * settings.limits.memoryBytes);
+  return (limit - std::min(limit, fixed)) / residentBytesPerDataByte;
+}
+
+std::string whyTooMuchMemory(const Status& status, std::uint64_t present, std::uint64_t wanted) {
+  const auto bytesOf = [](std::uint64_t limit) { return limit == 0 ? UINT64_MAX : limit; };
+  if (bytesOf(wanted) <= bytesOf(present)) return {};
+  for (const MemberStatus& member : status.members) {
+    const std::uint64_t ceiling = memoryCeilingOf(member).value_or(UINT64_MAX);
+    if (bytesOf(wanted) <= ceiling) continue;
+    return node::words("the cgroup of member ", member.id, " has room for ", ceiling,
+                       " bytes of data. Restart that member with more memory, or with a lower "
+                       "--max-reply, --script-memory or --snapshot-after");
+  }
+  return {};
+}
+
 }  // namespace raft::serve

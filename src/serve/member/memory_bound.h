@@ -10,18 +10,28 @@
 
 namespace raft::serve {
 
+constexpr std::uint64_t residentBytesPerDataByte = 3;
+
 // The resident memory under a --max-memory other than 0. docs/server/configuration.md explains each
 // term, and says what comes on top.
 inline std::uint64_t residentBound(const ServerSettings& settings) {
   constexpr std::uint64_t programBytes = std::uint64_t{64} << 20;
   const redis::Limits& limits = settings.limits;
-  return (3 * limits.memoryBytes) + (3 * settings.member.snapshotAfterBytes) +
-         (2 * BufferBudget(limits, {}).limit()) + limits.scriptBytes + (2 * node::maxWaitingBytes) +
-         programBytes;
+  return (residentBytesPerDataByte * limits.memoryBytes) +
+         (3 * settings.member.snapshotAfterBytes) + (2 * BufferBudget(limits, {}).limit()) +
+         limits.scriptBytes + (2 * node::maxWaitingBytes) + programBytes;
 }
 
 // A warning if this process's cgroup, or one above it, allows less. `root` has proc/ and sys/.
 std::optional<std::string> checkCgroupMemory(const ServerSettings& settings,
                                              const std::filesystem::path& root = "/");
+
+// The highest memory limit under which there is no such warning. Nothing if any is allowed.
+std::optional<std::uint64_t> memoryCeiling(const ServerSettings& settings,
+                                           const std::filesystem::path& root = "/");
+
+// Empty if `maxmemory` may change from `present` to `wanted`, as far as the members have told their
+// ceilings. It may always fall. Otherwise the reason.
+std::string whyTooMuchMemory(const Status& status, std::uint64_t present, std::uint64_t wanted);
 
 }  // namespace raft::serve

@@ -24,8 +24,9 @@ bool isClientsWrite(const Entry& entry) {
   if (!stamped) return false;
   const auto payload = wire::valueOf<machine::Payload>(stamped->payload);
   const auto* batch = payload ? std::get_if<machine::CommandBatch>(&*payload) : nullptr;
-  const std::string empty = redis::beginRequest({});
-  const auto hasCommands = [&](std::string_view request) { return request != empty; };
+  const auto hasCommands = [](std::string_view request) {
+    return redis::RequestReader::open(request).value_or(redis::RequestReader()).size() != 0;
+  };
   return batch != nullptr && std::ranges::any_of(batch->commands, hasCommands);
 }
 

@@ -159,7 +159,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                "Maximum size of a command, transaction or value"),
       sizeFlag("max-reply", limits.replyBytes, {kib, gib},
                "Maximum reply size and output buffer per client"),
-      sizeFlag("max-memory", limits.memoryBytes, {0, tib}, "Maximum data size; 0 means no limit"),
+      sizeFlag("max-memory", limits.memoryBytes, {0, redis::maxMemoryBytes},
+               "Maximum data size; 0 means no limit"),
       countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},
                 "Instruction limit per script"),
       sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "Memory limit per script"),
@@ -197,7 +198,7 @@ void resolveAdvertised(ServerSettings& settings) {
       sentinel.starts_with(settings.listen.substr(0, colon + 1))) {
     sentinel.replace(0, colon, clients.substr(0, clients.rfind(':')));
   }
-  settings.member.metadata = toMetadata(settings.advertised);
+  settings.member.metadata = toMetadata(settings.advertised, memoryCeiling(settings));
 }
 
 // Checks the flags that say what a member does with an empty data directory.

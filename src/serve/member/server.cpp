@@ -6,6 +6,7 @@
 #include <optional>
 #include <random>
 
+#include "redis/eviction.h"
 #include "runtime/listener.h"
 #include "runtime/loop_service.h"
 #include "runtime/rescue.h"
@@ -19,56 +20,19 @@
 #include "serve/member/census_reports.h"
 #include "serve/member/client_pool.h"
 #include "serve/member/credentials.h"
+#include "serve/member/endpoints.h"
 #include "serve/member/failover.h"
 #include "serve/member/info.h"
 #include "serve/member/log.h"
 #include "serve/member/long_reads.h"
+#include "serve/member/memory_bound.h"
+#include "serve/member/memory_notices.h"
 #include "serve/member/reclaimer.h"
 #include "serve/member/write_gate.h"
 
 namespace raft::serve {
 
 namespace {
-
-using Endpoints = std::vector<asio::ip::tcp::endpoint>;
-
-Result<Endpoints> endpointsForClients(const ServerSettings& settings, const std::string& flag,
-                                      const std::string& listen) {
-  if (listen.empty()) return Endpoints();
-  const Result<runtime::Address> address = runtime::parseAddress(listen);
-  if (!address) return notDone("In " + flag + ", " + address.error().message);
-  const auto ips =
-      address->isNumeric ? std::vector{address->host} : runtime::resolveHost(address->host);
-  if (!ips) {
-    return runtime::cannotListen("Cannot listen at " + listen + ": " + ips.error().message +
-                                 ". Correct " + flag + ".");
-  }
-  Endpoints endpoints = runtime::endpointsOf(*ips, address->port);
-  if (runtime::areLoopback(endpoints) || !settings.password.lines.empty() || settings.insecure) {
-    return endpoints;
-  }
-  const char* harm = flag == "--listen" ? "read and change the data" : "force a failover";
-  return notDone("Other machines can reach " + listen + ", and any of them could " + harm +
-                 ". Give --password-file, or --insecure if you trust the network.");
-}
-
-std::unexpected<Error> cannotListenForClients(const std::string& flag, const std::string& listen,
-                                              std::error_code error) {
-  const std::string advice =
-      error.value() == EADDRINUSE
-          ? "Stop the program that has this port, or give " + flag + " another."
-          : "Give " + flag + " another address.";
-  return runtime::cannotListen(
-      "Cannot listen for clients at " + listen + ": " + error.message() + ". " + advice, error);
-}
-
-// Adds the flag to an error about the port for members.
-Error withPeerFlag(Error error, const Options& member) {
-  if (error.code == Error::Code::CannotListen) {
-    error.message.insert(0, member.listen.empty() ? "--peer: " : "--peer-listen: ");
-  }
-  return error;
-}
 
 // Once it has started, all but the destructor, status() and reload() runs on the member's loop.
 class RunningStoreServer final : public StoreServer, private runtime::LoopService {
@@ -87,8 +51,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     setPasswords(shared_.service, settings_.password, settings_.adminPassword);
     shared_.service.whyNotInForce = std::bind_front(&RunningStoreServer::whyNotInForce, this);
     shared_.service.isLoading = [this] { return peek_() == nullptr; };
-    shared_.service.clusterSettings = [this] {
-      return peekAtStore() != nullptr ? &peekAtStore()->data().settings : nullptr;
+    shared_.service.data = [this] {
+      return peekAtStore() != nullptr ? &peekAtStore()->data() : nullptr;
+    };
+    shared_.service.whyTooMuchMemory = [this](std::uint64_t wanted) {
+      return whyTooMuchMemory(shared_.member->status(), shared_.service.memoryLimit(), wanted);
     };
     observeMessages();
     shared_.tls = tls_.get();
@@ -193,6 +160,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     observer_.onShardPublish = std::bind_front(&Broker::publishToShard, &shared_.service.broker);
     observer_.onCensus = std::bind_front(&redis::pubsub::Census::onReport, &shared_.service.census);
     observer_.onLookups = std::bind_front(&ServerStats::addLookups, &stats_);
+    observer_.onExpired = [this] { ++stats_.expiredKeys; };
+    observer_.onEvicted = [this] { ++stats_.evictedKeys; };
   }
 
   // The store applies entries only on the loop.
@@ -271,7 +240,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_->expires_after(tickInterval);
     timer_->async_wait([this](std::error_code) {
       scheduleTick();
-      stats_.notePeak(peekAtStore());
+      watchMemory();
       expireKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();
@@ -283,31 +252,41 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     });
   }
 
-  // Keys expire only when an entry is applied. So if no client writes, the leader proposes an empty
+  // While another thread loads the store, the sample keeps its last values.
+  void watchMemory() {
+    const machine::Machine* machine = peek_();
+    if (machine == nullptr) return;
+    const redis::Dataset& data = storeOf(*machine).data();
+    sample_.keys = data.keyCount();
+    sample_.dataBytes = data.countedBytes(machine->version);
+    sample_.evictableBytes = redis::evictableBytes(data);
+    sample_.maxDataBytes = shared_.service.memoryLimit();
+    stats_.peakDataBytes = std::max(stats_.peakDataBytes, sample_.dataBytes);
+    memoryNotices_.update(data, machine->version);
+  }
+
+  // Only an entry expires or evicts keys. So if no client writes, the leader proposes an empty
   // request.
   void expireKeys() {
     const redis::Store* store = peekAtStore();
     if (isExpiring_ || store == nullptr) return;
     const redis::Dataset& data = store->data();
-    if (data.nextDeadline() >= std::max(shared_.clusterTime(), data.now())) return;
+    const bool hasExpired = data.nextDeadline() < std::max(shared_.clusterTime(), data.now());
+    if (!hasExpired && !redis::needsEviction(data, settings_.limits)) return;
     if (shared_.member->status().role != RoleName::Leader) return;
     isExpiring_ = true;
     const auto done = [this](const Result<std::string>& answer) {
       isExpiring_ = false;
       if (answer && answer->empty()) expireKeys();  // one entry frees a limited number of keys
     };
-    shared_.writes->add({.request = redis::beginRequest({}),
+    shared_.writes->add({.request = redis::beginRequest({.limits = settings_.limits}),
                          .priority = redis::WritePriority::Expiry,
                          .done = done});
   }
 
-  // While another thread saves or loads the store, the sample keeps its last values.
   void publishSample() {
-    if (const redis::Store* store = peekAtStore()) {
-      sample_.keys = store->data().keyCount();
-      sample_.dataBytes = store->data().bytes();
-    }
-    sample_.maxDataBytes = settings_.limits.memoryBytes;
+    sample_.expiredKeys = stats_.expiredKeys;
+    sample_.evictedKeys = stats_.evictedKeys;
     sample_.steps = meter_->counts();
     sample_.failed = shared_.failed;
     sample_.requests = shared_.requests.count;
@@ -361,11 +340,12 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<CensusReports> census_ = {};
   std::unique_ptr<Reclaimer> reclaimer_ = {};
   ServerStats stats_ = {};
+  MemoryNotices memoryNotices_{settings_};
   bool isExpiring_ = false;
   std::atomic<bool> hasStarted_ = false;
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.
-  MetricsSample sample_ = {};
+  MetricsSample sample_ = {.maxDataBytes = settings_.limits.memoryBytes};
   std::shared_ptr<StepMeter> meter_ = {};
   std::unique_ptr<Monitor> monitor_ = {};  // destroyed before the member
 };
