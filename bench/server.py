@@ -6,6 +6,7 @@ import signal
 import statistics
 import time
 
+import server_cache
 import server_distance
 import server_failover
 import server_latency
@@ -35,7 +36,7 @@ QUEUE_ROWS = {
 }
 ROUND_TRIPS = {"round-trip1": 0.001, "round-trip60": 0.06}  # in seconds
 ROWS = [*LOADS, *FAULT_ROWS, *ROUND_TRIPS, "memory", "peak-memory", "overwrites", *QUEUE_ROWS,
-        "system-calls"]
+        "hit-rate", "system-calls"]
 VALUE_BYTES = 256  # of server_load's SET
 
 
@@ -148,5 +149,7 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     for name, row in QUEUE_ROWS.items():
         if name in arguments.rows or "queues" in arguments.rows:
             row(bench, scale)
+    if "hit-rate" in arguments.rows:
+        server_cache.hit_rate(bench, scale)
     if "system-calls" in arguments.rows:  # last, for a machine may forbid ptrace
         server_system_calls.system_calls(bench, scale)
