@@ -211,18 +211,27 @@ class Chart(HelmTest):
             ["absent(up == 1)", *re.findall(r"^\| `(.*?)` \|", table, re.M)])
 
     def test_an_unready_member_raises_an_alert_and_a_restart_does_not(self):
-        need(shutil.which("promtool"), "promtool")
-        rules = render(ALL_OPTIONS)["PrometheusRule"]["spec"]
-        (self.folder / "rules").write_text(json.dumps(rules))
         ready = {'namespace="default",statefulset="store"': "3 2 2 3 2x9",  # by the minute
                  'namespace="default",statefulset="other"': "0x13",
                  'namespace="other",statefulset="store"': "0x13"}
         series = [{"series": f"kube_statefulset_{metric}{{{labels}}}", "values": values}
                   for labels, counts in ready.items()
                   for metric, values in (("replicas", "3x13"), ("status_replicas_ready", counts))]
-        firing = 'count(ALERTS{alertname="RaftlabMemberNotReady",alertstate="firing"})'
+        self.expect_alert("RaftlabMemberNotReady", series, since=9)
+
+    def test_data_that_is_never_evicted_raises_an_alert_and_a_full_cache_does_not(self):
+        sizes = {"bytes": "100x13", "limit_bytes": "100x13", "evictable_bytes": "95 50 21 21 19x9"}
+        series = [{"series": f'raftlab_data_{name}{{job="default/store"}}', "values": values}
+                  for name, values in sizes.items()]
+        self.expect_alert("RaftlabMemoryNearlyFull", series, since=5)
+
+    def expect_alert(self, name, series, since):
+        need(shutil.which("promtool"), "promtool")
+        rules = render(ALL_OPTIONS)["PrometheusRule"]["spec"]
+        (self.folder / "rules").write_text(json.dumps(rules))
+        firing = f'count(ALERTS{{alertname="{name}",alertstate="firing"}})'
         checks = [{"expr": firing, "eval_time": f"{minute}m",
-                   "exp_samples": [{"labels": "{}", "value": 1}] if minute >= 9 else []}
+                   "exp_samples": [{"labels": "{}", "value": 1}] if minute >= since else []}
                   for minute in range(12)]
         (self.folder / "test").write_text(json.dumps({"rule_files": ["rules"], "tests": [
             {"interval": "1m", "input_series": series, "promql_expr_test": checks}]}))

@@ -38,8 +38,8 @@ Alarm:
   expr: raftlab_alarm{} == 1
   summary: This member has the alarm {{ $labels.name }}.
 MemoryNearlyFull:
-  expr: raftlab_data_bytes{} > 0.9 * (raftlab_data_limit_bytes{} > 0)
-  summary: Writes will soon get OOM.
+  expr: raftlab_data_bytes{} - raftlab_data_evictable_bytes{} > 0.8 * (raftlab_data_limit_bytes{} > 0)
+  summary: Data that is never evicted nears the limit, where writes get OOM and queues lose jobs.
 FailedRequests:
   expr: rate(raftlab_failed_requests_total{}[5m]) > 0
   summary: Clients get errors.
