@@ -83,6 +83,8 @@ dev,lint,peers nodejs     node                     Node 18 or later
 dev,lint,peers npm        npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
+dev   python3-django-redis module:django_redis     django-redis 5.2
+dev   ruby-activesupport  /usr/share/doc/ruby-activesupport Rails's Active Support 6.1
 dev   php-cli             php                      PHP 8
 dev   php-redis           /usr/share/doc/php-redis PHP's client for Redis
 dev   php-illuminate-queue /usr/share/php/Illuminate/Queue Laravel's queue

@@ -8,18 +8,20 @@ version 7.0 on. The folder agreement/ has the tables of commands, and the allowe
 import contextlib
 import os
 import random
+import re
 import sys
 import types
 
 from server.agreement.dialogues import subscribe
-from server.agreement.differences import is_comparable
+from server.agreement.differences import is_comparable, is_comparable_when_full
 from server.agreement.events import Listener
 from server.agreement.families import FAMILIES, KEYS, SUBJECTS
 from server.agreement.generator import WRAPPERS, Generator, split
 from server.agreement.mirrors import mirror_maker, text
 from server.agreement.pair import Pair, Record
+from server.agreement.scripts import SCRIPTS
 from server.support.servers import PATIENT, PROGRAM, ServerTest
-from support.marks import mark
+from support.marks import SLOW, mark
 
 MARK = mark(computes=True)
 STEPS = 150
@@ -64,6 +66,16 @@ NOT_IN_SCRIPTS = {"MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH", "NOSUCH", "EVA
                   "EVAL_RO", "EVALSHA_RO", "SCRIPT",
                   "PUBSUB"}  # Redis allows this one, but its reply differs between members
 
+NEW_SCRIPTS_PER_STEP = 10
+CACHE = 7  # no table of commands names this database
+POLICIES = ["allkeys-lru", "allkeys-random", "volatile-lru", "volatile-random", "volatile-ttl"]
+FILL_CACHE = """for page = 1, 64 do
+  if redis.call('exists', page) == 0 then
+    redis.call('setrange', page, 65536, 'x')
+    redis.call('expire', page, 86400)
+  end
+end"""
+
 
 class Seed:
     """It concentrates on two families, so that their values grow and their commands succeed."""
@@ -76,8 +88,11 @@ class Seed:
         self.generator.size = SIZES[seed // len(SUBJECTS) % len(SIZES)]
         self.random = self.generator.random
 
-    def run(self):
+    def clear(self):
         self.pairs.aside.run([["FLUSHALL"], ["SCRIPT", "FLUSH"]])
+
+    def run(self):
+        self.clear()
         for step in range(STEPS):
             if step % 30 == 0:
                 self.pairs.aside.run([["DEL", *TYPED_KEYS], *OF_EACH_TYPE])
@@ -152,6 +167,62 @@ class NotifyingSeed(Seed):
             dialogue(self.pairs, self.generator.draw(table))
 
 
+class FullSeed(Seed):
+    """Memory is full during every other step. The steps between let the values grow."""
+
+    def run_step(self, pair, commands):
+        if pair.transaction or self.random.randrange(2):
+            pair.run(commands)
+            return
+        # An empty store is within any limit here.
+        self.pairs.aside.run([["SET", "ballast", "1"], ["CONFIG", "SET", "maxmemory", "1"]])
+        try:
+            refusal, = self.pairs.aside.run([["SET", "ballast", "2"]])
+            assert refusal.plain().startswith("-OOM"), refusal
+            pair.run([words for words in commands if is_comparable_when_full(words)])
+        finally:
+            self.pairs.aside.run([["CONFIG", "SET", "maxmemory", "0"]])
+
+
+class EvictingSeed(Seed):
+    """Only ours has a cache. It fills the memory before each step, so any growth evicts."""
+
+    def __init__(self, seed, pairs, cache):
+        super().__init__(seed, pairs)
+        self.cache = cache
+        assert cache.call("SELECT", CACHE) == "OK"
+        self.configure("maxmemory-databases", CACHE, "maxmemory-policy",
+                       POLICIES[seed % len(POLICIES)])
+
+    def configure(self, *words):
+        reply = self.cache.call("CONFIG", "SET", *words)
+        assert reply == "OK", reply
+
+    def run_step(self, pair, commands):
+        self.configure("maxmemory", 0)
+        assert self.cache.call("EVAL", FILL_CACHE, 0) is None
+        used = re.search(r"used_memory:(\d+)", self.cache.call("INFO", "memory"))[1]
+        self.configure("maxmemory", used)
+        pair.run(commands)
+
+    def compare_contents(self):
+        assert self.cache.call("FLUSHDB") == "OK"
+        super().compare_contents()
+
+
+class NewScriptsSeed(Seed):
+    """Another client sends ever new scripts, which must not displace the loaded ones."""
+
+    def clear(self):
+        super().clear()
+        self.pairs.aside.run([["SCRIPT", "LOAD", each] for each in SCRIPTS])
+
+    def run_step(self, pair, commands):
+        self.pairs.aside.run([["EVAL", f"return {self.random.getrandbits(40)}", "0"]
+                              for _ in range(NEW_SCRIPTS_PER_STEP)])
+        pair.run(commands)
+
+
 class Agreement(ServerTest):
     def test_random_commands_get_the_replies_of_redis(self):
         server, record, seeds = self.run_seeds(lambda seed, pairs, _: Seed(seed, pairs))
@@ -164,6 +235,22 @@ class Agreement(ServerTest):
             lambda seed, pairs, connect: NotifyingSeed(seed, pairs, Listener(connect(2), seen)))
         if seeds >= DEFAULT_SEEDS:
             self.assertEqual(EVENTS - seen, set(), "each event must occur once")
+
+    @mark(tier=SLOW)
+    def test_at_full_memory(self):
+        self.run_seeds(lambda seed, pairs, _: FullSeed(seed, pairs))
+
+    @mark(tier=SLOW)
+    def test_beside_a_cache_that_is_evicted(self):
+        server, _, seeds = self.run_seeds(
+            lambda seed, pairs, connect: EvictingSeed(seed, pairs, connect(2).clients[0]))
+        self.assertGreaterEqual(int(server.info("stats")["evicted_keys"]), seeds)
+
+    @mark(tier=SLOW)
+    def test_beside_ever_new_scripts(self):
+        server, *_ = self.run_seeds(lambda seed, pairs, _: NewScriptsSeed(seed, pairs))
+        self.assertLess(int(server.info("memory")["number_of_cached_scripts"]),
+                        STEPS * NEW_SCRIPTS_PER_STEP // 2, "most must have been dropped")
 
     def how_to_repeat(self, seed):
         case = self.id().removeprefix(f"{__name__}.")

@@ -7,6 +7,8 @@ import itertools
 
 from .differences import canonical, unordered
 
+UNSUBSCRIBED = (b"unsubscribe", b"punsubscribe", b"sunsubscribe")
+
 
 def iterate(pairs, words):
     """Runs SCAN or one of its kin to the end. Each server has its own cursors."""
@@ -67,7 +69,7 @@ def in_one_order(replies, leaves_all):
     names, rest = [], []
     for reply in replies:
         kind = reply.value[0].value if isinstance(reply.value, tuple) else None
-        if kind == b"pmessage" or (leaves_all and kind in (b"unsubscribe", b"punsubscribe")):
+        if kind == b"pmessage" or (leaves_all and kind in UNSUBSCRIBED):
             names.append(reply if kind == b"pmessage" else reply.value[1])
             rest.append((reply.kind, kind, reply.value[2:]))
         else:

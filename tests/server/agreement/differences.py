@@ -1,7 +1,7 @@
 """Each difference from Redis that is allowed has its line and its reason here, or in mirrors.py.
 
-Two more are beyond each seed. LMOVE and its kin work when memory is full. A FLUSHDB of over 1024
-keys may abort a transaction that watches a missing key.
+One more is beyond each seed: a FLUSHDB of over 1024 keys may abort a transaction that watches a
+missing key.
 """
 
 import contextlib
@@ -52,6 +52,16 @@ def is_comparable(words, version):
     if inner != words and inner[0].startswith(("BL", "BR", "BZ")):
         return False  # it refuses to run most of those that block in a script
     return not (inner[0] in ("ZRANK", "ZREVRANK") and len(inner) > 3)  # it has no WITHSCORE
+
+
+def is_comparable_when_full(words):
+    if words[0] == "XTRIM" and "~" in words:
+        return False  # its mirror needs memory
+    return not {unwrapped(words)[0], name_of(words)} & {
+        "LMOVE", "BLMOVE", "RPOPLPUSH", "BRPOPLPUSH",  # they work here, so that workers go on
+        "SCRIPT LOAD",  # scripts have a budget of their own here
+        "MULTI",  # Redis refuses to queue any command, even one that frees memory
+        "FLUSHALL", "FLUSHDB"}  # an empty Redis is still full, since it counts its own memory
 
 
 def name_of(words):

@@ -1,13 +1,13 @@
-// A queue of BullMQ. applications_test.py and disk_test.py of tests/server run this.
+// A queue of BullMQ. Several tests of tests/server run this.
 //
 // usage: node bullmq.mjs PACKAGES PORT
-// It answers each line of its input with JSON: `add COUNT`, `drain`, `work`, `workers` or
-// `completed`.
+// It answers each line of its input with JSON: `add COUNT`, `flow COUNT`, `drain`,
+// `work [CONCURRENCY]`, `workers`, `completed` or `failed`.
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
 const [packages, port] = process.argv.slice(2);
-const { Queue, Worker } = createRequire(`${packages}/`)("bullmq");
+const { FlowProducer, Queue, Worker } = createRequire(`${packages}/`)("bullmq");
 
 const NAME = "email-notifications";
 const BATCH = 1000;
@@ -23,17 +23,25 @@ const actions = {
     }
     return queue.count();
   },
+  async flow(count) {
+    const producer = new FlowProducer({ connection });
+    const job = { name: "mail", queueName: NAME };
+    await producer.add({ ...job, children: Array.from({ length: count }, () => job) });
+    await producer.close();
+    return queue.count();
+  },
   async drain() {
     await queue.drain();
     return queue.count();
   },
-  async work() {
-    worker = new Worker(NAME, async () => {}, { connection });
+  async work(concurrency) {
+    worker = new Worker(NAME, async () => {}, { connection, concurrency: concurrency || 1 });
     await worker.waitUntilReady();
     return true;
   },
   workers: () => queue.getWorkersCount(),
   completed: () => queue.getCompletedCount(),
+  failed: () => queue.getFailedCount(),
 };
 
 for await (const line of createInterface({ input: process.stdin })) {
