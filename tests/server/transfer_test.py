@@ -163,10 +163,42 @@ class Import(TransferTest):
                     r"key 'secret\x0a\x1b[0m' in database 0", "NOPERM", "database 17, with 1 key")
         self.assertEqual(self.restored().call("KEYS", "*"), ["app:x"])
 
+    def test_it_names_what_the_source_uses_and_raftlab_lacks(self):
+        old = self.redis()
+        pipeline(old.client(), [("SET", "x", 1), ("CLIENT", "ID"), ("SAVE",)])
+        old.call("GEOPOS")  # it is rejected, and so has no calls
+        for _ in range(2):  # the second one sees the commands of the first
+            done = run("import", url(old), self.file)
+            self.expect(done, 0)
+            self.assertNotIn("Not ", done.stderr)
+        pipeline(old.client(), [("GEOADD", "map", 1, 1, "a"), ("GEOADD", "map", 2, 2, "b"),
+                                ("CLIENT", "TRACKING", "ON"), ("ACL", "SETUSER", "shop"),
+                                ("CONFIG", "SET", "notify-keyspace-events", "xE"),
+                                ("CONFIG", "SET", "timeout", 300)])
+        self.expect(run("import", url(old), self.file), 0,
+                    "has run 'client tracking' (1 call) and 'geoadd' (2 calls).", "as 'shop'.",
+                    "notify-keyspace-events 'xE'", "timeout '300'", "--idle-timeout")
+
+    def test_the_names_of_the_source_stay_text_and_few(self):
+        old = self.redis()
+        pipeline(old.client(), [("ACL", "SETUSER", name) for name in ("\x1b[2J_{}", *range(104))])
+        relay = Relay(self, old, edit=lambda data: data.replace(b"J_{", b"J\n{"))
+        done = run("import", url(relay), self.file)
+        self.expect(done, 0, "[2J {}'", "and 5 more.")
+        self.assertNotIn("\x1b", done.stderr)
+
+    def test_it_says_what_the_source_does_not_tell(self):
+        old = self.redis("--rename-command", "CONFIG", "",
+                         "--user", "default", "on", "nopass", "~*", "+@all", "-acl")
+        relay = Relay(self, old, edit=lambda data: b"-ERR no\r\n" if b"cmdstat" in data else data)
+        self.expect(run("import", url(relay), self.file), 0, "Not checked", "INFO commandstats",
+                    "ACL USERS", "CONFIG GET")
+
     def test_it_refuses_a_server_that_would_evict_keys(self):
         old = self.redis("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru")
         old.call("SET", "a", 1)
-        self.expect(run("import", url(old), self.file), 2, "maxmemory-policy noeviction")
+        self.expect(run("import", url(old), self.file), 2, "maxmemory-policy noeviction",
+                    "Not copied: maxmemory-policy 'allkeys-lru'", "maxmemory-databases")
         self.expect_only(None)
         old.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
         self.expect(run("import", url(old), self.file), 0)

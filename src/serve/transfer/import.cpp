@@ -15,6 +15,7 @@
 #include "serve/admin/status_text.h"
 #include "serve/admin/unfinished_backup.h"
 #include "serve/transfer/database_reader.h"
+#include "serve/transfer/differences.h"
 #include "serve/transfer/failure.h"
 #include "serve/transfer/limits.h"
 #include "serve/transfer/sorted_items.h"
@@ -67,8 +68,7 @@ runtime::BackupPath placeOfBackup(const std::string& path) {
 
 // The replies to an import count towards the server's limit, so they could push keys out.
 void refuseServerThatEvicts(const RemoteInfo& info, const std::string& address) {
-  const std::string limit = info.field("maxmemory");
-  if (limit.empty() || limit == "0" || info.field("maxmemory_policy") == "noeviction") return;
+  if (!evictsKeys(info)) return;
   throw Failure(address +
                     " evicts keys when its memory is full, and the replies to an import take "
                     "memory. First run `CONFIG SET maxmemory-policy noeviction` there.",
@@ -121,6 +121,7 @@ class Import {
   void read(Remote& remote) {
     const RemoteInfo stats = remote.commandStats();
     const RemoteInfo info = infoOfReadyServer(remote);
+    noteDifferences(remote, info, stats, progress_);
     refuseServerThatEvicts(info, remote.address());
     progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
                                text::counted(info.keys(), "key"), remote.address()));

@@ -54,4 +54,7 @@ static_assert(keysPerScan * maxPipelinedValueBytes <= 2 * runBytes);
 static_assert(runsPerMerge >= 2, "A merge leaves fewer runs.");
 static_assert(maxPipelinedValueBytes < maxRequestBytes && maxRequestBytes < maxReplyBytes);
 
+// An import names this many of the source's unsupported commands, and of its users.
+constexpr std::size_t maxListedNames = 100;
+
 }  // namespace raft::serve::transfer
