@@ -87,6 +87,7 @@ dev   python3-django-redis module:django_redis     django-redis 5.2
 dev   ruby-activesupport  /usr/share/doc/ruby-activesupport Rails's Active Support 6.1
 dev   php-cli             php                      PHP 8
 dev   php-redis           /usr/share/doc/php-redis PHP's client for Redis
+dev   php-predis          /usr/share/php/Predis    a client that gives Sentinels no password
 dev   php-illuminate-queue /usr/share/php/Illuminate/Queue Laravel's queue
 dev   php-illuminate-redis /usr/share/php/Illuminate/Redis Laravel's connection to Redis
 dev   php-illuminate-events /usr/share/php/Illuminate/Events Laravel's events

@@ -46,7 +46,8 @@ struct ServerContext {
   std::string secondPassword = {};  // it works, too, during a change; empty: none
   // Each works as a password. If there is one, the RAFT commands other than STATUS need it.
   std::vector<std::string> adminPasswords = {};
-  bool scripts = true;  // whether EVAL and SCRIPT are allowed
+  bool scripts = true;        // whether EVAL and SCRIPT are allowed
+  bool admitsGuests = false;  // see isGuest() in commands/sentinel.h
   Limits limits = {};
   Fields configuration = {};  // for CONFIG GET
   std::function<std::vector<InfoSection>()> info = {};
@@ -159,7 +160,7 @@ class RespSession {
   void close() { isClosed_ = true; }
 
   // The state that command handlers use.
-  ServerContext& server() { return server_; }
+  ServerContext& server() const { return server_; }
   ClientInfo client;
   pubsub::Subscriber subscriber;
   std::optional<Transaction> transaction = {};

@@ -62,11 +62,13 @@ class Events(ServerTest):
         leader.kill()
 
 
-class Port(ServerTest):
+class PortTest(ServerTest):
+    password = None
+
     def with_port(self, *flags, peer=None):
         sentinel = Server(self, self.port(), [])
         member = self.member("--sentinel-listen", f"127.0.0.1:{sentinel.port}", *flags, peer=peer)
-        member.sentinel = sentinel
+        member.sentinel, member.password = sentinel, self.password
         return member.start()
 
     def three(self, *flags):
@@ -80,6 +82,8 @@ class Port(ServerTest):
                           for each in cluster), "open ports")
         return cluster
 
+
+class Port(PortTest):
     def test_it_is_only_a_sentinel(self):
         member = self.with_port(*PATIENT)
         sentinel = member.sentinel

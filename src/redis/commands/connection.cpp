@@ -3,6 +3,7 @@
 
 #include "redis/commands/client_name.h"
 #include "redis/commands/groups.h"
+#include "redis/commands/sentinel.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -107,7 +108,8 @@ std::string applyHelloOptions(RespSession& session, Args options) {
   if (!login.empty() && !authenticate(session, login[0], login[1])) {
     return std::string(wrongPassword);
   }
-  if (!session.client.isAuthenticated) {
+  // A guest gets no name, since queues count their workers by the names in CLIENT LIST.
+  if (!session.client.isAuthenticated && (name || !isGuest(session))) {
     return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
            "<proto> AUTH <user> <pass> option can be used to authenticate the client and select "
            "the RESP protocol version at the same time";

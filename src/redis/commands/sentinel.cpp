@@ -169,6 +169,27 @@ std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool is
   return args[2] == view.name ? std::nullopt : std::optional(noSuchMaster(view));
 }
 
+bool isGuest(const RespSession& session) {
+  return session.server().admitsGuests && session.subscriber.isAtSentinelPort &&
+         !session.client.isAuthenticated;
+}
+
+// All subscribers share budgets for names and for matching, so a guest chooses from a fixed list.
+// Clients ask for more events than a member publishes.
+bool isOpenToGuests(const CommandSpec& command, Args args) {
+  static constexpr auto events = std::to_array<std::string_view>(
+      {"+switch-master", "+sdown", "-sdown", "+odown", "-odown", "+reboot", "+sentinel", "+slave",
+       "+slave-reconf-done", "+replica-reconf-done"});
+  constexpr auto names = std::to_array<std::string_view>(
+      {"client|setinfo", "ping", "punsubscribe", "role", "sentinel|get-master-addr-by-name",
+       "sentinel|master", "sentinel|masters", "sentinel|replicas", "sentinel|sentinels",
+       "sentinel|slaves", "unsubscribe"});
+  const auto isEvent = [](std::string_view name) { return std::ranges::count(events, name) != 0; };
+  if (command.name == "subscribe") return std::ranges::all_of(args.subspan(1), isEvent);
+  if (command.name == "psubscribe") return args.size() == 2 && args[1] == "*";
+  return std::ranges::count(names, command.name) != 0;
+}
+
 // The port for clients must not have the section Sentinel: by it, Ray tells the two kinds apart.
 std::vector<InfoSection> sentinelInfo(RespSession& session) {
   const SentinelView view = viewFor(session);

@@ -11,6 +11,10 @@ namespace raft::redis {
 // of an unknown master.
 std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool isAtSentinelPort,
                                             const CommandSpec& command, Args args);
+// A guest is a client of the Sentinel port that has given no password, and needs none for discovery
+// and events (--sentinel-no-password).
+bool isGuest(const RespSession& session);
+bool isOpenToGuests(const CommandSpec& command, Args args);
 // The sections of INFO at the Sentinel port.
 std::vector<InfoSection> sentinelInfo(RespSession& session);
 

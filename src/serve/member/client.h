@@ -102,6 +102,8 @@ class ClientConnection {
 
   std::optional<redis::pubsub::Loss> loss() const { return session_.subscriber.loss(); }
   bool hasLoggedIn() const { return hasLoggedIn_; }
+  // Whether it has passed the handshake of TLS, and may stay without the password.
+  bool isGuest() const;
   // Whether it is the member's doing that the buffers do not empty, and not the client's.
   bool waitsForMember() const;
   bool hasMovedBytesWithin(Duration time) const { return Clock::now() - activeAt_ < time; }

@@ -107,9 +107,24 @@ void ClientPool::remove(std::uint64_t id) {
   updateListener();
 }
 
-void ClientPool::dropOldestStranger(std::string_view error) {
+void ClientPool::dropStranger(std::uint64_t id, std::string_view error) {
   ++shared_.dropped.strangers;
-  clients_.at(strangers_.extract(strangers_.begin()).key()).drop(error);
+  strangers_.erase(id);
+  clients_.at(id).drop(error);
+}
+
+void ClientPool::dropOldestStranger(std::string_view error) {
+  const std::uint64_t id = strangers_.begin()->first;
+  dropStranger(id, clients_.at(id).isGuest() ? tooManyClients : error);
+}
+
+void ClientPool::dropLateStrangers() {
+  while (true) {
+    const auto next = strangers_.upper_bound(lastLateId_);
+    if (next == strangers_.end() || (ticks_ - next->second) * tickInterval <= maxLoginTime) return;
+    lastLateId_ = next->first;
+    if (!clients_.at(lastLateId_).isGuest()) dropStranger(lastLateId_, loginIsLate);
+  }
 }
 
 bool ClientPool::hasOldestStrangerHad(Duration time) const {
@@ -125,7 +140,7 @@ void ClientPool::updateListener() {
 
 void ClientPool::tick() {
   ++ticks_;
-  while (hasOldestStrangerHad(maxLoginTime)) dropOldestStranger(loginIsLate);
+  dropLateStrangers();
   updateListener();
   dropSlowClients();
   noteMemoryLimit();

@@ -13,7 +13,8 @@ namespace raft::serve {
 // A stranger is a connection that has not yet passed the handshake of TLS and given the password.
 // Strangers take no client's place. If there are too many, the oldest makes room for a new one, but
 // only after its time to log in. Until then, new connections wait in the port's queue. So each has
-// its turn, however fast the others come back.
+// its turn, however fast the others come back. A guest of the Sentinel port is a stranger without a
+// deadline.
 class ClientPool {
  public:
   // It fills in those fields of `shared` by which clients reach the pool.
@@ -44,7 +45,9 @@ class ClientPool {
   void accept(Port port, runtime::Socket socket);
   void admit(std::uint64_t id);
   void remove(std::uint64_t id);
+  void dropStranger(std::uint64_t id, std::string_view error);
   void dropOldestStranger(std::string_view error);
+  void dropLateStrangers();
   bool isFull() const { return admitted_ + strangers_.size() >= maxClients_ + sparePlaces; }
   bool hasOldestStrangerHad(Duration time) const;
   void updateListener();
@@ -66,6 +69,7 @@ class ClientPool {
   BufferBudget budget_;
   std::map<std::uint64_t, ClientConnection> clients_;
   std::map<std::uint64_t, std::int64_t> strangers_;  // by id, the tick of the arrival
+  std::uint64_t lastLateId_ = 0;                     // the strangers up to it are guests
   // Random, so that CLIENT KILL with an id from another member or an earlier start hits nobody. An
   // id still fits a double.
   const std::uint64_t idOffset_ = shared_.random.below(1'000'000'000) * 1'000'000;

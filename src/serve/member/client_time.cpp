@@ -1,6 +1,7 @@
 // The times of a client's connection: that of its requests, and that of its silence.
 #include <utility>
 
+#include "redis/commands/sentinel.h"
 #include "serve/member/client.h"
 
 namespace raft::serve {
@@ -15,11 +16,15 @@ void ClientConnection::countRequest() {
   requestTime_ += time;
 }
 
+bool ClientConnection::isGuest() const {
+  return connection_->hasOpened() && redis::isGuest(session_);
+}
+
 void ClientConnection::checkForIdleness(std::chrono::seconds timeout) {
   const bool isExcused = session_.isWaiting() || session_.canProcessInput() ||
                          pressure_ == Pressure::InputHeld || session_.subscriber.count() != 0 ||
                          unsentBytes() != 0;
-  if (isExcused || isDropped() || !hasLoggedIn_) return;
+  if (isExcused || isDropped() || (!hasLoggedIn_ && !isGuest())) return;
   if (++idleSeconds_ > timeout.count()) drop({});
 }
 

@@ -122,6 +122,8 @@ std::vector<Flag> placeFlagsOf(ServeFlags& out) {
           sentinelNameFlag(all.sentinelName),
           listenFlag("sentinel-listen", all.sentinelListen,
                      "Listen address for Sentinel commands only"),
+          switchFlag("sentinel-no-password", all.sentinelNoPassword,
+                     "Allow discovery and events on that port without a password"),
           memberFlag("peer", member.address,
                      "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
           membersFlag("bootstrap", member.bootstrap,
@@ -229,6 +231,10 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   const Tls& tls = settings.tls;
   if (hasAnyFile(tls) && (tls.certificate.empty() || tls.key.empty())) {
     return notDone("TLS for clients needs both --tls-certificate and --tls-key");
+  }
+  if (settings.sentinelNoPassword && settings.sentinelListen.empty()) {
+    return notDone(
+        "--sentinel-no-password applies only to the Sentinel port: add --sentinel-listen");
   }
   const Result<> differ = checkPasswordsDiffer(settings.password, settings.adminPassword);
   if (!differ) return std::unexpected(differ.error());

@@ -44,6 +44,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
         sentinelEndpoints_(std::move(sentinelEndpoints)),
         tls_(std::move(tls)) {
     shared_.service.scripts = settings_.scripts;
+    shared_.service.admitsGuests = settings_.sentinelNoPassword;
     shared_.service.limits = settings_.limits;
     shared_.service.configuration = configParameters(settings_);
     shared_.service.info = [this] { return info(); };

@@ -39,6 +39,7 @@ struct ServerSettings {
   AdvertisedAddresses advertised = {};
   std::string sentinelName = "raftlab";
   std::string sentinelListen = {};          // a port that is only a Sentinel; empty: none
+  bool sentinelNoPassword = false;          // for discovery and events at that port
   std::vector<std::string> httpHosts = {};  // further names under which the page answers
 
   std::chrono::seconds idleSeconds() const {
