@@ -41,6 +41,12 @@ void trimHeap() {
 
 }  // namespace
 
+void useOneArena() {
+#ifdef __GLIBC__
+  std::ignore = ::mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe)
+#endif
+}
+
 void HeapTrimmer::onLoaded(Time now) {
   watch();
   trimAt_ = now;

@@ -13,6 +13,10 @@
 
 namespace raft::runtime {
 
+// Lets all threads reuse each other's freed memory. Trimming cannot replace that: it comes too late
+// for a fast load, and one old key keeps its whole page. Call it before the first thread starts.
+void useOneArena();
+
 // Only the member's loop calls it.
 class HeapTrimmer {
  public:

@@ -5,6 +5,7 @@
 
 #include "node/service_settings.h"
 #include "runtime/certificates.h"
+#include "runtime/heap_trimmer.h"
 #include "runtime/member.h"
 
 namespace raft::runtime {
@@ -21,6 +22,8 @@ class LoopService {
   // Returns about the time that a command would get now. Call it only on the loop.
   using GetTime = std::function<Duration()>;
 
+  // A service has its process to itself, so it may change the settings of malloc.
+  LoopService() { useOneArena(); }
   virtual ~LoopService() = default;
   // Runs within Member::open(), before the folder is touched. The service may later call the member
   // from its handlers.

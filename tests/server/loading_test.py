@@ -62,6 +62,7 @@ class LongStart(WatchedTest):
 
 class Memory(ServerTest):
     DATA = 64 * MIB
+    FLAGS = (*PATIENT, "--election-timeout", "100ms", "--snapshot-after", "1MiB")
 
     def setUp(self):
         if re.search(rb"__[at]san_init", PROGRAM.read_bytes()):
@@ -77,28 +78,45 @@ class Memory(ServerTest):
             for part in range(self.DATA // size // 64):
                 self.assertIsNone(client.call("EVAL", script, 0, size, part))
 
-    def resident(self, member):
+    def resident(self, member, field="VmRSS"):
         status = pathlib.Path(f"/proc/{member.run.child.pid}/status").read_text("utf-8")
-        return 1024 * int(re.search(r"VmRSS:\s*(\d+)", status)[1])
+        return 1024 * int(re.search(field + r":\s*(\d+)", status)[1])
 
-    def test_the_leaders_snapshot_takes_the_place_of_the_old_state(self):
-        cluster = self.cluster(*PATIENT, "--election-timeout", "100ms", "--snapshot-after", "1MiB")
-        self.fill(cluster.leader())
-        late, other = cluster.followers()
-        self.assertEqual(late.call("DBSIZE"), 2048)
-        before = self.resident(late)
+    def make_load_a_snapshot(self, cluster, late):
         late.run.child.send_signal(signal.SIGSTOP)
         self.addCleanup(late.run.child.send_signal, signal.SIGCONT)
         rest = [each for each in cluster if each is not late]
         link = "raft_member" + str(cluster.index(late) + 1)
         until(lambda: all("connected=0" in each.info()[link] for each in rest), "the silence")
         # More than the others keep of their logs, which is a quarter of --snapshot-after.
-        self.assertEqual(other.call("SET", "x", "x" * 500_000), "OK")
-        self.assertEqual(other.call("SET", "x", 1), "OK")
+        self.assertEqual(rest[0].call("SET", "x", "x" * 500_000), "OK")
+        self.assertEqual(rest[0].call("SET", "x", 1), "OK")
         for each in rest:
             each.call("GET", "x")
             self.assertIsInstance(each.call("RAFT", "SNAPSHOT"), int)
         late.run.child.send_signal(signal.SIGCONT)
         until(lambda: late.call("GET", "x") == "1", "the follower")
         self.assertRegex(late.run.log.read_text("utf-8"), "Loaded the leader")
+
+    def test_the_leaders_snapshot_takes_the_place_of_the_old_state(self):
+        cluster = self.cluster(*self.FLAGS)
+        self.fill(cluster.leader())
+        late = cluster.followers()[0]
+        self.assertEqual(late.call("DBSIZE"), 2048)
+        before = self.resident(late)
+        self.make_load_a_snapshot(cluster, late)
         until(lambda: self.resident(late) < before + self.DATA // 2, "the old state's memory")
+
+    def test_neither_the_load_nor_later_writes_cause_a_peak(self):
+        def write(member, size):  # in an order that empties no page of memory early
+            script = ("local value = string.rep('x', ARGV[1]) "
+                      "for i = ARGV[2], 60000, 30 do redis.call('SET', i, value) end")
+            for part in range(30):
+                self.assertIsNone(member.call("EVAL", script, 0, size, part))
+        cluster = self.cluster(*self.FLAGS)
+        late = cluster.followers()[0]
+        write(late, 700)
+        usual = self.resident(late)
+        self.make_load_a_snapshot(cluster, late)
+        write(late, 680)
+        self.assertLess(self.resident(late, "VmHWM") / usual, 1.4)
