@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "torment/cache_client.h"
 #include "torment/large_command.h"
 #include "torment/nemesis.h"
 
@@ -56,9 +57,12 @@ bool Nemesis::slowLinks(ActiveFault& active) {
 
 bool Nemesis::sendLargeCommand(ActiveFault& active) {
   LargeCommand command(testbed_, run_, largeCommands_++, active.victims[0]);
-  announce(active, fmt::format("{} gets {}", active.victimNames, command.description()));
-  const bool hasResult = command.perform();
-  command.cleanUp();
+  bool hasResult = false;
+  withoutCacheLimit(testbed_, run_, [&] {
+    announce(active, fmt::format("{} gets {}", active.victimNames, command.description()));
+    hasResult = command.perform();
+    command.cleanUp();
+  });
   return hasResult;
 }
 

@@ -8,6 +8,7 @@
 
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
+#include "torment/cache_client.h"
 #include "torment/clients.h"
 #include "torment/election_watch.h"
 #include "torment/messaging/message_clients.h"
@@ -24,9 +25,9 @@ std::optional<MemberNumbers> awaitService(const Testbed& testbed, RunState& run)
   if (!run.await("the new cluster takes a write", write)) return std::nullopt;
   std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed, run);
   if (!numbers) return std::nullopt;
-  // All members are this program, so they soon raise the store's version to one with lists.
-  const auto hasLists = [&] { return callServer(testbed, 0, {"LLEN", "none"}).has_value(); };
-  if (!run.await("the new cluster has lists", hasLists)) return std::nullopt;
+  // All members are this program, so they soon raise the store's version to one with eviction.
+  const auto evicts = [&] { return enableEviction(testbed); };
+  if (!run.await("the new cluster has eviction", evicts)) return std::nullopt;
   std::vector<std::string> members;
   for (const auto& [server, number] : *numbers) {
     members.push_back(letterOf(server) + " is member " + number);
@@ -53,17 +54,18 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   ElectionJudge judge;
   Nemesis nemesis(testbed, run, stats, judge, std::move(*numbers));
   const MessagingEnvironment messaging = {testbed, run, stats, plan.folder};
-  LockTally locks;
-  QueueTally queues;
-  std::uint64_t messages = 0;
+  Summary& summary = record.summary;
   Duration end = {};
   run.begin(plan.time);
   {
     std::vector<std::jthread> clients = startClients(plan.seed, testbed, run, objects, stats);
     const std::jthread progress([&] { reportProgress(run, stats, objects, plan.time); });
-    const std::jthread locker([&] { locks = runLockClient(plan.seed, testbed, run, judge); });
-    const std::jthread workers([&] { queues = runQueueClients(plan.seed, messaging); });
-    const std::jthread listeners([&] { messages = runMessageClients(plan.seed, messaging); });
+    const std::jthread locker(
+        [&] { summary.locks = runLockClient(plan.seed, testbed, run, judge); });
+    const std::jthread workers([&] { summary.queues = runQueueClients(plan.seed, messaging); });
+    const std::jthread listeners(
+        [&] { summary.messages = runMessageClients(plan.seed, messaging); });
+    const std::jthread cacher([&] { summary.cache = runCacheClient(plan.seed, messaging); });
     const std::jthread calm(
         [&](const std::stop_token& stop) { watchForCalm(stop, testbed, run, judge); });
     const std::jthread overload([&](const std::stop_token& stop) {
@@ -78,19 +80,17 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   const auto contents = awaitEqualContents(testbed, run);
   objects.finish(contents ? &*contents : nullptr);
 
-  record.summary = {.faults = nemesis.counts(),
-                    .operations = stats.outcomes(),
-                    .answered = stats.answered(),
-                    .hasEnoughOperations = hasEnoughOperations(stats) &&
-                                           std::min(queues.delivered, messages) >= enoughOperations,
-                    .longestOutage = stats.longestOutage(),
-                    .objects = objects.objectsChecked(),
-                    .members = testbed.members().size(),
-                    .keys = contents ? contents->size() : 0,
-                    .elections = judge.tally(testbed.elections(), end),
-                    .locks = locks,
-                    .queues = queues,
-                    .messages = messages};
+  summary.faults = nemesis.counts();
+  summary.operations = stats.outcomes();
+  summary.answered = stats.answered();
+  summary.hasEnoughOperations =
+      hasEnoughOperations(stats) &&
+      std::min(summary.queues.delivered, summary.messages) >= enoughOperations;
+  summary.longestOutage = stats.longestOutage();
+  summary.objects = objects.objectsChecked();
+  summary.members = testbed.members().size();
+  summary.keys = contents ? contents->size() : 0;
+  summary.elections = judge.tally(testbed.elections(), end);
   record.commandToCheck = objects.commandToCheck();
   record.chart.faults = nemesis.marks();
   stats.moveTo(record.chart);

@@ -110,7 +110,10 @@ std::vector<std::string> notesOf(const Summary& summary) {
       fmt::format("Consumers got {} from {}, and {} went with the lost replies of plain pops.",
                   text::counted(summary.queues.delivered, "job"),
                   text::counted(summary.queues.queues, "queue"), summary.queues.lostWithReplies),
-      fmt::format("Subscribers got {}.", text::counted(summary.messages, "message"))};
+      fmt::format("Subscribers got {}.", text::counted(summary.messages, "message")),
+      fmt::format("The cache had {}, and lost {} to eviction.",
+                  text::counted(summary.cache.hits, "hit"),
+                  text::counted(summary.cache.evicted, "key"))};
   if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {
     notes.push_back("Without effect in this time: " + text::andList(namesOf(missed)) + ".");
   }
@@ -153,7 +156,8 @@ serve::Json jsonOf(const Summary& summary) {
           {"jobs",
            {{"delivered", summary.queues.delivered},
             {"lostWithReplies", summary.queues.lostWithReplies}}},
-          {"messages", summary.messages}};
+          {"messages", summary.messages},
+          {"cache", {{"hits", summary.cache.hits}, {"evicted", summary.cache.evicted}}}};
 }
 
 }  // namespace raft::torment

@@ -7,6 +7,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "torment/cache_client.h"
 #include "torment/client_stats.h"
 #include "torment/election_judge.h"
 #include "torment/lock_client.h"
@@ -33,6 +34,7 @@ struct Summary {
   LockTally locks = {};
   QueueTally queues = {};
   std::uint64_t messages = 0;  // that subscribers have received
+  CacheTally cache = {};
   std::optional<std::string> failure = {};
   std::optional<std::string> inconclusiveReason = {};
   bool isInterrupted = false;

@@ -80,6 +80,7 @@ class HalfAMinute(TormentTest):
         self.assertRegex(output, r"\d locks? ended on time")
         self.assertRegex(output, r"Consumers got [1-9][\d,]* jobs")
         self.assertRegex(output, r"Subscribers got [1-9][\d,]* messages")
+        self.assertRegex(output, r"The cache had [1-9][\d,]* hits")
         self.assertEqual(list(self.out.iterdir()), [])
         self.has_judged_a_mix |= sum(effective != "0" for _, effective in rows) > 1
         return {kind for kind, effective in rows if effective == "0"}
@@ -107,6 +108,12 @@ class HalfAMinute(TormentTest):
     def test_it_finds_nothing_on_disks_and_links_that_stay_slow(self):
         self.passes("--time", "60s", "--sync-time", "100ms", "--round-trip", "60ms")
         self.assertIn("--sync-time 100ms --round-trip 60ms", self.output())
+
+    def test_locks_and_jobs_survive_the_eviction_of_a_cache(self):
+        def evicts():
+            self.passes("--faults", "kill,transfer", "--time", "8s")
+            return re.search(r"lost [1-9][\d,]* keys to eviction.*Passed", self.output(), re.S)
+        until(evicts, "eviction")
 
     def test_reads_stay_available_while_all_disks_are_full(self):
         def takes_effect():
@@ -175,6 +182,18 @@ class Ends(TormentTest):
         self.assertRegex(self.output(), r"Failed\. In queue:\d, .*foreign.*nobody pushed")
         kept, = self.out.glob("*/queue.txt")
         self.assertIn("foreign", kept.read_text("utf-8"))
+
+    def test_a_wrong_value_in_the_cache_is_a_failure(self):
+        def overwrite(intruder):
+            intruder.call("SELECT", 1)
+            intruder.call("SET", intruder.call("RANDOMKEY") or "none", "ten bytes!", "XX")
+        self.intrude_until_the_verdict(overwrite)
+        self.assertRegex(self.output(), r"Failed\. .*the cache's key c\w+ .*ten bytes!")
+
+    def test_eviction_beyond_the_cache_is_a_failure(self):
+        self.intrude_until_the_verdict(
+            lambda intruder: intruder.call("CONFIG", "SET", "maxmemory-databases", "0,1"))
+        self.assertRegex(self.output(), r"Failed\. (The history of|In queue|A lock of)")
 
     def test_a_time_that_is_ahead_is_a_failure(self):
         child = self.start("--time", "1h", "--faults", "clock,delay")
