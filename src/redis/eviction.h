@@ -1,4 +1,4 @@
-// The memory limit in force, and eviction. All decisions follow from the state and the entry's seed.
+// The memory limit in force, and eviction. Decisions follow from the state and the entry's seed.
 //
 // Keys are evicted between commands, and never within a script or a transaction. So no undo has to
 // bring one back, and a command that fails at a limit evicts nothing.

@@ -26,9 +26,9 @@ class Store {
   std::string apply(const Context& context, std::string_view request);
 
   // Answers a read-only request without a log entry. Returns nothing if the request must go
-  // through the log after all: it has watches, a pop finds a key, or a reply depends on the time or on a key that has
-  // expired by `clock`. Only entries expire keys, so an expired key never reappears, whatever the
-  // clocks do. `version` is the one in force.
+  // through the log after all: it has watches, a pop finds a key, or a reply depends on the time
+  // or on a key that has expired by `clock`. Only entries expire keys, so an expired key never
+  // reappears, whatever the clocks do. `version` is the one in force.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed,
                                   MachineVersion version) const;
   // Whether read() may take long. Another thread may then call it on a copy of the store.

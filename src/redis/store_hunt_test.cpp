@@ -31,6 +31,9 @@ struct Seen {
   std::map<std::string_view, std::uint64_t> types = {};  // of the values that a snapshot brought
   std::uint64_t largeValues = 0;                         // of these, with more than one leaf
   std::uint64_t otherDatabases = 0;
+  std::uint64_t fullScriptPools = 0;
+  std::uint64_t evictions = 0;  // on any server
+  Observer observer = {.onEvicted = [this] { ++evictions; }};
 };
 
 // Its commands are text: Redis's, between semicolons. WATCH KEY begins a transaction, as if the
@@ -38,7 +41,8 @@ struct Seen {
 class SimulatedStore : public Store {
  public:
   // With `hasOwnChance`, a mistake is planted: seeds come from a stream that no snapshot holds.
-  SimulatedStore(Seen& seen, bool hasOwnChance) : seen_(&seen), hasOwnChance_(hasOwnChance) {}
+  SimulatedStore(Seen& seen, bool hasOwnChance)
+      : Store(&seen.observer), seen_(&seen), hasOwnChance_(hasOwnChance) {}
 
   std::string apply(Context context, std::string_view text) {
     if (hasOwnChance_) context.seed = chance_.next();
@@ -52,6 +56,7 @@ class SimulatedStore : public Store {
   bool load(SnapshotSource& source) {
     isLoaded_ = Store::load(source) && source.left() == 0;
     seen_->snapshots += data().keyCount() > 0 && data().scripts.size() > 0;
+    seen_->fullScriptPools += data().scripts.size() >= maxEvaluatedScripts;
     for (const Keyspace& keys : data().databasesInUse()) {
       seen_->otherDatabases += &keys != &data().database(0) && keys.size() > 0;
       keys.scan(0, UINT64_MAX, [&](const Item& item) {
@@ -63,10 +68,12 @@ class SimulatedStore : public Store {
   }
   // The store's own digest does not depend on the order of a list.
   std::uint64_t digest() const {
-    return xxh3(keyspace_support::savedBytes(*this), hashWith(Store::digest(), data().bytes()));
+    Frozen frozen = freeze();
+    frozen.data.scripts = {};  // saving them takes long, and their digest is complete
+    return xxh3(keyspace_support::savedBytes(frozen), hashWith(Store::digest(), data().bytes()));
   }
 
-  std::uint64_t memoryBytes = 1500;
+  std::uint64_t memoryBytes = 600;
 
  private:
   std::string requestOf(std::string_view text) const {
@@ -148,11 +155,26 @@ constexpr auto patternsOfAllTypes = std::to_array<std::string_view>({
     "EVAL return(redis.call('lpush',KEYS[1],cmsgpack.pack(redis.call('spop',KEYS[2])))) 2 l? s?",
 });
 
-// Returns the text for one character of a pattern. An @ becomes 140 numbers.
+constexpr auto patternsOfFullMemory = std::to_array<std::string_view>({
+    "CONFIG SET maxmemory-databases ?,? maxmemory-policy allkeys-lru",
+    "CONFIG SET maxmemory-databases ?,? maxmemory-policy volatile-random maxmemory #0",
+    "CONFIG SET maxmemory-databases ? maxmemory-policy volatile-ttl maxmemory default",
+    "SELECT ?;MSET ## # ## # ## #;SET ## # PX ##;KEYS *",
+    "SELECT ?;RPUSH l? @;PEXPIRE l? ##;MOVE l? ?",
+    "EVAL return(redis.call('set',##,1)) 0;SCRIPT LOAD return(#)",
+    "!",
+});
+
+// Returns the text for one character of a pattern. An @ becomes 140 numbers, and a ! 200 scripts.
 std::string expand(char c, Random& chance) {
   if (c == '%') return 'k' + std::to_string(1 + chance.below(12));
   if (c == '#') return std::to_string(1 + chance.below(200));
   if (c == '?') return std::to_string(chance.below(4));
+  if (c == '!') {
+    std::string calls = "PING";
+    for (int i = 0; i < 200; ++i) calls += ";EVAL --" + std::to_string(chance.below(2000)) + " 0";
+    return calls;
+  }
   if (c != '@') return {c};
   std::string numbers = expand('#', chance);
   for (int i = 1; i < 140; ++i) numbers += ' ' + expand('#', chance);
@@ -207,6 +229,16 @@ TEST(StoreHunt, FindsNothingInAnyType) {
   }
   EXPECT_EQ(seen.types.size(), 6U) << testing::PrintToString(seen.types);
   EXPECT_GT(std::min({seen.largeValues, seen.otherDatabases, seen.refusals}), 0U);
+}
+
+TEST(StoreHunt, FindsNothingAtFullMemoryWithEvictionAndNewScripts) {
+  Seen seen;
+  const StoreRules rules({seen, false}, patternsOfFullMemory);
+  const hunt::Tally tally = hunt::hunt({.first = 1, .last = 4 + scaled(2), .rules = &rules});
+  for (const hunt::FindingClass& found : tally.findings) {
+    ADD_FAILURE() << "seed " << found.seed << ": " << found.finding.sentence;
+  }
+  EXPECT_GT(std::min({seen.evictions, seen.fullScriptPools, seen.refusals}), 0U);
 }
 
 TEST(StoreHunt, FindsRepliesThatDependOnASnapshot) {

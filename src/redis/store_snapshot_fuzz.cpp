@@ -33,7 +33,7 @@ XREADGROUP GROUP g c COUNT 2 STREAMS x >
 XDEL x 1-1
 SCRIPT LOAD return
 COPY z z DB 1
-CONFIG SET redelivery yes
+CONFIG SET redelivery yes maxmemory 4000 maxmemory-databases 1 maxmemory-policy allkeys-lru
 )";
 
 constexpr std::string_view useEachType = R"(
@@ -67,6 +67,7 @@ XTRIM x MAXLEN 1
 XGROUP DELCONSUMER x g e
 XGROUP DESTROY x other
 OBJECT ENCODING z
+EVAL return 0
 SWAPDB 0 1
 ZREMRANGEBYRANK z 0 1
 )";

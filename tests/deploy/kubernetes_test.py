@@ -129,7 +129,7 @@ class Chart(ControlPlaneTest):
 
     def upgrade(self):
         self.section("Rolling upgrade")
-        until(lambda: self.status()["version"] == 3, "version 3")
+        until(lambda: self.status()["version"] == 4, "version 4")
 
     def scale(self):
         before = self.pods()

@@ -90,7 +90,7 @@ class SmallBuffers(Guards):
 
     def setUp(self):
         super().setUp()
-        self.server = self.single("--max-reply", "8MiB", *PATIENT)
+        self.server = self.single("--max-request", "8MiB", "--max-reply", "8MiB", *PATIENT)
         self.value = "v" * (7 * MIB)
         self.assertEqual(self.server.call("SET", "big", self.value), "OK")
 

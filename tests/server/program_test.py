@@ -84,7 +84,7 @@ class Mistakes(Program):
         self.assertRegex(self.ends(self.launch("--version"), 0), r"^raftlab-server \d+\.\d+\.\d+\n")
         self.assertIn("  cluster ", self.ends(self.launch(), 0))
         page = self.ends(self.launch("serve", "--help"), 0)
-        self.assertRegex(page, r"--max-request SIZE .*\(default: 8MiB\)")
+        self.assertRegex(page, r"--max-request SIZE .*\(default: 15MiB\)")
         self.assertEqual(self.ends(self.launch("help", "serve"), 0), page)
 
 

@@ -109,41 +109,41 @@ class Versions(WatchedTest, RescueTest):
         free.start()
         held.start("--max-version", 1)
         self.assertEqual(free.call("SET", "x", 1), "OK")
-        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 3,
-                          'raftlab_member_known_version{member="2"}': 3,
+        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 4,
+                          'raftlab_member_known_version{member="2"}': 4,
                           'raftlab_member_allowed_version{member="2"}': 1,
-                          'raftlab_member_allowed_version{member="1"}': 3})
+                          'raftlab_member_allowed_version{member="1"}': 4})
         self.assertRegex(free.call("SETBIT", "bits", 1, 1), "^-ERR .*[Mm]ember 2 ")
         self.assertRegex(admin(free, "status").stdout,
-                         r" 3, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
+                         r" 4, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
         self.assertRegex(json.loads(get(free, "/page.json")[1])["whyNotRaised"], "[Mm]ember 2 ")
         status, info = status_of(free), free.info()
-        self.assertEqual((status["version"], status["knownVersion"]), (1, 3))
+        self.assertEqual((status["version"], status["knownVersion"]), (1, 4))
         self.assertEqual([(each["knownVersion"], each["allowedVersion"])
-                          for each in status["members"]], [(3, 3), (3, 1)])
-        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "3"))
-        self.assertIn("known_version=3,allowed_version=1", info["raft_member2"])
+                          for each in status["members"]], [(4, 4), (4, 1)])
+        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "4"))
+        self.assertIn("known_version=4,allowed_version=1", info["raft_member2"])
 
         held.stop()
         self.assertEqual(inspected(held.data)[1]["version"], 1)
         held.start()
         for member in (free, held):
-            self.shows(member, {"raftlab_version_in_force": 3})
+            self.shows(member, {"raftlab_version_in_force": 4})
         self.assertEqual((free.call("SETBIT", "bits", 1, 1), held.call("GETBIT", "bits", 1)),
                          (0, 1))
         held.stop()
-        self.expect(run("inspect", held.data), 0, "Version: 3")
+        self.expect(run("inspect", held.data), 0, "Version: 4")
         self.assertEqual(held.start("--max-version", 1).call("GETBIT", "bits", 1), 1)
 
     def test_the_first_command_of_a_new_cluster_may_be_of_version_2(self):
         self.assertEqual(self.member(*PATIENT).start().call("SETBIT", "bits", 1, 1), 0)
 
     def test_a_restore_and_a_recovery_keep_the_version(self):
-        for version in (1, 2, 3):
+        for version in (1, 2, 3, 4):
             member = self.single("--max-version", version, *PATIENT)
             script = "return redis.pcall('SETBIT', 'bits', 1, 1)"
             member.call("EVAL", script, 0)
-            bits = {1: None, 2: "@", 3: "@"}[version]
+            bits = None if version == 1 else "@"
             file = self.backup_of(member, f"backup-{version}")
             self.assertEqual(inspected(file)[1]["version"], version)
             member.kill()

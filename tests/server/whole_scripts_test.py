@@ -40,9 +40,9 @@ end
 return found"""
 # Redis completes no script with these.
 NEVER_COMPLETE = {"asking", "cluster", "readonly", "readwrite", "coroutine.yield", "table.setn"}
-# These fail only here, and leave half a script: Redis's private handler, the labels of two
-# libraries, and a call that is an error in Lua itself.
-EXCUSED = re.compile(r"__redis__err__handler|(cjson|cmsgpack)\._[A-Z]|^pcall\(\)")
+# These fail only here, and leave half a script: the labels of two libraries, and a call that is
+# an error in Lua itself.
+EXCUSED = re.compile(r"(cjson|cmsgpack)\._[A-Z]|^pcall\(\)")
 
 
 def outcome(client, call):

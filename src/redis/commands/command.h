@@ -227,8 +227,8 @@ ResolvedCommand resolve(Args args, MachineVersion version);
 // Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
 // while isOverMemoryLimit().
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw = false);
-// Runs a resolved command that has a stateless or read handler, or is a CommandSpec::Pop. A pop that
-// finds a key lets the request go through the log.
+// Runs a resolved command that has a stateless or read handler, or is a CommandSpec::Pop. A pop
+// that finds a key lets the request go through the log.
 void execute(const CommandSpec& command, const ReadCall& call);
 // Whether the command is a CommandSpec::Pop whose keys are missing.
 bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys);

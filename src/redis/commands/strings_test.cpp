@@ -91,7 +91,8 @@ TEST_F(DataCommands, AReadHoldsUntilItsFirstKeyExpires) {
                            "DBSIZE", "GETRANGE b 0 0", "EXPIRETIME b", "KEYS *", "SCAN 0"}) {
     EXPECT_EQ(validUntil(read), 1'000'020) << read;
   }
-  EXPECT_EQ(validUntil("TTL b"), 0);
+  EXPECT_EQ(validUntil("TTL b"), 1'000'020);
+  EXPECT_EQ(validUntil("PTTL b"), 1'000'001);
   EXPECT_EQ(validUntil("DEL a b;RANDOMKEY"), 1'000'030);
 }
 

@@ -63,8 +63,9 @@ Result resultOf(const lua::Script& script, RequestState request,
 
 // Pushes all other scripts out of the cache of this version.
 void evictAll(MachineVersion version) {
-  for (std::uint64_t i = 0; i < lua::maxCompiledScripts; ++i) {
-    const Text text = keep("");
+  std::vector<Text> texts(lua::maxCompiledScripts);
+  for (Text& text : texts) {
+    text = keep("");
     resultOf({.source = *text, .keptText = text}, {.version = version});
   }
 }
@@ -99,6 +100,9 @@ void expectSameResults(MachineVersion version) {
                                 : resultOf({.source = *text, .arguments = arguments}, request);
     ASSERT_EQ(result.reply, expected.reply) << round << '\n' << *text;
     ASSERT_EQ(result.price, expected.price) << round << '\n' << *text;
+    lua::Script unknown = kept;
+    unknown.keptText = nullptr;
+    ASSERT_EQ(result, resultOf(unknown, request)) << round << '\n' << *text;
     finished += result.reply.starts_with('*') ? 1 : 0;
   }
   EXPECT_GT(finished, 75);
@@ -107,6 +111,7 @@ void expectSameResults(MachineVersion version) {
 
 TEST(CompiledScripts, ColdWarmAndEvictedGiveTheSameUnderVersion1) { expectSameResults(1); }
 TEST(CompiledScripts, ColdWarmAndEvictedGiveTheSameUnderVersion2) { expectSameResults(2); }
+TEST(CompiledScripts, ColdWarmAndEvictedGiveTheSameUnderVersion4) { expectSameResults(4); }
 
 TEST(CompiledScripts, ALimitMayStrikeAnywhere) {
   const Text text =
@@ -130,6 +135,9 @@ TEST(CompiledScripts, AScriptCompilesOnceUntilTheCacheIsFull) {
     return resultOf({.source = source, .keptText = text}, {.version = latestVersion}).reply;
   };
   EXPECT_EQ(run("return 1"), ":1\r\n");
+  for (std::uint64_t i = 0; i < lua::maxCompiledScripts; ++i) {
+    resultOf({.keptText = keep("")}, {.version = latestVersion});  // the store has dropped these
+  }
   EXPECT_EQ(run("return 2"), ":1\r\n");
   evictAll(latestVersion);
   EXPECT_EQ(run("return 3"), ":3\r\n");
@@ -158,6 +166,19 @@ TEST_F(CompilingPrice, IsNotPaidAgainFromVersion2OnWhileAllScriptsFitTheCache) {
   EXPECT_EQ(lastOfTwenty(), ":1");
   eval("-- one too many");
   EXPECT_TRUE(lastOfTwenty().contains("--script-instructions"));
+  context.version = 4;
+  EXPECT_EQ(lastOfTwenty(), ":1");
+}
+
+TEST_F(CompilingPrice, IsPaidByARequestWhoseOwnScriptsDoNotFitTheCache) {
+  const std::string comment(lua::maxCompiledTextBytes / 2, '-');
+  const std::string one = say({"SCRIPT", "LOAD", comment + "1"}).substr(4);
+  const std::string two = say({"SCRIPT", "LOAD", comment + "2"}).substr(4);
+  header = {.limits = {.scriptInstructions = 5'000'000}, .isTransaction = true};
+  std::vector<eval_support::Words> calls(4, {"EVALSHA", one, "0"});
+  EXPECT_EQ(send(calls).back(), "$-1");
+  calls[1][1] = two;
+  EXPECT_TRUE(send(calls).back().contains("--script-instructions"));
 }
 
 }  // namespace

@@ -82,10 +82,12 @@ TEST_F(Scripts, TheLibraryRedis) {
   refuses("redis.call('get', {})", "must be strings or integers");
   refuses("redis.call('get')", "Wrong number of args");
   refuses("redis.call('none')", "Unknown Redis command");
-  for (const std::string words :
-       {"'multi'", "'eval', 'return 1', 0", "'script', 'flush'", "'info'"}) {
+  for (const std::string words : {"'multi'", "'eval', 'return 1', 0", "'script', 'flush'"}) {
     refuses("redis.call(" + words + ")", "not allowed from script");
   }
+  refuses("redis.call('info')", "does not support");
+  EXPECT_EQ(eval("return {redis.acl_check_cmd('get', 'k'), redis.acl_check_cmd('sort')}"),
+            "*2 :1 $-1");
 }
 
 TEST_F(Scripts, TheUsualLibrariesWork) {
@@ -128,7 +130,8 @@ TEST_F(Scripts, TheCacheKeepsWhatCompiles) {
   EXPECT_EQ(store.data().bytes(), 0U);
 }
 
-TEST_F(Scripts, BeyondTheMemoryLimitScriptsReadAndDeleteAndAreNotKept) {
+TEST_F(Scripts, BeyondTheMemoryLimitScriptsOfVersion3ReadAndDeleteAndAreNotKept) {
+  context.version = 3;
   header.limits.memoryBytes = 200;
   say({"SCRIPT", "LOAD", "return 1"});
   EXPECT_TRUE(say({"SET", "k", "v"}).starts_with("-OOM"));
@@ -139,6 +142,44 @@ TEST_F(Scripts, BeyondTheMemoryLimitScriptsReadAndDeleteAndAreNotKept) {
   EXPECT_EQ(eval("#!lua flags=allow-oom\nreturn redis.call('set', 'k', 1)"), "+OK");
   EXPECT_EQ(eval("redis.call('del', 'k') return redis.call('set', 'k', 2)"), "+OK");
   EXPECT_EQ(store.data().scripts.size(), 1U);
+}
+
+TEST_F(Scripts, TheCacheIsIndependentOfTheMemoryLimit) {
+  header.limits.memoryBytes = 1;
+  say({"SCRIPT", "LOAD", "return 2"});
+  EXPECT_EQ(say({"SET", "k", "v"}), "+OK");
+  refuses("redis.call('set', 'k', 1)", "-OOM");
+  EXPECT_EQ(eval("return 1"), ":1");
+  EXPECT_EQ(say({"EVALSHA", shaOfReturnOne, "0"}), ":1");
+  EXPECT_EQ(say({"SCRIPT", "LOAD", "return 3"}), "$40 " + sha1Hex("return 3"));
+}
+
+TEST_F(Scripts, NewScriptsOfEvalDisplaceOnlyTheirKindByLastUse) {
+  context.version = 3;
+  eval("--old");
+  context.version = 4;
+  say({"SCRIPT", "LOAD", "--loaded"});
+  for (const char* script : {"--loaded", "--called", "--idle"}) eval(script);
+  say({"EVALSHA", sha1Hex("--called"), "0"});
+  header.isTransaction = true;
+  eval("--queued");
+  header = {};
+  for (int i = 0; i < 700; ++i) eval(i % 400 == 0 ? "--busy" : "return " + std::to_string(i));
+  for (const char* script : {"--old", "--loaded", "--called", "--queued", "--busy", "return 200"}) {
+    EXPECT_EQ(say({"SCRIPT", "EXISTS", sha1Hex(script)}), "*1 :1") << script;
+  }
+  EXPECT_EQ(say({"SCRIPT", "EXISTS", sha1Hex("--idle"), sha1Hex("return 199")}), "*2 :0 :0");
+  EXPECT_EQ(store.data().scripts.size(), 4 + maxEvaluatedScripts);
+}
+
+TEST(ScriptCache, APoolHasABudgetOfBytes) {
+  ScriptCache cache;
+  for (const char letter : {'a', 'b', 'c'}) {
+    const std::string text(maxScriptPoolBytes / 3, letter);
+    cache.use(sha1Hex(text), text, ScriptCache::Pool::Loaded);
+    EXPECT_NE(cache.find(sha1Hex(text)), nullptr);
+  }
+  EXPECT_EQ(cache.size(), 2U);
 }
 
 TEST(ScriptCache, ItsSnapshotHasAFixedFormat) {

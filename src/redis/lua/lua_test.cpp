@@ -217,12 +217,13 @@ TEST_F(Lua, WhatCrashesAPlainLuaIsAnError) {
 }
 
 TEST_F(Lua, TheSandboxIsClosedAndReadOnly) {
-  for (const std::string name :
-       {"load", "loadstring", "loadfile", "dofile", "require", "os", "io", "debug", "print",
-        "collectgarbage", "gcinfo", "newproxy", "getfenv", "setfenv"}) {
+  for (const std::string name : {"loadfile", "dofile", "require", "os", "io", "debug", "print"}) {
     refuses("return " + name, "nonexistent global variable '" + name + "'");
   }
-  EXPECT_EQ(eval("return not (string.dump or ('').dump or cjson.new)"), ":1");
+  for (const std::string name : {"load", "loadstring", "collectgarbage", "gcinfo", "newproxy",
+                                 "getfenv", "setfenv", "string.dump", "('').dump", "cjson.new"}) {
+    refuses("return " + name + "()", "does not support");
+  }
   for (const char* script :
        {"redis = 1", "_G.x = 1", "string.rep = nil", "rawset(_G, 'x', 1)", "setmetatable(_G, nil)",
         "getmetatable('').__index = nil", "table.insert(math, 1)",
@@ -265,7 +266,8 @@ TEST_F(Lua, NoCallOfTheLibrariesLeavesATrace) {
     for _, member in pairs(library) do
       for _, first in ipairs(values) do
         for _, second in ipairs(values) do
-          pcall(member, first, second, second)
+          local endsScript = member == string.dump or member == cjson.new
+          if not endsScript then pcall(member, first, second, second) end
           calls = calls + 1
         end
       end

@@ -41,8 +41,9 @@ constexpr auto unsupportedCommands = std::to_array<std::string_view>({"acl help"
                                                                       "wait",
                                                                       "waitaof"});
 
-constexpr auto unsupportedGlobals = std::to_array<std::string_view>(
-    {"collectgarbage", "gcinfo", "getfenv", "load", "loadstring", "newproxy", "setfenv"});
+constexpr auto unsupportedGlobals =
+    std::to_array<std::string_view>({"__redis__err__handler", "collectgarbage", "gcinfo", "getfenv",
+                                     "load", "loadstring", "newproxy", "setfenv"});
 
 void stopAt(Sandbox& sandbox, std::string_view name) {
   sandbox.call.request.noteUnsupported(name);

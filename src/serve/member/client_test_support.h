@@ -84,7 +84,7 @@ struct FakeMember final : runtime::Member {
 struct Clients : testing::Test {
   Clients() {
     member.machine.version = redis::latestVersion;
-    shared.service.limits.replyBytes = shared.service.limits.requestBytes;
+    shared.service.limits = {.requestBytes = 8U << 20, .replyBytes = 8U << 20};
   }
 
   // Its id is its number, from 1 on.

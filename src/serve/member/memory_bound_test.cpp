@@ -45,6 +45,24 @@ TEST_F(MemoryBound, TheLowestLimitOfVersion2Counts) {
   EXPECT_THAT(warning(), HasSubstr("allows 1024 MiB"));
 }
 
+TEST_F(MemoryBound, TheClustersLimitRisesOnlyAsFarAsEachCgroupAllows) {
+  Status status;
+  const auto addMember = [&](ServerId id) {
+    const MemberDetails details = {.metadata = toMetadata({}, memoryCeiling(settings, root))};
+    status.members.push_back({.id = id, .details = std::make_shared<MemberDetails>(details)});
+  };
+  addMember(1);
+  EXPECT_EQ(whyTooMuchMemory(status, 1, 0), "");
+  write("proc/self/cgroup", "0::/");
+  write("sys/fs/cgroup/memory.max", "4563402752");
+  addMember(2);
+  constexpr std::uint64_t gib = 1U << 30;
+  EXPECT_EQ(whyTooMuchMemory(status, 1, gib), "");
+  EXPECT_THAT(whyTooMuchMemory(status, 1, gib + 1), HasSubstr("member 2 has room for 1073741824"));
+  EXPECT_NE(whyTooMuchMemory(status, 1, 0), "");
+  EXPECT_EQ(whyTooMuchMemory(status, 0, 2 * gib), "");
+}
+
 TEST_F(MemoryBound, AContainerOfVersion1HasItsGroupAtTheMountPoint) {
   settings.limits.memoryBytes = 0;
   write("proc/self/cgroup", "5:cpu,cpuacct:/\n4:memory:/docker/7\n0::/");

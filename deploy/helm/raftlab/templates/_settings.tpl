@@ -9,7 +9,11 @@ what comes on top. A unit of 64 gives the server's defaults.
   {{- fail (printf "memory: %s leaves no room for data. Give at least 768Mi." $memory) }}
 {{- end }}
 {{- $unit := min 64 (div $mib 64) }}
-{{- $sizes := dict "max-request" 8 "max-reply" $unit "snapshot-after" $unit
+{{- $reply := $unit }}
+{{- with get (.Values.settings | default dict) "max-reply" }}
+  {{- $reply = include "raftlab.mib" . }}
+{{- end }}
+{{- $sizes := dict "max-request" (max 8 (min 15 $reply)) "max-reply" $unit "snapshot-after" $unit
     "script-memory" (mul 4 $unit) }}
 {{- range $key, $_ := $sizes }}
   {{- with get ($.Values.settings | default dict) $key }}

@@ -1,0 +1,227 @@
+// The cluster's memory limit, and eviction.
+#include "redis/eviction.h"
+
+#include <gmock/gmock.h>
+
+#include "redis/keyspace/keyspace_test_support.h"
+#include "redis/lua/eval_test_support.h"
+#include "redis/session_test_support.h"
+#include "redis/waiting/blocking_command.h"
+
+namespace raft::redis::eviction_test {
+namespace {
+
+using keyspace_support::loadBytes;
+using keyspace_support::partsOf;
+using keyspace_support::savedBytes;
+using std::to_string;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::StartsWith;
+
+class Eviction : public eval_support::ScriptTest {
+ protected:
+  void SetUp() override { store = Store(&observer); }
+
+  std::string in(DatabaseIndex database, const std::string& command) {
+    header.database = database;
+    ++context.seed;
+    return say(partsOf(command));
+  }
+  void configure(const std::string& pairs) { ASSERT_EQ(in(0, "CONFIG SET " + pairs), "+OK"); }
+  void evictBy(const std::string& policy) {
+    configure("maxmemory 20000 maxmemory-databases 1,2 maxmemory-policy " + policy);
+  }
+  // Each key takes about 100 bytes.
+  void fill(DatabaseIndex database, int first, int count, const std::string& options = "") {
+    for (int i = first; i < first + count; ++i) {
+      ASSERT_EQ(in(database, "SET " + to_string(i) + " v" + options), "+OK");
+    }
+  }
+  int countLeft(DatabaseIndex database, int first, int count) const {
+    int left = 0;
+    for (int i = first; i < first + count; ++i) {
+      left += store.data().database(database).find(to_string(i)) != nullptr ? 1 : 0;
+    }
+    return left;
+  }
+  std::uint64_t used() const { return store.data().countedBytes(latestVersion); }
+
+  std::vector<std::string> messages;
+  int expired = 0;
+  int evicted = 0;
+  Observer observer = {.onPublish =
+                           [this](std::string_view channel, std::string_view key) {
+                             messages.push_back(std::string(channel) + " " + std::string(key));
+                           },
+                       .onExpired = [this] { ++expired; },
+                       .onEvicted = [this] { ++evicted; }};
+};
+
+TEST_F(Eviction, TheClustersLimitOverridesTheFlagUntilItIsTakenBack) {
+  header.limits.memoryBytes = 1;
+  fill(0, 0, 1);
+  EXPECT_THAT(send({{"INCR", "n"}, {"CONFIG", "SET", "maxmemory", "1MB"}, {"INCR", "n"}}),
+              ElementsAre(StartsWith("-OOM"), "+OK", ":1"));
+  configure("maxmemory 0");
+  EXPECT_EQ(in(0, "INCR n"), ":2");
+  configure("maxmemory default");
+  EXPECT_THAT(in(0, "INCR n"), StartsWith("-OOM"));
+}
+
+TEST_F(Eviction, AnInvalidSettingChangesNothing) {
+  for (const std::string pair :
+       {"maxmemory -1", "maxmemory 1.5gb", "maxmemory 1025gb", "maxmemory ''", "maxmemory mb",
+        "maxmemory-policy lru", "maxmemory-policy allkeys-lru", "maxmemory-databases 16"}) {
+    EXPECT_THAT(in(0, "CONFIG SET redelivery yes " + pair), StartsWith("-ERR CONFIG SET failed"));
+  }
+  context.version = 3;
+  EXPECT_THAT(in(0, "CONFIG SET maxmemory 1"), HasSubstr("are notify-keyspace-events and"));
+  EXPECT_EQ(store.data().settings, ClusterSettings());
+}
+
+TEST_F(Eviction, EachPolicyKeepsTheLimitAndAllOtherDatabases) {
+  fill(0, 0, 50, " EX 1");
+  for (const EvictionPolicy& policy : std::span(evictionPolicies).subspan(1)) {
+    evictBy(std::string(policy.name));
+    fill(1, 0, 300, " EX 100");
+    fill(2, 0, 300, " EX 100");
+    EXPECT_LE(20'000 - used(), 100U) << policy.name;
+    EXPECT_EQ(countLeft(0, 0, 50), 50) << policy.name;
+  }
+}
+
+TEST_F(Eviction, JobsDisplaceTheCacheAndThenGetAnError) {
+  evictBy("allkeys-lru");
+  fill(1, 0, 300);
+  EXPECT_EQ(in(0, "RPUSH jobs " + std::string(20'000, 'j')), ":1");
+  EXPECT_EQ(evicted, 300);
+  EXPECT_THAT(in(0, "RPUSH jobs j"), StartsWith("-OOM"));
+  EXPECT_THAT(in(1, "SET k v"), StartsWith("-OOM"));
+}
+
+TEST_F(Eviction, OldWritesGoFirst) {
+  evictBy("allkeys-lru");
+  fill(1, 0, 300);
+  EXPECT_LT(countLeft(1, 0, 100), 30);
+  EXPECT_GT(countLeft(1, 200, 100), 95);
+}
+
+TEST_F(Eviction, AVolatilePolicySparesKeysWithoutADeadline) {
+  evictBy("volatile-ttl");
+  fill(1, 0, 50);
+  fill(1, 50, 50, " EX 900");
+  fill(1, 100, 300, " EX 100");
+  EXPECT_EQ(countLeft(1, 0, 100), 100);
+}
+
+TEST_F(Eviction, ALoweredLimitIsReachedInStepsAndHoldsNoWriteBack) {
+  fill(1, 0, 2000);
+  evictBy("allkeys-random");
+  EXPECT_EQ(evicted, maxExtraEvictionsPerCommand);
+  const std::uint64_t before = used();
+  EXPECT_EQ(in(0, "SETRANGE lock 9999 x"), ":10000");
+  EXPECT_LT(used(), before);
+  send({});
+  EXPECT_TRUE(needsEviction(store.data(), {}));
+  send({});
+  EXPECT_LE(20'000 - used(), 100U);
+}
+
+TEST_F(Eviction, AScriptKeepsItsKeysUntilItEndsAndWatchersSeeThemGo) {
+  evictBy("allkeys-lru");
+  configure("notify-keyspace-events Ee");
+  fill(1, 7, 1);
+  const Watch watch = {"7", store.data().database(1).revision(), true, 1};
+  EXPECT_EQ(eval("redis.call('setrange', 7, 30000, 'x') return redis.call('append', 7, 'y')"),
+            ":30002");
+  EXPECT_THAT(messages, ElementsAre("__keyevent@1__:evicted 7"));
+  header = {.isTransaction = true, .watches = {watch}};
+  EXPECT_EQ(say({"PING"}), "*-1");
+}
+
+TEST_F(Eviction, ExpiredKeysGoBeforeLiveOnesAndEachCountsOnce) {
+  fill(0, 0, 3000, " EX 1");
+  fill(1, 0, 100);
+  context.time += std::chrono::seconds(2);
+  eval("redis.call('set', 999, 1) redis.call('sadd', 998, 1)");
+  refuses("redis.call('set', 997, 1) redis.call('info')", nothingHasChanged);
+  evictBy("allkeys-lru");
+  while (store.data().nextDeadline() != never) send({});
+  EXPECT_EQ(expired, 3000);
+  EXPECT_EQ(evicted, 0);
+}
+
+TEST_F(Eviction, AnUndeliveredJobGoesBackAboveTheClustersLimit) {
+  fill(0, 0, 1);
+  configure("maxmemory 1");
+  std::string pop = beginRequest({});
+  appendCommand(pop, partsOf("BLPOP jobs 0"));
+  store.apply(context, BlockingCommand(pop).requestsToPutBack(inResp({"jobs", "job"})).at(0));
+  EXPECT_EQ(in(0, "LPOP jobs"), "$3 job");
+}
+
+TEST_F(Eviction, AMembersOwnRequestEvictsNothing) {
+  configure("maxmemory-databases 1 maxmemory-policy allkeys-lru");
+  fill(1, 0, 10);
+  header.limits.memoryBytes = 1;
+  EXPECT_EQ(say({"", "release", Receipt().bytes()}), ":0");
+  EXPECT_EQ(evicted, 0);
+}
+
+// Each step is a quarter of a second.
+TEST_F(Eviction, AnHourOfNewKeysAndScriptsLeavesEachCountBounded) {
+  evictBy("allkeys-lru");
+  for (int step = 1; step <= 4 * 3600; ++step) {
+    context.time += std::chrono::milliseconds(250);
+    context.seed = static_cast<std::uint64_t>(step);
+    const std::string name = to_string(step);
+    const std::string reused = "return(redis.call('hset'," + name + ",'f',1))";
+    ASSERT_THAT(send({{"SET", name, "lock", "EX", "5"},
+                      {"SELECT", "1"},
+                      {"EVAL", reused, "0"},
+                      {"EVALSHA", sha1Hex(reused), "0"},
+                      {"EVAL", "--" + name, "0"},
+                      {"SCRIPT", "LOAD", "return " + name}}),
+                ElementsAre("+OK", "+OK", ":1", StartsWith(":"), "$-1", StartsWith("$40")));
+    ASSERT_LE(used(), 20'000U);
+  }
+  const Dataset& data = store.data();
+  EXPECT_EQ(data.scripts.size(), maxEvaluatedScripts + (2 * maxScriptsPerPool));
+  EXPECT_EQ(data.database(0).items(true).size(), 21U);
+  EXPECT_LT(data.keyCount(), 200U);
+  EXPECT_GT(data.freeGarbage(20'000), 0U) << "The garbage is less than the data.";
+  const std::string snapshot = savedBytes(store);
+  EXPECT_LT(snapshot.size(),
+            savedBytes(data.scripts).size() + 20'000 + (tombstoneBuckets * 2 * 24));
+  Store loaded;
+  ASSERT_TRUE(loadBytes(loaded, snapshot));
+  EXPECT_EQ(loaded.digest(), store.digest());
+}
+
+TEST(SettingsOfMemory, NeedTheAdminTheirVersionAndRoomAtEachMember) {
+  InProcessServer member = {.version = 3};
+  member.service.adminPasswords = {"admin"};
+  member.service.whyTooMuchMemory = [](std::uint64_t bytes) {
+    return bytes > 1024 ? "no room" : "";
+  };
+  RespSession session(member.service, 1, "127.0.0.1:1");
+  const auto set = [&](const std::string& pairs) {
+    return member.talk(session, "CONFIG SET redelivery yes " + pairs + "\n");
+  };
+  for (const char* pair : {"MaxMemory 1", "maxmemory-policy noeviction", "maxmemory-databases 1"}) {
+    EXPECT_THAT(set(pair), StartsWith("-NOPERM"));
+  }
+  EXPECT_EQ(set(""), "+OK\r\n");
+  member.talk(session, "AUTH admin\n");
+  EXPECT_THAT(set("maxmemory 1kb"), HasSubstr("needs version 4"));
+  member.version = 4;
+  EXPECT_THAT(set("maxmemory 2k"), HasSubstr("no room"));
+  EXPECT_EQ(set("maxmemory 1kb maxmemory-databases '15, 1'"), "+OK\r\n");
+  EXPECT_EQ(member.talk(session, "CONFIG GET maxmemory*\n"),
+            inResp({"maxmemory", "1024", "maxmemory-policy", "noeviction", "maxmemory-databases",
+                    "1,15"}));
+}
+
+}  // namespace
+}  // namespace raft::redis::eviction_test
