@@ -42,12 +42,14 @@ std::uint64_t evictableBytes(const Dataset& data) {
 bool needsEviction(const Dataset& data, const Limits& limits) {
   if (!data.settings.memory.evicts()) return false;
   const std::uint64_t limit = memoryLimitOf(data, limits);
-  return limit != 0 && data.bytes() - data.scripts.bytes() > limit && evictableBytes(data) != 0;
+  return limit != 0 && data.countedBytes(firstEvictingVersion) > limit && evictableBytes(data) != 0;
 }
 
 void Evictor::admit() {
   std::uint64_t& limit = request_.limits.memoryBytes;
   limit = memoryLimitOf(data_, ownLimits_);
+  bytesBefore_ = UINT64_MAX;
+  if (!data_.settings.memory.evicts()) return;
   bytesBefore_ = data_.countedBytes(request_.version);
   if (needsEviction(data_, ownLimits_) && bytesBefore_ - evictableBytes(data_) <= limit) {
     limit = bytesBefore_;
@@ -55,8 +57,12 @@ void Evictor::admit() {
 }
 
 void Evictor::evict(std::uint64_t extraKeys) {
-  while (needsEviction(data_, ownLimits_)) {
-    if (data_.countedBytes(request_.version) <= bytesBefore_ && extraKeys-- == 0) return;
+  for (std::uint64_t count = 0; needsEviction(data_, ownLimits_); ++count) {
+    const std::uint64_t bytes = data_.countedBytes(request_.version);
+    if (bytes <= bytesBefore_ && extraKeys-- == 0) return;
+    const std::uint64_t excess = bytes - memoryLimitOf(data_, ownLimits_);
+    const bool mayWait = excess <= memoryOverdraftFactor * ownLimits_.requestBytes;
+    if (mayWait && count >= maxEvictionsPerCommand) return;
     freeOneKey();
     request_.work += workPerEviction;
   }

@@ -26,7 +26,8 @@ class Evictor {
   // Call it before a command or a transaction. It sets the request's memory limit. An excess that
   // eviction will remove holds no command back.
   void admit();
-  // Evicts for what was added since admit(), and up to `extraKeys` for an older excess.
+  // Evicts for what was added since admit(), and up to `extraKeys` for an older excess. It may
+  // leave the rest of a large write to later requests.
   void evict(std::uint64_t extraKeys);
 
  private:

@@ -128,6 +128,18 @@ TEST_F(Eviction, ALoweredLimitIsReachedInStepsAndHoldsNoWriteBack) {
   EXPECT_LE(20'000 - used(), 100U);
 }
 
+TEST_F(Eviction, ALargeWriteLeavesTheRestToLaterRequestsWithinTheOverdraft) {
+  evictBy("allkeys-lru");
+  configure("maxmemory 4m");
+  eval("redis.call('select', 1) for i = 1, 39000 do redis.call('set', i, 1) end");
+  EXPECT_EQ(in(0, "SETRANGE a 999999 x"), ":1000000");
+  EXPECT_EQ(evicted, maxEvictionsPerCommand);
+  const std::uint64_t before = used();
+  header.limits.requestBytes = 1000;
+  EXPECT_EQ(in(0, "COPY a b"), ":1");
+  EXPECT_LE(used(), before);
+}
+
 TEST_F(Eviction, AScriptKeepsItsKeysUntilItEndsAndWatchersSeeThemGo) {
   evictBy("allkeys-lru");
   configure("notify-keyspace-events Ee");

@@ -111,8 +111,9 @@ constexpr std::uint64_t maxKeysFreedAtSameTime = 16;
 // Eviction takes the best of so many keys, as in Redis by default.
 constexpr int evictionSamples = 5;
 constexpr std::uint64_t workPerEviction = evictionSamples * workPerLookup;
-// A command evicts as much as it has added. An older excess, as after the limit was lowered, goes
-// in steps of so many keys.
+// A command evicts as much as it has added. Within the overdraft, it stops after so many keys.
+constexpr std::uint64_t maxEvictionsPerCommand = 8192;
+// An older excess, as after the limit was lowered, goes in steps of so many keys.
 constexpr std::uint64_t maxExtraEvictionsPerCommand = 16;
 constexpr std::uint64_t maxEvictionsPerEmptyRequest = 1024;
 

@@ -5,7 +5,18 @@
 namespace raft::redis {
 namespace {
 
-std::string causeOf(PassedLimit limit, const Limits& limits, std::string_view unsupported) {
+const char* requestAdvice(MachineVersion version) {
+  return version.value >= 4 ? "or raise --max-request if it is below 15MiB."
+                            : "or raise --max-request.";
+}
+
+const char* memoryAdvice(MachineVersion version) {
+  return version.value >= 4 ? "or override --max-memory with CONFIG SET maxmemory."
+                            : "or raise --max-memory.";
+}
+
+std::string causeOf(PassedLimit limit, const Limits& limits, MachineVersion version,
+                    std::string_view unsupported) {
   using std::to_string;
   switch (limit) {
     case PassedLimit::Instructions:
@@ -28,22 +39,24 @@ std::string causeOf(PassedLimit limit, const Limits& limits, std::string_view un
              to_string(lua::maxUnpackDepth) + ", limits without a flag: flatten it.";
     case PassedLimit::Request:
       return "a string or a command would have more than " + to_string(limits.requestBytes) +
-             " bytes: use smaller values, or raise --max-request.";
+             " bytes: use smaller values, " + requestAdvice(version);
     case PassedLimit::Reply:
       return "the reply would have more than " + to_string(limits.replyBytes) +
              " bytes: ask for less, or raise --max-reply.";
     case PassedLimit::Memory:
       return "the data would grow far beyond " + to_string(limits.memoryBytes) +
-             " bytes: delete keys, or raise --max-memory.";
+             " bytes: delete keys, " + memoryAdvice(version);
     case PassedLimit::GroupNames:
       return "XREADGROUP names too many streams for so long a group and consumer, a limit without "
              "a flag: read fewer at once, or use shorter names.";
     case PassedLimit::Unsupported:
       return "the script calls '" + std::string(unsupported) +
              "', which this server does not support in scripts: remove that call.";
+    case PassedLimit::ScriptCache:
+      return "NOSCRIPT No matching script, and the cache has dropped some: use EVAL.";
     case PassedLimit::Transaction:
       return "its commands have more than " + to_string(limits.requestBytes) +
-             " bytes: split it, or raise --max-request.";
+             " bytes: split it, " + requestAdvice(version);
     case PassedLimit::Subscriptions:
       return "the connection or the member would have too many subscriptions, a limit without a "
              "flag: use a pattern, or another connection.";
@@ -55,11 +68,11 @@ std::string causeOf(PassedLimit limit, const Limits& limits, std::string_view un
 }  // namespace
 
 std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction,
-                           std::string_view unsupported) {
+                           MachineVersion version, std::string_view unsupported) {
   std::string text = isTransaction ? "EXECABORT Transaction discarded because of: " : "";
   if (limit == PassedLimit::Memory) text += "OOM ";
   if (text.empty()) text = "ERR ";
-  return text.append(causeOf(limit, limits, unsupported)).append(nothingHasChanged);
+  return text.append(causeOf(limit, limits, version, unsupported)).append(nothingHasChanged);
 }
 
 }  // namespace raft::redis

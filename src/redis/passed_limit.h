@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "redis/limits.h"
+#include "redis/versions.h"
 
 namespace raft::redis {
 
@@ -21,6 +22,7 @@ enum class PassedLimit : std::uint8_t {
   Memory,       // after a start that Redis would have allowed
   GroupNames,   // of XREADGROUP
   Unsupported,  // a script calls what only Redis has
+  ScriptCache,  // a transaction calls a script that may have been dropped
   // A session refuses a transaction at these two, before it sends it.
   Transaction,
   Subscriptions,
@@ -32,6 +34,7 @@ constexpr std::string_view nothingHasChanged = " Nothing has changed.";
 // The error reply, which names the limit and its flag. These words are stored data.
 // `unsupported` is the name of the command or function for PassedLimit::Unsupported.
 std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTransaction,
+                           MachineVersion version = latestVersion,
                            std::string_view unsupported = {});
 
 }  // namespace raft::redis

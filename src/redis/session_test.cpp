@@ -189,7 +189,8 @@ TEST_F(Sessions, RefuseATransactionBeyondTheLimitAsAWhole) {
   member.service.limits.requestBytes = 200;
   const std::string replies = talk("multi\r\nincr a\r\nincr a\r\nincr a\r\nexec\r\nget a\r\n");
   EXPECT_THAT(replies, HasSubstr("at most 200 bytes (--max-request)\r\n-EXECABORT"));
-  EXPECT_THAT(replies, EndsWith("--max-request. Nothing has changed.\r\n$-1\r\n"));
+  EXPECT_THAT(replies,
+              EndsWith("--max-request if it is below 15MiB. Nothing has changed.\r\n$-1\r\n"));
   EXPECT_EQ(member.service.statistics.limitErrors, 1U);
 }
 

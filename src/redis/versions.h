@@ -21,6 +21,7 @@ namespace raft::redis {
 
 // The highest version that this program knows.
 constexpr MachineVersion latestVersion = 4;
+constexpr MachineVersion firstEvictingVersion = 4;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }

@@ -166,7 +166,7 @@ class Info(Operators):
         member = self.single("--max-memory", "1MiB", *PATIENT)
         member.call("SET", "a", "x" * 2_000_000)
         self.assertRegex(member.call("SET", "b", 1), "^-OOM")
-        until(lambda: "raise --max-memory" in member.run.log.read_text("utf-8"), "the log's line")
+        until(lambda: "SET maxmemory. Further" in member.run.log.read_text("utf-8"), "the line")
         memory = member.info("memory")
         self.assertEqual((memory["used_memory_human"], memory["maxmemory_human"]),
                          ("1.91M", "1.00M"))

@@ -92,7 +92,7 @@ std::string_view setPolicy(ClusterSettings& settings, std::string_view value) {
          "noeviction";
 }
 
-std::string getEvictedDatabases(const ClusterSettings& settings) {
+std::string getEvictableDatabases(const ClusterSettings& settings) {
   std::string list;
   for (std::size_t index = 0; index < databaseCount; ++index) {
     if (settings.memory.lists(index)) list += (list.empty() ? "" : ",") + std::to_string(index);
@@ -100,7 +100,7 @@ std::string getEvictedDatabases(const ClusterSettings& settings) {
   return list;
 }
 
-std::string_view setEvictedDatabases(ClusterSettings& settings, std::string_view value) {
+std::string_view setEvictableDatabases(ClusterSettings& settings, std::string_view value) {
   settings.memory.databases = 0;
   while (!value.empty()) {
     const std::string_view word = value.substr(0, value.find_first_of(", "));
@@ -116,9 +116,10 @@ std::string_view setEvictedDatabases(ClusterSettings& settings, std::string_view
 constexpr auto clusterParameters = std::to_array<ClusterParameter>({
     {"notify-keyspace-events", getKeyspaceEvents, setKeyspaceEvents},
     {"redelivery", getRedelivery, setRedelivery},
-    {"maxmemory", getMaxMemory, setMaxMemory, 4, true},
-    {"maxmemory-policy", getPolicy, setPolicy, 4, true},
-    {"maxmemory-databases", getEvictedDatabases, setEvictedDatabases, 4, true},
+    {"maxmemory", getMaxMemory, setMaxMemory, firstEvictingVersion, true},
+    {"maxmemory-policy", getPolicy, setPolicy, firstEvictingVersion, true},
+    {"maxmemory-databases", getEvictableDatabases, setEvictableDatabases, firstEvictingVersion,
+     true},
 });
 
 void configGet(RespSession& session, Args args, Reply& reply) {
@@ -155,7 +156,7 @@ const ClusterParameter* findParameter(std::string_view name, MachineVersion vers
 // It begins with Redis's words, which some clients match.
 Rejection unknownParameter(std::string_view name, MachineVersion version) {
   const char* ofMemory =
-      version.value >= 4 ? "maxmemory, maxmemory-policy, maxmemory-databases, " : "";
+      version >= firstEvictingVersion ? "maxmemory, maxmemory-policy, maxmemory-databases, " : "";
   return {.code = RejectionCode::RefusedSetting,
           .reason = "Unknown option or number of arguments for CONFIG SET - '" +
                     std::string(name.substr(0, maxQuotedBytes)) +

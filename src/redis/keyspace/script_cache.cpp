@@ -52,6 +52,7 @@ namespace {
 
 constexpr std::uint64_t ranksPerPool = std::uint64_t{1} << 56;
 constexpr std::uint64_t hasRanksBit = std::uint64_t{1} << 63;
+constexpr std::uint64_t hasDroppedBit = std::uint64_t{1} << 62;
 
 std::uint64_t firstRankOf(ScriptCache::Pool pool) {
   return std::to_underlying(pool) * ranksPerPool;
@@ -143,7 +144,9 @@ void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool) 
   if (stays && node->rank == rank) return;
   insert(node != nullptr ? remove(sha) : std::make_shared<Script>(Script{sha, std::string(text)}),
          rank);
-  if (!stays) trim(pool);
+  if (stays) return;
+  trim(pool);
+  if (pool != Pool::Loaded) trim(Pool::Loaded);
 }
 
 // An earlier version may have left millions of scripts, so one call drops a bounded number.
@@ -155,6 +158,7 @@ void ScriptCache::trim(Pool pool) {
   for (std::uint64_t dropped = 0; dropped < most; ++dropped) {
     if (count - dropped <= most && bytes <= maxScriptPoolBytes) return;
     remove(std::string(byRank_.at(first).key()));
+    hasDropped_ = true;
   }
 }
 
@@ -167,7 +171,8 @@ void ScriptCache::save(SnapshotSink& sink) const {
     }
   }
   std::ranges::sort(nodes, [](auto* a, auto* b) { return a->script->sha < b->script->sha; });
-  saveScriptNumber(sink, nodes.size() | (clock_ != 0 ? hasRanksBit : 0));
+  saveScriptNumber(
+      sink, nodes.size() | (clock_ != 0 ? hasRanksBit : 0) | (hasDropped_ ? hasDroppedBit : 0));
   if (clock_ != 0) saveScriptNumber(sink, clock_);
   for (const Node* node : nodes) {
     if (clock_ != 0) saveScriptNumber(sink, node->rank);
@@ -181,7 +186,8 @@ bool ScriptCache::load(SnapshotSource& source) {
   const std::optional<std::uint64_t> head = loadScriptNumber(source);
   if (!head) return false;
   const bool hasRanks = (*head & hasRanksBit) != 0;
-  const std::uint64_t count = *head & ~hasRanksBit;
+  const std::uint64_t count = *head & ~(hasRanksBit | hasDroppedBit);
+  hasDropped_ = (*head & hasDroppedBit) != 0;
   if (hasRanks) clock_ = loadScriptNumber(source).value_or(0);
   if (hasRanks && (clock_ == 0 || clock_ > ranksPerPool / 2)) return false;
   for (std::uint64_t i = 0; i < count; ++i) {

@@ -36,11 +36,14 @@ class ScriptCache {
   std::uint64_t size() const { return byRank_.size(); }
   // The memory usage, by a formula that is the same on all members.
   std::uint64_t bytes() const { return poolBytes_[0] + poolBytes_[1] + poolBytes_[2]; }
-  std::uint64_t digest() const { return digest_ + clock_; }
+  std::uint64_t digest() const { return digest_ + (2 * clock_) + (hasDropped_ ? 1 : 0); }
+  // Whether a missing script may be one that the cache has had.
+  bool hasDropped() const { return hasDropped_; }
 
   // A stored format: the number of scripts, then the length and the text of each, in the order of
   // their SHA-1. Numbers have eight bytes, and are little-endian. After a use(), the first number
-  // has its top bit set, the clock follows it, and each length follows the script's rank.
+  // has its top bit set, the clock follows it, and each length follows the script's rank. The
+  // second bit from the top is hasDropped().
   void save(SnapshotSink& sink) const;
   // Reads what save() wrote. Requires an empty cache. Returns false if the bytes are invalid.
   bool load(SnapshotSource& source);
@@ -61,6 +64,7 @@ class ScriptCache {
   std::uint64_t clock_ = 0;
   std::array<std::uint64_t, 3> poolBytes_ = {};
   std::uint64_t digest_ = 0;
+  bool hasDropped_ = false;
 };
 
 }  // namespace raft::redis

@@ -89,11 +89,12 @@ bool fitCompiled(std::uint64_t scripts, std::uint64_t bytes) {
   return scripts <= lua::maxCompiledScripts && bytes <= lua::maxCompiledTextBytes;
 }
 
+// Counts the script towards its request, and returns whether compiling it is free.
+//
 // While a member can hold all scripts of a request compiled, it adds each at most twice: once more
 // if older scripts fill its cache. With more scripts, each run may have to compile, and so each
 // pays. Versions 2 and 3 count all scripts of the store instead.
-bool refundsCompiling(const WriteCall& call, std::string_view sha, std::uint64_t size,
-                      bool isKept) {
+bool claimRefund(const WriteCall& call, std::string_view sha, std::uint64_t size, bool isKept) {
   RequestState& request = call.request;
   const bool staysCompiled =
       isKept && fitCompiled(call.data.scripts.size(), call.data.scripts.bytes());
@@ -134,7 +135,13 @@ void evalScript(const WriteCall& call) {
   }
   const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
   const std::shared_ptr<const std::string> kept = call.data.scripts.find(sha);
-  if (by == ScriptBy::Sha && kept == nullptr) return call.reply.error(noScript);
+  if (by == ScriptBy::Sha && kept == nullptr) {
+    // Other clients' scripts may have displaced it, and that must not leave half a transaction.
+    if (call.request.isTransaction && call.data.scripts.hasDropped()) {
+      call.request.notePassed(PassedLimit::ScriptCache);
+    }
+    return call.reply.error(noScript);
+  }
   const bool mayKeep = hasRoomForScript(call);  // it runs in any case, since it may delete keys
   const std::string_view text = kept != nullptr ? *kept : call.args[1];
   const auto keys = static_cast<std::size_t>(*count);
@@ -144,7 +151,7 @@ void evalScript(const WriteCall& call) {
       .arguments = words.subspan(keys),
       .isReadOnly = isReadOnly,
       .keptText = kept,
-      .refundsCompiling = refundsCompiling(call, sha, text.size(), kept != nullptr)};
+      .refundsCompiling = claimRefund(call, sha, text.size(), kept != nullptr)};
   if (!runScript(call, text, script) || !mayKeep) return;
   const bool isReused = by == ScriptBy::Sha || call.request.isTransaction;
   keepScript(call, sha, text, isReused ? ScriptCache::Pool::Reused : ScriptCache::Pool::Evaluated);

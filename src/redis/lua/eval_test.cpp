@@ -172,6 +172,23 @@ TEST_F(Scripts, NewScriptsOfEvalDisplaceOnlyTheirKindByLastUse) {
   EXPECT_EQ(store.data().scripts.size(), 4 + maxEvaluatedScripts);
 }
 
+TEST_F(Scripts, ADroppedScriptLeavesNoHalfOfATransaction) {
+  say({"RPUSH", "jobs", "job"});
+  for (std::uint64_t i = 1; i <= maxEvaluatedScripts + 1; ++i) eval("return " + std::to_string(i));
+  EXPECT_TRUE(say({"EVALSHA", shaOfReturnOne, "0"}).starts_with("-NOSCRIPT"));
+  header.isTransaction = true;
+  EXPECT_TRUE(
+      send({{"LPOP", "jobs"}, {"EVALSHA", shaOfReturnOne, "0"}}).at(0).starts_with("-EXECABORT"));
+  EXPECT_EQ(send({{"LLEN", "jobs"}}).at(1), ":1");
+}
+
+TEST(ScriptCache, AnyNewScriptBringsThoseOfEarlierVersionsWithinTheBudget) {
+  ScriptCache cache;
+  for (std::uint64_t i = 0; i < maxScriptsPerPool + 50; ++i) cache.add(std::to_string(i));
+  cache.use(sha1Hex("new"), "new", ScriptCache::Pool::Evaluated);
+  EXPECT_EQ(cache.size(), maxScriptsPerPool + 1);
+}
+
 TEST(ScriptCache, APoolHasABudgetOfBytes) {
   ScriptCache cache;
   for (const char letter : {'a', 'b', 'c'}) {

@@ -242,7 +242,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     timer_->async_wait([this](std::error_code) {
       scheduleTick();
       watchMemory();
-      expireKeys();
+      freeKeys();
       if (monitor_) hasStarted_ ? publishSample() : monitor_->beginAnswering();
       clients_->tick();
       shared_.writes->tick();
@@ -268,17 +268,17 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   // Only an entry expires or evicts keys. So if no client writes, the leader proposes an empty
   // request.
-  void expireKeys() {
+  void freeKeys() {
     const redis::Store* store = peekAtStore();
-    if (isExpiring_ || store == nullptr) return;
+    if (isFreeingKeys_ || store == nullptr) return;
     const redis::Dataset& data = store->data();
     const bool hasExpired = data.nextDeadline() < std::max(shared_.clusterTime(), data.now());
     if (!hasExpired && !redis::needsEviction(data, settings_.limits)) return;
     if (shared_.member->status().role != RoleName::Leader) return;
-    isExpiring_ = true;
+    isFreeingKeys_ = true;
     const auto done = [this](const Result<std::string>& answer) {
-      isExpiring_ = false;
-      if (answer && answer->empty()) expireKeys();  // one entry frees a limited number of keys
+      isFreeingKeys_ = false;
+      if (answer && answer->empty()) freeKeys();  // one entry frees a limited number of keys
     };
     shared_.writes->add({.request = redis::beginRequest({.limits = settings_.limits}),
                          .priority = redis::WritePriority::Expiry,
@@ -342,7 +342,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<Reclaimer> reclaimer_ = {};
   ServerStats stats_ = {};
   MemoryNotices memoryNotices_{settings_};
-  bool isExpiring_ = false;
+  bool isFreeingKeys_ = false;
   std::atomic<bool> hasStarted_ = false;
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.

@@ -227,8 +227,9 @@ class Import {
         totals_.memoryBytes > defaults.memoryBytes ? "so raise" : "which is within",
         formatBytes(defaults.memoryBytes));
     if (largestPart_ > defaults.requestBytes) {
-      lines += fmt::format("The largest value has {}. To write such values, raise --max-request.\n",
-                           formatBytes(largestPart_));
+      lines += fmt::format(
+          "The largest value has {}. Clients cannot write such values (--max-request).\n",
+          formatBytes(largestPart_));
     }
     if (keysLeftOut_ == 0) return lines;
     return lines + "The backup lacks " + text::counted(keysLeftOut_, "key") + ".\n";
