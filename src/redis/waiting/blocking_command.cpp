@@ -112,6 +112,7 @@ std::vector<std::string_view> scalarsOf(std::string_view reply) {
 
 // The first elements that fit into one request; at least one. Each has `width` words.
 Args firstChunk(Args words, std::size_t width) {
+  RAFT_ASSERT(width > 0, "An element has at least one word.");
   std::size_t count = 0;
   for (std::size_t bytes = 0; count < words.size(); ++count) {
     bytes += 1 + words[count].size();
