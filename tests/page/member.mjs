@@ -26,7 +26,7 @@ async function showsHealthyCluster(page, [leader, own, other], client) {
   await rowOf(page, other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ })
     .waitFor();
   await rowOf(page, other).getByText("knows version 4").waitFor();
-  await page.locator("#version").getByText("Version 3 is in force.").waitFor();
+  await page.locator("#version").getByText("Version 4 is in force.").waitFor();
   await page.locator("#ring .leader").waitFor();
   for (const member of [leader, own, other]) {
     await rowOf(page, member).getByText(`clients: ${member.clients}`).waitFor();

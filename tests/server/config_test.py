@@ -24,7 +24,7 @@ class Settings(ServerTest):
     def test_a_mistake_changes_nothing(self):
         member = self.single(*PATIENT)
         for words, error in {
-                "maxmemory 1": "'maxmemory' is unknown, or a flag of each member",
+                "maxclients 1": "'maxclients' is unknown, or a flag of each member",
                 f"{EVENTS} KEq": "Invalid event class character",
                 f"{EVENTS} KEm": "no events of key misses",
                 "redelivery no": "duplicate parameter",

@@ -2,7 +2,7 @@
 import json
 
 from server.support.files import (backup_with_version, change_snapshot, with_format,
-                                  with_version_4)
+                                  with_version_5)
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import RescueTest, inspected, logged, run
 from server.support.servers import PATIENT, encode
@@ -158,7 +158,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual((code, found["verdict"], found["damage"]), (1, "newer", []))
         for words, code in ((("inspect", path), 1), *refusals):
             done = run(*words)
-            self.expect(done, code, "version 4" if words[0] != "inspect" else "a later release")
+            self.expect(done, code, "version 5" if words[0] != "inspect" else "a later release")
             self.assertNotRegex(done.stdout + done.stderr, "[Dd]amage|another (survivor|copy)")
 
     def test_a_backup_of_a_later_version_or_format_is_not_called_damaged(self):
@@ -166,7 +166,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(member.call("SETBIT", "bits", 1, 1), 0)
         file, new = self.backup_of(member, "backup"), self.plain_member()
         whole = file.read_bytes()
-        for later in (backup_with_version(whole, 4), with_format(whole, 4)):
+        for later in (backup_with_version(whole, 5), with_format(whole, 5)):
             file.write_bytes(later)
             self.check_newer(file, ((*new.command[1:], "--restore", file), 2))
             self.assertFalse(new.data.exists())
@@ -176,15 +176,15 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(first.call("SETBIT", "bits", 1, 1), 0)
         first.stop()
         first.start()  # now its log begins after the snapshot
-        change_snapshot(first.data, with_version_4)
+        change_snapshot(first.data, with_version_5)
         joiner = self.member("--wait-for-add", *PATIENT).start()
         joiner.run.asked_to_end = True
         first.client().send(encode("RAFT", "ADD", joiner.peer))
         self.assertEqual(joiner.run.child.wait(PATIENCE), 2)
-        logged(joiner, "Upgrade to a release that knows version 4")
+        logged(joiner, "Upgrade to a release that knows version 5")
         first.kill()
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)
         file = first.data / "member"
-        file.write_bytes(with_format(file.read_bytes(), 4))
+        file.write_bytes(with_format(file.read_bytes(), 5))
         self.check_newer(first.data, *refusals)

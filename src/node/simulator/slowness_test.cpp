@@ -104,9 +104,10 @@ TEST_F(Slowness, ACandidateWhoseVoteHasStalledWaitsForTheAnswers) {
   old.crash(Crash::Kill);
   ASSERT_TRUE(eventually([&] { return candidate.status().term > term; }));
   ASSERT_EQ(candidate.status().role, RoleName::Candidate);
-  candidate.syncTime = 200ms;
   cluster.isolate(candidate, maxVoteTime + 2s);  // so the answers come late
-  timeline.run(maxVoteTime + 1900ms);
+  timeline.run(maxVoteTime);
+  candidate.syncTime = 200ms;
+  timeline.run(1900ms);
   EXPECT_EQ(candidate.status().role, RoleName::Candidate);
   EXPECT_TRUE(cluster.await(candidate.call({}, 5s)));
 }
