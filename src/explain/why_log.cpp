@@ -1,4 +1,6 @@
 // Why an entry is not committed or not applied, and why two logs differ.
+#include <algorithm>
+
 #include "explain/why_world.h"
 #include "raft/quorum.h"
 
@@ -28,6 +30,33 @@ ServerSet holders(const View& view, Place entry) {
 // Even if no running server knows that any more.
 bool isCommitted(const View& view, Index index) {
   return Index{0} < index && index <= view.committed->lastIndex();
+}
+
+// The servers that have committed this very entry. A commit index alone does not tell that: once
+// safety is violated, it may cover another entry. One that is down counts with its last state.
+ServerSet committers(const View& view, Place entry) {
+  return those(view.all(), [&](ServerId id) {
+    const Log& log = entry.index < view[id].log.baseIndex() ? *view.committed : view[id].log;
+    return view[id].commitIndex >= entry.index && log.matches(entry.index, entry.term);
+  });
+}
+
+// Whether servers have committed another entry than the first one at this index. If so, tells it.
+bool sayRivalCommit(Index index, Sentences& answer) {
+  const View& view = answer.view;
+  if (!isCommitted(view, index)) return false;
+  for (const Server* server : view.servers) {
+    const Log& log = server->log;
+    if (index > std::min(server->commitIndex, log.lastIndex())) continue;
+    if (log.matches(index, view.committed->term(index))) continue;
+    answer.say(
+        "% {has|have} committed % in place of the committed %, which violates State Machine "
+        "Safety (§5.4.3).",
+        committers(view, {index, log.term(index)}), placeIn(log, index),
+        placeIn(*view.committed, index));
+    return true;
+  }
+  return false;
 }
 
 // The leader's messages to a follower that lacks the entry.
@@ -177,8 +206,7 @@ Answer whyNotCommitted(const View& view, Index index) {
   const Server* leader = leaderOf(view);
   const Server& source = view[authority(view)];
   if (isCommitted(view, index)) {
-    const ServerSet know =
-        those(view.up, [&](ServerId id) { return view[id].commitIndex >= index; });
+    const ServerSet know = view.up & committers(view, {index, view.committed->term(index)});
     const std::string what = placeIn(*view.committed, index);
     know.empty() ? answer.say("Entry % is committed, but no running server knows it.", what)
                  : answer.say("Entry % is committed, and % {knows|know} it.", what, know);
@@ -188,6 +216,7 @@ Answer whyNotCommitted(const View& view, Index index) {
     if (!lost || source.configurationIndex <= source.commitIndex) {
       sayWhoHolds(lost && hasLostADisk(view) ? "Servers have lost it: it" : "It", have, answer);
     }
+    sayRivalCommit(index, answer);
     if (!leader || leader->commitIndex >= index || !have.contains(leader->id)) return answer;
     return answer.say(
         "Leader % does not know that before it commits an entry of its own term (§5.4.2).",
@@ -237,6 +266,13 @@ Answer whyNotCommitted(const View& view, Index index, Term term) {
   }
   Sentences answer(view);
   if (isReplaced) {
+    if (!committers(view, {index, term}).empty() && sayRivalCommit(index, answer)) return answer;
+    if (source.isLeader() && have.contains(source.id) &&
+        source.currentTerm > view.committed->term(view.committed->lastIndex())) {
+      return answer.say(
+          "Leader % has % in place of the committed %, which violates Leader Completeness (§5.4).",
+          source.id, what, placeIn(*view.committed, index));
+    }
     return answer.say("Entry % can never be committed: % is committed in its place (§5.4.3).", what,
                       placeIn(*view.committed, index));
   }
@@ -262,6 +298,7 @@ Answer whyHeld(const View& view, Index index, Term term) {
   if (isCommitted(view, index) && view.committed->matches(index, term)) {
     return answer.say("It is committed.");
   }
+  if (!committers(view, entry).empty() && sayRivalCommit(index, answer)) return answer;
   if (isMajority(have, configurationOf(view))) {
     return answer.say(
         "It is not committed: that takes a leader that knows of a majority for it, or for a later "
@@ -285,7 +322,8 @@ Answer whyNotApplied(const View& view, ServerId id, Index index) {
     if (view.up.contains(id) && finishedBy(view, id) < index) {
       return answer.say("%'s state machine is slow and has not finished index % yet.", id, index);
     }
-    return answer.say("% has applied index %.", id, index);
+    sayRivalCommit(index, answer.say("% has applied index %.", id, index));
+    return answer;
   }
   const std::string outside = whyNoMember(view, id);
   if (!outside.empty() && &server != leader) return {outside};
@@ -299,8 +337,8 @@ Answer whyNotApplied(const View& view, ServerId id, Index index) {
     return answer.append(whyNoLeader(view));
   }
   if (!holds(view, leader->id, {index, view.committed->term(index)})) {
-    return answer.say("Entry % is committed, but % leads the older term % and lacks it (§5.4).",
-                      what, leader->id, leader->currentTerm);
+    return answer.say("Entry % is committed, but % leads term % and lacks it (§5.4).", what,
+                      leader->id, leader->currentTerm);
   }
   if (leader->commitIndex < index) {
     return answer.say(
@@ -327,7 +365,7 @@ Answer whyLogsDiffer(const View& view, ServerId one, ServerId other) {
   if (at <= a.lastIndex() && at <= b.lastIndex()) {
     answer.say(
         "At index % % has % and % has %: two leaders created them, and at most one of the two "
-        "can ever be committed.",
+        "may be committed.",
         at, one, entryText(at, a.term(at)), other, entryText(at, b.term(at)));
   } else {
     const Log& longer = at <= a.lastIndex() ? a : b;

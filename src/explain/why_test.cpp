@@ -285,7 +285,7 @@ TEST(Why, LogsDiffer) {
   EXPECT_THAT(whyLogsDiffer(world.view(), 1, 2),
               ElementsAre("The logs of A and B match up to 1^1 (§5.3).",
                           "At index 2 A has 2^1 and B has 2^2: two leaders created them, and at "
-                          "most one of the two can ever be committed.",
+                          "most one of the two may be committed.",
                           "There is no leader to make them equal."));
   EXPECT_THAT(whyLogsDiffer(world.view(), 1, 3), testing::Contains("C lacks 2^1."));
   EXPECT_THAT(whyLogsDiffer(world.view(), 4, 5),

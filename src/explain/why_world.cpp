@@ -163,10 +163,13 @@ void sayWhoIsMissing(Sentences& answer) {
 bool sayForgotten(ServerId id, Sentences& answer) {
   const View& view = answer.view;
   const Progress* known = progressOf(view, id);
-  if (!known || view[id].log.lastIndex() >= known->matchIndex) return false;
+  if (!known) return false;
   const Server& leader = *leaderOf(view);
-  if (leader.id == id) return false;
+  if (leader.id == id || firstDifference(view[id].log, leader.log) > known->matchIndex)
+    return false;
   const std::optional<Time> lost = view.journal->of(id).lostDisk;
+  // The leader of a newer term may have replaced the entry.
+  if (!lost && view[id].currentTerm > leader.currentTerm) return false;
   answer.say("% has acknowledged % to leader % and % (thesis §3.8).", id,
              placeIn(leader.log, known->matchIndex), leader.id,
              lost ? "lost it with its disk at " + text(*lost) : "no longer has it");

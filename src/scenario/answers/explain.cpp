@@ -277,7 +277,8 @@ struct Explain {
     const auto lacks = [&](ServerId id) { return !placeOf(c.thing, scene.logOf(id)); };
     const std::optional<Place> place = search(c.thing);
     if (!place) return inNoLog(c.thing);
-    if (so && c.stage != Stage::InLog) return explain::whyNotCommitted(view, place->index);
+    if (so && c.stage != Stage::InLog)
+      return explain::whyNotCommitted(view, place->index, place->entry.term);
     const std::optional<ServerId> holder = first(c.who, std::not_fn(lacks));
     if (so) return originOf(holder ? *placeOf(c.thing, scene.logOf(*holder)) : *place);
     const std::optional<ServerId> any = first(c.who, lacks);

@@ -82,5 +82,20 @@ TEST(Situation, ASplitVoteExplainsATerm) {
   EXPECT_THAT(answerAfter("", "why"), Not(HasSubstr("split")));
 }
 
+TEST(Situation, ACommitIndexDoesNotCoverAnEntryOfAnotherTerm) {
+  const Scenario scenario = shipped("disks/lost-disk");
+  for (const char* question :
+       {"why", "why A", "why SetX=1", "Is SetX=1 applied on C?", "Is entry 2 committed?",
+        "Is entry 2 of term 2 committed?", "Does a majority have entry 2 of term 2?"}) {
+    EXPECT_THAT(answerTo(question, scenario),
+                AllOf(HasSubstr("B and C have committed 2^2 in place of the committed 2^1"),
+                      Not(HasSubstr("C know it")), Not(HasSubstr("can never be"))))
+        << question;
+  }
+  expectAnswers("disks/lost-disk",
+                {{"Is SetX=1 applied on C?", "", "C leads term 2 and lacks it", 301},
+                 {"Is entry 2 of term 2 committed?", "", "violates Leader Completeness", 301}});
+}
+
 }  // namespace
 }  // namespace raft::scenario::situation_test
