@@ -85,6 +85,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   raftlab_floor(scenario INSTALL COLD SPLIT language
                 LINKS sim check history linear explain trace kv raft
                 PACKAGES yaml-cpp fmt nlohmann_json)
+  include(RaftlabManual)
   raftlab_floor(hunt INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
                 PACKAGES fmt nlohmann_json)
   raftlab_floor(explore INSTALL LINKS scenario sim check history linear explain trace kv raft

@@ -94,6 +94,8 @@ foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario
   if(floor STREQUAL raft)
     set(generated "${objects}/rules.cpp")
     string(REPLACE "${rules}" "${generated}" sources "${sources}")
+  elseif(floor STREQUAL scenario)
+    list(APPEND sources "${RAFTLAB_MANUAL_SOURCE}")
   elseif(floor STREQUAL measure)
     set(sources "${PROJECT_SOURCE_DIR}/src/measure/distribution.cpp"
                 "${PROJECT_SOURCE_DIR}/src/measure/measured_run.cpp")

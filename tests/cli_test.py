@@ -195,6 +195,21 @@ class Why(Cli):
         self.assertEqual(text.split(), run(*words).stdout.split())
         self.refused(run(*words[:-1], "A is leeder", "--json"), "did you mean")
 
+    def test_a_concept_needs_no_scenario(self):
+        alone = run("why", "What is a term?")
+        self.assertEqual(alone.returncode, 0)
+        self.assertRegex(alone.stdout, r"^From the glossary:\n  term ")
+        self.assertEqual(run("why", "paper/figure-7", "What is a term?").stdout, alone.stdout)
+        self.assertIn("From the FAQ", run("why", "are", "timeouts", "random").stdout)
+        self.assertIn("state of the cluster", run("why", "split-vote").stdout)
+        unknown = run("why", "Why did A step down?")
+        self.assertEqual((unknown.returncode, unknown.stdout[:14]), (2, "Not understood"))
+
+    def test_who_could_be_elected_is_about_the_given_logs(self):
+        words = ("why", "paper/figure-7", "Who could be elected?")
+        self.assertIn("At 0 ms, L, A, C and D could", run(*words).stdout)
+        self.assertIn("At 300 ms, L, A, B, C, D, E and F", run(*words, "--at", "300ms").stdout)
+
     def test_what_cannot_be_answered_is_refused(self):
         path = self.file("my.yaml", FAILS)
         self.refused(run("why"), "why needs a scenario", "such as: raftlab why")

@@ -213,8 +213,10 @@ inline constexpr const char* whyExamples = R"(
   raftlab why my.yaml --at 300ms "entry 3 is committed"
   raftlab why challenge/3-leader-failure --at 100ms B is leader
   raftlab why challenge/3-leader-failure "Why did A step down?"
+  raftlab why paper/figure-7 "Who could be elected, and by whose votes?"
+  raftlab why "What is a term?"             from the glossary or the FAQ
 
 docs/conditions.md has the conditions, and the questions about events.
-Exit codes: 0 answered, 2 a bad file, condition or flag, or a limit, 130 interrupted.)";
+Exit codes: 0 answered, 2 a bad file, question or flag, or a limit, 130 interrupted.)";
 
 }  // namespace raft::cli

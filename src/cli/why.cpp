@@ -1,6 +1,8 @@
 #include "cli/why.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <optional>
 
 #include <fmt/ranges.h>
 
@@ -8,21 +10,20 @@
 #include "cli/load.h"
 #include "cli/options.h"
 #include "cli/play.h"
+#include "scenario/answers/other_questions.h"
 #include "scenario/language/parse.h"
+#include "scenario/language/question_scope.h"
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
 #include "text/text.h"
 
 namespace raft::cli {
 
-int printAnswer(const std::string& asked, const scenario::Cast& cast,
-                const scenario::Condition& condition, const scenario::Explanation& is,
-                const Options& options) {
-  // "Does not hold" would be a double negation for "Why is A not leader?".
-  const std::string head =
-      scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>()
-          ? is.verdict
-          : fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
+namespace {
+
+// An answer without a `head` is about no moment of a run.
+int printExplanation(const std::string& asked, const std::string& head,
+                     const scenario::Explanation& is, const Options& options) {
   const int code = is.isAnswered ? exitHolds : exitBadInput;
   if (options.json) {
     printJson({{"question", asked},
@@ -35,22 +36,71 @@ int printAnswer(const std::string& asked, const scenario::Cast& cast,
   }
   if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
   const std::string heading = fmt::format("At {}, {}:", scenario::durationText(is.time), head);
-  for (const std::string& line : text::linesOf(options.shown(heading), options.width))
-    print(options.style().bold(line) + "\n");
+  if (!head.empty()) {
+    for (const std::string& line : text::linesOf(options.shown(heading), options.width))
+      print(options.style().bold(line) + "\n");
+  }
   for (const std::string& sentence : is.answer) {
     print(wrapped(options.shown(sentence), options.width, 2));
   }
   return code;
 }
 
+bool mayNameScenario(const std::string& word) {
+  std::error_code error;
+  if (word == "-" || word.ends_with(".yaml") || std::filesystem::exists(word, error)) return true;
+  return std::ranges::any_of(shippedFiles(), [&](const auto& shipped) {
+    return ("/" + shipped.first + "/").contains("/" + word + "/");
+  });
+}
+
+// Answers a question that comes without a scenario. Nothing if the words are no such question.
+std::optional<int> answerAlone(const Options& options) {
+  const std::vector<std::string>& words = options.files;
+  if (mayNameScenario(words[0])) return std::nullopt;
+  // In `raftlab why are timeouts random`, the subcommand is the first word.
+  const std::string asked = fmt::format(
+      "{}{}", scenario::isAmong("is are do does", words[0]) ? "why " : "", fmt::join(words, " "));
+  scenario::Explanation is = scenario::explainConcept(asked);
+  if (!is.isAnswered) {
+    if (!scenario::isQuestion(asked, {}) && !words[0].ends_with('?')) return std::nullopt;
+    is.understood =
+        "Not understood: the glossary and the FAQ do not have this question. To ask about a run "
+        "or its logs, name its scenario first: raftlab why paper/figure-7 \"Who could be "
+        "elected?\"";
+  }
+  return printExplanation(asked, "", is, options);
+}
+
+// Who could be elected is a question about the logs that a scenario starts with, if it has any.
+bool isAboutTheStart(const std::string& asked, const scenario::Scenario& scenario) {
+  return scenario::parseElectionQuestion(asked, scenario::castOf(scenario).servers) &&
+         std::ranges::any_of(scenario.world.hosts, [](const sim::HostSettings& host) {
+           return host.durable.log.lastIndex() != Index{0};
+         });
+}
+
+}  // namespace
+
+int printAnswer(const std::string& asked, const scenario::Cast& cast,
+                const scenario::Condition& condition, const scenario::Explanation& is,
+                const Options& options) {
+  // "Does not hold" would be a double negation for "Why is A not leader?".
+  const std::string head =
+      scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>()
+          ? is.verdict
+          : fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
+  return printExplanation(asked, head, is, options);
+}
+
 int why(const Options& options) {
   const std::vector<std::string>& words = options.files;
   if (words.empty()) {
     return refuse(
-        "why needs a scenario, and may take a question or a condition, such as: raftlab why "
-        "my.yaml --at 300ms \"entry 3 "
-        "is committed\"");
+        "why needs a scenario, a question, or both, such as: raftlab why my.yaml --at 300ms "
+        "\"entry 3 is committed\", or: raftlab why \"What is a term?\"");
   }
+  if (const std::optional<int> code = answerAlone(options)) return *code;
   const std::vector<Loaded> scenarios = loadAll(findOne({words[0]}));
   if (scenarios.empty()) return exitBadInput;
   printError(scenarios[0].warnings);
@@ -62,6 +112,7 @@ int why(const Options& options) {
   if (!condition.value) return refuse("{}", condition.wrong);
 
   scenario::RunOptions settings = options.run;
+  if (!settings.until && isAboutTheStart(asked, scenario)) settings.until = Time(0);
   settings.followed = &*condition.value;
   scenario::Run run(scenario, settings);
   const std::optional<check::Violation> broken =

@@ -53,7 +53,7 @@ export function asking(ask: Ask, changed: () => void): Asking {
     answer.replaceChildren(
       el("h3", { className: "q1" }, headings?.[holds ? "holds" : "fails"] ?? question),
       ...(understood ? [el("p", { className: "small" }, understood)] : []),
-      el("p", {}, `At ${clock(time)}, ${verdict}.`),
+      ...(verdict ? [el("p", {}, `At ${clock(time)}, ${verdict}.`)] : []),
       ...sentences.map((each) => el("p", { className: "small" }, ...prose(each))));
   }
 

@@ -180,7 +180,7 @@ bool writesKey(const Command& command, std::string_view key);
 struct Explanation {
   bool holds;
   explain::Answer answer;
-  std::string verdict = {};  // what is so, as a clause: "entry 2 is not committed"
+  std::string verdict = {};  // what is so: "entry 2 is not committed"; empty for a concept
   Time time = {};            // when it is so: now, or at the event that a question asks about
   // Goes before the verdict: the question as it was understood, and the words that were not. Empty
   // for a plain condition.

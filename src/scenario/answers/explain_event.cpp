@@ -2,12 +2,14 @@
 #include <algorithm>
 
 #include "scenario/answers/evaluate.h"
+#include "scenario/answers/other_questions.h"
 #include "scenario/answers/situation.h"
 #include "scenario/answers/summaries.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/event_kinds.h"
 #include "scenario/language/event_question.h"
 #include "scenario/language/parse.h"
+#include "scenario/language/question_scope.h"
 #include "scenario/language/words.h"
 
 namespace raft::scenario {
@@ -262,6 +264,11 @@ struct Answering {
   }
 };
 
+// "Why do I see two leaders at the same time?", or a second clause.
+bool isAboutRivalry(const std::string& phrase) {
+  return phrase.contains(' ') || isAmong("same time once simultaneously i we see right", phrase);
+}
+
 std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const Scene& scene) {
   const Occurred& asked = evidence.question;
   switch (asked.reading.summary) {
@@ -271,6 +278,7 @@ std::optional<Explanation> answerTo(const Evidence& evidence, bool denied, const
       if (std::optional<Explanation> out = lostElection(evidence, scene)) return out;
       break;
     case Summary::TwoLeaders: {
+      if (!std::ranges::all_of(asked.reading.unread, isAboutRivalry)) return std::nullopt;
       if (const std::optional<Testimony>& both = evidence.rivalry) {
         return Explanation{true, both->causes, both->deed, both->time,
                            "Why were there two leaders?"};
@@ -307,16 +315,16 @@ bool hasOccurred(const Occurred& asked, const Scene& scene) {
 
 Explanation explainEvent(const Occurred& asked, bool denied, const Scene& scene) {
   using namespace explain_event;
+  if (const std::optional<Explanation> prospects = explainProspects(asked, scene))
+    return *prospects;
   const std::optional<Explanation> found = answerTo(evidenceOf(asked, scene), denied, scene);
-  Explanation out = found ? *found : situationOf(asked, scene);
-  if (found) out.understood = "Understood as: " + out.understood;
-  std::vector<std::string> unread;
-  unread.reserve(asked.reading.unread.size());
-  for (const std::string& words : asked.reading.unread) unread.push_back(quoted(words));
-  if (!unread.empty() && (found || !out.isAnswered))
-    out.understood += filled("{}Not understood: {}.", found ? " " : "", andList(unread));
-  if (found && !asked.until && !asked.term) addSequel(asked, scene, out);
-  if (found && asked.reading.isOfPresent) addFaultsInForce(scene, out);
+  // That this run has no example says nothing about Raft.
+  if (!found || (!found->holds && isGeneral(asked))) return explainOther(asked, scene);
+  Explanation out = *found;
+  out.understood = "Understood as: " + out.understood;
+  if (!asked.reading.unread.empty()) out.understood += " " + notUnderstood(asked.reading.unread);
+  if (!asked.until && !asked.term) addSequel(asked, scene, out);
+  if (asked.reading.isOfPresent) addFaultsInForce(scene, out);
   return out;
 }
 

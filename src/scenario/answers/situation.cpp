@@ -52,8 +52,9 @@ class Account {
   void log(ServerId id) {
     const Log& own = view_[id].log;
     const Index differs = firstDifference(own, view_[authority_].log);
-    if (!view_.up.contains(id) && view_.disks[id.value - 1]->lastIndex() < own.lastIndex()) {
-      say("%'s disk has its log only up to index %.", id, view_.disks[id.value - 1]->lastIndex());
+    const Index unwritten = firstDifference(own, *view_.disks[id.value - 1]);
+    if (!view_.up.contains(id) && unwritten <= own.lastIndex()) {
+      say("%'s disk has its log only up to index %.", id, unwritten - 1);
     } else if (hasOtherLog(id)) {
       add(explain::whyLogsDiffer(view_, authority_, id));
       if (differs > own.baseIndex() && differs <= own.lastIndex())
@@ -193,25 +194,6 @@ void addRow(ServerId id, Account& account, const Scene& scene, Answer& out) {
   cell("commit index");
 }
 
-// A healthy cluster has nothing that an unknown question could be about.
-Explanation offersFor(ServerId leader, const Scene& scene) {
-  Explanation out{.holds = false,
-                  .answer = {"You can ask:"},
-                  .verdict = "the question has no answer in these words",
-                  .time = scene.world.now(),
-                  .offers = {scene.say("Why is % the leader?", leader)},
-                  .isAnswered = false};
-  for (const ServerId id : scene.all() - ServerSet{leader}) {
-    if (out.offers.size() == 1 && scene.world.server(id).votedFor == leader)
-      out.offers.push_back(scene.say("Why did % vote for %?", id, leader));
-  }
-  if (const Index last = scene.happenings.committed().lastIndex(); last != Index{0})
-    out.offers.push_back(scene.say("Why is entry % committed?", last));
-  for (std::size_t i = 0; i < out.offers.size(); ++i)
-    out.answer.push_back(filled("{}. {}", i + 1, out.offers[i]));
-  return out;
-}
-
 // A question about entries alone, or about elections alone, gets only that half.
 Explanation overview(const Occurred& asked, const Scene& scene) {
   const auto mentions = [&](std::string_view topics) {
@@ -227,9 +209,6 @@ Explanation overview(const Occurred& asked, const Scene& scene) {
   if (isOfEntries || !isOfElections)
     account.entries(asked.reading.topics.empty() && asked.reading.unread.empty());
   Answer answer = account.take();
-  const bool isHealthy = leader && answer.empty() && !isOfElections;
-  if (isHealthy && asked.reading.topics.empty() && !asked.reading.unread.empty())
-    return offersFor(*leader, scene);
   if (isOfElections || !isOfEntries || !leader) account.leadership();
   if (isOfEntries || !isOfElections) account.progress();
   extend(answer, account.take());
@@ -247,25 +226,28 @@ ServerSet serversOf(const Occurred& asked, const Scene& scene) {
 }  // namespace
 }  // namespace situation
 
+std::string subjectOfSituation(const Occurred& asked, const Scene& scene) {
+  std::vector<std::string> subjects;
+  if (asked.thing && asked.thing->command) subjects.push_back(*asked.thing->command);
+  for (const ServerId id : situation::serversOf(asked, scene))
+    subjects.push_back(scene.names.of(id));
+  return subjects.empty() ? "the cluster" : andList(subjects);
+}
+
 Explanation situationOf(const Occurred& asked, const Scene& scene) {
   const ServerSet servers = situation::serversOf(asked, scene);
   const bool isOfCommand = asked.thing && asked.thing->command;
   if (servers.empty() && !isOfCommand) return situation::overview(asked, scene);
   Explanation out{true, {}, {}, scene.world.now()};
   situation::Account account(scene, {});
-  std::vector<std::string> subjects;
   if (isOfCommand) {
-    subjects.push_back(asked.thing->command.value_or(""));
     account.command(*asked.thing);
     out.answer = account.take();
   }
-  for (const ServerId id : servers) {
-    subjects.push_back(scene.names.of(id));
-    situation::addRow(id, account, scene, out.answer);
-  }
+  for (const ServerId id : servers) situation::addRow(id, account, scene, out.answer);
   account.faultsInForce();
   extend(out.answer, account.take());
-  out.verdict = "this is the state of " + andList(subjects);
+  out.verdict = "this is the state of " + subjectOfSituation(asked, scene);
   return out;
 }
 

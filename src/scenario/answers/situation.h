@@ -1,5 +1,5 @@
 // Explains the present state of a cluster, back to the faults that have caused it. This answers a
-// bare `why`, and any question that the reader has not understood.
+// bare `why`, and a question about the state that is no condition.
 #pragma once
 #include "scenario/answers/evaluate.h"
 
@@ -10,6 +10,8 @@ namespace raft::scenario {
 // Describes the command and the servers that the question names, with their role, term, vote, log
 // and commit index. If it names none, describes whatever is unusual.
 Explanation situationOf(const Occurred& asked, const Scene& scene);
+// What situationOf() describes: "SetX=1 and A", or "the cluster".
+std::string subjectOfSituation(const Occurred& asked, const Scene& scene);
 // Adds how the cluster came to the state that `out` explains.
 void addPast(const Condition& state, const Occurred& asked, const Scene& scene, Explanation& out);
 // Adds what became of the command that the question names, and the recent elections that its

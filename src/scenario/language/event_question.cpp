@@ -80,6 +80,13 @@ std::vector<std::string> unreadBy(std::span<const std::string_view> sets, std::s
   return fewest;
 }
 
+// Whether the word is a key or a value of the file.
+bool isPartOfCommand(const std::string& word, const Cast& cast) {
+  return cast.commands.keyInOtherCase(word) ||
+         std::ranges::any_of(cast.commands.all(),
+                             [&](const auto& it) { return isAmong(it, word); });
+}
+
 using Summary = QuestionReading::Summary;
 
 // The summary that the question asks for, and the topics that it accounts for.
@@ -115,10 +122,13 @@ Occurred wordingOf(std::string_view text, const Cast& cast) {
   for (const Reader* clause : {&first, &second}) {
     out.reading.servers = out.reading.servers | clause->event.agent | clause->event.patient;
     topics.merge(topicsOf(clause->words).topics);
-    std::string known;
-    for (const std::string_view topic : topics) known += filled("{} ", topic);
-    std::ranges::move(unreadAmong(clause->words, known), std::back_inserter(out.reading.unread));
   }
+  std::string known;
+  for (const std::string_view topic : topics) known += filled("{} ", topic);
+  for (const std::string& phrase : unreadAmong(first.words, known)) {
+    if (!isPartOfCommand(phrase, cast)) out.reading.unread.push_back(phrase);
+  }
+  std::ranges::move(first.unreadForm(), std::back_inserter(out.reading.unread));
   out.reading.topics.assign(topics.begin(), topics.end());
   return out;
 }
@@ -162,7 +172,7 @@ Parsed<EventQuestion> parseEventQuestion(std::string_view text, const Cast& cast
   std::vector<std::string> unread =
       unreadBy(sets, filled("{}{}", event.role ? "stand " : "", summed), read);
   unread.insert(unread.end(), event.reading.unread.begin(), event.reading.unread.end());
-  if (!read.rest.empty()) unread.emplace_back(read.rest);
+  std::ranges::move(read.unreadForm(), std::back_inserter(unread));
   const QuestionReading whole = wordingOf(text, cast).reading;
   const bool isOfPresent = read.hasPresentTense() && !event.until && !event.term;
   event.reading = {summary, unread, whole.topics, whole.servers, isOfPresent};

@@ -42,6 +42,19 @@ class Reader {
            std::ranges::none_of(words, isDeed);
   }
 
+  // The words of its form that no past event accounts for: "Should A crash?" does not ask why it
+  // did. The answer about a given entry also tells what can still become of it.
+  std::vector<std::string> unreadForm() const {
+    std::vector<std::string> out;
+    const bool asksCause = !words.empty() && isAmong("why how", words[0]);
+    for (const std::string& word : words) {
+      if (!event.thing && isAmong(asksCause ? "should" : "can could will would should where", word))
+        out.push_back(word);
+    }
+    if (!rest.empty()) out.emplace_back(rest);
+    return out;
+  }
+
   Occurred event;
   std::vector<std::string> words;  // in small letters
   std::string stranger;            // a word that stands where a server's name would
@@ -144,10 +157,13 @@ class Reader {
     const std::string next = lowered(in_.peek(1));
     const bool isNoun = isAmong(
         "leader follower candidate client server node new second third split message heartbeat "
-        "command snapshot read write link partition majority learner",
+        "command snapshot read write link partition majority learner term quorum log cluster "
+        "committed crashed slow stale network minority no-op lease session",
         next);
     const bool followsAuxiliary = !hasSubject_ && !words.empty() && isFiller(words.back());
-    return in_.peek() == "a" && (next.empty() || (followsAuxiliary && !isNoun));
+    const bool isDefined = followsAuxiliary && words[0] == "what" &&
+                           isAmong("what is", words.back()) && !next.ends_with("ing");
+    return in_.peek() == "a" && (next.empty() || (followsAuxiliary && !isNoun && !isDefined));
   }
   bool takeServer() {
     std::string name(in_.peek());

@@ -102,7 +102,7 @@ Parsed<Condition> parseCondition(std::string_view text, const Cast& cast);
 bool isQuestion(std::string_view text, const Cast& cast);
 // A question, as the condition that it asks about: "A is not leader", or an Occurred. Or a
 // condition itself. A question that it cannot read is an Occurred without kinds, whose answer
-// explains the present state.
+// is in answers/other_questions.h.
 Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast);
 // The same for a file, where a question that it cannot read is a mistake.
 Parsed<Condition> parseKnownQuestion(std::string_view text, const Cast& cast);

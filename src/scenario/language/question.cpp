@@ -13,8 +13,10 @@
 #include <vector>
 
 #include "scenario/language/event_question.h"
+#include "scenario/language/event_words.h"
 #include "scenario/language/phrase.h"
 #include "scenario/language/print.h"
+#include "scenario/language/question_scope.h"
 
 namespace raft::scenario {
 namespace {
@@ -61,6 +63,7 @@ constexpr Rewording rewordings[] = {{"yet ?", "?"},
                                     {"has become", "is"},
                                     {"has not become", "is not"},
                                     {"do not be", "is not"},
+                                    {"a leader is not leader", "there is no leader"},
                                     {"do get", "is"},
                                     {"do not get", "is not"},
                                     {"do commit ?", "is committed ?"},
@@ -230,6 +233,23 @@ bool inventsCommand(const Condition& condition, const Cast& cast) {
   });
 }
 
+// Whether the event only shares words with the question.
+bool isGuess(const Condition& read, const Occurred& wording) {
+  const Occurred* event = read.what.as<Occurred>();
+  if (event == nullptr || event->reading.summary != QuestionReading::Summary::None) return false;
+  // An event is an example for "Why does a leader send heartbeats?". It is none if a mere noun has
+  // chosen it, or if the question asks what Raft rules out.
+  if (isGeneral(wording))
+    return read.negated || std::ranges::all_of(wording.reading.topics, isWeakTopic);
+  // "Is C behind?" asks for a state.
+  return lowered(wording.question).starts_with("is ") && read.negated && !event->passive &&
+         !event->agent.empty();
+}
+
+Parsed<Condition> withoutEvent(const Occurred& wording) {
+  return {Condition{.at = {}, .text = wording.question, .what = wording}};
+}
+
 }  // namespace
 
 bool isQuestion(std::string_view text, const Cast& cast) {
@@ -240,6 +260,8 @@ bool isQuestion(std::string_view text, const Cast& cast) {
 }
 
 Parsed<Condition> parseKnownQuestion(std::string_view text, const Cast& cast) {
+  if (parseElectionQuestion(text, cast.servers))
+    return withoutEvent(wordingOf(withoutMark(text, cast), cast));
   if (!isQuestion(text, cast)) return parseCondition(withoutMark(text, cast), cast);
   const bool mayBeRead =
       !isAmong("whom what when where which how can will", lowered(Tokens(text).peek()));
@@ -256,16 +278,18 @@ Parsed<Condition> parseKnownQuestion(std::string_view text, const Cast& cast) {
 Parsed<Condition> parseQuestion(std::string_view text, const Cast& cast) {
   Parsed<Condition> read = parseKnownQuestion(text, cast);
   const bool mayAsk = text.contains('?') || isAmong(lowered(text), "why");
-  if (!isQuestion(text, cast) && (read.value || !mayAsk)) return read;
+  if (!isQuestion(text, cast) && read.value) return read;
   const std::string_view words = withoutMark(text, cast);
   const Occurred wording = wordingOf(words, cast);
-  if (read.value && !inventsCommand(*read.value, cast)) {
+  if (asksForConcept(wording)) return withoutEvent(wording);
+  if (!isQuestion(text, cast) && !mayAsk) return read;
+  if (read.value && !inventsCommand(*read.value, cast) && !isGuess(*read.value, wording)) {
     if (!read.value->what.is<Occurred>()) read.value->wording = wording;
     return read;
   }
   const std::string stranger = parseEventQuestion(words, cast).wrong;
   if (!stranger.empty()) return Wrong("{}", stranger);
-  return {Condition{.at = {}, .text = wording.question, .what = wording}};
+  return withoutEvent(wording);
 }
 
 }  // namespace raft::scenario

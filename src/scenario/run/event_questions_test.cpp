@@ -204,14 +204,6 @@ TEST(EventQuestion, ThatOneEventDoesNotSettleGetsItsSequel) {
                 {{"What happened to SetX=11?", "", "Entry 2^1 (SetX=11) is on A"}});
 }
 
-Explanation explained(const std::string& question, const Scenario& scenario) {
-  const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
-  if (!condition.value) return {.holds = false, .answer = {condition.wrong}};
-  scenario::Run run(scenario, {.followed = &*condition.value});
-  run.finish();
-  return run.why(*condition.value);
-}
-
 TEST(EventQuestion, GetsTheCauseAndNotTheLatestOfItsKind) {
   expectAnswers("disks/stalled-disk", {{"Why did C time out?", "", "329.057 ms, A steps down"}});
   expectAnswers("snapshots/leader-lost-midway",
@@ -275,8 +267,9 @@ TEST(EventQuestion, DeniesNothingWhileWordsRemain) {
   EXPECT_EQ(explained("why did C die", scenario).understood, "Understood as: Why has C crashed?");
   for (const std::string rest : {"quietly", "twice", "after B won"}) {
     const Explanation is = explained("why did C die " + rest, scenario);
-    EXPECT_THAT(is.verdict, StartsWith("this is the state of"));
-    EXPECT_EQ(is.understood, "");
+    EXPECT_THAT(is.verdict, StartsWith(rest == "quietly" ? "the question has no answer"
+                                                         : "this is the state of"));
+    EXPECT_THAT(is.understood, StartsWith("Not understood: '" + rest + "'."));
   }
 }
 

@@ -63,11 +63,11 @@ void Run::answer(const AskWhy& question) {
   for (const Condition& condition : question.conditions) {
     Explanation is = why(condition);
     std::string answer;
-    if (condition.what.is<Occurred>())
+    if (condition.what.is<Occurred>() && !is.verdict.empty())
       answer = filled("At {}, {}.", trace::text(is.time), is.verdict);
     const auto* asked = condition.what.as<Occurred>();
-    if (asked && !asked->reading.unread.empty() && !is.understood.empty())
-      answer = filled("{} {}", is.understood, answer);
+    if (asked && (!asked->reading.unread.empty() || !is.isAnswered) && !is.understood.empty())
+      answer = is.understood + (answer.empty() ? "" : " ") + answer;
     // The reader of a story cannot ask: leave out the offers and the line above them.
     if (!is.offers.empty()) is.answer.resize(is.answer.size() - is.offers.size() - 1);
     for (const std::string& sentence : is.answer) answer += (answer.empty() ? "" : " ") + sentence;

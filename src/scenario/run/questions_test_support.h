@@ -20,6 +20,14 @@ inline Scenario shipped(const std::filesystem::path& name) {
   return read({std::istreambuf_iterator<char>(in), {}});
 }
 
+inline Explanation explained(const std::string& question, const Scenario& scenario) {
+  const Parsed<Condition> condition = parseQuestion(question, castOf(scenario));
+  if (!condition.value) return {.holds = false, .answer = {condition.wrong}};
+  scenario::Run run(scenario, {.followed = &*condition.value});
+  run.finish();
+  return run.why(*condition.value);
+}
+
 // "318 ms, A steps down …: Because …", or the mistake.
 inline std::string answerTo(const std::string& question, const Scenario& scenario,
                             std::optional<Time> at = {}) {
