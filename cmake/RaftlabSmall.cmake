@@ -35,8 +35,8 @@ raftlab_small_unit(3 CLI small_main command_line flags quantities)
 raftlab_small_unit(
   4 FLOORS explain page FILES history/bytes.cpp
   CLI catalogue challenge demo endings load play run tell terminal why write_file
-      game/board game/game game/input game/line game/move game/outcome game/prompt game/servers
-      game/writes)
+      game/advice game/board game/game game/input game/line game/links game/look game/move
+      game/outcome game/prompt game/servers game/words game/writes)
 
 foreach(target IN ITEMS raftlab_small_sim raftlab-small)
   target_compile_features(${target} PUBLIC cxx_std_23)

@@ -55,20 +55,24 @@ inline constexpr const char* playExamples = R"(
 inline constexpr const char* playActions = R"(
   SetX=10, send TEXT      send a command to the leader, or: SetX=10 to A
   get X                   the value of X at each server
-  stop A, stop leader     crash servers; they keep their disks
+  stop A, stop leader     crash servers, which keep their disks: stop A for 1s
   start A, start all      restart servers
   pause A, resume A       freeze a server, and let it go on
   partition A B | C       split the network; isolate A cuts off one server
-  cut A B, mend A B       break one link, and repair it
-  heal                    repair the whole network
+  cut A B, cut A -> B     break one link, or one of its directions
+  heal, mend A B          end the partition and all cuts, or repair one link
+  drop 5%, drop 5% to A   lose messages at random, until: drop 0%
+  network: 20ms           set the latency of all links
+  disk A stalls, wipe A   let a disk hang, or lose all that it holds
+  transfer to B           let the leader hand over
   timeout B               let a server start an election now
   wait 500ms              let time pass
   status                  roles, terms, votes, commit indexes, values and logs
   why, why A              explain what is unusual, or all about one server
   why is A not leader?    ask about the cluster, or about what has happened
-  undo                    take back the last move
+  undo, history           take back the last move; list the moves
   save FILE, load FILE    write the game as a scenario, and resume it
-  help, quit              this list; the end of the game
+  help, quit              list all actions; end the game
 
 Type these actions at the prompt. Those on one line happen together, as in this
 split vote: stop leader; timeout all)";

@@ -106,8 +106,9 @@ class Play(Cli):
                   "x" * 5000: "too long", "stop 3 followers": "no server fits",
                   f"save {self.file('mine', 'text')}": "is no saved game"}
         done = play(*advice, "SetZ=1", "status")
-        self.assertEqual((done.returncode, len(done.stderr.splitlines())), (2, len(advice)))
-        for expected, said in zip(advice.values(), done.stderr.splitlines()):
+        refusals = done.stderr.split("Not done: ")[1:]
+        self.assertEqual((done.returncode, len(refusals)), (2, len(advice)))
+        for expected, said in zip(advice.values(), refusals):
             self.assertIn(expected, said)
         self.assertEqual(done.stdout.split("> SetZ")[1],
                          play("SetZ=1", "status").stdout.split("> SetZ")[1])

@@ -68,11 +68,11 @@ class Logs {
  public:
   explicit Logs(const scenario::Run& run) : run_(run) {}
 
-  std::string text(std::uint32_t width) const {
+  std::string text(const ServerSet& shown, std::uint32_t width) const {
     const std::map<Index, std::uint32_t> columns = columnsFor(width);
     if (columns.empty()) return "  The logs are empty.\n";
     std::string out = "  server  log\n";
-    for (const ServerId id : all_) {
+    for (const ServerId id : shown) {
       std::string row = "  " + padded(run_.names().of(id), nameColumns - 2);
       Index before = 0;
       for (const auto& [index, its] : columns) {
@@ -85,7 +85,7 @@ class Logs {
       out += row.substr(0, row.find_last_not_of(' ') + 1) + "\n";
     }
     const bool conflict =
-        !those(all_, [&](ServerId id) { return conflicts(id, differsAt(id)); }).empty();
+        !those(shown, [&](ServerId id) { return conflicts(id, differsAt(id)); }).empty();
     return conflict ? out + "  ! differs from the log of " + run_.names().of(authority_) + "\n"
                     : out;
   }
@@ -145,10 +145,45 @@ class Logs {
   const ServerId authority_ = explain::authority(run_.view());
 };
 
+// Why none of the servers has applied the last committed write of the key. Empty if one has.
+std::string whyUnapplied(const std::string& key, const ServerSet& servers,
+                         const scenario::Run& run) {
+  const explain::View view = run.view();
+  const sim::World& world = run.world();
+  const Log& log = *view.committed;
+  Index index = log.lastIndex();
+  while (index > log.baseIndex() && !scenario::writesKey(log[index].command, key))
+    index = index - 1;
+  const auto hasApplied = [&](ServerId id) { return view[id].lastApplied >= index; };
+  if (index == log.baseIndex() || servers.empty() || !those(servers, hasApplied).empty()) return {};
+  const std::string command = trace::commandText(log[index].command);
+  const ServerSet holders = those(view.all(), [&](ServerId id) {
+    return index <= logOf(world, id).baseIndex() ||
+           logOf(world, id).matches(index, log[index].term);
+  });
+  if (holders.empty()) return command + " was committed, but no disk has it any more.";
+  const std::string kept =
+      view.phrase("% is committed, and % {has|have} it on disk. ", command, holders);
+  const std::optional<ServerId> leader = world.leader();
+  if (leader && view[*leader].commitIndex >= index)
+    return kept + view.phrase("% {has|have} yet to hear that from leader %.", servers, *leader);
+  const std::string forgotten = kept +
+                                "But a server applies only what it knows to be committed, and a "
+                                "crash erases its commit index and values. ";
+  if (!leader) return forgotten + "Only a leader can tell it again, and there is none.";
+  const bool hasOwnEntry = view[*leader].log.lastTerm() == view[*leader].currentTerm;
+  return forgotten +
+         view.phrase("Leader % finds out when it commits an entry of its own term (§5.4.2). %",
+                     *leader,
+                     hasOwnEntry ? "That entry still waits for a majority."
+                                 : "Try any command, such as: send hello");
+}
+
 }  // namespace
 }  // namespace board
 
-std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width) {
+std::string statusOf(const scenario::Run& run, const ServerSet& shown, Time now,
+                     std::uint32_t width) {
   using namespace board;
   const sim::World& world = run.world();
   const bool isWide = width >= 70;
@@ -167,7 +202,7 @@ std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width) {
   };
   addRow("server", "role", "term", isWide ? "voted for" : "vote",
          isWide ? "commit index" : "commit", "values");
-  for (const ServerId id : allServers(world)) {
+  for (const ServerId id : shown) {
     const Server& server = world.server(id);
     const auto [term, vote] = world.isUp(id)
                                   ? std::pair(server.currentTerm, server.votedFor)
@@ -176,13 +211,13 @@ std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width) {
            run.names().of(vote), world.isUp(id) ? std::to_string(server.commitIndex.value) : "-",
            valuesText(world, id));
   }
-  return out + Logs(run).text(width);
+  return out + Logs(run).text(shown, width);
 }
 
-std::string valuesOf(const std::string& key, const scenario::Run& run) {
+std::string valuesOf(const std::string& key, const ServerSet& shown, const scenario::Run& run) {
   const sim::World& world = run.world();
   const ServerId authority = explain::authority(run.view());
-  const ServerSet up = those(allServers(world), [&](ServerId id) { return world.isUp(id); });
+  const ServerSet up = those(shown, [&](ServerId id) { return world.isUp(id); });
   const auto valueAt = [&](ServerId id) {
     const Command* value = scenario::storeOf(world, id)->find(std::string_view(key));
     return value != nullptr ? "is " + kv::word(value->bytes()) : "has no value";
@@ -196,8 +231,10 @@ std::string valuesOf(const std::string& key, const scenario::Run& run) {
   }
   std::vector<std::string> sentences;
   if (!up.empty()) sentences.push_back(fmt::format("{} {}.", key, fmt::join(parts, ", but ")));
-  if (const ServerSet down = allServers(world) - up; !down.empty())
+  if (const ServerSet down = shown - up; !down.empty())
     sentences.push_back(trace::Phrase(run.names())("% {is|are} stopped.", down));
+  if (std::string why = board::whyUnapplied(key, up, run); !why.empty())
+    sentences.push_back(std::move(why));
   return fmt::format("{}", fmt::join(sentences, " "));
 }
 

@@ -7,10 +7,11 @@
 
 namespace raft::cli::game {
 
-// The network, a row for each server, and the ends of the logs, aligned by index. It fits `width`
-// columns from 50 on.
-std::string statusOf(const scenario::Run& run, Time now, std::uint32_t width);
-// One or two sentences: the value of the key at each server.
-std::string valuesOf(const std::string& key, const scenario::Run& run);
+// The network, a row for each shown server, and the ends of the logs, aligned by index. It fits
+// `width` columns from 50 on.
+std::string statusOf(const scenario::Run& run, const ServerSet& shown, Time now,
+                     std::uint32_t width);
+// The value of the key at each shown server, and the reason if none has its last committed write.
+std::string valuesOf(const std::string& key, const ServerSet& shown, const scenario::Run& run);
 
 }  // namespace raft::cli::game

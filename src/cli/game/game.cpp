@@ -3,6 +3,7 @@
 #include <deque>
 #include <tuple>
 
+#include "cli/game/advice.h"
 #include "cli/game/move.h"
 #include "cli/game/outcome.h"
 #include "cli/tell.h"
@@ -124,13 +125,16 @@ std::string Game::make(std::span<const Clause> actions) {
   std::deque<scenario::Read> reads;  // the trial refers to them
   for (const Clause& action : actions) {
     if (action.verb == Verb::Wait) break;
-    const auto [steps, wrong] = stepsOf(action, trial);
-    if (!steps) return wrong;
+    if (action.isTemporary) next.beforeFault = std::make_shared<const sim::World>(trial.world());
+    const auto [steps, wrong] = action.verb == Verb::EndFault
+                                    ? scenario::Parsed<Steps>{stepsBackTo(*next.beforeFault, trial)}
+                                    : stepsOf(action, trial);
+    if (!steps) return withHelp(wrong, action);
     for (const std::string& step : *steps)
       next.steps += fmt::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
     const scenario::Read& read = reads.emplace_back(
         scenario::readYaml(yamlOf(next), scenario::Contradictions::AreLeftToTheRun));
-    if (!read.scenario) return read.mistakes.front().message;
+    if (!read.scenario) return withHelp(read.mistakes.front().message, action);
     trial.goOnWith(*read.scenario);
     performSteps(trial, nullptr);
     const scenario::Result result = trial.result();
@@ -138,7 +142,7 @@ std::string Game::make(std::span<const Clause> actions) {
   }
   if (actions.back().verb == Verb::Wait) {
     const auto [time, wrong] = parseWait(actions.back().rest);
-    if (!time) return wrong;
+    if (!time) return withHelp(wrong, actions.back());
     next.until = now() + *time;
   } else {
     next.until = std::max(now(), settledAt(trial.world()));
@@ -185,11 +189,11 @@ std::string Game::load(const std::string& saved) {
   return {};
 }
 
-bool Game::undo(std::uint64_t moves) {
-  if (history_.size() == 1) return false;
-  for (; moves > 0 && history_.size() > 1; --moves) history_.pop_back();
-  replay();
-  return true;
+std::uint64_t Game::undo(std::uint64_t moves) {
+  const std::uint64_t count = std::min<std::uint64_t>(moves, history_.size() - 1);
+  history_.resize(history_.size() - count);
+  if (count > 0) replay();
+  return count;
 }
 
 void Game::replay() {

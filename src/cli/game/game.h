@@ -28,8 +28,8 @@ class Game {
   std::string make(std::span<const Clause> actions);
   // Replaces the game by a saved one, whose moves can be undone, too.
   std::string load(const std::string& saved);
-  // Takes back up to so many moves. Returns false if there is none.
-  bool undo(std::uint64_t moves);
+  // Takes back up to so many moves. Returns their number.
+  std::uint64_t undo(std::uint64_t moves);
   // Plays the game again in silence, so that its story follows changed options.
   void replay();
 
@@ -49,6 +49,7 @@ class Game {
     std::uint64_t seed;
     std::string steps = {};  // as lines of YAML
     Time until = {};
+    std::shared_ptr<const sim::World> beforeFault = {};  // the last temporary one
   };
   struct Playback;
 

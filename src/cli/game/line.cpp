@@ -6,6 +6,8 @@
 #include <ranges>
 #include <span>
 
+#include "cli/game/advice.h"
+#include "cli/game/words.h"
 #include "scenario/language/event_question.h"
 #include "text/text.h"
 
@@ -35,12 +37,13 @@ constexpr Spellings spellings[] = {
     {Mend,
      "fix,end partition,remove partition,stop partition,undo partition,restore network,restore "
      "link"},
-    {Stop, "stop,crash,kill,fail,shutdown,halt,down", "fails,crashes,stops,dies,down,fail,crash"},
+    {Stop, "stop,crash,kill,fail,shutdown,halt,down",
+     "suddenly stops responding,stops responding,fails,crashes,stops,dies,down,fail,crash"},
     {Start, "start,recover,revive,resume,unpause,unfreeze,restore,boot,up",
      "recovers,starts,resumes,returns,back,up"},
     {Restart, "restart,reboot", "restarts,reboots"},
     {Pause, "pause,freeze,suspend,hang", "pauses,freezes,hangs"},
-    {TimeOut, "timeout,time-out,elect,election,campaign", "out,timeout"},
+    {TimeOut, "timeout,time-out,elect,election,campaign", "times out,out,timeout"},
     {Partition, "partition,split"},
     {Isolate, "isolate"},
     {Cut, "cut,disconnect,block,unlink"},
@@ -51,7 +54,8 @@ constexpr Spellings spellings[] = {
     {Wait, "wait,sleep,run,advance,tick,step,skip,continue,heartbeat,heartbeats"},
     {Status,
      "status,state,votes,log,logs,info,ls,list,servers,nodes,cluster,values,term,terms,dump"},
-    {Get, "get,read,show,print,query"},
+    {Get, "get,read,query"},
+    {Show, "show,print"},
     {Ask, "why,who,what,what's,when,where,which,how,is,are,was,did,does,has,can,explain"},
     {Undo, "undo,back"},
     {History, "history,moves"},
@@ -91,11 +95,32 @@ std::optional<Clause> withLeadingVerb(const std::string& text) {
       const auto [verb, particle] = splitWord(phrase);
       const std::optional<std::string> left = particle.empty() ? rest : without(particle, rest);
       if (verb != word || !left) continue;
-      const bool isWhole = each.verb == Write || each.verb == Step || each.verb == Ask;
+      // In "send 100 heartbeats", the number is no time.
+      if (phrase.contains("heartbeat") && text::parseCount(text::trimmed(*left)))
+        return Clause{Wait, text};
+      const bool isWhole =
+          each.verb == Write || each.verb == Step || each.verb == Status || each.verb == Ask;
       return Clause{each.verb, isWhole ? text : std::string(text::trimmed(*left))};
     }
   }
   if (word.starts_with("get") && rest.empty()) return Clause{Get, text.substr(3)};  // GetX
+  return std::nullopt;
+}
+
+// "A fails", "the leader goes down".
+std::optional<Clause> withTrailingVerb(std::string text) {
+  if (text.ends_with('.')) text.pop_back();
+  if (text.starts_with("A ") &&
+      isAmong("follower leader candidate", splitWord(text.substr(2)).first))
+    text[0] = 'a';
+  for (const Spellings& each : spellings) {
+    for (const std::string& phrase : phrasesIn(each.last)) {
+      if (!lowered(text).ends_with(" " + phrase)) continue;
+      const auto [servers, extra] =
+          splitAt(text.substr(0, text.size() - phrase.size()), "is goes comes");
+      if (withoutWords(extra, "now again").empty()) return Clause{each.verb, servers};
+    }
+  }
   return std::nullopt;
 }
 
@@ -108,7 +133,7 @@ std::optional<Clause> withVerb(const std::string& typed) {
       isAmong("client client: command cmd request replicate commit sends writes", word);
   if (announcesWrite && !isWrite(text)) {
     if (after && (after->verb == Write || after->verb == Send)) return after;
-    return isAmong("sends writes", splitWord(rest).first) ? withVerb(rest) : std::nullopt;
+    return isAmong("sends writes command", splitWord(rest).first) ? withVerb(rest) : std::nullopt;
   }
   if (isAmong("leader network", lowered(text))) return Clause{Status};
   if (isAmong("reset", lowered(text)) || lowered(text) == "new game") return Clause{Undo, "all"};
@@ -116,14 +141,8 @@ std::optional<Clause> withVerb(const std::string& typed) {
   if (isAmong("please let simulate", word) ||
       (isAmong("a the", word) && rest.starts_with("client")))
     return withVerb(rest);
-  if (text.ends_with('?')) return Clause{text.contains(' ') ? Ask : Get, text};
-  const std::size_t blank = text.rfind(' ');
-  for (const Spellings& each : spellings) {
-    if (blank != text.npos &&
-        std::ranges::count(phrasesIn(each.last), lowered(text.substr(blank + 1))))
-      return Clause{each.verb, text.substr(0, blank)};
-  }
-  return std::nullopt;
+  if (text.ends_with('?')) return Clause{text.contains(' ') ? Ask : Show, text};
+  return withTrailingVerb(text);
 }
 
 // "A split vote" takes two actions, and a fault "for 1s" three.
@@ -135,19 +154,23 @@ std::vector<Clause> expanded(const Clause& clause) {
   const bool isOfNetwork = clause.verb == Partition || clause.verb == Isolate || clause.verb == Cut;
   if (time == std::string::npos || !(isOfServer || isOfNetwork)) return {clause};
   const std::string servers = clause.rest.substr(0, time);
-  return {{clause.verb, servers},
+  return {{.verb = clause.verb, .rest = servers, .isTemporary = true},
           {Wait, clause.rest.substr(time + 1)},
-          isOfServer ? Clause{Start, servers} : Clause{Mend}};
+          {EndFault}};
 }
 
-Wrong unknownVerb(const std::string& text) {
-  const std::string word = splitWord(text).first;
+std::optional<std::string> misspeltVerb(const std::string& text) {
   const std::vector<std::string> verbs = {"send",  "get",    "stop",    "start",     "restart",
                                           "pause", "resume", "isolate", "partition", "cut",
                                           "mend",  "heal",   "wait",    "timeout",   "status",
                                           "why",   "undo",   "save",    "help",      "quit"};
-  return {"there is no action {}{}", text::quoted(word),
-          text::suggestion(word, verbs, "one such as SetX=10, stop leader or help")};
+  return text::nearest(splitWord(afterWords(text, "please let not")).first, verbs);
+}
+
+Wrong unknownVerb(const std::string& text) {
+  const std::optional<std::string> verb = misspeltVerb(text);
+  const std::string guess = verb ? "; did you mean '" + *verb + "'?" : "";
+  return {"{}", withHelp(text::quoted(text) + " is no action" + guess, text)};
 }
 
 // The words and separators of a line, up to a comment. Double quotes hold a word together.
@@ -183,7 +206,8 @@ bool beginsClause(const std::string& sofar, const std::string& next, bool isJoin
   if (own->verb == Ask || own->verb == Save || (own->verb == Send && !isComplete)) return false;
   if (isJoined) return other->verb != Step || own->verb != Step;
   // Without a separator, any word might belong to the value.
-  return isComplete && (other->verb == Write ? next.contains('=') : !other->rest.empty());
+  return isComplete &&
+         (other->verb == Write ? next.contains('=') : next.contains(' ') && !other->rest.empty());
 }
 
 }  // namespace
@@ -207,6 +231,16 @@ std::string unquoted(std::string_view text) {
   return std::string(text);
 }
 
+std::optional<Verb> nearestVerb(const std::string& text) {
+  using namespace line;
+  for (const std::string& word : wordsIn(text + " " + misspeltVerb(text).value_or(""))) {
+    std::optional<Clause> clause = withLeadingVerb(word);
+    if (!clause) clause = withTrailingVerb("A " + word);
+    if (clause && (clause->verb != Ask || word == text)) return clause->verb;
+  }
+  return std::nullopt;
+}
+
 scenario::Parsed<std::vector<Clause>> clausesOf(std::string_view line) {
   using namespace line;
   if (!text::isUtf8(line)) return Wrong("the line has invalid bytes: expected UTF-8");
@@ -216,12 +250,12 @@ scenario::Parsed<std::vector<Clause>> clausesOf(std::string_view line) {
   std::vector<Clause> clauses;
   while (true) {
     const auto begin = std::ranges::find_if_not(tokens, isJoiner);
-    const bool isLater = std::ranges::count(tokens.begin(), begin, "then") != 0;
+    const bool isLater = std::ranges::count(tokens.begin(), begin, "then", lowered) != 0;
     tokens = {begin, tokens.end()};
     if (tokens.empty()) return {clauses};
     std::size_t size = 1;
     for (; size < tokens.size() && tokens[size] != ";"; ++size) {
-      constexpr std::size_t longestVerb = 4;  // in tokens: "bring node A back"
+      constexpr std::size_t longestVerb = 5;  // in tokens: "Node A suddenly stops responding"
       const std::span<const std::string_view> rest = tokens.subspan(size);
       const auto next = std::ranges::find_if_not(rest, isJoiner);
       const auto end = std::find_if(

@@ -8,9 +8,14 @@
 
 namespace raft::cli::game {
 
-// The steps for the cluster as it is, each as a line of YAML: "crash: [A]". The run says later
-// whether they are possible. Requires a verb before Verb::Wait.
-scenario::Parsed<std::vector<std::string>> stepsOf(const Clause& clause, const scenario::Run& run);
+// Each is a line of YAML: "crash: [A]".
+using Steps = std::vector<std::string>;
+
+// The steps for the cluster as it is. The run says later whether they are possible. Requires a verb
+// before Verb::EndFault.
+scenario::Parsed<Steps> stepsOf(const Clause& clause, const scenario::Run& run);
+// The steps that end the crashes, pauses, cuts and partition that `before` did not have.
+Steps stepsBackTo(const sim::World& before, const scenario::Run& run);
 
 // The time after `wait`: "500ms", "for 2 seconds", or nothing.
 scenario::Parsed<Duration> parseWait(const std::string& typed);

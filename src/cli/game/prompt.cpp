@@ -6,12 +6,16 @@
 #include <unistd.h>
 
 #include "cli/examples.h"
+#include "cli/game/advice.h"
 #include "cli/game/board.h"
 #include "cli/game/game.h"
 #include "cli/game/input.h"
+#include "cli/game/look.h"
 #include "cli/game/servers.h"
+#include "cli/game/words.h"
 #include "cli/game/writes.h"
 #include "cli/why.h"
+#include "scenario/language/event_question.h"
 #include "text/text.h"
 
 namespace raft::cli::game {
@@ -22,6 +26,19 @@ constexpr std::size_t largestGame = 4'000'000;  // in bytes
 // Without quotes and punctuation.
 std::string bare(const std::string& word) {
   return unquoted(word.substr(0, word.find_last_not_of("?,") + 1));
+}
+
+// For the verbs that take no words, or one file.
+std::string unusedWords(const Clause& clause) {
+  const auto& [verb, rest, isLater, isTemporary] = clause;
+  if (verb == Verb::History || verb == Verb::Quit)
+    return withoutWords(rest, "the this game of all my moves so far now please bye");
+  if ((verb != Verb::Save && verb != Verb::Load) || unquoted(rest) != rest) return {};
+  const auto [first, others] = splitWord(rest);
+  if (first.ends_with(".yaml")) return others;
+  const bool isOwnWord =
+      first.size() == 1 || text::parseCount(first) || hasWord(first, "as to from not");
+  return isOwnWord && !others.empty() ? rest.substr(0, first.size()) : "";
 }
 
 // Each function that returns a bool has printed its reason if that is false.
@@ -70,7 +87,11 @@ class Prompt {
       };
       auto last = std::adjacent_find(first, clauses->end(), endsMove);
       if (last != clauses->end()) ++last;
-      if (!(isAction(first->verb) ? act({first, last}) : serve(*first))) return false;
+      if (!(isAction(first->verb) ? act({first, last}) : serve(*first))) {
+        // A fault ends on time even if the action after it is refused.
+        if (first->verb == Verb::EndFault && last != first + 1) act({first, 1});
+        return false;
+      }
       first = last;
     }
     return true;
@@ -87,16 +108,17 @@ class Prompt {
 
   bool serve(const Clause& clause) {
     const std::string& rest = clause.rest;
+    if (const std::string unused = unusedWords(clause); !unused.empty())
+      return decline(withHelp(notUnderstood(unused).message, clause));
     switch (clause.verb) {
-      case Verb::Get: return get(rest);
       case Verb::Ask: return ask(rest);
       case Verb::Undo: return undo(rest);
       case Verb::Save: return save(unquoted(rest));
       case Verb::Load: return load(unquoted(rest));
       case Verb::History: print(options_.shown(game_.yaml())); break;
-      case Verb::Help: printHelp(); break;
+      case Verb::Help: return help(withoutWords(rest, "me please on with about all commands"));
       case Verb::Quit: hasQuit_ = true; break;
-      default: printStatus();
+      default: return show(clause);
     }
     return true;
   }
@@ -116,18 +138,20 @@ class Prompt {
     return parseServers(bare(word), allServers(game_.run().world()), game_.run()).value.has_value();
   }
 
-  // "get X, Y", "get the value of X from B". Whatever else one may want to see is in the status.
-  bool get(const std::string& typed) const {
-    const scenario::Commands commands = commandsOf(game_.run().scenario());
-    std::vector<std::string> keys = keysIn(typed);
-    const auto [word, rest] = splitWord(typed);
-    const std::string first = keyAmong(bare(typed.substr(0, word.size())), commands);
-    const std::vector<Clause> asVerb = clausesOf(word).value.value_or(std::vector<Clause>());
-    const bool isUnknownKey =
-        !word.empty() && asVerb.empty() && !isServer(word) && (rest.empty() || word.size() == 1);
-    if (keys.empty() && (commands.hasKey(first) || isUnknownKey)) keys.push_back(first);
-    if (keys.empty()) printStatus();
-    for (const std::string& key : keys) say(options_.shown(valuesOf(key, game_.run())));
+  bool show(const Clause& clause) const {
+    const auto [look, wrong] = parseLook(clause, game_.run());
+    if (!look) return decline(withHelp(wrong, clause));
+    if (look->keys.empty()) printStatus(look->servers);
+    for (const std::string& key : look->keys)
+      say(options_.shown(valuesOf(key, look->servers, game_.run())));
+    return true;
+  }
+
+  bool help(const std::string& topic) const {
+    const std::string line = topic.contains(' ') ? "" : helpAbout(topic);
+    if (!topic.empty() && line.empty())
+      return decline(withHelp(notUnderstood(topic).message, topic));
+    topic.empty() ? printHelp() : say(line);
     return true;
   }
 
@@ -152,7 +176,7 @@ class Prompt {
   bool ask(const std::string& typed) {
     const auto [first, rest] = splitWord(typed);
     const bool asksWhatIs = first == "what's" || (first == "what" && rest.starts_with("is "));
-    if (asksWhatIs && !keysIn(rest).empty()) return get(rest);
+    if (asksWhatIs && !keysIn(rest).empty()) return show({Verb::Get, rest});
     const bool isBare = rest.find_first_not_of('?') == std::string::npos;
     const std::string question =
         isBare ? "why" : respelt(first == "explain" ? "why " + rest : typed);
@@ -165,13 +189,19 @@ class Prompt {
   }
 
   bool undo(const std::string& rest) {
-    const std::string word = splitWord(rest).first;
-    const bool isOne = word.empty() || scenario::isAmong("last that it", word);
-    const std::uint64_t count = word == "all" ? UINT64_MAX
-                                : isOne       ? 1
-                                              : text::parseCount(word).value_or(0);
-    if (count == 0) return decline("expected `undo` alone, or with a number of moves");
-    if (!game_.undo(count)) return decline("there is no move to undo");
+    const std::string word = withoutWords(
+        rest, "the last that it move moves step steps action actions command times please");
+    const bool isOne = word.empty() || word == "one";
+    const std::uint64_t count = scenario::lowered(word) == "all" ? UINT64_MAX
+                                : isOne                          ? 1
+                                        : text::parseCount(word).value_or(0);
+    if (count == 0)
+      return decline(withHelp("expected `undo` alone, or with a number of moves", "undo"));
+    const std::uint64_t undone = game_.undo(count);
+    if (undone == 0) return decline("there is no move to undo");
+    if (undone < count && count != UINT64_MAX)
+      say(fmt::format("The game had only {} to undo, not {}.", text::counted(undone, "move"),
+                      count));
     printStatus();
     return true;
   }
@@ -201,8 +231,9 @@ class Prompt {
     return true;
   }
 
-  void printStatus() const {
-    print(options_.shown(statusOf(game_.run(), game_.now(), options_.width)));
+  void printStatus() const { printStatus(allServers(game_.run().world())); }
+  void printStatus(const ServerSet& shown) const {
+    print(options_.shown(statusOf(game_.run(), shown, game_.now(), options_.width)));
   }
 
   // In a narrow terminal, each explanation goes below its actions.
@@ -220,7 +251,9 @@ class Prompt {
   void say(std::string_view sentence) const { print(wrapped(sentence, options_.width)); }
 
   bool decline(const std::string& reason) const {
-    printError(wrapped(options_.shown("Not done: " + reason), options_.width));
+    std::istringstream lines("Not done: " + reason);
+    for (std::string line; std::getline(lines, line);)
+      printError(wrapped(options_.shown(line), options_.width));
     return false;
   }
 

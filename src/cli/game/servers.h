@@ -8,11 +8,14 @@
 namespace raft::cli::game {
 
 // Roles and "all" choose among `able`. A name or "the leader" may be outside of it. The result is
-// not empty.
+// not empty. Each word must add a server, or be true of one. `isList`: "leader A" may be two
+// servers, as after `cut`.
 scenario::Parsed<ServerSet> parseServers(const std::string& typed, const ServerSet& able,
-                                         const scenario::Run& run);
+                                         const scenario::Run& run, bool isList = false);
+// As a scenario has them: "[A, B]".
+std::string listOf(const ServerSet& servers, const scenario::Run& run);
 
-// Whether it has only words such as "the network" or "it again", or none.
+// Whether it has only words such as "the server" or "it again", or none.
 bool namesNoServer(const std::string& typed);
 
 ServerSet allServers(const sim::World& world);
