@@ -30,4 +30,7 @@ jobs:
           bash run_autograder >/dev/null
           cd ../results
           jq -r '(.tests[]? | "\(.score)/1 \(.name)\n\(.output)"), .output' results.json
-          jq -e '.extra_data.verdict == "passed"' results.json
+          # Optional parts are extra credit, or a student would pass by not announcing them.
+          jq -e '[.tests[]? | select(.tags[0] == "challenge" or .tags[0] == "paper")] as $required
+            | .extra_data.verdict == "passed"
+              or (([$required[].score] | min) == 1 and any(.tests[]; .score == 0))' results.json

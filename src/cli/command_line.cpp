@@ -62,7 +62,7 @@ std::string contradiction(const CLI::App& app) {
   if (app.get_name() == "grade") {
     for (const char* flag : {"--topic", "--seeds"}) groups.push_back({"--new", "--replay", flag});
     for (const char* flag : {"--html", "--junit", "--json", "--election-timeout", "--keep-going",
-                             "--strict", "--time", "--user", "--gradescope"}) {
+                             "--strict", "--time", "--user", "--gradescope", "--fair"}) {
       groups.push_back({"--new", flag});
     }
   }

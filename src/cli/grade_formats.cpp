@@ -72,8 +72,9 @@ std::string asciiTextOf(const Json& json) {
 // Why a test has no point. Empty if it has passed.
 std::string feedbackOn(const grade::TestResult& test, const Graded& graded) {
   if (test.finding) {
-    return fmt::format("{}\nTo repeat it, grade with --topic {} --seeds {}\n",
-                       findingText(*test.finding, {}), test.name, test.seed);
+    return fmt::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}\n",
+                       findingText(*test.finding, {}), test.name, test.seed,
+                       graded.fair ? " --fair" : "");
   }
   if (test.outcome != grade::Outcome::NotRun || !test.note.empty()) return test.note;
   if (graded.report.interrupted) return "Not run, because grading was interrupted.";

@@ -51,7 +51,8 @@ grade::Options graderOptions(const Options& options, Progress& progress) {
                         .threads = history::cores(),
                         .stop = interrupted,
                         .keepGoing = options.keepGoing,
-                        .strict = options.strict};
+                        .strict = options.strict,
+                        .fair = options.fair};
   if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
   if (options.time) {
     using Clock = std::chrono::steady_clock;
@@ -93,6 +94,7 @@ std::string commandWith(std::vector<std::string> words, const Options& options) 
   words.insert(words.begin(), {options.invoked, "grade"});
   if (!options.user.empty()) words.insert(words.end(), {"--user", options.user});
   if (options.strict) words.emplace_back("--strict");
+  if (options.fair) words.emplace_back("--fair");
   if (options.electionTimeout) {
     std::string range = scenario::rangeText(*options.electionTimeout);
     std::erase(range, ' ');
@@ -227,7 +229,7 @@ int grade(const Options& options) {
     return exitBadInput;
   }
   // The files come first: a closed pipe ends the program when it prints.
-  Graded graded = {.report = std::move(ran.report), .strict = options.strict};
+  Graded graded = {.report = std::move(ran.report), .strict = options.strict, .fair = options.fair};
   const grade::Report& report = graded.report;
   if (report.failure) explainFailure(*report.failure, graded, options);
   bool written = options.html.empty() || report.cannotStart ||

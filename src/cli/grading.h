@@ -14,6 +14,7 @@ namespace raft::cli {
 struct Graded {
   grade::Report report = {};
   bool strict = false;                      // a note of the report fails
+  bool fair = false;                        // Options::fair
   std::vector<std::string> fileNotes = {};  // about the files of this command, not the program
   // The next three belong to the report's failure, and are empty without one.
   std::vector<grade::StoryLine> events = {};

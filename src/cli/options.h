@@ -69,6 +69,7 @@ struct Options {
   std::optional<scenario::DurationRange> electionTimeout = {};  // instead of the program's word
   bool keepGoing = false;  // all tests run, also after a failure
   bool strict = false;     // a note of the grader fails
+  bool fair = false;       // reporting less earns no more points
 
   explore::Bounds bounds = {};
   std::string goal = {};  // a condition at which a search ends; empty: none

@@ -154,6 +154,7 @@ void addGrade(CLI::App& grade, Options& options) {
   addSeeds(grade, options, seeds.c_str());
   grade.add_flag("--keep-going", options.keepGoing, "Run all tests, even after a failure");
   grade.add_flag("--strict", options.strict, "Treat notes (warnings) as failures");
+  grade.add_flag("--fair", options.fair, "For a class: reporting less earns no more points");
   addTime(grade, "--time", options.time, "Stop after this time, such as 60s, and report");
   addOption(grade, "--user", "NAME", options.user, "Run the program as this user; needs root");
   addOption(grade, "--replay", "FILE.yaml", options.replay, "Replay the failure in this file");

@@ -35,7 +35,8 @@ Record emptyRecord(const Script& script, const Traits& traits) {
           .seed = script.scenario.world.seed,
           .timeout = traits.timeout,
           .paperMessages = traits.paperMessages,
-          .parts = traits.parts};
+          .parts = traits.parts,
+          .clientRules = traits.clientRules};
 }
 
 }  // namespace
@@ -167,7 +168,8 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
     if (step.answer.ready) current.reusable = step.answer.ready->reusable;
     hasKnownLog = updateState(current, step);
     if (hasKnownLog) step.after = current.state;
-    step.answer.state = {};  // or each step would keep a copy of the log
+    // Steps share an unchanged log, or each would keep a copy.
+    if (step.answer.state.log) step.answer.state.log = current.toldLog;
     mirrorState(current.state, mirror);
     recordOutput(now, step, out);
     scheduleWakeUp(now, step);

@@ -27,6 +27,7 @@ struct Traits {
   bool orderedLinks = false;  // the program assumes that messages arrive once and in order
   Duration tick = std::chrono::milliseconds(10);  // between two `time` lines without a `wake`
   Parts parts = {};
+  bool clientRules = true;  // the rules of §8 apply
 };
 
 class Cluster final : public sim::Foreign {

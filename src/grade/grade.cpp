@@ -9,6 +9,7 @@
 #include "grade/limits.h"
 #include "grade/profile.h"
 #include "grade/shrink.h"
+#include "grade/withheld.h"
 #include "grade/words.h"
 #include "scenario/in_order.h"
 
@@ -41,6 +42,13 @@ void concludeTest(TestResult& result, const char* note) {
   if (result.finding) return;
   result.outcome = result.tookEffect != 0 ? Outcome::Passed : Outcome::Inconclusive;
   if (result.outcome == Outcome::Inconclusive) result.note = note;
+}
+
+// A pass shows nothing if the program has `withheld` what the rules need. Empty: it has not.
+void denyPoint(TestResult& result, const std::string& withheld) {
+  if (withheld.empty() || result.finding || result.outcome == Outcome::NotRun) return;
+  result.outcome = Outcome::Inconclusive;
+  result.note = withheld + " Otherwise --fair gives no point.";
 }
 
 std::optional<bool> solvesChallenge(const std::vector<TestResult>& results) {
@@ -76,10 +84,12 @@ class Grader {
     if (profile_.processError && std::ranges::none_of(report_.tests, hasFailed)) {
       countRun(report_.tests.at(0), *profile_.processError);
     }
+    if (options_.fair && hasUnannouncedSnapshots_) denyPointsForSnapshots();
     report_.solvesChallenge = solvesChallenge(report_.tests);
     // Shrinking comes last, so that it takes no time from a test.
     if (const TrialResult* first = failures_.first()) {
-      report_.failure = shrinkFailure(program_, traits(), *first, !profile_.runsDiffer, options_);
+      report_.failure = shrinkFailure(program_, traits(partOf(first->script)), *first,
+                                      !profile_.runsDiffer, options_);
       profile_.runsDiffer |= report_.failure->scenario.empty() && !isStopped();
     }
     return finish();
@@ -91,12 +101,14 @@ class Grader {
         report_.tests.emplace_back(script.test, partOf(script), "The run of the file");
     profile_ = profileOf(program_, options_, script.test);
     if (!hasStarted()) return {.report = finish()};
-    const TrialResult played =
-        profile_.processError ? *profile_.processError : Trial::play(program_, traits(), script);
+    const TrialResult played = profile_.processError
+                                   ? *profile_.processError
+                                   : Trial::play(program_, traits(result.part), script);
     if (isStopped()) return {.report = finish()};
     if (result.runs == 0) countRun(result, played);
     takeNotes(played);
     concludeTest(result, "The file's demand needs a connected majority on a good network.");
+    denyPoint(result, withheldBy(played));
     if (result.finding) report_.failure = {script.test, played.record, text};
     Report report = finish();
     Record record = report.failure ? report.failure->record : played.record;
@@ -114,10 +126,23 @@ class Grader {
   bool shouldContinue() const {
     return !isStopped() && (keepsGoing() || !failures_.shouldStopGrading());
   }
-  Traits traits() const {
+  Traits traits(const std::string& part) const {
     Traits traits = profile_.traits;
     traits.paperMessages = profile_.level() == 3;
+    // Only that part demands replies. Elsewhere, a program could avoid their rules by silence.
+    traits.clientRules = !options_.fair || part == partOf(Stage::Clients);
     return traits;
+  }
+
+  std::string withheldBy(const TrialResult& played) const {
+    return options_.fair ? withheldIn(played.record, played.script.challenge) : "";
+  }
+  // A server may also have taken a snapshot in a test in which it sent none.
+  void denyPointsForSnapshots() {
+    for (TestResult& result : report_.tests) {
+      if (result.part == partOf(Stage::Challenge)) continue;
+      denyPoint(result, "The servers send snapshots. Announce `snapshots` in `ready`.");
+    }
   }
 
   bool isAnnounced(const TestCase& test) const {
@@ -230,11 +255,13 @@ class Grader {
     result.note = whySkipped(test);
     if (!result.note.empty()) {
       result.outcome = Outcome::Skipped;
+      if (options_.fair && isAnnounced(test)) denyPoint(result, result.note);
       return;
     }
     report_.lastTest = result.name;
     std::exception_ptr error;  // such as a full disk; it is rethrown on this thread
     bool hasHung = false;
+    std::string withheld;
     const auto isEnough = [&] {
       return error || hasHung || !shouldContinue() ||
              (result.finding && result.runs >= runsOfFailingTest);
@@ -242,7 +269,7 @@ class Grader {
     std::atomic<bool> anyHasHung = false;  // includes a run that `take` has not reached yet
     const auto startsNoMore = [&] { return anyHasHung || isEnough(); };
     using Done = std::variant<TrialResult, std::exception_ptr>;
-    const auto work = [&, traits = traits()](std::uint64_t number) -> Done {
+    const auto work = [&, traits = traits(result.part)](std::uint64_t number) -> Done {
       try {
         TrialResult played = play(test, number, traits);
         if (played.hasHung()) anyHasHung = true;
@@ -257,6 +284,7 @@ class Grader {
       TrialResult& played = std::get<TrialResult>(done);
       countRun(result, played);
       takeNotes(played);
+      if (withheld.empty()) withheld = withheldBy(played);
       hasHung = played.hasHung() || findingIn(played).isEndless;
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
@@ -265,6 +293,7 @@ class Grader {
     if (error) std::rethrow_exception(error);
     if (result.runs < runsOf(test)) return;
     concludeTest(result, "Its fault took effect in none of its runs. Try more seeds.");
+    denyPoint(result, withheld);
   }
 
   const Options& options_;

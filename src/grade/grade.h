@@ -31,12 +31,15 @@ struct Options {
   bool keepGoing = false;         // runs all tests, also after a failure in the challenge
   bool strict = false;            // a note fails
   std::optional<User> user = {};  // runs the program; requires that the grader is root
+  // Reporting less earns no more: a test passes only with the whole state, and no other optional
+  // report or assumption changes its rules.
+  bool fair = false;
 };
 
 enum class Outcome : std::uint8_t {
   Passed,
   Failed,
-  Inconclusive,  // no run produced the situation that it tests
+  Inconclusive,  // no run produced its situation, or Options::fair lacks a report
   Skipped,       // the test does not apply to this program
   NotRun,        // because of an earlier failure or an interruption
 };

@@ -88,8 +88,8 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   if (profile.processError) return profile;
   const Ready ready = std::get<Step>(start.record.events.at(0).what).answer.ready.value_or(Ready());
   if (!options.longestTimeout) traits.timeout = ready.longestTimeout.value_or(traits.timeout);
-  traits.paperMessages = ready.paperMessages;
-  traits.orderedLinks = ready.orderedLinks;
+  traits.paperMessages = ready.paperMessages && !options.fair;
+  traits.orderedLinks = ready.orderedLinks && !options.fair;
   traits.parts = ready.parts;
   traits.tick = tickFor(program, traits, start.record);
   const TrialResult first = play(electAndPropose);

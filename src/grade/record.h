@@ -104,6 +104,7 @@ struct Record {
   Parts parts = {};
   std::vector<std::string> reads = {};  // their keys; [0] has the id firstReadId
   std::vector<Finding> notes = {};      // departures that have not ended the run
+  bool clientRules = true;              // the rules of §8 apply
 
   bool isCommand(std::uint64_t id) const { return id >= 1 && id <= commands.size(); }
   bool isRead(std::uint64_t id) const {

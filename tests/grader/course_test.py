@@ -70,7 +70,7 @@ class Notes(Course):
 
     def test_strict_fails_a_note_and_shows_its_run(self):
         for name in ("refusal-resets-the-timer", "refused-heartbeat-resets-no-timer",
-                     "whole-log-every-time"):
+                     "whole-log-every-time", "candidate-stays-unless-it-fits"):
             rule, test, words, *_ = departures.DEPARTURES[name]
             with self.subTest(name):
                 self.fails(program("departures.py", name), rule, test, words, "--strict",

@@ -80,16 +80,19 @@ class Page(InAFolder):
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
     def test_a_teacher_grades_a_folder_into_one_table(self):
         self.install()
-        sources = {"Ada Lovelace": "reference.py", "bob": "my_raft.py", "carol": None}
-        for name, source in sources.items():
-            folder = self.folder / "submissions" / name
-            folder.mkdir(parents=True)
-            if source:
-                shutil.copy(GRADING / "python" / source, folder / "my_raft.py")
-        (script, command), _ = manual.steps(BATCH)
-        (self.folder / script.name).write_text("\n".join(script.lines), "utf-8")
+        correct, skeleton = ((GRADING / "python" / name).read_text("utf-8")
+                             for name in ("reference.py", "my_raft.py"))
+        files = {"Ada Lovelace/lab 1/raft/my_raft.py": correct, "Ada Lovelace/README": "",
+                 "Ada Lovelace/lab 1/raft/a draft/my_raft.py": "", "bob/my_raft.py": skeleton,
+                 "carol/my_raft.py": "", "dave.py": correct.replace("voted_for", "choice")}
+        for name, text in files.items():
+            path = self.folder / "submissions" / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text, "utf-8")
+        (command,), _ = manual.steps(BATCH)
+        shutil.copy(GRADING / "grade-all.sh", self.folder)
         self.assertEqual(manual.run(command, self.folder), "")
-        self.assertTrue((self.folder / "submissions" / "bob" / "failure.yaml").is_file())
+        self.assertTrue((self.folder / "results" / "bob" / "failure.yaml").is_file())
 
     def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
         self.install()

@@ -79,6 +79,12 @@ class Autograder(unittest.TestCase):
         self.assertIn(results["score"], range(6, TESTS))
         self.assertIn("Rule: ", results["output"])
 
+    def test_a_submission_that_hides_its_state_gets_none(self):
+        hidden = self.correct.replace("# All servers", "def report(self): return {}")
+        results = self.grade(hidden, GRADE_FLAGS="--time 480s --seeds 1")
+        self.assert_no_points(results)
+        self.assertIn("did not report `role`", results["tests"][0]["output"])
+
     def test_a_hanging_submission_is_stopped_at_the_limit(self):
         results = self.grade("while True: pass", limit=3, GRADE_FLAGS="--time 3s")
         self.assert_no_points(results, "time limit of 3 s")

@@ -39,6 +39,31 @@ void loseRefusals(Trial& trial, std::uint32_t stale) {
   trial.heal();
 }
 
+// A deposed leader with too few entries, or `stale` ones, stands in a term that has a leader. It
+// then gets requests that do not fit its log, and its refusals are lost.
+void standAgainstLeader(Trial& trial, std::uint32_t stale) {
+  const ServerId deposed = trial.demand(Demand::Progress);
+  const ReportedState& state = trial.state(deposed);
+  const ServerSet others = trial.all() - ServerSet{deposed};
+  trial.partition({others});
+  trial.propose(deposed, stale);
+  const ServerId next = randomServer(trial, others - ServerSet{replicate(trial)});
+  // A follower tells it the new term, which leaves its log as it is.
+  trial.partition({{deposed, next}});
+  trial.runUntil(trial.ms(100), [&] { return state.role != RoleName::Leader; });
+  trial.stop({deposed});
+  const bool hasWon = elect(trial, next, others, 1);
+  trial.resume({deposed});
+  const auto isInItsTerm = [&] { return state.term >= trial.state(next).term; };
+  if (hasWon && trial.runUntil(trial.timeouts(2), isInItsTerm)) {
+    trial.heal();
+    trial.cut(deposed, next);
+    trial.propose(next);
+    trial.wait(trial.ms(220));
+  }
+  trial.heal();
+}
+
 }  // namespace
 
 void pester(Trial& trial, ServerId server, ServerId sender) {
@@ -120,6 +145,7 @@ bool testTimers(Trial& trial) {
   hideNewTermFromLeader(trial);
   if (trial.reportsRoles()) {
     for (const std::uint32_t stale : {0U, 4U}) loseRefusals(trial, stale);
+    standAgainstLeader(trial, trial.record().seed % 2 == 0 ? 0 : 4);
   }
   recover(trial);
   return true;

@@ -62,6 +62,35 @@ void repeatResponses(Trial& trial, ServerId old, const ServerSet& minority) {
   if (!hearsLate(trial)) trial.redeliver({old});
 }
 
+// What the voters know of their leader when a rival asks them.
+enum class Voters : std::uint8_t { JustHeardIt, HeardItEarlier, Restarted };
+
+// One follower loses its link to the leader, and stands while the others still renew any lease.
+// If they elect it, the old leader gets a read right after the first write of the new one.
+void electDuringLease(Trial& trial, Voters voters) {
+  const ServerId old = trial.demand(Demand::Progress);
+  const ServerSet others = trial.all() - ServerSet{old};
+  const ServerId rival = randomServer(trial, others);
+  trial.cut(old, rival);
+  trial.cut(rival, old);
+  const auto stands = [&] {
+    const Step* step = trial.cluster().stepAt(trial.now(), rival);
+    return step && step->cause == Step::Cause::Time && step->sent.size() > 1;
+  };
+  for (int i = 0; i < 8 && !trial.runUntil(trial.ms(50), stands); ++i) {
+    if (voters == Voters::HeardItEarlier && i == 2) trial.partition({others});
+    readAt(trial, {old});  // some programs renew a lease only for a read
+  }
+  trial.partition({others});
+  if (voters == Voters::Restarted) reboot(trial, others - ServerSet{rival}, {});
+  trial.runUntil(trial.reportsRoles() ? trial.ms(100) : 4 * trial.latency(),
+                 [&] { return trial.leaderOf(others).has_value(); });
+  write(trial, trial.leaderOf(others).value_or(rival));
+  readAt(trial, {old});
+  trial.wait(trial.ms(20));
+  trial.heal();
+}
+
 }  // namespace
 
 // The followers, and so the next leader, do not yet know that the last write is committed.
@@ -129,6 +158,9 @@ bool testDeposedRead(Trial& trial) {
     readAt(trial, {old});
     if (stops && hearsLate(trial) && !trial.assumesOrder()) trial.redeliver({old});
     trial.wait(trial.ms(120));
+  }
+  for (const Voters voters : {Voters::JustHeardIt, Voters::HeardItEarlier, Voters::Restarted}) {
+    electDuringLease(trial, voters);
   }
   recover(trial);
   return isDeposed;

@@ -125,6 +125,70 @@ void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
   reboot(trial, {deposed}, trial.ms(20));
 }
 
+// Waits up to `limit` for a step of the server with several `store` lines, and crashes it between
+// two of them. Returns whether such a step came.
+bool crashBetweenStores(Trial& trial, ServerId server, Duration limit) {
+  std::vector<std::size_t> stores;
+  const bool hasCome = trial.runUntil(limit, [&] {
+    stores.clear();
+    const Step* step = trial.cluster().stepAt(trial.now(), server);
+    for (std::size_t i = 0; step && i < step->answer.lines.size(); ++i) {
+      if (isStoreLine(step->answer.lines[i])) stores.push_back(i);
+    }
+    return stores.size() > 1;
+  });
+  if (hasCome) trial.crashInStep(server, stores[1 + trial.random().below(stores.size() - 1)]);
+  return hasCome;
+}
+
+// How a follower gets an entry again: with the next entry, in a copy of its request, or in a
+// request that a longer one has overtaken.
+enum class Repeat : std::uint8_t { Overlap, Duplicate, Overtaken };
+
+// Returns at the instant at which the entry should arrive again.
+void repeatEntry(Trial& trial, Crasher& crasher, ServerId leader, ServerId follower, Repeat how) {
+  const Duration delay = how == Repeat::Overtaken ? trial.ms(40) : trial.latency();
+  trial.changeLinks({.latencyMin = delay,
+                     .latencyMax = delay,
+                     .duplicatePerMillion = how == Repeat::Duplicate ? 1'000'000U : 0U});
+  trial.propose(leader);
+  if (how != Repeat::Overtaken) crasher.awaitWriters({follower});
+  trial.restoreLinks();
+  if (how == Repeat::Duplicate) return;
+  trial.propose(leader);
+  trial.wait(delay);
+}
+
+// The leader counts a follower's copy of an entry, and the follower crashes while it stores that
+// entry again. Then the others go on without the leader.
+void crashInRepeatedRequest(Trial& trial, Crasher& crasher, Repeat how) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerSet others = trial.all() - ServerSet{leader};
+  const ServerId follower = randomServer(trial, others);
+  const ServerSet holders = majorityWith(trial, {leader, follower}, others);
+  trial.partition({holders});
+  repeatEntry(trial, crasher, leader, follower, how);
+  if (crashBetweenStores(trial, follower, trial.ms(20))) {
+    trial.wait(trial.ms(60));
+    trial.partition({majorityWith(trial, (others - holders) | ServerSet{follower}, others)});
+    trial.restart({follower});
+    replicate(trial);
+  }
+  trial.heal();
+}
+
+// A deposed leader crashes while it stores the new term, or the entries that replace its own.
+void crashInConflict(Trial& trial) {
+  const ServerId deposed = trial.demand(Demand::Progress);
+  isolateLeader(trial, deposed, 4);
+  replicate(trial);
+  trial.heal();
+  for (int i = 0; i < 2 && crashBetweenStores(trial, deposed, trial.ms(100)); ++i) {
+    trial.wait(trial.ms(10));
+    trial.restart({deposed});
+  }
+}
+
 }  // namespace
 
 void reboot(Trial& trial, const ServerSet& servers, Duration down) {
@@ -203,6 +267,11 @@ bool testCrashInStep(Trial& trial) {
   if (all.size() == 3 && !trial.assumesOrder()) {
     crashVoterBetweenRivals(trial, crasher, trial.demand(Demand::Progress));
   }
+  for (const Repeat how : {Repeat::Overlap, Repeat::Duplicate, Repeat::Overtaken}) {
+    if (how == Repeat::Overlap || !trial.assumesOrder())
+      crashInRepeatedRequest(trial, crasher, how);
+  }
+  crashInConflict(trial);
   recover(trial);
   return crasher.hasCrashed();
 }

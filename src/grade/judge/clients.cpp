@@ -6,6 +6,23 @@
 #include "linear/objects.h"
 
 namespace raft::grade {
+namespace {
+
+// A leader that answers in the step of the read has asked nobody, and may rely on a lease.
+Advice adviceOnDeposedLeader(bool answersAtOnce) {
+  const std::string confirm =
+      "Before a leader answers a read, a majority confirms that it still leads. ";
+  if (answersAtOnce) {
+    return confirm +
+           "A lease can replace that only if the followers that granted it vote for nobody until "
+           "it ends, even after a restart.";
+  }
+  return confirm +
+         "Only answers to messages that it has sent after the read count, only in its term, and "
+         "each server once.";
+}
+
+}  // namespace
 
 void Judge::trackCall(const Step& step) {
   const bool isCall = step.cause == Step::Cause::Command || step.cause == Step::Cause::Read;
@@ -121,9 +138,7 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
           rule::freshRead, {step.server, each->second.leader},
           fmt::format("{} {} is a deposed leader: it led term {}, and {} was elected in term {}.",
                       sentence, step.server, *asked.term, each->second.leader, each->first),
-          "Before a leader answers a read, a majority confirms that it still leads. Only answers "
-          "to messages that it has sent after the read count, only in its term, and each server "
-          "once.");
+          adviceOnDeposedLeader(calls_[id].step == judged()));
     }
     const Terms* log = step.after.log.get();
     const std::uint64_t count = step.after.committed.value_or(UINT64_MAX);

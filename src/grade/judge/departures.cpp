@@ -36,6 +36,16 @@ bool isResponse(const Record& record, const Message& message) {
          step.sent.size() == 1 && !changesRoleOrTerm(step);
 }
 
+// Whether the step answers a message in which the leader of its term passes on a new command.
+bool answersNewEntry(const Record& record, const Step& step) {
+  if (step.sent.empty() || !isResponse(record, record.messages[step.sent[0]])) return false;
+  const Message& request = record.messages[step.message];
+  const Step& sending = record.stepOf(request);
+  return sending.cause == Step::Cause::Command && sending.after.role == RoleName::Leader &&
+         sending.after.term == step.after.term &&
+         record.lineOf(request).body.contains(record.commands[sending.message - 1]);
+}
+
 }  // namespace
 
 std::optional<Finding> Departures::in(const Event& event) {
@@ -113,14 +123,20 @@ std::optional<Finding> Departures::checkRole(const Step& step, const Watch& watc
   if (changesRoleOrTerm(step)) return {};
   const std::uint64_t term = step.after.term.value_or(0);
   const auto isOld = [&](const Heard& heard) { return now_ - heard.time >= record_.timeout / 3; };
-  if (step.after.role == RoleName::Candidate && watch.heartbeat && isOld(*watch.heartbeat)) {
+  const auto stays = [&](ServerId leader, const std::string& when) {
     return findingOf(
-        rule::stepsDown, now_, {step.server, watch.heartbeat->from},
-        fmt::format("{} is still a candidate in term {}, {} after a heartbeat of that term's "
-                    "leader {}.",
-                    step.server, term, spanText(now_ - watch.heartbeat->time),
-                    watch.heartbeat->from),
-        "Figure 2 says: \"If AppendEntries RPC received from new leader: convert to follower\".");
+        rule::stepsDown, now_, {step.server, leader},
+        fmt::format("{} is still a candidate in term {}, {} of that term's leader {}.", step.server,
+                    term, when, leader),
+        "Figure 2 says: \"If AppendEntries RPC received from new leader: convert to follower\". "
+        "That holds even if the entries do not fit.");
+  };
+  if (step.after.role == RoleName::Candidate && watch.heartbeat && isOld(*watch.heartbeat)) {
+    return stays(watch.heartbeat->from,
+                 spanText(now_ - watch.heartbeat->time) + " after a heartbeat");
+  }
+  if (step.after.role == RoleName::Candidate && answersNewEntry(record_, step)) {
+    return stays(record_.messages[step.message].from, "after it answered the entries");
   }
   if (watch.newerTerm && isOld(*watch.newerTerm)) {
     return findingOf(

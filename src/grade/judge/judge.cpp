@@ -40,7 +40,10 @@ void Judge::judge(const Step& step) {
   }
   const std::size_t previous = std::exchange(history.latestStep, judged());
   clock[step.server] = judged();
-  if (step.cause == Step::Cause::Restart) history.restartStep = judged();
+  if (step.cause == Step::Cause::Restart) {
+    history.restartStep = judged();
+    history.crashStep = previous;
+  }
   trackRoles(step);
   trackLostEntries(step);
   trackEntries(step);
@@ -72,6 +75,7 @@ void Judge::judge(const Step& step) {
     history.lengthAtSnapshot = step.after.log->size();
     if (step.before.log) mentionNewSnapshot(step);
   }
+  if (finding_) blameTornStore(*finding_);
 }
 
 const Message* Judge::received(const Step& step) const {
@@ -81,6 +85,7 @@ const Message* Judge::received(const Step& step) const {
 void Judge::reportViolation(const Rule& rule, const ServerSet& servers, std::string sentence,
                             Advice advice) {
   if (finding_ || (challenge_ && !rule.appliesToChallenge)) return;
+  if (rule.stage == Stage::Clients && !record_.clientRules) return;
   finding_ = findingOf(rule, record_.events[judged() - 1].time, servers, std::move(sentence),
                        std::move(advice));
 }

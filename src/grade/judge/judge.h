@@ -60,6 +60,7 @@ class Judge {
   struct ServerHistory {
     std::size_t latestStep = 0;                       // the number of its latest step
     std::size_t restartStep = 0;                      // the step of its latest restart
+    std::size_t crashStep = 0;                        // its last step before that
     std::size_t lengthAtSnapshot = 0;                 // the log's length at the last snapshot
     std::vector<std::size_t> termOrVoteChanges = {};  // the steps that changed its term or its vote
     std::uint64_t highestTermHeard = 0;               // the highest term of any sender
@@ -165,6 +166,9 @@ class Judge {
   void trackLostEntries(const Step& step);
   void trackConfirmedInCrash(const Step& step);
   void checkCopiesKept(std::size_t index);
+
+  // torn.cpp
+  void blameTornStore(Finding& finding) const;
 
   // snapshots.cpp
   void checkOldSnapshotRefused(const Step& step);

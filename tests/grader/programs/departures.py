@@ -34,6 +34,19 @@ DEPARTURES = {
     "candidate-stays": (
         "steps down", "timers", "is still a candidate",
         (FOLLOW, "        self.reset_election_timer()\n")),
+    "candidate-stays-unless-it-fits": (
+        "steps down", "timers", "is still a candidate",
+        (FOLLOW, ""), (MERGE, FOLLOW + MERGE),
+        ("        previous = request[", '        if self.role == "follower":\n'
+         "            self.reset_election_timer()\n        previous = request[")),
+    "candidate-stays-at-a-conflict": (
+        "steps down", "timers", "is still a candidate",
+        (FOLLOW, '        if self.term_at(request["prevLogIndex"]) in (0, request["prevLogTerm"]):'
+                 "\n    " + FOLLOW)),
+    "candidate-stays-at-a-gap-before-entries": (
+        "steps down", "timers", "is still a candidate",
+        (FOLLOW, '        if not request["entries"] or request["prevLogIndex"] <= len(self.log):'
+                 "\n    " + FOLLOW)),
     "terms-of-responses-are-ignored": (
         "steps down", "timers", "is still in term",
         ('if message["term"] > self.current_term:',
