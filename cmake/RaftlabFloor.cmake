@@ -180,7 +180,7 @@ function(raftlab_floor name)
     # Where the program looks for what ships: an installed one has such a folder, too. So no program
     # and no library contains the place of the sources.
     file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/share/raftlab")
-    foreach(shipped IN ITEMS scenarios grading)
+    foreach(shipped IN ITEMS scenarios grading solution)
       file(CREATE_LINK "${PROJECT_SOURCE_DIR}/${shipped}"
            "${PROJECT_BINARY_DIR}/share/raftlab/${shipped}" SYMBOLIC)
     endforeach()

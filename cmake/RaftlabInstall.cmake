@@ -77,7 +77,7 @@ install(FILES "${help}/raftlab.zsh"
         DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions RENAME _raftlab)
 install(FILES "${help}/raftlab.fish"
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-install(DIRECTORY scenarios grading DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab
+install(DIRECTORY scenarios grading solution DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab
         PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE PATTERN gradescope EXCLUDE)
 install(PROGRAMS grading/gradescope/setup.sh grading/gradescope/run_autograder
         DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab/grading/gradescope)

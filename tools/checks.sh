@@ -48,8 +48,8 @@ choose() {
   case $1 in
     challenge)
       # By the names of GoogleTest's cases, which have a dot: scripts need the whole program.
-      chosen=(--tests-regex '^(raft|kv|sim|spec|check|linear|scenario)/[A-Z].*\.')
-      left_out="all but the challenge's core, simulator, checkers and scenarios. To test
+      chosen=(--tests-regex '^(raft|kv|sim|spec|check|linear|scenario)/[A-Z].*\.|^solution/')
+      left_out="all but the challenge's solution, core, simulator, checkers and scenarios. To test
   the runtime:  ./dev test --standard '^(machine|wal|node|runtime)/'
   the server:   ./dev test --standard '^(redis|server|torment)/'
   the grader:   ./dev test --standard '^grade/'

@@ -34,11 +34,14 @@ class Requirements(unittest.TestCase):
         self.assertCountEqual([each for cell, _ in rows() for each in cell.split("; ")],
                               [each for each in listed if not each.startswith("example ")])
 
-    def test_the_solution_has_about_as_many_lines_as_the_readme_says(self) -> None:
-        claim = (ROOT / "README.md").read_text("utf-8").split("is three files, about ")[1]
-        paths = re.findall(r"\((src/[^)]+)\)", claim)[:3]
-        lines = sum((ROOT / path).read_text("utf-8").count("\n") for path in paths)
-        self.assertAlmostEqual(lines, int(claim.split()[0]), delta=20, msg=paths)
+    def test_the_solution_and_the_core_have_about_as_many_lines_as_the_readmes_say(self) -> None:
+        for page, words, folder in (("README.md", "whole answer in about ", "solution"),
+                                    ("solution/README.md", "is about ", "solution"),
+                                    ("README.md", "(src/raft), has about ", "src/raft")):
+            claim = (ROOT / page).read_text("utf-8").split(words)[1].split()[0]
+            lines = sum(path.read_text("utf-8").count("\n") for path in (ROOT / folder).iterdir()
+                        if path.suffix in (".h", ".cpp") and "test" not in path.name)
+            self.assertAlmostEqual(int(claim.replace(",", "")), lines, delta=lines / 20, msg=words)
 
     def test_only_a_definition_counts(self) -> None:
         self.assertTrue(defines("void A::f(int x,\n          int y) {\n", "A::f"))

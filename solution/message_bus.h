@@ -1,0 +1,52 @@
+// The simulated network and its clock. Nothing sleeps: time is a number that tick() counts up.
+#pragma once
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "node.h"
+
+struct Envelope {
+  NodeId from;
+  NodeId to;
+  Message message;
+};
+
+class MessageBus {
+ public:
+  int now() const { return time; }  // in milliseconds
+  void tick() { ++time; }
+
+  // Applies to later messages, in this direction only. They may overtake earlier ones.
+  void setLatency(const NodeId& from, const NodeId& to, int ms) { latencies[{from, to}] = ms; }
+
+  // Separates these nodes from the others, in place of any earlier partition.
+  void partition(const std::set<NodeId>& nodes) { side = nodes; }
+
+  void send(const Envelope& envelope) {
+    if (isCut(envelope)) return;
+    const auto link = latencies.find({envelope.from, envelope.to});
+    inFlight.emplace(time + (link == latencies.end() ? defaultLatency : link->second), envelope);
+  }
+
+  // Takes the next message that has arrived by now, if there is one.
+  std::optional<Envelope> receive() {
+    while (!inFlight.empty() && inFlight.begin()->first <= time) {
+      Envelope envelope = inFlight.begin()->second;
+      inFlight.erase(inFlight.begin());
+      if (!isCut(envelope)) return envelope;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  static constexpr int defaultLatency = 2;
+
+  bool isCut(const Envelope& each) const { return side.count(each.from) != side.count(each.to); }
+
+  int time = 0;
+  std::multimap<int, Envelope> inFlight;  // by the time of arrival, then in the order of sending
+  std::map<std::pair<NodeId, NodeId>, int> latencies;
+  std::set<NodeId> side;  // one side of the partition; empty if there is none
+};
