@@ -119,7 +119,7 @@ class Files(Cli):
         self.refused(run("show"), "show needs one name from `raftlab list`")
         self.refused(run("show", "a", "b"), "expected one file, not several")
         self.refused(run("show", "1-basic-electoin"), "did you mean 'challenge/1-basic-election'?")
-        self.refused(run("show", "challenge"), "'challenge' names 4 scenarios")
+        self.refused(run("show", "challenge"), "'challenge' names 5 scenarios")
 
     def test_ten_mistakes_of_a_file_are_told_and_the_rest_counted(self):
         path = self.file("many.yaml", "steps:\n" + "  - crsh: A\n" * 13)

@@ -23,7 +23,7 @@ class Story(Cli):
     def test_a_run_that_holds_exits_with_0(self):
         done = run("run", ELECTION)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertTrue(done.stdout.startswith("1. A basic election\n"))
+        self.assertTrue(done.stdout.startswith("Example 1: Basic election\n"))
         self.assertIn("✓ all 24 expectations hold (seed 1, ", done.stdout)
         self.assertNotIn("\x1b", done.stdout)
 
@@ -215,7 +215,7 @@ class Why(Cli):
         self.refused(run("why"), "why needs a scenario", "such as: raftlab why")
         self.refused(run("why", path, "A is leeder"), "did you mean 'A is leader'?")
         self.refused(run("why", path, "A is leader", "--at", "soon"), "--at: 'soon'")
-        self.refused(run("why", "challenge", "A is leader"), "'challenge' names 4 scenarios")
+        self.refused(run("why", "challenge", "A is leader"), "'challenge' names 5 scenarios")
 
 
 class Hunts(Cli):

@@ -36,7 +36,7 @@ class Measure(Cli):
     def test_what_cannot_be_measured_is_refused_with_its_place(self):
         self.refused(measure(), "measure needs a scenario")
         self.refused(measure("minority-leader"), "does not say what to measure")
-        self.refused(measure("challenge"), "'challenge' names 4 scenarios")
+        self.refused(measure("challenge"), "'challenge' names 5 scenarios")
         self.refused(measure(self.file("m.yaml", MEASURE), "--seeds", "9..1"),
                      "in the wrong order: expected 1..9")
         never = self.file("never.yaml", MEASURE.replace("from: leader", "from: B and C"))

@@ -123,7 +123,7 @@ class Contents(Package):
 class Program(Package):
     def test_it_finds_its_scenarios_wherever_it_stands(self):
         self.assertIn("challenge/1-basic-election", self.run_program("list"))
-        self.assertIn("4 scenarios: all as expected", self.run_program("demo"))
+        self.assertIn("5 scenarios: all as expected", self.run_program("demo"))
 
     def test_it_begins_and_grades_a_raft_wherever_it_stands(self):
         shipped = self.root / SHARE / "raftlab" / "grading"

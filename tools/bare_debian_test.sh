@@ -43,7 +43,7 @@ says() {
   exit 1
 }
 for folder in / /usr/share /tmp; do
-  says "4 scenarios: all as expected" raftlab demo
+  says "5 scenarios: all as expected" raftlab demo
   says "^challenge/1-basic-election " raftlab list
   says "raftlab run my.yaml" man raftlab
   says "^  raftlab lab$" raftlab demo

@@ -1,4 +1,4 @@
-title: "1. A basic election"
+title: "Example 1: Basic election"
 about: |
   A, B and C start as followers. A follower waits for a heartbeat from a leader. If its election
   timeout elapses without one, it starts an election. The timeouts are random; here A's is the

@@ -1,4 +1,4 @@
-title: "2. A command is replicated"
+title: "Example 2: Log replication"
 about: |
   A leads term 1. A client sends it a command, SetX=10. A does not execute the command at once.
   First it appends the command to its log, as the entry with index 1 and term 1, and sends the entry

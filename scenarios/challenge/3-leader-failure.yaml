@@ -1,4 +1,4 @@
-title: "3. The leader is cut off"
+title: "A partition cuts the leader off: only the majority commits"
 about: |
   A leads term 1, and x = 10 is committed. Then a partition cuts A off. A keeps running, and a
   client still sends it a command, which no other server receives. B and C receive no more heartbeats:
@@ -26,7 +26,7 @@ steps:
     partition: [[A], [B, C]]
     propose: {command: SetX=11, to: A}
     name: {old: A}
-  - when: B or C is leader in term 2  # shows: example 3, a new leader
+  - when: B or C is leader in term 2  # shows: a partition
     within: 5 s
     name: {new: leader}
     expect:
@@ -43,7 +43,7 @@ steps:
   - after: 30 ms
     note: A has kept running, and still acts as leader.
     heal: all
-  - when: old is follower in term 2  # shows: terms; example 3, a new leader
+  - when: old is follower in term 2  # shows: terms
     within: 200 ms
   - when: SetX=12 is applied everywhere
     within: 500 ms
@@ -55,5 +55,5 @@ expect:
   - leader: new
     roles: {A: follower}
     terms: {A: 2}
-    log: {all: [1 SetX=10, 2 SetX=12]}  # shows: a partition; example 3, a new leader
+    log: {all: [1 SetX=10, 2 SetX=12]}  # shows: a partition
     applied: {all: [SetX=10, SetX=12]}

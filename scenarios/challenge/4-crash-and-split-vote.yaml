@@ -1,4 +1,4 @@
-title: "4. Five servers: a crash, a split vote and a restart"
+title: "Five servers split their vote, and random timeouts settle it"
 about: |
   A leads five servers, and crashes. B and D time out at the same moment. Each gets one more vote,
   because a server votes once in a term. Two of five are no majority, so term 2 has no leader. The

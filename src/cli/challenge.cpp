@@ -105,7 +105,7 @@ struct Standing {
 
 Standing standingOf(const std::string& requirement, const std::vector<Mark>& marks) {
   const Mark* worst = nullptr;
-  std::set<std::size_t> stories;
+  std::set<std::string> stories;
   for (const Mark& mark : marks) {
     if (mark.requirement != requirement) continue;
     stories.insert(mark.story);
@@ -173,7 +173,13 @@ std::string wrongMarks(const Loaded& loaded) {
   return out;
 }
 
-std::vector<Mark> marksOf(const Loaded& loaded, std::size_t story, const Outcome& outcome) {
+bool isEdgeCase(const Loaded& loaded) {
+  const std::vector<Mark> marks = marksIn(loaded.text);
+  const auto isExample = [](const Mark& mark) { return mark.requirement.starts_with("example "); };
+  return !marks.empty() && std::ranges::none_of(marks, isExample);
+}
+
+std::vector<Mark> marksOf(const Loaded& loaded, const std::string& story, const Outcome& outcome) {
   const auto needed = stepsNeeded(loaded.scenario);
   const std::size_t reached = stepsReached(loaded.scenario, outcome);
   std::vector<Mark> out = marksIn(loaded.text);

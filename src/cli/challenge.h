@@ -2,7 +2,6 @@
 //
 // A scenario marks an expectation with a comment on its line: `# shows: terms; heartbeats`.
 #pragma once
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -17,7 +16,7 @@ enum class Check : std::uint8_t { Held, NotReached, Failed };
 // A marked line of a story, for one of the requirements that it names.
 struct Mark {
   std::string requirement;
-  std::size_t story = 0;  // counted from 1
+  std::string story = {};  // its label in the demo
   std::uint32_t line = 0;
   Check check = Check::NotReached;
 };
@@ -25,8 +24,10 @@ struct Mark {
 // A line for each mark that names no requirement or stands beside no expectation. Empty if there
 // is none.
 std::string wrongMarks(const Loaded& loaded);
-// The marks of the story with this number, after a run with this outcome.
-std::vector<Mark> marksOf(const Loaded& loaded, std::size_t story, const Outcome& outcome);
+// Whether the story shows requirements, but none of the challenge's three examples.
+bool isEdgeCase(const Loaded& loaded);
+// The marks of the story with this label, after a run with this outcome.
+std::vector<Mark> marksOf(const Loaded& loaded, const std::string& story, const Outcome& outcome);
 
 // Whether each requirement has a mark, and all marks have held.
 bool isSolved(const std::vector<Mark>& marks);

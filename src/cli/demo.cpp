@@ -40,7 +40,7 @@ std::string nextSteps(const Options& options) {
       "Next, break a cluster here or in your browser, or ask why:\n"
       "  {0} play\n"
       "  {0} lab\n"
-      "  {0} why 3-leader-failure --at 250ms \"SetX=11 is committed\"\n"
+      "  {0} why 3-leader-crash --at 200ms \"is there no leader?\"\n"
       "Or follow the tutorial: {1}\n",
       forShell({options.invoked}), printable(tutorial()));
 }
@@ -70,6 +70,23 @@ Options withDemoStories(Options options) {
   return options;
 }
 
+// The checklist's name for one of `stories`: examples have numbers, and edge cases have letters.
+std::string labelOf(const Loaded& story, const std::vector<Loaded>& stories) {
+  const auto earlier = std::count_if(stories.data(), &story, [&](const Loaded& each) {
+    return isEdgeCase(each) == isEdgeCase(story);
+  });
+  if (!isEdgeCase(story)) return std::to_string(earlier + 1);
+  return {static_cast<char>('a' + earlier % 26)};
+}
+
+// An edge case in two lines: what happens, and the command that shows it.
+std::string summaryOf(const Loaded& story, const std::string& label, const Options& options) {
+  const std::string name = "challenge/" + std::filesystem::path(story.path).stem().string();
+  return fmt::format("\n{}  {}\n",
+                     asProse(fmt::format("Edge case {}. {}.", label, titleOf(story)), options),
+                     forShell({options.invoked, "run", name}));
+}
+
 // Returns the exit code, which is exitFails if a requirement is not shown.
 int tellDemo(const Options& options) {
   const Options all = withDemoStories(options);
@@ -77,9 +94,11 @@ int tellDemo(const Options& options) {
   if (stories.empty()) return interrupted() ? exitInterrupted : exitBadInput;
   print(asProse(introduction, options) + "\n");
   std::vector<Mark> marks;
-  std::size_t number = 0;
-  int code = playAll(stories, all, [&](const Loaded& story, const Outcome& outcome) {
-    std::ranges::copy(marksOf(story, ++number, outcome), std::back_inserter(marks));
+  const auto collect = [&](const Loaded& story, const Outcome& outcome) {
+    std::ranges::copy(marksOf(story, labelOf(story, stories), outcome), std::back_inserter(marks));
+  };
+  int code = playAll(stories, all, collect, [&](const Loaded& story) {
+    return isEdgeCase(story) ? summaryOf(story, labelOf(story, stories), options) : "";
   });
   if (code != exitHolds && code != exitFails) return code;
   // RAFTLAB_SCENARIOS may name stories of the user's own, which claim nothing.

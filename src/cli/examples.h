@@ -4,7 +4,7 @@
 namespace raft::cli {
 
 inline constexpr const char* examples = R"(
-  raftlab demo                              elections, a command, a partition, a crash
+  raftlab demo                              an election, a command, a leader's failure
   raftlab play --servers 5                  send commands and stop servers yourself
   raftlab list                              the scenarios that ship
   raftlab run challenge                     play all scenarios of a folder

@@ -141,7 +141,7 @@ void addSeeds(CLI::App& app, Options& options, const char* help) {
 void addLearningSubcommands(CLI::App& app, Options& options) {
   app.require_subcommand(0, 1);
   const SubcommandGroup add = {app, options, "Learn Raft"};
-  add("demo", "Play four scenarios that solve the challenge", demoExamples, addTelling, addHtml);
+  add("demo", "Play the challenge's three examples", demoExamples, addTelling, addHtml);
   add("play", "Send commands to a simulated cluster, and break it",
       (std::string(playExamples) + playActions).c_str(), addPlay, addTelling);
   add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);

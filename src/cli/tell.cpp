@@ -78,7 +78,8 @@ std::string inShort(const Loaded& loaded, const Outcome& outcome, const Options&
 }
 
 int playAll(const std::vector<Loaded>& scenarios, const Options& options,
-            const std::function<void(const Loaded&, const Outcome&)>& afterEach) {
+            const std::function<void(const Loaded&, const Outcome&)>& afterEach,
+            const std::function<std::string(const Loaded&)>& inPlaceOfStory) {
   const Style style = options.style();
   std::uint64_t failed = 0;
   std::uint64_t played = 0;
@@ -87,12 +88,15 @@ int playAll(const std::vector<Loaded>& scenarios, const Options& options,
   bool refused = false;
   for (const Loaded& loaded : scenarios) {
     Outcome outcome;
+    const std::string summary = inPlaceOfStory ? inPlaceOfStory(loaded) : "";
     if (options.json) {
       outcome = tellJson(loaded, options);
-    } else if (options.quiet) {
+    } else if (options.quiet || !summary.empty()) {
+      print(summary);
       scenario::Run run(loaded.scenario, options.run);
       outcome = play(run);
-      if (!isRefused(loaded, outcome.result)) print(inShort(loaded, outcome, options));
+      const bool matters = options.quiet || !outcome.result.passed() || !outcome.complete;
+      if (!isRefused(loaded, outcome.result) && matters) print(inShort(loaded, outcome, options));
     } else {
       const std::string rule = style.faint(std::string(options.width, '-'));
       if (played != 0) print(options.abridged ? "\n" : "\n" + rule + "\n\n");

@@ -34,7 +34,9 @@ std::string titleOf(const Loaded& loaded);
 // The outcome without the story.
 std::string inShort(const Loaded& loaded, const Outcome& outcome, const Options& options);
 // Prints each run in the form that `options` choose, then a summary. Returns the exit code.
+// If `inPlaceOfStory` returns a text, that and the run's failures replace the story.
 int playAll(const std::vector<Loaded>& scenarios, const Options& options,
-            const std::function<void(const Loaded&, const Outcome&)>& afterEach = {});
+            const std::function<void(const Loaded&, const Outcome&)>& afterEach = {},
+            const std::function<std::string(const Loaded&)>& inPlaceOfStory = {});
 
 }  // namespace raft::cli

@@ -36,21 +36,22 @@ class Challenge(Cli):
         ticks = signed("✓", done.stdout)
         self.assertEqual((done.returncode, len(ticks)), (0, REQUIREMENTS))
         self.assertEqual((ticks["a partition"], ticks["a split vote"], ticks["3 to 5 servers"]),
-                         ("story 3", "story 4", "stories 1, 4"))
+                         ("story a", "story b", "stories 1, b"))
 
     def test_the_three_examples_keep_their_times(self) -> None:
         told = run("demo", "--width", 400).stdout
         for time, event in (("10", "A becomes a candidate"), ("12", "B .* votes for A"),
                             ("13", "C .* votes for A"), ("14", "becomes leader of term 1"),
                             ("30", "A appends it"), ("32", "B and C append"), ("34", "A commits"),
-                            ("246.354", "becomes leader of term 2"), ("318", "steps down")):
+                            ("100", "A crashes"), ("246.354", "becomes leader of term 2"),
+                            ("248.354", "A receives a heartbeat from B, advances to term 2")):
             self.assertRegex(told, rf"(?m)^ +{time} ms .*{event}")
 
     def test_equal_timeouts_never_settle_the_split_vote(self) -> None:
         self.assertEqual(self.crosses(4, "no-op: off", "no-op: off\nelection timeout: 150 ms"),
-                         {"random election timeouts": "story 4: failed",
-                          "the failure of a leader": "story 4: failed",
-                          "stopping and restarting": "story 4: not reached"})
+                         {"random election timeouts": "story b: failed",
+                          "the failure of a leader": "story b: failed",
+                          "stopping and restarting": "story b: not reached"})
 
     def test_rare_heartbeats_keep_no_leader(self) -> None:
         done = self.demo_with(1, "no-op: off", "no-op: off\nheartbeat interval: 1 s")
@@ -61,7 +62,7 @@ class Challenge(Cli):
 
     def test_a_server_that_restarts_without_its_vote(self) -> None:
         self.assertEqual(self.crosses(4, "crash: A", "disk: {A: is lost}"),
-                         {"stopping and restarting": "story 4: failed"})
+                         {"stopping and restarting": "story b: failed"})
 
     def test_a_never_of_a_run_that_breaks_off_has_not_held(self) -> None:
         crosses = self.crosses(1, "\nnever:", "  - {when: B is leader, within: 1 ms}\nnever:")
@@ -79,7 +80,7 @@ class Challenge(Cli):
         done = self.demo_with(4, "C refuses D", "C votes for D")
         [line] = re.findall(r"\.yaml:(\d+):\d+: at ", done.stdout)
         self.assertEqual(signed("✗", done.stdout),
-                         {"one vote a term": f"story 4: line {line} failed"})
+                         {"one vote a term": f"story b: line {line} failed"})
 
     def test_wrong_marks_are_refused(self) -> None:
         self.refused(self.demo_with(4, "random election timeouts", "random election timeout"),

@@ -28,8 +28,8 @@ class Demo(Cli):
         done = run("demo", "--width", 80)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertTrue(done.stdout.startswith("Raft keeps the same log"))
-        self.assertLessEqual(len(done.stdout.splitlines()), 200)
-        for once in ("○ follower", "A's election timeout", "4 scenarios: all as expected"):
+        self.assertLessEqual(len(done.stdout.splitlines()), 120)
+        for once in ("○ follower", "A's election timeout", "5 scenarios: all as expected"):
             self.assertEqual(done.stdout.count(once), 1, once)
 
     def test_it_tells_no_checks_but_run_does(self) -> None:
@@ -43,17 +43,23 @@ class Demo(Cli):
         whole = run("run", "challenge", "--width", 400).stdout.splitlines()
         short = run("demo", "--width", 400).stdout.splitlines()
         events = [line for line in short if re.match(r" *[\d.]+ ms  ", line)]
-        self.assertGreater(len(events), 20)
+        self.assertGreater(len(events), 15)
         for line in events:
             time, sentence = line[:11], line[26:]
             self.assertTrue(any(each.endswith(sentence) for each in whole), line)
             self.assertTrue(any(each.startswith(time) for each in whole), line)
 
     def test_later_stories_begin_where_they_are_new_below_the_state_there(self) -> None:
-        _, second, third = map(prose, re.split(r"(?m)^[23]\. ", run("demo").stdout))
+        _, second, third = map(prose, re.split(r"(?m)^Example [23]: ", run("demo").stdout))
         self.assertRegex(second, r"^By now, A leads term 1\. All logs are empty\. A client sends")
-        self.assertRegex(third, r"^By now, A leads term 1\. All logs end in 1\^1 \(SetX=10\), "
-                                r"which is committed\. A does not notice")
+        self.assertRegex(third, r"^By now, A leads term 1\. All logs are empty\. A crashes")
+
+    def test_an_edge_case_is_two_lines_with_the_command_that_shows_it(self) -> None:
+        cases = re.findall(r"(?m)^Edge case (.)\. (.+)\.\n  (.+)\n$", run("demo").stdout)
+        self.assertEqual([label for label, _, _ in cases], ["a", "b"])
+        for _, title, command in cases:
+            done = run(*shlex.split(command)[1:])
+            self.assertEqual((done.returncode, done.stdout.splitlines()[0]), (0, title))
 
     def test_the_state_is_that_of_the_run(self) -> None:
         proposes = CLUSTER + "network: {latency: 2 ms}\nsteps:\n  - {at: 30 ms, propose: SetY=1}\n"
@@ -85,7 +91,7 @@ class Demo(Cli):
     def test_it_keeps_to_the_width_and_to_ascii(self) -> None:
         told = run("demo", "--ascii", "--width", 60).stdout.split("Next, ")[0]
         self.assertTrue(told.isascii())
-        self.assertLessEqual(max(map(len, told.splitlines())), 60)
+        self.assertLessEqual(max(map(len, told.replace(PROGRAM, "raftlab").splitlines())), 60)
 
     def test_its_page_has_all_facts_but_no_sentence_about_checks(self) -> None:
         def runs(*command: str) -> list[dict[str, object]]:

@@ -9,7 +9,8 @@ import { writeLab } from "./page.mjs";
 test("a lab begins with the given scenario, and has all that ship", async () => {
   const page = await open(await writeLab("challenge/3-leader-failure"));
   const menu = page.getByRole("combobox", { name: "Run" });
-  assert.equal(await menu.locator("option:checked").innerText(), "3. The leader is cut off");
+  assert.equal(await menu.locator("option:checked").innerText(),
+    "A partition cuts the leader off: only the majority commits");
   assert.ok((await menu.locator("option").count()) > 100);
   await menu.selectOption("One stable leader");
   await page.getByRole("heading", { name: "One stable leader" }).waitFor();

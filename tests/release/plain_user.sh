@@ -33,7 +33,7 @@ ln -s "$PWD/my tööls/bin/raftlab" links
 PATH=$PWD/links:$PATH
 cd work
 
-says "4 scenarios: all as expected" raftlab demo
+says "5 scenarios: all as expected" raftlab demo
 says "now leads term" raftlab play <<<$'SetX=10\nstop leader\nquit'
 says "open it in a browser" raftlab lab
 says my_raft.py raftlab grade --new python
