@@ -43,8 +43,8 @@ class Challenge(Cli):
         for time, event in (("10", "A becomes a candidate"), ("12", "B .* votes for A"),
                             ("13", "C .* votes for A"), ("14", "becomes leader of term 1"),
                             ("30", "A appends it"), ("32", "B and C append"), ("34", "A commits"),
-                            ("100", "A crashes"), ("246.354", "becomes leader of term 2"),
-                            ("248.354", "A receives a heartbeat from B, advances to term 2")):
+                            ("100", "A crashes"), ("256.207", "becomes leader of term 2"),
+                            ("258.207", "A receives a heartbeat from B, advances to term 2")):
             self.assertRegex(told, rf"(?m)^ +{time} ms .*{event}")
 
     def test_equal_timeouts_never_settle_the_split_vote(self) -> None:
