@@ -7,15 +7,51 @@ fail() {
   exit 2
 }
 
+# Lists the files below $1 that match $2, topmost first, without the grader's own.
+programs_in() {
+  find "$1/" \( -name '.*' -o -name __MACOSX \) -prune -o \
+    -name "$2" ! -name 'raftlab*' ! -type d -print |
+    awk -F/ '{ print NF, $0 }' | sort -n | sed 's/^[0-9]* //'
+}
+
 # Copies the submission $1 into the directory $2. Of a directory, the part with the topmost
-# my_raft.py counts. Links inside a submission are not followed.
+# my_raft.py counts, or else with its only .py file. Links inside a submission are not followed.
 copy_submission() {
   if [ -d "$1" ]; then
-    main=$(find "$1/" \( -name '.*' -o -name __MACOSX \) -prune -o -name my_raft.py -print |
-      awk -F/ '{ print NF, $0 }' | sort -n | sed -n '1s/^[0-9]* //p')
-    case $main in "$1"/*my_raft.py) cp -RP "${main%my_raft.py}." "$2" ;; *) return 1 ;; esac
+    main=$(programs_in "$1" my_raft.py | sed -n 1p)
+    if [ -z "$main" ] && [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ]; then
+      main=$(programs_in "$1" '*.py')
+    fi
+    case $main in "$1"/*.py) cp -RP "${main%/*}/." "$2" ;; *) return 1 ;; esac
+    [ "${main##*/}" = my_raft.py ] || cp -P "$main" "$2/my_raft.py"
   else
     case $1 in *.py) cp -P "$1" "$2/my_raft.py" ;; *) return 1 ;; esac
+  fi
+}
+
+# Moves the files that the flags name from $copy to $results.
+keep_outputs() {
+  previous=
+  for word; do
+    case $previous in --html | --junit | --gradescope) word=$previous=$word ;; esac
+    case $word in --html=* | --junit=* | --gradescope=*)
+      file=${word#*=}
+      rm -f "$results/${file##*/}"
+      [ ! -f "$copy/$file" ] || mv "$copy/$file" "$results"
+      ;;
+    esac
+    previous=$word
+  done
+}
+
+# Grades $copy into $report.new. The grader refuses a flag by exit code 2 without a report.
+grade() {
+  chmod -R u+w,go=rX "$copy"
+  rm -f "$copy/failure.yaml" "$copy/failure.txt"
+  (cd "$copy" && raftlab grade --fair --keep-going --json "$@" -- python3 my_raft.py) >"$report.new"
+  if [ $? -eq 2 ] && [ ! -s "$report.new" ]; then
+    rm -rf "$copy" "$report.new"
+    fail "the grader refused its flags; the earlier results are kept"
   fi
 }
 
@@ -27,16 +63,24 @@ done
 echo 'name,verdict,level,points,of,rule'
 for submission in submissions/*; do
   [ -e "$submission" ] || continue
+  # NAME.json beside the directory NAME is a report, and no student.
+  case $submission in
+    *.json) [ -f "$submission" ] && [ -d "${submission%.json}" ] && continue ;;
+  esac
   name=${submission#submissions/}
   results=results/$name
   mkdir -p "$results" && copy=$(mktemp -d) || exit
   (cd "$copy" && raftlab grade --new python >/dev/null && rm my_raft.py) || exit
-  copy_submission "$submission" "$copy" ||
-    echo "grade-all.sh: $submission: expected a .py file, or a directory with my_raft.py" >&2
-  chmod -R u+w,go=rX "$copy"
-  rm -f "$results"/failure.* "$copy/failure.yaml" "$copy/failure.txt"
   report=$results/report.json
-  (cd "$copy" && raftlab grade --fair --keep-going --json "$@" -- python3 my_raft.py) >"$report"
+  if copy_submission "$submission" "$copy"; then
+    grade "$@"
+  else
+    echo "grade-all.sh: $submission: expected a .py file, or a directory with my_raft.py" >&2
+    echo '{"verdict":"no program found","points":0}' >"$report.new"
+  fi
+  rm -f "$results"/failure.*
+  keep_outputs "$@"
+  mv "$report.new" "$report"
   mv "$copy"/failure.* "$results" 2>/dev/null
   rm -rf "$copy"
   [ -s "$report" ] || echo '{"verdict":"no result","points":0}' >"$report"

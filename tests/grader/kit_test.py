@@ -4,6 +4,7 @@ import ast
 import os
 import pathlib
 import shutil
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -93,6 +94,28 @@ class Page(InAFolder):
         shutil.copy(GRADING / "grade-all.sh", self.folder)
         self.assertEqual(manual.run(command, self.folder), "")
         self.assertTrue((self.folder / "results" / "bob" / "failure.yaml").is_file())
+
+    @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
+    def test_odd_submissions_and_a_mistyped_flag_lose_no_result(self):
+        self.install()
+        work, results = self.folder / "submissions", self.folder / "results" / "bob"
+        for name in ("bob", "eve"):
+            (work / name).mkdir(parents=True)
+        shutil.copy(GRADING / "python" / "my_raft.py", work / "bob" / "lab.py")
+        shutil.copy(GRADING / "python" / "raftlab.py", work / "bob")
+        (work / "bob.json").write_text("{}", "utf-8")
+
+        def grade_all(topic):
+            return subprocess.run(
+                ["sh", GRADING / "grade-all.sh", "--topic", topic, "--html", "r.html"], check=False,
+                cwd=self.folder, env=manual.ENVIRONMENT, capture_output=True, text=True)
+
+        self.assertRegex(grade_all("election").stdout,
+                         r'rule\n"bob","failed".*\n"eve","no program found",,0,,\n$')
+        kept = {path.name: path.read_bytes() for path in results.iterdir()}
+        self.assertLessEqual({"r.html", "failure.yaml", "report.json"}, set(kept))
+        self.assertEqual(grade_all("chalenge").returncode, 2)
+        self.assertEqual({path.name: path.read_bytes() for path in results.iterdir()}, kept)
 
     def test_a_reader_solves_the_challenge_and_sees_what_the_page_shows(self):
         self.install()
