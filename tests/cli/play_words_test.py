@@ -74,6 +74,8 @@ class Words(Cli):
             "kill the link between A and B": ("'link", "cut A B"), "quit A": ("'A'", "help, quit"),
             "stop leader A": ("is C, not A", "stop A"), "restart A 2 times": ("'times'", "start A"),
             "drop 50% of votes": ("'votes'", "drop"), "wipe A 50%": ("'50%'", "disk A"),
+            "network 20ms": ("20ms", "network:"), "network: 20ms to A": ("", "network:"),
+            "heal": ("drop 0%", "heal"), "heal partition": ("no partition", "heal"),
             "wait 3 heartbeats": ("heartbeats", "wait"), "quit not": ("'not'", "help, quit")}
         *told, after = self.answers(*refusals, "history")
         self.assertNotIn("steps", after)
@@ -87,6 +89,10 @@ class Words(Cli):
                 "Client sends command “SetX=10” to Node C (Leader).": "SetX=10 to C",
                 "Node A suddenly stops responding.": "stop A", "stop both A and B": "stop A B",
                 "stop one of the followers": "stop A", "cut A leader": "cut A C",
+                "cut A to B": "cut A -> B", "transfer leadership to B": "transfer to B",
+                "show commitIndex": "status", "show currentTerm": "status",
+                "show votedFor": "status", "help get X": "help get", "help network": "help latency",
+                "SetX=1; what is the index of X?": "SetX=1; what is the index of SetX=1?",
                 "drop 50% of messages to A":
                 "network: {links: {B -> A: {loss: 50%}, C -> A: {loss: 50%}}}"}.items():
             with self.subTest(typed):
@@ -102,6 +108,11 @@ class Words(Cli):
                 "cut A B; cut A C; isolate A for 1s": "with cuts at A <-> B and A <-> C:",
                 "cut A B then mend A -> B": "with cuts at B -> A:",
                 "cut A B; cut B C for 1s; stop Z": "with cuts at A <-> B:",
+                "partition A | B C then mend A B": "with cuts at A <-> C:",
+                "partition A | B C then mend A-B": "with cuts at A <-> C:",
+                "cut A B; isolate C then heal partition": "with cuts at A <-> B:",
+                "cut A B; isolate C then end partition": "with cuts at A <-> B:",
+                "isolate A; isolate B then heal A": "with cuts at B <-> C:",
                 "stop A then stop all for 1s": "A       stopped",
                 "pause A then pause follower for 1s": "A       paused"}.items():
             with self.subTest(moves):

@@ -28,6 +28,9 @@ std::string_view headOf(const Clause& clause) {
     case Mend: return "heal";
     case Step:
       if (hasWord(clause.rest, "transfer suspect snapshot")) return "transfer";
+      if (hasWord(clause.rest, "network") && !clause.rest.contains('%') &&
+          !hasWord(clause.rest, "loss drop"))
+        return "network";
       return hasWord(clause.rest, "disk wipe") ? "disk" : "drop";
     case Wait: return "wait";
     case Status:

@@ -98,6 +98,7 @@ std::optional<Clause> withLeadingVerb(const std::string& text) {
       // In "send 100 heartbeats", the number is no time.
       if (phrase.contains("heartbeat") && text::parseCount(text::trimmed(*left)))
         return Clause{Wait, text};
+      if (particle == "partition") return Clause{Mend, rest};
       const bool isWhole =
           each.verb == Write || each.verb == Step || each.verb == Status || each.verb == Ask;
       return Clause{each.verb, isWhole ? text : std::string(text::trimmed(*left))};

@@ -153,19 +153,25 @@ struct Translator {
     return {Steps{partitionInto(verb == Verb::Partition ? *groups : splitFurther(*groups))}};
   }
 
-  static void restore(const ServerSet& senders, const ServerSet& receivers, sim::Network& network) {
+  static void setUp(const ServerSet& senders, const ServerSet& receivers, bool isUp,
+                    sim::Network& network) {
     for (const ServerId from : senders) {
       for (const ServerId to : receivers - ServerSet{from}) {
         sim::Link link = network.link(from, to);
-        link.up = true;
+        link.up = isUp;
         network.setLink(from, to, link);
       }
     }
   }
-  // Restores the links between the servers, and merges their groups.
-  void join(const ServerSet& servers, sim::Network& network) const {
-    restore(servers, servers, network);
-    merge(servers, network);
+  // Restores only the links between the two sides. Their groups merge, so the other links between
+  // these groups become cuts.
+  void join(const ServerSet& some, const ServerSet& others, sim::Network& network) const {
+    const std::vector<ServerSet> before = groupsOf(network);
+    merge(some | others, network);
+    for (const ServerSet& group : before)
+      setUp(group, network.groupOf(*group.begin()) - group, false, network);
+    setUp(some, others, true, network);
+    setUp(others, some, true, network);
   }
   void merge(const ServerSet& servers, sim::Network& network) const {
     std::vector<ServerSet> groups(1);
@@ -176,13 +182,18 @@ struct Translator {
     network.partition(groups);
   }
   // Restores all links of the servers, and merges their groups with the largest other one.
+  // On a tie, the servers reach all groups, which stay apart from each other.
   void joinOthers(const ServerSet& servers, sim::Network& network) const {
-    restore(servers, all, network);
-    restore(all, servers, network);
+    setUp(servers, all, true, network);
+    setUp(all, servers, true, network);
     ServerSet largest;
     for (const ServerSet& group : groupsOf(network)) {
       if ((group & servers).empty() && group.size() > largest.size()) largest = group;
     }
+    const auto isRival = [&](const ServerSet& group) {
+      return (group & (servers | largest)).empty() && group.size() == largest.size();
+    };
+    if (std::ranges::any_of(groupsOf(network), isRival)) return join(servers, all, network);
     merge(servers | largest, network);
   }
   // "A-B, B -> C".
@@ -195,29 +206,38 @@ struct Translator {
       if (!ends) return Wrong("{}", wrong);
       if (ends->size() != 2) return notUnderstood(link);
       const ServerSet both = ends->front() | ends->back();
-      restore(ends->front(), ends->back(), wanted);
+      setUp(ends->front(), ends->back(), true, wanted);
       if (isOneWay(link) && !(both - wanted.groupOf(*both.begin())).empty())
         return Wrong("a partition ends in both directions: expected the servers without an arrow");
-      if (isOneWay(link)) continue;
-      restore(ends->back(), ends->front(), wanted);
-      merge(both, wanted);
+      if (!isOneWay(link)) join(ends->front(), ends->back(), wanted);
     }
     const Steps steps = repairTo(wanted);
     if (steps.empty()) return Wrong("{} is not cut", text::quoted(typed));
     return {steps};
+  }
+  Parsed<Steps> healAll() const {
+    if (linksWhere([&](ServerId a, ServerId b) { return !world.network().isUp(a, b); }).empty())
+      return Wrong("no link is cut; a loss of messages ends with `drop 0%`");
+    return {Steps{"heal: all"}};
+  }
+  Parsed<Steps> endPartition() const {
+    sim::Network wanted = world.network();
+    if (groupsOf(wanted).size() == 1) return Wrong("there is no partition");
+    merge(all, wanted);
+    return {repairTo(wanted)};
   }
   // Servers that are apart meet again. If they are together, they may meet the others.
   Parsed<Steps> mendServers(std::string typed, bool namesLink) const {
     std::ranges::replace(typed, '|', ' ');
     constexpr std::string_view others = "all everyone everybody cluster others rest";
     const auto [names, after] = splitAt(typed, others);
-    if (namesNoServer(withoutWords(typed, others))) return {Steps{"heal: all"}};
+    if (namesNoServer(withoutWords(typed, others))) return healAll();
     const bool meetsOthers = hasWord(typed, others) && namesNoServer(withoutWords(after, others));
     const auto [servers, wrong] = parseServers(meetsOthers ? names : typed, all, run, true);
     if (!servers) return Wrong("{}", wrong);
-    if (*servers == all) return {Steps{"heal: all"}};
+    if (*servers == all) return healAll();
     sim::Network wanted = world.network();
-    join(*servers, wanted);
+    join(*servers, *servers, wanted);
     const bool areTogether = repairTo(wanted).empty();
     const bool isWhole = groupsOf(wanted).size() == 1;
     if (areTogether && !meetsOthers && servers->size() == 2 && (namesLink || isWhole))
@@ -244,6 +264,9 @@ struct Translator {
     if (groups.size() == 1 && rejoined.empty())
       return {"heal: all", fmt::format("cut: [{}]", fmt::join(cuts, ", "))};
     steps.push_back(partitionInto(groups));
+    const Steps added = linksWhere(
+        [&](ServerId a, ServerId b) { return !wanted.link(a, b).up && now.link(a, b).up; });
+    if (!added.empty()) steps.push_back(fmt::format("cut: [{}]", fmt::join(added, ", ")));
     return steps;
   }
 
@@ -283,8 +306,9 @@ scenario::Parsed<Steps> separate(Verb verb, const std::string& typed, const scen
   const std::string one = withoutWords(before, fillers);
   const std::string all = withoutWords(typed, fillers);
   const bool hasSides = !after.empty() && !namesNoServer(one) && !typed.contains('|');
-  return Translator{run}.separate(verb,
-                                  hasSides ? one + " from " + withoutWords(after, fillers) : all);
+  const char* joiner = verb == Verb::Cut && !hasWord(typed, "between") ? " -> " : " from ";
+  return Translator{run}.separate(
+      verb, hasSides ? afterWords(one, "from") + joiner + withoutWords(after, fillers) : all);
 }
 
 scenario::Parsed<Steps> mend(const std::string& typed, const scenario::Run& run) {
@@ -292,6 +316,7 @@ scenario::Parsed<Steps> mend(const std::string& typed, const scenario::Run& run)
   if (hasCount(typed)) return notUnderstood(typed);
   const std::string names = withoutWords(typed, fillers);
   const Translator to{run};
+  if (hasWord(typed, "partition") && namesNoServer(names)) return to.endPartition();
   return names.contains('-') ? to.mendLinks(names)
                              : to.mendServers(names, hasWord(typed, "link between"));
 }

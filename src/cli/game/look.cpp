@@ -16,7 +16,7 @@ constexpr std::string_view topics =
     "status state states info ls list dump cluster network partition partitions links servers "
     "nodes "
     "role roles term terms vote votes commit index indexes log logs entries values keys data store "
-    "machine machines";
+    "machine machines commitindex currentterm votedfor";
 constexpr std::string_view fillers =
     "the me is value key current full whole all of for and now please";
 constexpr std::string_view prepositions = "on at from in";

@@ -84,7 +84,7 @@ struct Translator {
     if (key.ends_with(':')) return {Steps{key + " " + rest}};
     if (isAmong("suspect snapshot", key))
       return onServers(key.c_str(), afterWords(rest, "on at of"), all);
-    if (key == "transfer") return transfer(rest);
+    if (key == "transfer") return transfer(afterWords(rest, "the leadership from"));
     if (!isAmong("disk wipe", key)) return loseMessages(typed, run);
     const auto [server, fault] = splitWord(rest);
     const Parsed<ServerSet> servers = parseServers(key == "disk" ? server : rest, all, run);

@@ -148,7 +148,10 @@ class Prompt {
   }
 
   bool help(const std::string& topic) const {
-    const std::string line = topic.contains(' ') ? "" : helpAbout(topic);
+    const std::string actions = scenario::lowered(playActions);
+    const std::string form = " " + scenario::lowered(topic);
+    const bool isListed = actions.contains(form + ",") || actions.contains(form + "  ");
+    const std::string line = topic.contains(' ') && !isListed ? "" : helpAbout(topic);
     if (!topic.empty() && line.empty())
       return decline(withHelp(notUnderstood(topic).message, topic));
     topic.empty() ? printHelp() : say(line);
@@ -176,7 +179,8 @@ class Prompt {
   bool ask(const std::string& typed) {
     const auto [first, rest] = splitWord(typed);
     const bool asksWhatIs = first == "what's" || (first == "what" && rest.starts_with("is "));
-    if (asksWhatIs && !keysIn(rest).empty()) return show({Verb::Get, rest});
+    if (asksWhatIs && !keysIn(rest).empty() && parseLook({Verb::Get, rest}, game_.run()).value)
+      return show({Verb::Get, rest});
     const bool isBare = rest.find_first_not_of('?') == std::string::npos;
     const std::string question =
         isBare ? "why" : respelt(first == "explain" ? "why " + rest : typed);
