@@ -210,6 +210,19 @@ class Why(Cli):
         self.assertIn("At 0 ms, L, A, C and D could", run(*words).stdout)
         self.assertIn("At 300 ms, L, A, B, C, D, E and F", run(*words, "--at", "300ms").stdout)
 
+    def test_voters_candidates_and_concepts_are_told_apart(self):
+        for question, answer in {
+                "Could A get a vote from D?": "A could not get the vote of D",
+                "Would D vote for A?": "A could not get the vote of D",
+                "Would B vote for A?": "A could get the vote of B",
+                "Can A win with the votes of B and E?": "A could not win with only",
+                "Can A win with the votes of B, E and F?": "A could win with only",
+                "Why can't B be elected?": "At 0 ms, B could not be elected",
+                "Can there be two leaders in the same term?": "split brain",
+                "Why are timers randomised?": "Why are election timeouts random?"}.items():
+            with self.subTest(question):
+                self.assertIn(answer, run("why", "paper/figure-7", question).stdout)
+
     def test_what_cannot_be_answered_is_refused(self):
         path = self.file("my.yaml", FAILS)
         self.refused(run("why"), "why needs a scenario", "such as: raftlab why")

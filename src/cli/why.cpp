@@ -11,6 +11,7 @@
 #include "cli/options.h"
 #include "cli/play.h"
 #include "scenario/answers/other_questions.h"
+#include "scenario/language/event_question.h"
 #include "scenario/language/parse.h"
 #include "scenario/language/question_scope.h"
 #include "scenario/language/words.h"
@@ -80,6 +81,22 @@ bool isAboutTheStart(const std::string& asked, const scenario::Scenario& scenari
          });
 }
 
+// For "Why can't B be elected?", the question without "why" if the given logs rule B out.
+// Otherwise the cause lies in the run, and the question stays as it is.
+std::string aimedAtLogs(const std::string& asked, const scenario::Scenario& scenario,
+                        scenario::RunOptions settings) {
+  if (!scenario::lowered(asked).starts_with("why ") || settings.until > Time(0)) return asked;
+  const std::string rest = asked.substr(asked.find(' ') + 1);
+  if (!isAboutTheStart(rest, scenario)) return asked;
+  const auto condition = scenario::parseQuestion(rest, scenario::castOf(scenario)).value;
+  if (!condition) return asked;
+  settings.until = Time(0);
+  settings.followed = &*condition;
+  scenario::Run run(scenario, settings);
+  if (scenario::brokenBy(run, [&] { run.finish(nullptr, interrupted); })) return asked;
+  return run.why(*condition).holds ? asked : rest;
+}
+
 }  // namespace
 
 int printAnswer(const std::string& asked, const scenario::Cast& cast,
@@ -108,11 +125,12 @@ int why(const Options& options) {
   std::string asked = fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
   const scenario::Cast cast = scenario::castOf(scenario);
   if (asked.empty() || std::ranges::count(cast.servers, asked) != 0) asked = "why " + asked;
-  const scenario::Parsed<scenario::Condition> condition = scenario::parseQuestion(asked, cast);
+  const std::string meant = aimedAtLogs(asked, scenario, options.run);
+  const scenario::Parsed<scenario::Condition> condition = scenario::parseQuestion(meant, cast);
   if (!condition.value) return refuse("{}", condition.wrong);
 
   scenario::RunOptions settings = options.run;
-  if (!settings.until && isAboutTheStart(asked, scenario)) settings.until = Time(0);
+  if (!settings.until && isAboutTheStart(meant, scenario)) settings.until = Time(0);
   settings.followed = &*condition.value;
   scenario::Run run(scenario, settings);
   const std::optional<check::Violation> broken =

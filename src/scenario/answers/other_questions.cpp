@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "explain/electable.h"
+#include "explain/why_world.h"
+#include "raft/quorum.h"
 #include "scenario/answers/situation.h"
 #include "scenario/answers/summaries.h"
 #include "scenario/language/concepts.h"
@@ -14,6 +16,15 @@ namespace other_questions {
 namespace {
 
 using Questions = std::vector<std::string>;
+
+// The candidates that get from the named voters what the question asks for.
+ServerSet backedIn(const ElectionQuestion& asked, const explain::View& view) {
+  return those(asked.candidates.empty() ? view.all() : asked.candidates, [&](ServerId id) {
+    const ServerSet votes = explain::wouldVote(view, id) & (asked.voters | ServerSet{id});
+    if (asked.isOfVotesOnly) return (asked.voters - votes).empty();
+    return explain::electable(view).contains(id) && isMajority(votes, view[id].configuration);
+  });
+}
 
 Explanation refusal(const std::vector<std::string>& unread, Questions offers) {
   constexpr std::size_t mostOffers = 3;
@@ -98,13 +109,20 @@ std::optional<Explanation> explainProspects(const Occurred& asked, const Scene& 
   if (meansLeader && absent.empty())
     answer.insert(answer.begin(), "No server leads at this moment: name the one to leave out.");
   const std::string without = absent.empty() ? "" : scene.say(" without %", absent);
-  return Explanation{!winners.empty(), answer,
-                     winners.empty() && !named.empty()
-                         ? scene.say("% could not be elected%", named, without)
-                         : scene.say("% could be elected%", winners, without),
-                     scene.world.now(),
-                     scene.say("Understood as: % be elected in a new term%, and by whose votes?",
-                               named.empty() ? "Who could" : scene.say("Could %", named), without)};
+  std::string goal = "be elected";
+  if (const ServerSet& voters = election->voters; !voters.empty()) {
+    winners = other_questions::backedIn(*election, view);
+    goal = scene.say("% the % of %", std::string(election->isOfVotesOnly ? "get" : "win with only"),
+                     std::string(voters.size() == 1 ? "vote" : "votes"), voters);
+  }
+  const std::string byWhom = election->voters.empty() ? ", and by whose votes" : "";
+  return Explanation{
+      !winners.empty(), answer,
+      winners.empty() && !named.empty() ? scene.say("% could not %%", named, goal, without)
+                                        : scene.say("% could %%", winners, goal, without),
+      scene.world.now(),
+      scene.say("Understood as: % % in a new term%%?",
+                named.empty() ? "Who could" : scene.say("Could %", named), goal, without, byWhom)};
 }
 
 Explanation explainOther(const Occurred& asked, const Scene& scene) {

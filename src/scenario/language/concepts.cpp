@@ -33,6 +33,7 @@ constexpr std::string_view synonyms[] = {
     "random randomized randomised randomly randomize randomness",
     "crash fail fails die dies failure failures",
     "majority quorum",
+    "timeout timer timers",
     "need necessary require requires required purpose point important",
     "persist persistent save saved",
     "elect chosen",

@@ -42,17 +42,25 @@ bool isSideline(const std::string& phrase) {
 struct Clause {
   Words words = {};
   ServerSet servers = {};
+  ServerSet voters = {};
+  bool expectsVoters = false;
 
   void add(std::string_view word, std::string_view next, const Words& names) {
     auto name = std::ranges::find(names, word);
     const bool isArticle = word == "a" && isAmong("leader new majority vote server node", next);
     if (name == names.end() && !isArticle) name = std::ranges::find(names, lowered(word), lowered);
     if (name != names.end()) {
-      servers.insert(ServerId(static_cast<std::uint32_t>(name - names.begin()) + 1));
+      (expectsVoters ? voters : servers)
+          .insert(ServerId(static_cast<std::uint32_t>(name - names.begin()) + 1));
       return;
     }
+    const bool followsVote = !words.empty() && isAmong("vote votes", words.back());
     words.push_back(lowered(word));
-    if (words.back() == "for" || words.back() == "elect") servers = {};  // those were voters
+    const std::string& last = words.back();
+    if (voters.empty() && (last == "elect" || (last == "for" && followsVote)))
+      std::swap(voters, servers);
+    if (isAmong("for can could would will", last)) expectsVoters = false;
+    if (isAmong("from with by", last) || (last == "of" && followsVote)) expectsVoters = true;
   }
   bool hasOnly(std::string_view known) const {
     return std::ranges::all_of(words, [&](const auto& it) { return isAmong(known, it); });
@@ -145,8 +153,11 @@ std::optional<ElectionQuestion> parseElectionQuestion(std::string_view text,
   }
   if (!asksForElection(question)) return std::nullopt;
   if (!supposition.words.empty() && !supposesAbsence(supposition)) return std::nullopt;
-  return ElectionQuestion{question.servers, supposition.servers,
-                          hasAnyOf(supposition.words, "leader")};
+  return ElectionQuestion{
+      question.servers, supposition.servers, hasAnyOf(supposition.words, "leader"), question.voters,
+      !question.voters.empty() &&
+          !hasAnyOf(question.words,
+                    "elect elected electable eligible win lead leader majority enough")};
 }
 
 }  // namespace raft::scenario

@@ -30,6 +30,8 @@ struct ElectionQuestion {
   ServerSet candidates = {};  // empty: all
   ServerSet absent = {};      // the question supposes that they are down
   bool isLeaderAbsent = false;
+  ServerSet voters = {};       // empty: all
+  bool isOfVotesOnly = false;  // it asks how `voters` would vote, and not who would win
 };
 // Nothing if any word has no part in such a question. `servers` are the names, in order.
 std::optional<ElectionQuestion> parseElectionQuestion(std::string_view text,

@@ -142,7 +142,8 @@ TEST(WhoCouldBeElected, InFigure7) {
        {"Which servers can win if D crashes?", "1 ms, L, A and C could be elected without D",
         "D is down", 1},
        {"Could F become leader?", "1 ms, F could not be", "F would vote for it, 1 of 7", 1},
-       {"Would C vote for A?", "1 ms, A could be", "A, B, E and F would vote for it, 4 of 7", 1},
+       {"Would C vote for A?", "1 ms, A could not get the vote of C",
+        "A, B, E and F would vote for it, 4 of 7", 1},
        {"Can A win without B?", "1 ms, A could not be", "3 of 7", 1},
        {"If the leader dies, who could win?", "14 ms, A, C and D could be", "L is down", 14}});
   expectAnswers("challenge/3-leader-failure", {{"Who can win?", "100 ms, B and C could be",
