@@ -51,12 +51,12 @@ class Cluster {
     requests.push_back(command);
     if (isRunning(to)) node(to).onCommand(static_cast<RequestId>(requests.size() - 1), command);
   }
-  // A crash: only the node's PersistentState remains.
+  // A crash: only the node's PersistentState remains, so a Node& from node() becomes invalid.
   void stop(const NodeId& id) {
     require(isRunning(id), "Node " + id + " is stopped already");
     print("Node " + id + " suddenly stops responding");
-    computer(id).node.reset();
     computer(id).applied.clear();
+    computer(id).node.reset();
   }
   void start(const NodeId& id) {
     require(!isRunning(id), "Node " + id + " is running already");
@@ -72,11 +72,15 @@ class Cluster {
     bus.partition(side);
   }
   void heal() { partition({}); }
+  // In this direction only.
   void setLatency(const NodeId& from, const NodeId& to, int milliseconds) {
     bus.setLatency(computer(from).id, computer(to).id, milliseconds);
   }
   // Replaces the node's running timer, to choose who times out first.
-  void setTimer(const NodeId& id, int milliseconds) { computer(id).setTimer(milliseconds); }
+  void setTimer(const NodeId& id, int milliseconds) {
+    require(isRunning(id), "Node " + id + " is stopped, and has no timer");
+    computer(id).setTimer(milliseconds);
+  }
 
   // ---- Look ----
 

@@ -45,7 +45,7 @@ struct AppendEntries {
 struct AppendEntriesResponse {
   int term = 0;
   bool success = false;
-  int matchIndex = 0;  // not in Figure 2: a response may be late, so it says what it acknowledges
+  int matchIndex = 0;  // not in Figure 2: a response may be late, so it says what it confirms
 };
 using Message =
     std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse>;
@@ -86,7 +86,7 @@ class Node : public PersistentState {
 
   // Volatile state of a leader.
   std::map<NodeId, int> nextIndex;   // the next entry to send to each peer: a guess
-  std::map<NodeId, int> matchIndex;  // the last entry that each peer has acknowledged
+  std::map<NodeId, int> matchIndex;  // the last entry that each peer has confirmed
   std::map<int, RequestId> waiting;  // the clients' requests, by the index of their entry
 
   // Starts as a follower, with what the node has persisted before.
@@ -195,7 +195,7 @@ class Node : public PersistentState {
 
   // ---- Log replication (§5.3) ----
 
-  // Heartbeats hold off elections. They also repeat any entry that a peer has not acknowledged.
+  // Heartbeats hold off elections. They also repeat any entry that a peer has not confirmed.
   void sendHeartbeats() {
     say("sends heartbeats");
     for (const NodeId& peer : peers) sendAppendEntries(peer);
@@ -239,7 +239,7 @@ class Node : public PersistentState {
       log.resize(index - 1);
     }
     log.push_back(entry);
-    say("appends ", describe(index), " and acknowledges it");
+    say("appends ", describe(index), " and tells the Leader");
   }
 
   void receive(const NodeId& from, const AppendEntriesResponse& response) {

@@ -326,7 +326,7 @@ class Flags(Cli):
         done = run("list")
         self.assertEqual(done.returncode, 0)
         self.assertIn("challenge/1-basic-election", done.stdout)
-        self.assertIn("A basic election", done.stdout)
+        self.assertIn("Example 1: Basic election", done.stdout)
         self.refused(run("list", RAFTLAB_SCENARIOS=str(self.folder)), "there are no scenarios")
 
 
