@@ -13,7 +13,7 @@ CLUSTER = "servers: [A, B, C]\nfirst election timeout: {A: 10 ms}\nno-op: off\n"
 
 def prose(story: str) -> str:
     """The sentences of a story on one line, without times and lanes."""
-    rows = (line[26:] for line in story.splitlines() if re.match(r".{13}[○◐●│┆┃]", line))
+    rows = (line[26:] for line in story.splitlines() if re.match(r".{13}[○◐●✗│┆┃]", line))
     return " ".join(rows)
 
 
