@@ -255,7 +255,7 @@ configure() {
   # g++, which is what was looked for, even where c++ is something else.
   local -x CXX=${CXX:-g++}
   check_versions || return
-  set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$(command -v ccache || true)"
+  set -- "$@" "-DCMAKE_CXX_COMPILER_LAUNCHER=$root/tools/try-ccache"
   # CMake would refuse a checkout that was moved, and keep to the compiler and libraries it knows.
   tools="RAFTLAB_TOOLS:INTERNAL=$CXX,$(command -v g++ || true),${CMAKE_PREFIX_PATH:-}"
   set -- "$@" "-D$tools"
