@@ -250,19 +250,24 @@ thorough() {
   test_in all "$1"
 }
 
-# nightly [MINUTES]
-nightly() {
-  local minutes=${1:-60} preset
+# run_jobs <subcommand> <presets> <default minutes> [MINUTES]: runs tools/<subcommand>.py.
+run_jobs() {
+  local name=$1 presets=$2 minutes=${4:-$3} preset
+  shift 3
   if [[ $# -gt 1 || ! $minutes =~ ^[1-9][0-9]{0,3}$ ]]; then
-    say "nightly takes a number of minutes from 1 to 9999, not '$*'"
+    say "$name takes a number of minutes from 1 to 9999, not '$*'"
     exit 2
   fi
   need_for_tests base server test
   need_developer_tools
   want_slurm
-  for preset in release sanitizers threads; do
+  for preset in $presets; do
     lock "$preset" && configure_tests all "$preset" || exit "$CANNOT_SET_UP"
     unlock
   done
-  exec "$PYTHON" tools/nightly.py "$((60 * minutes - SECONDS))"
+  exec "$PYTHON" "tools/$name.py" "$((60 * minutes - SECONDS))"
 }
+
+nightly() { run_jobs nightly "release sanitizers threads" 60 "$@"; }
+
+gate() { run_jobs gate release 9999 "$@"; }

@@ -2,8 +2,9 @@
 
 usage: nightly.py SECONDS
 
-The simulators and torment get new seeds for a third of the time. The other jobs of nightly_jobs.py
-get the rest, least recently run first. Exit code 1: a job has failed, or none has passed.
+The simulators and torment get new seeds for a third of the time. Mutants get a tenth, and the other
+jobs of nightly_jobs.py the rest, least recently run first. Exit code 1: a job has failed or exceeded
+its limit, or none has passed.
 """
 
 from __future__ import annotations
@@ -61,6 +62,9 @@ class Job:
     def lines(self) -> list[str]:
         return self.log.read_text("utf-8", "replace").splitlines()
 
+    def skips(self) -> list[str]:
+        return [line for line in self.lines() if line.startswith("skipped: ")]
+
     def wait(self, deadline: float) -> None:
         with contextlib.suppress(subprocess.TimeoutExpired):
             self.code = self.child.wait(max(0, deadline - time.monotonic()))
@@ -90,12 +94,14 @@ class Job:
 
 class Night:
     def __init__(self, seconds: float, logs: pathlib.Path) -> None:
+        self.seconds = seconds
         self.deadline = time.monotonic() + seconds
+        self.is_interrupted = False
         self.logs = (logs / f"{number}.log" for number in itertools.count(1))
         self.outcomes: dict[str, Outcome] = {}
 
     def seconds_left(self) -> float:
-        return max(0, self.deadline - time.monotonic())
+        return 0 if self.is_interrupted else max(0, self.deadline - time.monotonic())
 
     def run(self, *commands: str, limit: float = math.inf) -> bool:
         """Runs these side by side, until the deadline at most. Returns whether all have passed.
@@ -111,7 +117,7 @@ class Night:
             for job in jobs:
                 job.wait(min(self.deadline, job.began + limit))
         except KeyboardInterrupt:
-            self.deadline = 0
+            self.is_interrupted = True
         with contextlib.ExitStack() as running:
             for job in jobs:
                 running.callback(job.stop)
@@ -119,21 +125,23 @@ class Night:
                 self.record(job)
         return all(self.outcomes[command] == Outcome.PASSED for command in commands)
 
+    def outcome_of(self, job: Job) -> Outcome:
+        return job.outcome()
+
     def record(self, job: Job) -> None:
-        outcome = job.outcome()
+        outcome = self.outcome_of(job)
         if outcome == Outcome.UNFINISHED and self.seconds_left():
-            print(f"  it does not end: {job.command}")
+            print(f"  it does not end within its limit: {job.command}")
             outcome = Outcome.FAILED
         self.outcomes[job.command] = outcome
-        skips = [line for line in job.lines() if line.startswith("skipped: ")]
-        for line in job.lines()[-40:] if outcome == Outcome.FAILED else skips:
+        for line in job.lines()[-40:] if outcome == Outcome.FAILED else job.skips():
             print(f"  | {line}")
         print(f"  {outcome.value} after {time.monotonic() - job.began:.0f} s; its output is in "
               f"{os.path.relpath(job.log)}", flush=True)
 
     def search(self, seed: int) -> None:
         """Gives the simulators and torment the seeds from this one on."""
-        if self.run(nightly_jobs.BUILD):
+        if self.run(nightly_jobs.BUILD, limit=nightly_jobs.LONG_LIMIT):
             del self.outcomes[nightly_jobs.BUILD]  # the build examines nothing new
         elif self.seconds_left():
             print("no new seeds are tried, since that has failed")
@@ -149,13 +157,22 @@ class Night:
             if time.monotonic() > end:
                 break
 
+    def take_turn(self, command: str) -> None:
+        limit = nightly_jobs.limit_of(command)
+        if limit == nightly_jobs.USUAL_LIMIT:
+            self.run(command, limit=min(limit, self.seconds / 2))
+        elif limit < self.seconds_left():
+            self.run(command, limit=limit)
+        else:  # a long job could take the rest of the night, and tell nothing
+            self.outcomes[command] = Outcome.NOT_REACHED
+
     def rotate(self, commands: list[str], record: pathlib.Path) -> None:
         """Runs the least recently run first. `record` keeps when each had its turn."""
         turns = read_turns(record)
         half = self.seconds_left() / 2
         for command in sorted(commands, key=lambda each: turns.get(each, 0)):
             began = time.monotonic()
-            self.run(command)
+            self.take_turn(command)
             # The next night begins with the jobs that failed or did not finish. But one that takes
             # most of a night must not block the others.
             is_long = half > 0 and time.monotonic() - began > half
@@ -164,7 +181,14 @@ class Night:
                 record.parent.mkdir(parents=True, exist_ok=True)
                 record.write_text(json.dumps(turns, indent=1), "utf-8")
 
-    def summary(self) -> int:
+    def share_out(self, tests: list[str], mutants: list[str], record: pathlib.Path) -> None:
+        """The mutants get the last tenth of the night, and what the tests leave."""
+        self.deadline -= self.seconds / 10
+        self.rotate(tests, record)
+        self.deadline += self.seconds / 10
+        self.rotate(mutants, record)
+
+    def summary(self, name: str = "nightly") -> int:
         """Names each job that has not passed, by the command that repeats it. The exit code."""
         jobs = {outcome: [command for command, its in self.outcomes.items() if its == outcome]
                 for outcome in Outcome}
@@ -172,8 +196,8 @@ class Night:
             for command in commands if outcome != Outcome.PASSED else ():
                 print(f"{outcome.value}: {command}")
         if not jobs[Outcome.PASSED] and not jobs[Outcome.FAILED]:
-            print("nightly: nothing was examined; give it more minutes")
-        print("nightly:", ", ".join(f"{len(each)} {its.value}" for its, each in jobs.items()))
+            print(f"{name}: nothing was examined; give it more minutes")
+        print(f"{name}:", ", ".join(f"{len(each)} {its.value}" for its, each in jobs.items()))
         return 1 if jobs[Outcome.FAILED] or not jobs[Outcome.PASSED] else 0
 
 
@@ -185,20 +209,25 @@ def read_turns(record: pathlib.Path) -> dict[str, float]:
         return {}
 
 
-def main(seconds: int) -> int:
+def handle_signals() -> None:
     # A shell that starts this in the background has it ignore SIGINT, and the jobs would, too.
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
         signal.signal(signal.SIGHUP, signal.default_int_handler)
+
+
+def main(seconds: int) -> int:
+    handle_signals()
     logs = ROOT / "build" / "nightly"
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)
     night = Night(seconds - GRACE - 5, logs)
-    commands = nightly_jobs.in_rotation()
+    commit = nightly_jobs.git("rev-parse", "HEAD")
+    tests, mutants = nightly_jobs.in_rotation(commit), nightly_jobs.planted_mistakes(commit)
     night.search(random.randrange(10**6, 10**12))
     cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
-    night.rotate(commands, pathlib.Path(cache, "raftlab", "nightly.json"))
+    night.share_out(tests, mutants, pathlib.Path(cache, "raftlab", "nightly.json"))
     return night.summary()
 
 

@@ -1,4 +1,4 @@
-"""What `./dev nightly` runs. Each job is a shell command that a developer can type, too."""
+"""What `./dev nightly` and `./dev gate` run. Each job is a command that a developer can type."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import itertools
 import pathlib
 import re
 import subprocess
+import zlib
 
 import mutants
 import runtime_mutants
@@ -15,6 +16,21 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PRESETS = ("release", "sanitizers", "threads")
 # This builds the programs that the searches run, and shows that they pass with the usual seeds.
 BUILD = "./dev test --standard '^(node/Seeded.NoRunFails|cli/command_line.Server)$'"
+# A job that takes so many seconds, with its build, has failed.
+USUAL_LIMIT = 20 * 60
+LONG_LIMIT = 90 * 60
+# These analyse or compile the whole project, or grade dozens of programs.
+LONG_JOBS = re.compile(r"lint_with_the_analyzer|determinism/the_program|grade/(course|verdicts)")
+
+
+def limit_of(job: str) -> int:
+    return LONG_LIMIT if LONG_JOBS.search(job) else USUAL_LIMIT
+
+
+def git(*arguments: str) -> str:
+    """Its output, which is empty outside a repository."""
+    return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True,
+                          check=False).stdout.strip()
 
 
 def node_seeds(first: int, count: int) -> str:
@@ -53,16 +69,35 @@ def fuzzers() -> list[str]:
     return [f"./dev fuzz 60 {path.stem}" for path in sorted(ROOT.glob("src/**/*_fuzz.cpp"))]
 
 
-def planted_mistakes() -> list[str]:
+def in_turns(commit: str, *kinds: list[str]) -> list[str]:
+    """Alternates between the kinds, and begins each at a place that the commit decides.
+
+    So a machine without a record of earlier nights runs some of each, and others for each commit.
+    """
+    start = zlib.crc32(commit.encode())
+    rotated = (jobs[start % len(jobs):] + jobs[:start % len(jobs)] for jobs in kinds if jobs)
+    return [job for jobs in itertools.zip_longest(*rotated) for job in jobs if job]
+
+
+def planted_mistakes(commit: str) -> list[str]:
     runtime = sorted(runtime_mutants.PATCHES.glob("*.patch"))
-    return [*(f"./dev mutants --runtime {patch.stem}" for patch in runtime),
-            *(f"./dev mutants --server {patch.stem}" for patch in server_mutants.PATCHES),
-            # A directed test finds each of these, so their hunts are short.
-            *(f"./dev mutants {mutant.name} --seeds 1000" for mutant in mutants.all_mutants())]
+    return in_turns(
+        commit, [f"./dev mutants --runtime {patch.stem}" for patch in runtime],
+        [f"./dev mutants --server {patch.stem}" for patch in server_mutants.PATCHES],
+        # A directed test finds each of these, so their hunts are short.
+        [f"./dev mutants {mutant.name} --seeds 1000" for mutant in mutants.all_mutants()])
 
 
-def in_rotation() -> list[str]:
-    """The jobs that take turns. Their kinds alternate, so that a first night has some of each."""
+def is_of_server(job: str) -> bool:
+    return "release '^server/" in job
+
+
+def in_rotation(commit: str) -> list[str]:
     tests = [job for preset in PRESETS for job in thorough_tests(preset)]
-    rounds = itertools.zip_longest(tests, fuzzers(), planted_mistakes())
-    return [job for jobs in rounds for job in jobs if job]
+    return in_turns(commit, [job for job in tests if is_of_server(job)],
+                    [job for job in tests if not is_of_server(job)], fuzzers())
+
+
+def of_gate() -> list[str]:
+    """The server's tests come first, since its faults cost data."""
+    return sorted(thorough_tests("release"), key=lambda job: not is_of_server(job))
