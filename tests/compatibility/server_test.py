@@ -5,6 +5,7 @@ It follows the steps in each release's server/*.json (tests/released/README.md).
 import collections
 import json
 import os
+import re
 import shlex
 import shutil
 import ssl
@@ -46,8 +47,9 @@ class Released(ServerTest):
         self.servers = {}
 
     def filled(self, text):
-        """The text with a free address in place of each `$name`."""
-        return string.Template(text).substitute(self.addresses)
+        """The text with a free address in place of each `$name`, or a port for `$port_name`."""
+        ports = {name: self.port_of(name) for name in re.findall(r"\$(port_\w+)", text)}
+        return string.Template(text).substitute(self.addresses, **ports)
 
     def prepare(self, source):
         shutil.copytree(source, self.folder, dirs_exist_ok=True)
@@ -118,6 +120,8 @@ class Released(ServerTest):
             self.start(step)
         elif "stop" in step:
             self.servers[step["stop"]].stop()
+        elif "write" in step:
+            (self.folder / step["write"]).write_text(step["text"], "utf-8")
         elif "ends" in step:
             process = self.servers[step["ends"]].run
             process.asked_to_end = True

@@ -3,7 +3,7 @@
 from server.support.rescue import RescueTest, files_of, run
 from server.support.servers import PROGRAM
 from server.support.upgrade import Upgrade
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 from support.process import until
 
 # The first run builds a release, on all processors.
@@ -46,7 +46,7 @@ class RecentUpgrade(Upgrade):
 
 
 class FromTheLatestRelease(RecentUpgrade, RescueTest):
-    RELEASE = "0.14.0"
+    RELEASE = "0.15.0"
 
     def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
         self.old_version = self.release_version
@@ -54,5 +54,10 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
 
 
 @mark(tier=SLOW)
+class FromVersion3(FromTheLatestRelease):
+    RELEASE = "0.14.0"
+
+
+@mark(tier=THOROUGH)
 class FromVersion2(RecentUpgrade, RescueTest):
     RELEASE = "0.13.0"
