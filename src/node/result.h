@@ -5,6 +5,14 @@
 #include <string>
 #include <utility>
 
+// Define RAFTLAB_WARN_UNUSED_RESULT for a whole program, and the compiler warns where it ignores a
+// Result. That is not the default, since a new warning would stop a build with -Werror.
+#ifdef RAFTLAB_WARN_UNUSED_RESULT
+#define RAFTLAB_NODISCARD [[nodiscard]]
+#else
+#define RAFTLAB_NODISCARD
+#endif
+
 namespace raft {
 
 struct Error {
@@ -83,7 +91,7 @@ struct Error {
 
 // A value or an Error. Write `if (result) use(*result); else show(result.error().message);`.
 template <class T = void>
-struct Result : std::expected<T, Error> {
+struct RAFTLAB_NODISCARD Result : std::expected<T, Error> {
   using std::expected<T, Error>::expected;
 };
 

@@ -44,7 +44,9 @@ struct Error {
 };
 
 template <class T = void>
-using Result = std::expected<T, Error>;
+struct [[nodiscard]] Result : std::expected<T, Error> {
+  using std::expected<T, Error>::expected;
+};
 
 // Returns an error about the file at `path`.
 inline std::unexpected<Error> fileError(std::string path, std::optional<std::uint64_t> offset,
