@@ -12,6 +12,7 @@
 #include "raft/effort_test_support.h"
 #include "redis/keyspace/keyspace_test_support.h"
 #include "redis/request.h"
+#include "redis/seeds_test_support.h"
 #include "redis/store.h"
 #include "sim/rules.h"
 
@@ -206,13 +207,19 @@ class StoreRules : public sim::Rules {
   std::span<const std::string_view> patterns_;
 };
 
-TEST(StoreHunt, FindsNothing) {
-  Seen seen;
-  const StoreRules rules({seen, false});
-  const hunt::Tally tally = hunt::hunt({.first = 1, .last = 10 + scaled(30), .rules = &rules});
+void expectNoFinding(const StoreRules& rules, std::uint64_t usualSeeds) {
+  const auto [first, last] = seeds_support::seedsOr(usualSeeds);
+  const hunt::Tally tally = hunt::hunt({.first = first, .last = last, .rules = &rules});
   for (const hunt::FindingClass& found : tally.findings) {
     ADD_FAILURE() << "seed " << found.seed << ": " << found.finding.sentence;
   }
+}
+
+TEST(StoreHunt, FindsNothing) {
+  Seen seen;
+  const StoreRules rules({seen, false});
+  expectNoFinding(rules, 10 + scaled(30));
+  if (!seeds_support::areSeedsUsual()) return;
   const std::vector counts = {seen.snapshots, seen.expiries, seen.scripts,
                               seen.commits,   seen.aborts,   seen.refusals};
   RecordProperty("seen", testing::PrintToString(counts));
@@ -224,10 +231,8 @@ TEST(StoreHunt, FindsNothingInAnyType) {
   SimulatedStore store(seen, false);
   store.memoryBytes = 20'000;
   const StoreRules rules(store, patternsOfAllTypes);
-  const hunt::Tally tally = hunt::hunt({.first = 1, .last = 10 + scaled(20), .rules = &rules});
-  for (const hunt::FindingClass& found : tally.findings) {
-    ADD_FAILURE() << "seed " << found.seed << ": " << found.finding.sentence;
-  }
+  expectNoFinding(rules, 10 + scaled(20));
+  if (!seeds_support::areSeedsUsual()) return;
   EXPECT_EQ(seen.types.size(), 6U) << testing::PrintToString(seen.types);
   EXPECT_GT(std::min({seen.largeValues, seen.otherDatabases, seen.refusals}), 0U);
 }
@@ -235,10 +240,8 @@ TEST(StoreHunt, FindsNothingInAnyType) {
 TEST(StoreHunt, FindsNothingAtFullMemoryWithEvictionAndNewScripts) {
   Seen seen;
   const StoreRules rules({seen, false}, patternsOfFullMemory);
-  const hunt::Tally tally = hunt::hunt({.first = 1, .last = 4 + scaled(2), .rules = &rules});
-  for (const hunt::FindingClass& found : tally.findings) {
-    ADD_FAILURE() << "seed " << found.seed << ": " << found.finding.sentence;
-  }
+  expectNoFinding(rules, 4 + scaled(2));
+  if (!seeds_support::areSeedsUsual()) return;
   EXPECT_GT(std::min({seen.evictions, seen.fullScriptPools, seen.refusals}), 0U);
 }
 

@@ -4,6 +4,7 @@
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/keyspace_test_support.h"
 #include "redis/lua/eval_test_support.h"
+#include "redis/seeds_test_support.h"
 
 namespace raft::redis::sorted_sets_test {
 namespace {
@@ -245,21 +246,25 @@ struct Model {
 };
 
 TEST_F(SortedSets, FollowAModelAcrossSnapshots) {
-  Random random = {.seed = 1};
-  Model model;
-  for (int round = 0; round < 6; ++round) {
-    for (int i = 0; i < 500; ++i) {
-      const auto [command, reply] = model.step(random);
-      ASSERT_EQ(run(command), reply) << command;
+  seeds_support::forEachSeed(1, [&](std::uint64_t seed) {
+    store = {};
+    Random random = {.seed = seed};
+    Model model;
+    for (int round = 0; round < 6; ++round) {
+      for (int i = 0; i < 500; ++i) {
+        const auto [command, reply] = model.step(random);
+        ASSERT_EQ(run(command), reply) << command;
+      }
+      if (round % 3 == 2) run(round == 2 ? "ZUNIONSTORE z 1 z" : "ZRANGESTORE z z 0 -1");
+      Store loaded;
+      ASSERT_TRUE(loadBytes(loaded, savedBytes(store)));
+      ASSERT_EQ(loaded.digest(), store.digest());
+      if (round % 2 == 1) store = loaded;
+      ASSERT_EQ(run("ZRANGE z 0 -1 WITHSCORES"), Model::textOf(model.sorted()));
     }
-    if (round % 3 == 2) run(round == 2 ? "ZUNIONSTORE z 1 z" : "ZRANGESTORE z z 0 -1");
-    Store loaded;
-    ASSERT_TRUE(loadBytes(loaded, savedBytes(store)));
-    ASSERT_EQ(loaded.digest(), store.digest());
-    if (round % 2 == 1) store = loaded;
-    ASSERT_EQ(run("ZRANGE z 0 -1 WITHSCORES"), Model::textOf(model.sorted()));
-  }
-  EXPECT_GT(model.scores.size(), 500U);
+    if (!seeds_support::areSeedsUsual()) return;
+    EXPECT_GT(model.scores.size(), 500U);
+  });
 }
 
 bool loadsAsSortedSet(const std::map<std::string, std::string>& pairs) {

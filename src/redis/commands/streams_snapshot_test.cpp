@@ -3,6 +3,7 @@
 
 #include "redis/commands/streams_test_support.h"
 #include "redis/keyspace/stream.h"
+#include "redis/seeds_test_support.h"
 
 namespace raft::redis::streams_test::streams_snapshot_test {
 namespace {
@@ -46,24 +47,28 @@ std::string randomCommand(Random& random) {
 }
 
 TEST_F(Streams, AMemberThatLoadsSnapshotsGivesTheSameReplies) {
-  Random random = {.seed = 1};
-  Dataset loaded = data;
-  for (int step = 0; step < 1500; ++step) {
-    if (step == 700 || step == 1100) {
-      wait(2);
-      loaded.open(0).advance(keys().now(), 1);
+  const Dataset first = data;
+  seeds_support::forEachSeed(1, [&](std::uint64_t seed) {
+    data = first;
+    Random random = {.seed = seed};
+    Dataset loaded = data;
+    for (int step = 0; step < 1500; ++step) {
+      if (step == 700 || step == 1100) {
+        wait(2);
+        loaded.open(0).advance(keys().now(), 1);
+      }
+      const std::string command = randomCommand(random);
+      RequestState other = {.version = latestVersion};
+      ASSERT_EQ(say(command), runOn(loaded, other, command)) << command;
+      ASSERT_EQ(request.work, other.work) << command;
+      if (step % 50 != 0) continue;
+      const std::string bytes = savedBytes(loaded.freeze());
+      loaded = {};
+      ASSERT_TRUE(loadBytes(loaded, bytes)) << step;
+      ASSERT_EQ(loaded.digest(), data.digest());
+      ASSERT_EQ(loaded.bytes(), data.bytes());
     }
-    const std::string command = randomCommand(random);
-    RequestState other = {.version = latestVersion};
-    ASSERT_EQ(say(command), runOn(loaded, other, command)) << command;
-    ASSERT_EQ(request.work, other.work) << command;
-    if (step % 50 != 0) continue;
-    const std::string bytes = savedBytes(loaded.freeze());
-    loaded = {};
-    ASSERT_TRUE(loadBytes(loaded, bytes)) << step;
-    ASSERT_EQ(loaded.digest(), data.digest());
-    ASSERT_EQ(loaded.bytes(), data.bytes());
-  }
+  });
 }
 
 class DamagedStreams : public Streams {

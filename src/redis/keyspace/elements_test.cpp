@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "raft/random.h"
+#include "redis/seeds_test_support.h"
 
 namespace raft::redis::elements_test {
 namespace {
@@ -100,27 +101,29 @@ TEST(Elements, ByPositionAgreeWithAVector) {
 }
 
 TEST(Elements, ByKeyAgreeWithAMap) {
-  Random random = {.seed = 1};
-  Elements elements;
-  std::map<std::string, std::string> model;
-  // Keys that share eight bytes, that are shorter, and that have bytes above 127 or zeros.
-  const std::vector<std::string> stems = {"", "the same stem", "\xff\x80", std::string(7, '\0')};
-  for (int i = 0; i < 30'000; ++i) {
-    const std::string key = stems[random.below(4)] + std::to_string(random.below(2000));
-    const auto old = model.find(key);
-    ASSERT_EQ(elements.find(key),
-              old != model.end() ? std::optional<std::string_view>(old->second) : std::nullopt);
-    if (i % 100 == 0) {
-      ASSERT_EQ(elements.countBelow(key), std::distance(model.begin(), model.lower_bound(key)));
+  seeds_support::forEachSeed(1, [&](std::uint64_t seed) {
+    Random random = {.seed = seed};
+    Elements elements;
+    std::map<std::string, std::string> model;
+    // Keys that share eight bytes, that are shorter, and that have bytes above 127 or zeros.
+    const std::vector<std::string> stems = {"", "the same stem", "\xff\x80", std::string(7, '\0')};
+    for (int i = 0; i < 30'000; ++i) {
+      const std::string key = stems[random.below(4)] + std::to_string(random.below(2000));
+      const auto old = model.find(key);
+      ASSERT_EQ(elements.find(key),
+                old != model.end() ? std::optional<std::string_view>(old->second) : std::nullopt);
+      if (i % 100 == 0) {
+        ASSERT_EQ(elements.countBelow(key), std::distance(model.begin(), model.lower_bound(key)));
+      }
+      if (random.below(10) < (i < 15'000 ? 8U : 1U)) {
+        const std::string value = randomText(random, 3);
+        ASSERT_EQ(elements.put(key, value), model.insert_or_assign(key, value).second);
+      } else {
+        ASSERT_EQ(elements.remove(key), model.erase(key) == 1);
+      }
+      if (i % 5000 == 4999) expectEqual(elements, {model.begin(), model.end()});
     }
-    if (random.below(10) < (i < 15'000 ? 8U : 1U)) {
-      const std::string value = randomText(random, 3);
-      ASSERT_EQ(elements.put(key, value), model.insert_or_assign(key, value).second);
-    } else {
-      ASSERT_EQ(elements.remove(key), model.erase(key) == 1);
-    }
-    if (i % 5000 == 4999) expectEqual(elements, {model.begin(), model.end()});
-  }
+  });
 }
 
 TEST(Elements, TheDigestTellsAKeyFromItsValue) {

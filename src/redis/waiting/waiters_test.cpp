@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "redis/seeds_test_support.h"
 #include "redis/waiting/waiters_test_support.h"
 
 namespace raft::redis::waiters_test {
@@ -230,8 +231,7 @@ class Crowd : public FakeMember {
 };
 
 TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
-  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    SCOPED_TRACE(seed);
+  seeds_support::forEachSeed(50, [&](std::uint64_t seed) {
     Crowd crowd(seed);
     for (int step = 0; step < 300; ++step) crowd.step();
     if (std::exchange(crowd.isLoading, false)) crowd.waiters.onAllKeysChanged();
@@ -251,11 +251,11 @@ TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
     for (std::uint64_t each = 1; each <= crowd.pushed; ++each) {
       ASSERT_TRUE(all.contains("#" + std::to_string(each) + "\r\n")) << each;
     }
-  }
+  });
 }
 
 TEST(WaitingCrowd, OneKeyServesInTheOrderOfArrival) {
-  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+  seeds_support::forEachSeed(50, [&](std::uint64_t seed) {
     Random random = {.seed = seed};
     FakeMember member;
     std::uint64_t clients = 0;
@@ -270,9 +270,9 @@ TEST(WaitingCrowd, OneKeyServesInTheOrderOfArrival) {
     member.endAll();
     EXPECT_EQ(member.server.entries, pushed + std::min(clients, pushed));
     for (std::uint64_t client = 1; client <= std::min(clients, pushed); ++client) {
-      ASSERT_EQ(member.replies[client], inResp({"q", std::to_string(client)})) << seed;
+      ASSERT_EQ(member.replies[client], inResp({"q", std::to_string(client)}));
     }
-  }
+  });
 }
 
 }  // namespace
