@@ -130,9 +130,11 @@ TEST_F(FolderCalls, TheParentsAreSyncedIfAnotherProgramMadeTheDirectory) {
   EXPECT_THAT(calls.take(), ElementsAre("fsync .", "fsync a"));
 }
 
-TEST_F(FolderCalls, ANewDirectoryIsRefusedIfItsParentCannotBeSynced) {
-  const SystemCalls calls(root, failing("fsync a"));
-  EXPECT_THAT(shown(PosixFolder::open(scratch / "a/b")), HasSubstr("Cannot sync the parent of"));
+TEST_F(FolderCalls, ADirectoryIsRefusedAtEachStartWhileItsParentCannotBeSynced) {
+  for (int start = 0; start < 2; ++start) {
+    const SystemCalls calls(root, failing("fsync a"));
+    EXPECT_THAT(shown(PosixFolder::open(scratch / "a/b")), HasSubstr("Cannot sync the parent of"));
+  }
 }
 
 TEST_F(FolderCalls, EachSyncReachesTheKernelDespiteSignals) {
