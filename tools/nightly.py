@@ -29,10 +29,9 @@ from nightly_jobs import ROOT
 
 GRACE = 20  # seconds in which an interrupted job may clean up
 HANG = 900  # a search that takes so many seconds more than its share has failed
-SEEDS_OF_A_BATCH = 1000
 INCONCLUSIVE = 3  # torment's exit code
-# ctest and the node's simulator print this about a failure, and go on.
-FAILURE = re.compile(r"Test +#\d+: .*\*\*\*|^Repeat it with: ")
+# ctest and the seeded tests print this about a failure, and go on.
+FAILURE = re.compile(r"Test +#\d+: .*\*\*\*|Repeat it with:? RAFTLAB_SEED")
 
 
 class Outcome(enum.Enum):
@@ -150,8 +149,7 @@ class Night:
         self.run(nightly_jobs.hunt(seed, share), limit=share + HANG)
         # A minute covers each kind of fault.
         self.run(nightly_jobs.torment(seed, max(60, share)), limit=share + HANG)
-        batches = (nightly_jobs.node_seeds(first, SEEDS_OF_A_BATCH)
-                   for first in itertools.count(seed, SEEDS_OF_A_BATCH))
+        batches = nightly_jobs.batches(seed)
         end = time.monotonic() + 3 * share
         while self.run(*itertools.islice(batches, len(os.sched_getaffinity(0))), limit=HANG):
             if time.monotonic() > end:

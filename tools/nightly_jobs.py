@@ -7,6 +7,7 @@ import pathlib
 import re
 import subprocess
 import zlib
+from collections.abc import Iterator
 
 import mutants
 import runtime_mutants
@@ -15,7 +16,13 @@ import server_mutants
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PRESETS = ("release", "sanitizers", "threads")
 # This builds the programs that the searches run, and shows that they pass with the usual seeds.
-BUILD = "./dev test --standard '^(node/Seeded.NoRunFails|cli/command_line.Server)$'"
+BUILD = ("./dev test --standard "
+         "'^((node|torment)/Seeded.NoRun|redis/WithoutASavepoint|cli/command_line.Server$)'")
+STORE_TESTS = ("*Savepoint*:WaitingCrowd.*:SortedSets.FollowAModel*:Streams.AMemberThatLoads*:"
+               "Elements.ByKey*:StoreHunt.FindsNothing*")
+# The programs that take RAFTLAB_SEEDS, with their tests, and the seeds of about a minute.
+GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("torment_test", "Seeded.NoRun*", 1000),
+              ("redis_test", STORE_TESTS, 15))
 # A job that takes so many seconds, with its build, has failed.
 USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60
@@ -33,9 +40,12 @@ def git(*arguments: str) -> str:
                           check=False).stdout.strip()
 
 
-def node_seeds(first: int, count: int) -> str:
-    return (f"RAFTLAB_SEEDS={first}..{first + count - 1} "
-            "build/release/node_test --gtest_filter='Seeded.NoRun*'")
+def batches(first: int) -> Iterator[str]:
+    """Gives the generators in turn the seeds from this one on, without end."""
+    for program, tests, count in itertools.cycle(GENERATORS):
+        yield (f"RAFTLAB_SEEDS={first}..{first + count - 1} "
+               f"build/release/{program} --gtest_filter='{tests}'")
+        first += count
 
 
 def hunt(first: int, seconds: int) -> str:
