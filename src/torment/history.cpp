@@ -171,8 +171,23 @@ std::string History::jsonLines() const {
   return lines;
 }
 
-// A write without a response stays even if it has taken effect. That can hide a violation, but
-// never invent one.
+// Whether an operation has read a value that this one alone writes. A sum names no addition.
+bool History::hasShown(const Entry& write) const {
+  const auto countOf = [&](const Access& wanted, bool writes) {
+    return std::ranges::count_if(entries_, [&](const Entry& entry) {
+      return (writes || entry.outcome == Outcome::Ok) &&
+             std::ranges::any_of(entry.request.accesses, [&](const Access& it) {
+               return it.writes == writes && it.key == wanted.key && it.value == wanted.value;
+             });
+    });
+  };
+  return kind_ != ObjectKind::Counter &&
+         std::ranges::any_of(write.request.accesses, [&](const Access& it) {
+           return it.writes && it.value && countOf(it, true) == 1 && countOf(it, false) > 0;
+         });
+}
+
+// A write without a response stays, unless a read proves that it has taken effect.
 void History::compact() {
   Entry state = entries_.back();
   for (Access& access : state.request.accesses) access.writes = true;
@@ -182,10 +197,9 @@ void History::compact() {
   state.response = 1;
   events_ = 2;
   std::vector<Entry> kept = {std::move(state)};
-  for (Entry& entry : entries_) {
-    if (entry.outcome != Outcome::Unknown || !entry.isRelevant()) continue;
-    entry.call = events_++;
-    kept.push_back(std::move(entry));
+  for (const Entry& entry : entries_) {
+    if (entry.outcome != Outcome::Unknown || !entry.isRelevant() || hasShown(entry)) continue;
+    kept.emplace_back(entry).call = events_++;
   }
   entries_ = std::move(kept);
   carriedOver_ = entries_.size();

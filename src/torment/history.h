@@ -68,6 +68,7 @@ class History {
 
   linear::Operation operationOf(const Entry& entry, linear::Values& values) const;
   std::string lineOf(std::size_t number, const char* type, bool isCall) const;
+  bool hasShown(const Entry& write) const;
   std::string describe(const Entry& entry) const;
 
   linear::ObjectKind kind_;

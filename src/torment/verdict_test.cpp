@@ -102,6 +102,15 @@ TEST(TormentHistory, AShortenedHistoryShowsALossAndAllowsALateWrite) {
   EXPECT_FALSE(Story(counter).reads("1").holds());
 }
 
+TEST(TormentHistory, AnUnknownWriteThatWasReadDoesNotExcuseALaterLoss) {
+  const auto returns = [](Story story) {
+    story.writes("a", Outcome::Unknown).reads("a").writes("b").reads("b");
+    return story.isCompacted().reads("a").holds();
+  };
+  EXPECT_FALSE(returns(Story()));
+  EXPECT_TRUE(returns(Story().writes("a")));  // the read may have seen this one
+}
+
 TEST(TormentVerdict, OnlyAWholeRunWithFaultsAndOperationsPasses) {
   const Summary good = {.kinds = {FaultKind::Kill},
                         .faults = {{FaultKind::Kill, {1, 1}}},
@@ -143,6 +152,12 @@ TEST(TormentTime, ALockThatEndsEarlyIsFound) {
   EXPECT_FALSE(whyLockIsWrong(quick, {.call = 101s, .reply = 101s}, true));
   EXPECT_FALSE(whyLockIsWrong(quick, {.call = 101s, .reply = 102s}, false));  // a slow read
   EXPECT_FALSE(whyLockIsWrong(lockOfTwoSeconds, {.call = 105s, .reply = 105s}, false));
+}
+
+TEST(TormentTime, ALagExcusesAnEarlyEndOnlyByItsOwnLength) {
+  const TimedLock lagging = {{.call = 100s, .reply = 100s, .told = 99s}, 3s};
+  EXPECT_FALSE(whyLockIsWrong(lagging, {.call = 101s, .reply = 102s - maxTimeLead}, false));
+  EXPECT_TRUE(whyLockIsWrong(lagging, {.call = 101s, .reply = 102s - maxTimeLead - 1ms}, false));
 }
 
 TEST(TormentTime, ALockThatNeverEndsIsFound) {

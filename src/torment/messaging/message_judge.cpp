@@ -113,6 +113,10 @@ class Judge {
     if (stream.ids.empty()) return std::nullopt;
     MessageId latest = stream.ids.front();  // so far, by the beginning of its call
     for (const MessageId id : stream.ids) {
+      if (sent_[id].happenedBy < stream.subscription->call.begin) {
+        return fmt::format("got {}, although it began after another had got that at {}.",
+                           nameOf(id), secondsOf(sent_[id].happenedBy));
+      }
       if (sent_[id].happenedBy < sent_[latest].begin()) {
         return fmt::format("is out of order: it got {}, before {}, which had happened by {}.",
                            nameOf(latest), nameOf(id), secondsOf(sent_[id].happenedBy));

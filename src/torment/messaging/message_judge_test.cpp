@@ -83,6 +83,15 @@ TEST(TormentMessages, AReceiptShowsThatAnUnknownPublicationHasHappened) {
   EXPECT_THAT(story.end(), HasSubstr("never got a"));
 }
 
+TEST(TormentMessages, AnUnknownPublicationDoesNotHappenAgainForALaterSubscriber) {
+  Story story = Story().gets("a").publish("a", Outcome::Unknown).gets("a");
+  Duration& firstReceipt = story.history.subscriptions[0].receipts[0].time;
+  firstReceipt = story.history.subscriptions[1].call.begin;
+  EXPECT_EQ(story.end(), "");
+  firstReceipt -= 1ms;
+  EXPECT_THAT(story.end(), HasSubstr("began after another had got that"));
+}
+
 TEST(TormentMessages, AllSeeOneOrderOfCallsThatOverlap) {
   const auto judge = [](const std::string& some, const std::string& others) {
     return Story().publishEach("abc", Outcome::Unknown).gets(some).gets(others).end();

@@ -225,16 +225,36 @@ class Judge {
           fmt::format("the job {} went to no consumer, but {} has it in the second list.",
                       job.push->job, finalRead())};
     }
-    if (!isPassed) return std::nullopt;
+    if (!isPassed) return absenceAtEnd(job);
     return Absence{job.push, first->pop->call.end, sentenceAbout(job, *first->pop)};
+  }
+
+  // A lost job uses up its pop. And that pop took the first job, so all earlier ones were away.
+  std::optional<Absence> absenceAtEnd(const Job& job) const {
+    const Push& push = *job.push;
+    if (!push.call.isDone()) return std::nullopt;
+    if (job.taker == nullptr) return Absence{&push, history_.finalRead.end, lossOf(push) + "."};
+    if (!isFinalRead(*job.taker)) return std::nullopt;
+    for (const auto& [name, later] : jobs_) {
+      const Call& call = later.push->call;
+      if (later.taker != nullptr || !call.isDone() || call.begin <= push.call.end) continue;
+      return Absence{&push, history_.finalRead.end,
+                     fmt::format("the job {} has left the queue, but {} still has the earlier {}.",
+                                 name, finalRead(), push.job)};
+    }
+    return std::nullopt;
   }
 
   Mistake checkOrder() const {
     const std::vector<Witness> all = witnesses();
     std::vector<Absence> absences;
     for (const Push& push : history_.pushes) {
-      if (auto absence = absenceOf(jobs_.at(push.job), all))
-        absences.push_back(std::move(*absence));
+      const Job& job = jobs_.at(push.job);
+      std::optional<Absence> absence = absenceOf(job, all);
+      if (!absence) continue;
+      // A move never gives its job back, so it explains none that was in the queue later.
+      if (history_.isReliable && job.taker != nullptr) return absence->sentence;
+      absences.push_back(std::move(*absence));
     }
     const Mistake mistake = firstUnexplained(std::move(absences), popsWithoutReply());
     if (!mistake) return std::nullopt;

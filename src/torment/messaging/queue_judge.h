@@ -1,7 +1,8 @@
 // What clients did to one queue, and whether a job is lost, duplicated or out of order.
 //
 // The rules use only the order of calls and replies, so a slow machine only weakens them. A pop
-// without a reply may have taken one job, and so excuses one that is missing or that others passed.
+// without a reply may have taken the first job, and so excuses one that is missing or that others
+// passed, but not one of each.
 #pragma once
 #include <chrono>
 #include <cstdint>

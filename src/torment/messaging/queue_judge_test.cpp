@@ -122,6 +122,27 @@ TEST(TormentQueue, OthersMayPassOneJobWhileItsClientLeaves) {
               HasSubstr("b is out of order"));
 }
 
+TEST(TormentQueue, OnePopDoesNotExcuseBothALossAndAReordering) {
+  Story story = Story().push("a").push("b").push("c").popFails(Unknown).pop("b").pop("a");
+  EXPECT_EQ(Story(story).end({"c"}), "");
+  EXPECT_THAT(Story(story).end(), HasSubstr("c is lost"));
+  EXPECT_EQ(story.popFails(Unknown).end(), "");
+}
+
+TEST(TormentQueue, AnUnknownPopExcusesOnlyTheFirstJob) {
+  Story story = Story().push("a").push("b").popFails(Unknown);
+  EXPECT_EQ(Story(story).end({"b"}), "");
+  EXPECT_THAT(Story(story).end({"a"}), HasSubstr("b is lost"));
+  EXPECT_THAT(Story(story).reliable().end({"a"}, {"b"}), HasSubstr("still has the earlier a"));
+  EXPECT_EQ(story.leave().end({"a"}), "");
+}
+
+TEST(TormentQueue, AnUnknownMoveExcusesOnlyAJobInTheSecondList) {
+  Story story = Story().reliable().push("a").push("b").popFails(Unknown).pop("b");
+  EXPECT_EQ(Story(story).end({}, {"a"}), "");
+  EXPECT_THAT(story.pop("a").end(), HasSubstr("a is out of order"));
+}
+
 TEST(TormentQueue, AMoveLosesNothing) {
   const auto moved = [] { return Story().reliable().push("a").popFails(Unknown); };
   EXPECT_EQ(moved().end({}, {"a"}), "");
