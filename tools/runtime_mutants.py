@@ -3,9 +3,13 @@
 usage: runtime_mutants.py [NAME...] [--effort PERCENT]    build and run each, all if none is named
        runtime_mutants.py --check                         whether each patch still applies
 
-A mutant is a file of mutants/runtime/: a line `What:`, then a patch of the real sources. Only the
-tests Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. Exit code 1: they do not
-find a mutant, or a patch does not apply.
+A mutant is a file of mutants/runtime/: a line `What:`, then a patch of the real sources. The tests
+Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. More lines may follow `What:`:
+
+    Test:   SUITE.NAME    instead, each such test of node_test must find it on its own
+    Effort: PERCENT       it must be found with at most this effort; CI has 100
+
+Exit code 1: a mutant is not found, or a patch does not apply.
 """
 import argparse
 import os
@@ -20,6 +24,18 @@ import mutants
 PATCHES = mutants.PATCHES / "runtime"
 TREE = mutants.WORK / "runtime"  # a copy of the sources, with its own build folder
 BUILD = TREE / "build" / "release"
+SEEDED = "Seeded.NoRun*"
+
+
+def header(patch: pathlib.Path, key: str) -> list[str]:
+    """Returns the value of each line that begins with the key."""
+    return re.findall(rf"^{key}: *(.*?) *$", patch.read_text(encoding="utf-8"), re.M)
+
+
+def known_tests() -> set[str]:
+    sources = (mutants.ROOT / "src" / "node").rglob("*_test.cpp")
+    text = "".join(source.read_text(encoding="utf-8") for source in sources)
+    return {".".join(name) for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)", text, re.M)}
 
 
 def git_apply(patch: pathlib.Path, folder: pathlib.Path, *flags: str) -> str:
@@ -30,10 +46,15 @@ def git_apply(patch: pathlib.Path, folder: pathlib.Path, *flags: str) -> str:
 def check(patches: list[pathlib.Path]) -> bool:
     """Prints a complaint a line."""
     complaints = []
+    tests = known_tests()
     for patch in patches:
         where = patch.relative_to(mutants.ROOT)
         if not patch.read_text(encoding="utf-8").startswith("What:"):
             complaints.append(f"{where}: it does not begin with a line `What:`")
+        complaints += [f"{where}: node_test has no test '{test}'; expected SUITE.NAME"
+                       for test in header(patch, "Test") if test not in tests]
+        complaints += [f"{where}: the effort is '{effort}'; expected a number such as 100"
+                       for effort in header(patch, "Effort") if not effort.isdecimal()]
         if wrong := git_apply(patch, mutants.ROOT, "--check"):
             complaints.append(f"{where}: it does not apply any more; plant the mistake in the code "
                               f"as it is now\n  {wrong}")
@@ -56,11 +77,10 @@ def configure() -> None:
           f"-DCMAKE_CXX_COMPILER_LAUNCHER={shutil.which('ccache') or ''}")
 
 
-def search(effort: int) -> str | None:
-    """Builds the copy as it is, and returns the first failure of a seeded run."""
+def search(tests: str, effort: int) -> str | None:
+    """Builds the copy as it is, and returns the first failure of those tests."""
     cmake("--build", str(BUILD), "--target", "node_test")
-    done = subprocess.run([BUILD / "node_test", "--gtest_filter=Seeded.NoRun*",
-                           "--gtest_fail_fast"],
+    done = subprocess.run([BUILD / "node_test", f"--gtest_filter={tests}", "--gtest_fail_fast"],
                           env=dict(os.environ, RAFTLAB_EFFORT=str(effort)),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
     if done.returncode == 0:
@@ -73,9 +93,11 @@ def is_found(patch: pathlib.Path, effort: int) -> bool:
     mutants.copy_sources(TREE)
     if wrong := git_apply(patch, TREE):
         sys.exit(f"mutants: {patch.stem} does not apply:\n{wrong}")
-    failure = search(effort)
-    print(f"{patch.stem}: {failure or 'NOT FOUND'}", flush=True)
-    return failure is not None
+    effort = min([effort, *map(int, header(patch, "Effort"))])
+    failures = {test: search(test, effort) for test in header(patch, "Test") or [SEEDED]}
+    for test, failure in failures.items():
+        print(f"{patch.stem}: {failure or 'NOT FOUND'} ({test})", flush=True)
+    return all(failures.values())
 
 
 def main() -> None:
@@ -92,7 +114,8 @@ def main() -> None:
     if arguments.check:
         sys.exit(0 if check(chosen) else 1)
     configure()
-    if failure := search(100):
+    named = {test for patch in chosen for test in header(patch, "Test")}
+    if failure := search(":".join([SEEDED, *sorted(named)]), 100):
         sys.exit(f"mutants: a run fails without any planted mistake: {failure}")
     found = [is_found(patch, arguments.effort) for patch in chosen]
     sys.exit(0 if all(found) else 1)
