@@ -53,6 +53,8 @@ void Operator::play() {
   keepCalling();
   for (Volume* volume : volumesOf(Side::Production)) start(*volume);
   wait(2s);
+  if (timeline_.oneIn(16)) restoreAllButOne();
+  if (timeline_.oneIn(16)) cloneMajority();
   for (std::uint64_t left = 3 + timeline_.random.below(14); left > 0 && !isOver(); --left) {
     takeRandomStep();
     wait(timeline_.upTo(timeline_.oneIn(2) ? 300ms : 2s));
@@ -102,6 +104,7 @@ std::vector<Volume*> Operator::volumesOf(Side side) {
 Volume& Operator::newVolume(Side side, const std::string& address) {
   SimulatedMember& member = cluster_.newMember();
   member.settings.address = address;
+  // The judge makes these checks, since it can tell the clusters apart.
   member.isChecked = false;
   member.mayStop = true;
   return volumes_.emplace_back(Volume{member, {side}});
@@ -144,16 +147,32 @@ void Operator::launch(Volume& volume) {
       member.name(), " is for ", volume.lineage.side == Side::Staging ? "staging" : "production",
       ", password '", member.password, "'", listOf(", bootstrap", settings.bootstrap),
       listOf(", cluster", settings.cluster), listOf(", join", settings.join)));
-  if (!member.start()) return;
-  if (member.status().id == ServerId{0}) volume.lineage.entries.clear();
+  const bool isEmpty = !readRosterFile(member.folder).value_or(std::nullopt);
+  if (const Result<> started = member.start(); !started)
+    return judge_.refused(volume, started.error().code, started.error().message);
+  Lineage& lineage = volume.lineage;
+  if (isEmpty)
+    lineage = {
+        .side = lineage.side, .hasGivenId = !settings.cluster.empty(), .directory = ++directories_};
+  if (member.status().id == ServerId{0}) lineage.entries.clear();
   judge_.started(volume);
   mayPassForOriginal(volume);
+}
+
+const Operator::Copy& Operator::takeCopy(Volume& volume) {
+  judge_.noteAdmission(volume);
+  timeline_.note(words(volume.member.name(), "'s directory becomes copy ", copies_.size()));
+  volume.lineage.isCopied = true;
+  copies_.push_back({&volume, volume.member.folder.files(), volume.lineage});
+  return copies_.back();
 }
 
 void Operator::overwrite(Volume& volume, const Copy& copy) {
   wipe(volume);
   for (const auto& [name, bytes] : copy.files) volume.member.folder.put(name, bytes);
   volume.lineage = copy.lineage;
+  volume.lineage.hasGivenId = true;
+  volume.lineage.directory = ++directories_;
   timeline_.note(words(volume.member.name(), " gets copy ", &copy - copies_.data()));
 }
 
@@ -162,13 +181,20 @@ bool Operator::tryToRecover(Volume& volume) {
   Contents contents;
   machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
   wal::Result<Survivor> survivor = readSurvivor(volume.member.folder, machine);
-  if (!survivor) return false;
+  if (!survivor) {
+    judge_.refused(volume, codeOf(survivor.error()), survivor.error().message);
+    return false;
+  }
   const auto done =
       recoverAlone(volume.member.folder, std::move(*survivor), timeline_.random.next());
   if (!done) timeline_.fail(volume.member.name() + " is not recovered: " + done.error().message);
   timeline_.note(volume.member.name() + " is recovered");
   ++timeline_.counters["recoveries"];
+  // The cluster is new, but the directory keeps the identity that its copies have.
   volume.lineage.entries = {StoredEntry{}};
+  volume.lineage.promises = {};
+  volume.lineage.lastStep = 0;
+  volume.lineage.lacksFile = false;
   return true;
 }
 
@@ -208,9 +234,7 @@ void Operator::start(Volume& volume) {
 
 void Operator::copy(Volume& volume) {
   if (timeline_.oneIn(3)) stop(volume);
-  judge_.noteAdmission(volume);
-  timeline_.note(words(volume.member.name(), "'s directory becomes copy ", copies_.size()));
-  copies_.push_back({&volume, volume.member.folder.files(), volume.lineage});
+  takeCopy(volume);
 }
 
 void Operator::putBack(Volume& volume) {
@@ -228,7 +252,7 @@ void Operator::wipe(Volume& volume) {
   stop(volume);
   timeline_.note(volume.member.name() + " is wiped");
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
-  volume.lineage.entries.clear();
+  volume.lineage = {volume.lineage.side};
 }
 
 void Operator::deleteFile(Volume& volume) {
@@ -239,6 +263,7 @@ void Operator::deleteFile(Volume& volume) {
   const std::string& name = std::next(files.begin(), place)->first;
   timeline_.note(words(volume.member.name(), " loses ", name));
   volume.member.folder.erase(name);
+  volume.lineage.lacksFile = true;
   ++timeline_.counters["files deleted"];
 }
 
@@ -280,10 +305,55 @@ void Operator::changePassword(Volume& volume) {
 void Operator::remove(Volume& volume) {
   if (!volume.member.isUp()) return;
   const std::vector<MemberStatus> members = volume.member.status().members;
-  if (!members.empty()) volume.member.remove(timeline_.oneOf(members).id, 1s);
+  if (members.empty()) return;
+  const ServerId id = timeline_.oneOf(members).id;
+  judge_.noteRemoval(volume, id);
+  volume.member.remove(id, 1s);
 }
 
 void Operator::recover(Volume& volume) { tryToRecover(volume); }
+
+// Sequences that lead to the edge of an exemption, and that single steps seldom form.
+
+// Both histories begin with an election, so they mostly use the same term.
+void Operator::restoreAllButOne() {
+  const std::vector<Volume*> all = volumesOf(Side::Production);
+  const auto runAllBut = [&](const Volume* absent) {
+    for (Volume* volume : all) {
+      if (volume != absent) start(*volume);
+    }
+    wait(1s + timeline_.upTo(1s));
+  };
+  for (Volume* volume : all) stop(*volume);
+  for (Volume* volume : all) copy(*volume);
+  runAllBut(nullptr);
+  for (Volume* volume : all) stop(*volume);
+  const Volume* latecomer = timeline_.oneOf(all);
+  for (Volume* volume : all) {
+    if (volume != latecomer) putBack(*volume);
+  }
+  runAllBut(latecomer);
+  runAllBut(nullptr);
+}
+
+// The clones list each other, and still know the addresses of the originals.
+void Operator::cloneMajority() {
+  const std::vector<Volume*> originals = volumesOf(Side::Production);
+  std::vector<std::string> list = pool_;
+  std::erase_if(list, [this](const std::string& address) { return !isFree(address); });
+  const std::size_t count = (originals.size() / 2) + 1;
+  if (count < 2 || list.size() < count || volumes_.size() + count > maxVolumes) return;
+  list.resize(count);
+  wait(1s);
+  for (std::size_t i = 0; i < count; ++i) {
+    Volume& clone = newVolume(Side::Production, list[i]);
+    overwrite(clone, takeCopy(*originals[i]));
+    clone.member.settings.bootstrap = list;
+    clone.member.password = originals[i]->member.password;
+    launch(clone);
+  }
+  wait(3s);
+}
 
 Outcome runOperator(std::uint64_t seed) {
   Operator run(seed);

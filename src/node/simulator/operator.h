@@ -46,6 +46,7 @@ class Operator {
   bool isFree(const std::string& address) const;
   bool mayPassForOriginal(Volume& volume);
   void launch(Volume& volume);
+  const Copy& takeCopy(Volume& volume);
   void overwrite(Volume& volume, const Copy& copy);
   bool tryToRecover(Volume& volume);
   // The steps that the operator draws from.
@@ -61,6 +62,8 @@ class Operator {
   void changePassword(Volume& volume);
   void remove(Volume& volume);
   void recover(Volume& volume);
+  void restoreAllButOne();
+  void cloneMajority();
 
   // operator_remedies.cpp
   void repair();
@@ -82,6 +85,7 @@ class Operator {
   std::map<std::pair<std::uint64_t, std::string>, Side> places_ = {};
   std::uint64_t oddStarts_ = 0;  // how many of 8 starts lack `bootstrap`
   std::uint64_t passwords_ = 0;
+  std::uint64_t directories_ = 0;
   bool isRepairing_ = false;  // the other side has stopped
 };
 

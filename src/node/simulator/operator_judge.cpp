@@ -5,18 +5,11 @@
 #include <utility>
 
 #include "node/members/contacts.h"
-#include "raft/quorum.h"
 
 namespace raft::node::simulator {
 
 namespace {
 
-constexpr std::string_view earlierCopies = "exempt: a majority starts from earlier copies";
-constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
-constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
-constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
-
-constexpr Duration timeToLearn = 1s;  // what the other members store
 constexpr Duration timeToProbe = 4s;  // a listed address
 
 // 0 if the message acknowledges nothing.
@@ -27,7 +20,7 @@ Index acknowledgedBy(const Message& message) {
   return response != nullptr ? response->matchIndex : Index{0};
 }
 
-bool extends(const std::vector<StoredEntry>& log, const std::vector<StoredEntry>& prefix) {
+bool extends(const StoredLog& log, const StoredLog& prefix) {
   return prefix.size() <= log.size() && log[prefix.size() - 1] == prefix.back();
 }
 
@@ -38,6 +31,7 @@ void OperatorJudge::started(Volume& volume) {
   Process& process =
       processes_.emplace_back(Process{volume, member.settings, member.password, timeline_.now()});
   latest_[&volume] = &process;
+  ledger_.started(volume);
   noteAdmission(process);
   member.onStep = [this, &process](const Effects& effects, const Server& server) {
     if (!isOver_) stepped(process, effects, server);
@@ -46,7 +40,24 @@ void OperatorJudge::started(Volume& volume) {
     if (!process.isUp()) return;  // a later start has failed
     noteAdmission(process);
     process.endedAt = timeline_.now();
+    const Status last = process.volume.member.status();
+    if (isOver_ || !last.isStopped || last.problem.empty()) return;
+    for (Process& other : processes_) {
+      if (other.isUp()) noteAdmission(other);  // a twin may not have taken a step yet
+    }
+    if (!hasCauseToStop(process, last.problemCode))
+      timeline_.fail(process.volume.member.name() + " stops without cause: " + last.problem);
   };
+}
+
+void OperatorJudge::refused(const Volume& volume, Error::Code code, const std::string& message) {
+  if (code != Error::Code::Damaged || volume.lineage.lacksFile) return;
+  if (!volume.lineage.entries.empty())
+    timeline_.fail(volume.member.name() + " refuses a whole directory: " + message);
+}
+
+void OperatorJudge::noteRemoval(const Volume& volume, ServerId id) {
+  removals_.emplace(volume.member.status().cluster, id);
 }
 
 void OperatorJudge::noteAdmission(const Volume& volume) {
@@ -63,35 +74,25 @@ void OperatorJudge::noteAdmission(Process& process) {
   Lineage& lineage = process.volume.lineage;
   if (!lineage.entries.empty()) return;
   lineage.entries.emplace_back();
-  // Clusters that were founded alone at one address have one id.
-  const Process* own = listedBy(process, [&](const Process& other) {
-    if (!other.isUp() || other.cluster != process.cluster || other.side != process.side)
-      return false;
-    const std::vector<MemberStatus> members = other.volume.member.status().members;
-    const auto listed = std::ranges::find(members, process.id, &MemberStatus::id);
-    return &other != &process && listed != members.end() &&
-           listed->address == process.settings.address;
-  });
-  // A founder has its id from its start, so unlike a newcomer it refuses a peer without a password.
-  const bool isNewcomer = process.admittedAt != process.startedAt;
-  const Process* found = listedBy(process, [&](const Process& other) {
-    return other.cluster == process.cluster && other.side != process.side &&
-           ((isNewcomer && other.password.empty()) || other.password == process.password);
-  });
-  if (own != nullptr || found == nullptr) return;
-  exempt(wrongList);
-  process.side = lineage.side = found->side;
+  checkSide(process);
 }
 
-// A process that has run at an address of its lists. Without any list, it waits for anybody.
+// A process that has run at an address of its lists. Without any list, it waits for a cluster that
+// the operator has told its address.
 const OperatorJudge::Process* OperatorJudge::listedBy(
     const Process& process, const std::function<bool(const Process&)>& fits) const {
   const Settings& own = process.settings;
   const bool waitsForAdd = own.bootstrap.empty() && own.cluster.empty() && own.join.empty();
   const std::set<std::string> listed = contactsOf(own);
+  const auto isToldTo = [&](std::uint64_t cluster) {
+    return std::ranges::any_of(processes_, [&](const Process& it) {
+      return &it != &process && it.cluster == cluster &&
+             (it.settings.address == own.address || contactsOf(it.settings).contains(own.address));
+    });
+  };
   const auto found = std::ranges::find_if(processes_, [&](const Process& other) {
     return other.endedAt >= process.startedAt && fits(other) &&
-           (waitsForAdd || listed.contains(other.settings.address));
+           (waitsForAdd ? isToldTo(other.cluster) : listed.contains(other.settings.address));
   });
   return found == processes_.end() ? nullptr : &*found;
 }
@@ -99,6 +100,7 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
 void OperatorJudge::stepped(Process& process, const Effects& effects, const Server& server) {
   noteAdmission(process);
   noteEntries(process, effects, server);
+  ledger_.stepped(process.key(), process.volume, effects, server);
   if (server.isLeader()) return noteLeader(process, server);
   for (const Send& send : effects.send) {
     const Index matchIndex = acknowledgedBy(send.envelope.message);
@@ -109,7 +111,7 @@ void OperatorJudge::stepped(Process& process, const Effects& effects, const Serv
 }
 
 void OperatorJudge::noteEntries(Process& process, const Effects& effects, const Server& server) {
-  std::vector<StoredEntry>& entries = process.volume.lineage.entries;
+  StoredLog& entries = process.volume.lineage.entries;
   const Log& log = server.log;
   Index from = effects.write ? effects.write->from : Index{0};
   if (!std::exchange(process.hasStepped, true)) {
@@ -144,14 +146,12 @@ OperatorJudge::Leadership* OperatorJudge::leadershipOf(const Process& follower, 
 void OperatorJudge::noteLeader(Process& process, const Server& server) {
   Leadership* own = leadershipOf(process, server.currentTerm, server.id);
   if (own == nullptr || own->leader != &process) {
-    if (own != nullptr && own->leader->isUp() && own->leader->side == process.side) {
-      isOver_ = true;  // nothing tells whom a member follows
-      return exempt(secondCluster);
-    }
+    if (own != nullptr && own->leader->isUp() && own->leader->side == process.side)
+      return checkSecondCluster(process, server.configuration.allVoters().size() > 1);
     own = &leaderships_.emplace_back(
         Leadership{&process, server.currentTerm, server.log.lastIndex()});
   }
-  const auto upTo = [&](Index last, std::vector<StoredEntry>& copy) {
+  const auto upTo = [&](Index last, StoredLog& copy) {
     while (copy.size() <= last.value) copy.push_back(process.volume.lineage.entries[copy.size()]);
   };
   upTo(server.log.lastIndex(), own->entries);
@@ -172,8 +172,7 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   const std::string leader = leadership.leader->volume.member.name();
   if (leadership.leader->side != process.side)
     return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
-  const bool isSuccessor =
-      leadership.firstFollowers.try_emplace(process.id, &process).first->second != &process;
+  leadership.firstFollowers.try_emplace(process.id, &process);
   if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {
@@ -181,63 +180,62 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
       process.inHistorySince = timeline_.now();
     return;
   }
-  // Only the leader of a term knows what it has sent, and to whom.
-  isOver_ = process.firstLastTerm == leadership.term ? isSuccessor : stored.term == leadership.term;
-  if (isOver_) return exempt(reusedTerm);
-  timeline_.fail(words(member.name(), " acknowledges entry ", matchIndex, " to ", leader,
-                       ", but does not store it"));
+  checkReusedTerm(process, leadership, matchIndex);
 }
 
 OperatorJudge::History& OperatorJudge::historyOf(const Leadership& leadership) {
-  History*& present = present_[{leadership.leader->cluster, leadership.leader->side}];
+  History*& present = present_[leadership.leader->key()];
   const Process* last = present != nullptr ? present->leader : nullptr;
   if (last != nullptr && last != leadership.leader && last->isUp() &&
       last->id == leadership.leader->id && present->voters.size() == 1) {
-    isOver_ = true;
-    exempt(secondCluster);
+    checkSecondCluster(*leadership.leader, false);
+    return *present;
   }
   if (present != nullptr && extends(leadership.entries, present->committed)) return *present;
-  if (present != nullptr) checkRestore(*leadership.leader, *present);
+  if (present != nullptr) checkRestore(leadership, *present);
   return *(present = &histories_.emplace_back());
-}
-
-// Members know in memory alone what the others have stored. So it is a restore, unless the leader
-// and a majority of the abandoned history still run.
-void OperatorJudge::checkRestore(const Process& leader, const History& abandoned) {
-  const std::vector<MemberStatus> known = leader.volume.member.status().members;
-  ServerSet witnesses;
-  bool isInReach = false;
-  for (const Process& each : processes_) {
-    const bool hasLearnt = each.inHistorySince + timeToLearn <= timeline_.now();
-    if (!each.isUp() || each.history != &abandoned || !hasLearnt) continue;
-    witnesses.insert(each.id);
-    const bool knowsLeader =
-        std::ranges::count(each.volume.member.status().members, leader.id, &MemberStatus::id) != 0;
-    isInReach |= each.password == leader.password && each.id != leader.id && knowsLeader &&
-                 std::ranges::count(known, each.settings.address, &MemberStatus::address) != 0;
-  }
-  const bool isMajority =
-      (witnesses & abandoned.voters).size() >= majority(abandoned.voters.size());
-  if (!isMajority || !abandoned.leader->isUp()) return exempt(earlierCopies);
-  isOver_ = !isInReach;
-  if (isOver_) return exempt(secondCluster);
-  timeline_.fail(leader.volume.member.name() + " leads without the entries of a running majority");
 }
 
 void OperatorJudge::call(const Volume& volume, ClientRequest::Kind kind,
                          std::function<void(bool)> then) {
   Process& process = *latest_.at(&volume);
-  const auto present = present_.find({process.cluster, process.side});
+  const auto present = present_.find(process.key());
   const History* history = present == present_.end() ? nullptr : present->second;
   const std::uint64_t observed = history == nullptr ? 0 : history->observed.size();
-  const auto done = [this, &process, history, observed,
+  const std::uint64_t value = ++values_;
+  const auto done = [this, &process, history, observed, kind, value,
                      then = std::move(then)](const Result<std::string>& reply) {
     ++timeline_.counters[reply ? "calls answered" : "calls not answered"];
     if (reply && !isOver_) checkReply(process, *reply, history, observed);
     if (!reply && reply.error().code == Error::Code::OtherCluster) noteRefusal(process);
+    if (kind == ClientRequest::Kind::Append && !isOver_) checkAppend(process, value, reply);
     then(reply.has_value());
   };
-  volume.member.callUnchecked({.kind = kind, .value = words(++values_, ",")}, 1s, done);
+  volume.member.callUnchecked({.kind = kind, .value = words(value, ",")}, 1s, done);
+}
+
+void OperatorJudge::checkAppend(const Process& process, std::uint64_t value,
+                                const Result<std::string>& reply) {
+  const std::string name = process.volume.member.name();
+  if (reply && !words(",", *reply).ends_with(words(",", value, ",")))
+    timeline_.fail(words(name, " answers the append of ", value, " with '", *reply, "'"));
+  if (reply || reply.error().kind != Error::Kind::NotDone) return;
+  refusedValues_.insert(value);
+  if (servedValues_.contains(value))
+    timeline_.fail(words(name, " calls the append of ", value, " not done, but it took effect"));
+}
+
+void OperatorJudge::checkValues(const Process& process, std::string reply) {
+  std::ranges::replace(reply, ',', ' ');
+  std::set<std::uint64_t> values;
+  for (std::string_view rest = reply; !rest.empty();) {
+    const std::uint64_t value = takeNumber(rest);
+    const bool isRepeated = !values.insert(value).second;
+    if (!isRepeated && !refusedValues_.contains(value)) continue;
+    timeline_.fail(words(process.volume.member.name(), " serves ", value,
+                         isRepeated ? " twice" : ", whose append was not done"));
+  }
+  servedValues_.merge(values);
 }
 
 void OperatorJudge::checkReply(const Process& process, const std::string& reply,
@@ -249,9 +247,12 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
   }
   const Status status = member.status();
   const Leadership* leadership = leadershipOf(process, status.term, status.leader.value_or(0));
-  if (leadership == nullptr || leadership->history == nullptr) return;
-  std::string& observed = leadership->history->observed;
-  if (leadership->history == before && reply.size() < observedBefore)
+  History* history = leadership != nullptr ? leadership->history : nullptr;
+  if (!ledger_.isForked(process.key())) history = present_[process.key()];  // it has no other
+  checkValues(process, reply);
+  if (history == nullptr) return;
+  std::string& observed = history->observed;
+  if (history == before && reply.size() < observedBefore)
     return timeline_.fail(member.name() + " serves an older state than a call before");
   if (reply.starts_with(observed)) {
     observed = reply;
@@ -271,13 +272,6 @@ void OperatorJudge::noteRefusal(Process& process) {
            (other.admittedAt < process.startedAt ||
             other.admittedAt + timeToProbe <= timeline_.now());
   });
-}
-
-// The counters tell in how many runs it was needed.
-void OperatorJudge::exempt(std::string_view why) {
-  timeline_.note(std::string(why));
-  timeline_.counters[why] = timeline_.counters["runs with an exemption"] = 1;
-  if (isOver_) timeline_.counters["runs that end in an exemption"] = 1;
 }
 
 }  // namespace raft::node::simulator

@@ -5,8 +5,11 @@
 // - The members that serve give one history. Clients append to one list, so each reply shows it.
 // - No entry passes between production and staging.
 // - A member that has rightly refused clients beside another cluster does not come to serve.
+// - An append takes effect at most once, and never if it is answered as not done.
+// - A member stops, or calls its directory damaged, only if the operator has given it a cause.
 //
-// The exemptions are those of docs/server/operating.md, "Limits of detection".
+// The exemptions are those of docs/server/operating.md, "Limits of detection". Each proves its
+// premise from what the operator did, mostly by the ledger.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -17,35 +20,19 @@
 #include <string_view>
 #include <vector>
 
-#include "node/simulator/member.h"
+#include "node/simulator/operator_ledger.h"
 
 namespace raft::node::simulator {
-
-// The cluster that the operator and the clients take a directory for.
-enum class Side : std::uint8_t { Production, Staging };
-
-struct StoredEntry {
-  Term term = 0;
-  std::uint64_t hash = 0;  // covers this entry and all before it
-  bool operator==(const StoredEntry&) const = default;
-};
-
-// The truth about a directory, which is copied with it.
-struct Lineage {
-  Side side = Side::Production;
-  std::vector<StoredEntry> entries = {};  // by index, also behind the snapshot; none: not admitted
-};
-
-struct Volume {
-  SimulatedMember& member;
-  Lineage lineage;
-};
 
 class OperatorJudge {
  public:
   explicit OperatorJudge(Timeline& timeline) : timeline_(timeline) {}
 
   void started(Volume& volume);
+  // A start or a recovery has failed.
+  void refused(const Volume& volume, Error::Code code, const std::string& message);
+  // The operator asks a member that is up to remove `id`.
+  void noteRemoval(const Volume& volume, ServerId id);
   // Call it before the directory is copied.
   void noteAdmission(const Volume& volume);
   // A client appends or reads at a member that is up. `then` learns whether it was served.
@@ -57,7 +44,7 @@ class OperatorJudge {
   struct Process;
   // A history lasts from one founding or restore to the next.
   struct History {
-    std::vector<StoredEntry> committed = {};
+    StoredLog committed = {};
     std::string observed = {};        // the longest reply
     const Process* leader = nullptr;  // that has last committed
     ServerSet voters = {};
@@ -68,6 +55,7 @@ class OperatorJudge {
     std::string password;
     Time startedAt;
     Side side = volume.lineage.side;
+    std::uint64_t directory = volume.lineage.directory;
     Time endedAt = Time::max();
     std::uint64_t cluster = 0;  // 0: it is not admitted
     ServerId id = 0;
@@ -79,16 +67,18 @@ class OperatorJudge {
     const Process* refusesFor = nullptr;  // a member of another cluster
 
     bool isUp() const { return endedAt == Time::max(); }
+    ClusterKey key() const { return {cluster, side}; }
   };
   struct Leadership {
     const Process* leader;
     Term term;
     Index firstIndex;
-    std::vector<StoredEntry> entries = {};
+    StoredLog entries = {};
     History* history = nullptr;  // from its first commit on
     std::map<ServerId, const Process*> firstFollowers = {};
   };
 
+  // operator_judge.cpp
   void noteAdmission(Process& process);
   const Process* listedBy(const Process& process,
                           const std::function<bool(const Process&)>& fits) const;
@@ -98,18 +88,32 @@ class OperatorJudge {
   Leadership* leadershipOf(const Process& follower, Term term, ServerId leader);
   void checkAcknowledgement(Process& process, Leadership& leadership, Index matchIndex);
   History& historyOf(const Leadership& leadership);
-  void checkRestore(const Process& leader, const History& abandoned);
+  void checkAppend(const Process& process, std::uint64_t value, const Result<std::string>& reply);
+  void checkValues(const Process& process, std::string reply);
   void checkReply(const Process& process, const std::string& reply, const History* before,
                   std::uint64_t observedBefore);
   void noteRefusal(Process& process);
+
+  // operator_exemptions.cpp
+  void checkSide(Process& process);
+  void checkRestore(const Leadership& leadership, const History& abandoned);
+  void checkSecondCluster(const Process& leader, bool needsVotes);
+  std::vector<const Process*> witnessesOf(const History& history) const;
+  void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
+  bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
+  bool hasCauseToStop(const Process& process, Error::Code code) const;
   void exempt(std::string_view why);
 
   Timeline& timeline_;
+  OperatorLedger ledger_{timeline_};
   std::deque<Process> processes_ = {};
   std::map<const Volume*, Process*> latest_ = {};
   std::deque<Leadership> leaderships_ = {};
   std::deque<History> histories_ = {};
-  std::map<std::pair<std::uint64_t, Side>, History*> present_ = {};  // by cluster
+  std::map<ClusterKey, History*> present_ = {};
+  std::set<std::pair<std::uint64_t, ServerId>> removals_ = {};  // with the cluster's id
+  std::set<std::uint64_t> servedValues_ = {};
+  std::set<std::uint64_t> refusedValues_ = {};
   std::uint64_t values_ = 0;
   bool isOver_ = false;
 };

@@ -1,0 +1,161 @@
+// What the operator's judge excuses, each with the proof that the operator has caused it.
+#include <algorithm>
+
+#include "node/simulator/operator_judge.h"
+#include "raft/quorum.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+constexpr std::string_view earlierCopies = "exempt: the operator has taken promised entries";
+constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
+constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
+constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
+
+constexpr Duration timeToLearn = 1s;  // what the other members store
+
+}  // namespace
+
+// An empty member changes sides only if its list and its password lead to the other one.
+void OperatorJudge::checkSide(Process& process) {
+  // Clusters that were founded alone at one address have one id.
+  const Process* own = listedBy(process, [&](const Process& other) {
+    if (!other.isUp() || other.cluster != process.cluster || other.side != process.side)
+      return false;
+    const std::vector<MemberStatus> members = other.volume.member.status().members;
+    const auto listed = std::ranges::find(members, process.id, &MemberStatus::id);
+    return &other != &process && listed != members.end() &&
+           listed->address == process.settings.address;
+  });
+  // A founder has its id from its start, so unlike a newcomer it refuses a peer without a password.
+  const bool isNewcomer = process.admittedAt != process.startedAt;
+  const Process* found = listedBy(process, [&](const Process& other) {
+    return other.cluster == process.cluster && other.side != process.side &&
+           ((isNewcomer && other.password.empty()) || other.password == process.password);
+  });
+  if (own != nullptr || found == nullptr) return;
+  exempt(wrongList);
+  process.side = process.volume.lineage.side = found->side;
+}
+
+// A leader lacks a commit. Where the two logs part, the operator must have taken one of the
+// entries: the lost one, or else the leader's, whose history now returns.
+void OperatorJudge::checkRestore(const Leadership& leadership, const History& abandoned) {
+  const Process& leader = *leadership.leader;
+  const std::size_t lost = sharedLength(leadership.entries, abandoned.committed);
+  if (!ledger_.wasTaken(leader.key(), abandoned.committed, lost) &&
+      !(lost < leadership.firstIndex.value &&
+        ledger_.wasTaken(leader.key(), leadership.entries, lost))) {
+    return timeline_.fail(words(leader.volume.member.name(), " leads without the committed entry ",
+                                lost, ", which the operator has taken from no member"));
+  }
+  if (witnessesOf(abandoned).empty()) return exempt(earlierCopies);
+  checkSecondCluster(leader, true);
+}
+
+// Members know in memory alone what the others have stored. Returns those that do, or none unless
+// the history's leader and a majority still run.
+std::vector<const OperatorJudge::Process*> OperatorJudge::witnessesOf(
+    const History& history) const {
+  std::vector<const Process*> witnesses;
+  ServerSet ids;
+  for (const Process& each : processes_) {
+    const bool hasLearnt = each.inHistorySince + timeToLearn <= timeline_.now();
+    if (!each.isUp() || each.history != &history || !hasLearnt) continue;
+    witnesses.push_back(&each);
+    ids.insert(each.id);
+  }
+  const bool isMajority = (ids & history.voters).size() >= majority(history.voters.size());
+  if (!isMajority || !history.leader->isUp()) return {};
+  return witnesses;
+}
+
+// Two leaders of one cluster run. An only voter leads before it can hear of the other.
+void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
+  const std::string leads = leader.volume.member.name() + " leads a second cluster, although ";
+  if (!ledger_.isForked(leader.key()))
+    return timeline_.fail(leads + "no member has had two directories");
+  const std::vector<MemberStatus> known = leader.volume.member.status().members;
+  const auto isInReach = [&](const Process* it) {
+    const bool knowsLeader =
+        std::ranges::count(it->volume.member.status().members, leader.id, &MemberStatus::id) != 0;
+    return it->password == leader.password && it->id != leader.id && knowsLeader &&
+           std::ranges::count(known, it->settings.address, &MemberStatus::address) != 0;
+  };
+  const History* first = present_[leader.key()];
+  if (needsVotes && first != nullptr && std::ranges::any_of(witnessesOf(*first), isInReach))
+    return timeline_.fail(leads + "it can reach a running majority of the first");
+  isOver_ = true;  // nothing tells whom a member follows
+  exempt(secondCluster);
+}
+
+// A member acknowledges an entry that it does not store. Only the leader of a term knows what it
+// has sent, and to which member. So it must notice the first process that brings its own term.
+void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& leadership,
+                                    Index matchIndex) {
+  const bool isHidden =
+      process.firstLastTerm == leadership.term
+          ? leadership.firstFollowers.at(process.id) != &process
+          : process.volume.lineage.entries.at(matchIndex.value).term == leadership.term;
+  isOver_ = isHidden && ledger_.isForked(process.key()) && hasRivalsEntry(process, leadership);
+  if (isOver_) return exempt(reusedTerm);
+  timeline_.fail(words(process.volume.member.name(), " acknowledges entry ", matchIndex, " to ",
+                       leadership.leader->volume.member.name(), ", but does not store it"));
+}
+
+// Whether some term has had two leaders: the member has an entry of one, which its present leader
+// lacks, and that leader has an entry of the other.
+bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& leadership) const {
+  const StoredLog& stored = process.volume.lineage.entries;
+  const std::size_t shared = sharedLength(stored, leadership.entries);
+  const auto hasWritten = [&](const Leadership& author, const StoredLog& log, std::size_t from) {
+    return author.leader->cluster == process.cluster &&
+           sharedLength(author.entries, log) > std::max<std::size_t>(author.firstIndex.value, from);
+  };
+  return std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
+    const auto isOther = [&](const Leadership& it) {
+      return &it != &rival && it.term == rival.term && hasWritten(it, leadership.entries, 0);
+    };
+    return hasWritten(rival, stored, shared) && std::ranges::any_of(leaderships_, isOther);
+  });
+}
+
+bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) const {
+  const auto hasTwin = [&](const Process& one) {
+    return one.cluster == process.cluster &&
+           std::ranges::any_of(processes_, [&](const Process& it) {
+             return it.cluster == one.cluster && it.id == one.id && it.directory != one.directory;
+           });
+  };
+  // A member with `bootstrap` replaces the one whose address it has got.
+  const auto hasSharedAddress = [&](const Process& own) {
+    const auto isSelf = [&](const Process& it) {
+      return it.cluster == process.cluster && it.id == process.id;
+    };
+    return isSelf(own) && std::ranges::any_of(processes_, [&](const Process& other) {
+             return other.settings.address == own.settings.address && !isSelf(other);
+           });
+  };
+  switch (code) {
+    case Error::Code::Stale:
+    case Error::Code::Duplicate: return std::ranges::any_of(processes_, hasTwin);
+    case Error::Code::Replaced:
+      // An empty member has no id yet, but a copy may have its identity.
+      if (process.cluster == 0) return process.volume.lineage.isCopied;
+      return std::ranges::any_of(processes_, hasTwin);
+    case Error::Code::Removed:
+      return removals_.contains({process.cluster, process.id}) ||
+             std::ranges::any_of(processes_, hasSharedAddress);
+    default: return process.volume.lineage.lacksFile;
+  }
+}
+
+// The counters tell in how many runs it was needed.
+void OperatorJudge::exempt(std::string_view why) {
+  timeline_.note(std::string(why));
+  timeline_.counters[why] = timeline_.counters["runs with an exemption"] = 1;
+  if (isOver_) timeline_.counters["runs that end in an exemption"] = 1;
+}
+
+}  // namespace raft::node::simulator
