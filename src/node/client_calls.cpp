@@ -30,7 +30,8 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
                                              " bytes, and the limit is ", maxCommandBytes, ".")));
   }
   if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
-  if (calls_.proposals.bytes() + command.size() > maxWaitingBytes) return done(overloaded());
+  if (calls_.proposals.bytes() + command.size() > host_.budgets().waitingBytes)
+    return done(overloaded());
   calls_.proposals.add(std::move(command), deadline, std::move(done));
 }
 
@@ -52,7 +53,7 @@ void RunningNode::readForBackup(Time deadline, Callback<> done) {
 void RunningNode::addRead(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
-  if (calls_.reads.size() >= maxPendingReads) return done(overloaded());
+  if (calls_.reads.size() >= host_.budgets().pendingReads) return done(overloaded());
   calls_.reads.add(deadline, std::move(done));
 }
 
@@ -84,14 +85,14 @@ void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<S
 void RunningNode::snapshot(Time deadline, Callback<Index> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
-  if (calls_.snapshots.size() >= maxSnapshotRequests) return done(overloaded());
+  if (calls_.snapshots.size() >= host_.budgets().snapshotRequests) return done(overloaded());
   applier_.requestSnapshot(applier_.lastApplied());
   calls_.snapshots.add(applier_.lastApplied(), deadline, std::move(done));
 }
 
 void RunningNode::setTime(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
-  if (calls_.times.size() >= maxTimeRequests) return done(overloaded());
+  if (calls_.times.size() >= host_.budgets().timeRequests) return done(overloaded());
   if (std::string why = whyTimeStays(links_, server_.id, settings_); !why.empty()) {
     return done(notDone(Error::Code::ChangeRefused, std::move(why)));
   }

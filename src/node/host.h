@@ -83,6 +83,8 @@ class Host {
     dial(link, numeric);
   }
 
+  const Budgets& budgets() const { return serviceSettings.budgets; }
+
   // The host sets these before it opens the node.
   ServiceSettings serviceSettings;
 };

@@ -148,6 +148,27 @@ constexpr std::int64_t applyDeferralDivisor = 50;
 // The search for expired calls visits all calls, so it runs at most this often.
 constexpr Duration expiryInterval = std::chrono::milliseconds(5);
 
+// The limits of queues and windows, as a node reads them. Only the simulator sets other values:
+// its short runs would never reach these. Each is at least 1.
+struct Budgets {
+  std::uint64_t waitingBytes = maxWaitingBytes;
+  std::uint64_t pendingReads = maxPendingReads;
+  std::uint64_t pendingReadIndexes = maxPendingReadIndexes;
+  std::uint64_t snapshotRequests = maxSnapshotRequests;
+  std::uint64_t timeRequests = maxTimeRequests;
+  std::uint64_t batchBytes = maxBatchBytes;
+  std::uint64_t forwardedBytesInFlight = maxForwardedBytesInFlight;
+  std::uint32_t appendsInFlight = maxAppendsInFlight;
+  std::uint64_t appendBytesInFlight = maxAppendBytesInFlight;
+  std::uint64_t appendBytes = maxAppendBytes;
+  std::uint64_t blocksInFlight = maxBlocksInFlight;
+  std::uint64_t pendingBlockReads = maxPendingBlockReads;
+  std::uint64_t heldMessages = maxHeldMessages;
+  std::uint64_t strangerLinks = maxStrangerLinks;
+  std::uint64_t linksPerPeer = maxLinksPerPeer;
+  std::uint64_t keptDigests = maxKeptDigests;
+};
+
 static_assert(maxCommandBytes + callOverheadBytes <= maxWaitingBytes,
               "the largest command can wait");
 static_assert(1 < heartbeatsUntilStall && 2 * heartbeatsUntilStall < heartbeatsPerTimeout,

@@ -85,6 +85,11 @@ class Node {
   // Sends its followers or its leader a sign of life. It changes nothing else, so another thread
   // may call it while the callback of a read runs.
   virtual void keepAlive() {}
+
+  // For checkers; the runtime calls neither. The invariants hold right after turn().
+  virtual void assertInvariants() const = 0;
+  // Names a queue or a window that is not empty. Null if all are, as at an idle member.
+  virtual const char* budgetInUse() const = 0;
 };
 
 }  // namespace raft::node

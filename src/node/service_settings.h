@@ -5,6 +5,8 @@
 #include <functional>
 #include <string_view>
 
+#include "node/limits.h"
+
 namespace raft::node {
 
 struct ServiceSettings {
@@ -17,6 +19,7 @@ struct ServiceSettings {
   bool (*isQuick)(std::string_view command) = nullptr;
   // Whether clients without a call wait for this member to apply entries, as subscribers do.
   std::function<bool()> hasWatchers = {};
+  Budgets budgets = {};
 };
 
 }  // namespace raft::node

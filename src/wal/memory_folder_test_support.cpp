@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/assert.h"
 #include "wal/format.h"
 
 namespace raft::wal {
@@ -19,6 +20,10 @@ void extend(std::string& file, std::uint64_t size) {
 void overwrite(std::string& file, std::uint64_t offset, std::string_view bytes) {
   extend(file, offset + bytes.size());
   bytes.copy(file.data() + offset, bytes.size());
+}
+
+void flipIfPresent(std::string& file, std::uint64_t bit) {
+  if (bit / 8 < file.size()) file[bit / 8] = static_cast<char>(file[bit / 8] ^ (1 << bit % 8));
 }
 
 // Counts down. True once, at 0.
@@ -60,7 +65,7 @@ class MemoryFolder::OpenFile final : public File {
       inode_->unsynced.push_back({offset, std::string(bytes)});
     }
     if (cause == nullptr) return {};
-    std::unexpected<Error> failure = folder_.failure(name_, cause);
+    std::unexpected<Error> failure = folder_.failedWrite(name_, cause);
     if (isFull) failure.error().code = Error::Code::DiskFull;
     return failure;
   }
@@ -75,6 +80,12 @@ class MemoryFolder::OpenFile final : public File {
 
   Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     if (!spendOperation()) return folder_.failure(name_, noPower);
+    if (isDue(folder_.readsUntilFailure_)) {
+      std::unexpected<Error> failure = folder_.failure(name_, "the read has failed");
+      failure.error().code = Error::Code::Unreadable;
+      folder_.failedReads_.insert(failure.error().message);
+      return failure;
+    }
     return offset < inode_->cached.size() ? inode_->cached.substr(offset, size) : std::string();
   }
 
@@ -87,7 +98,7 @@ class MemoryFolder::OpenFile final : public File {
     if (!spendOperation()) return folder_.failure(name_, noPower);
     if (isDue(folder_.syncsUntilFailure_)) {
       folder_.tearUnsynced(*inode_);
-      return folder_.failure(name_, "the sync has failed");
+      return folder_.failedWrite(name_, "the sync has failed");
     }
     for (const auto& [offset, bytes] : inode_->unsynced) {
       overwrite(inode_->durable, offset, bytes);
@@ -144,14 +155,14 @@ Result<> MemoryFolder::rename(const std::string& from, const std::string& to) {
 
 Result<> MemoryFolder::remove(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
-  if (name == keptFile_) return failure(name, "the removal has failed");
+  if (name == keptFile_) return failedWrite(name, "the removal has failed");
   if (names_.contains(name)) change({name, "", nullptr});
   return {};
 }
 
 Result<> MemoryFolder::sync() {
   if (!spendOperation()) return failure("", noPower);
-  if (isDue(syncsUntilFailure_)) return failure("", "the sync has failed");
+  if (isDue(syncsUntilFailure_)) return failedWrite("", "the sync has failed");
   durableNames_ = names_;
   unsyncedNames_.clear();
   ++syncs_;
@@ -213,10 +224,39 @@ void MemoryFolder::erase(const std::string& name) {
 }
 
 void MemoryFolder::flipBit(const std::string& name, std::uint64_t bit) {
-  const auto flip = [bit](char& byte) { byte = static_cast<char>(byte ^ (1 << bit % 8)); };
   Inode& inode = *names_.at(name);
-  flip(inode.cached.at(bit / 8));
-  if (bit / 8 < inode.durable.size()) flip(inode.durable[bit / 8]);
+  RAFT_ASSERT(bit / 8 < inode.cached.size(), "the file has that bit");
+  inode.flip(bit);
+}
+
+void MemoryFolder::Inode::flip(std::uint64_t bit) {
+  flipIfPresent(cached, bit);
+  flipIfPresent(durable, bit);
+  if (flippedBits.erase(bit) == 0) flippedBits.insert(bit);
+}
+
+std::vector<std::string> MemoryFolder::flippedFiles() const {
+  std::vector<std::string> names;
+  for (const auto& [name, inode] : names_) {
+    if (!inode->flippedBits.empty()) names.push_back(name);
+  }
+  return names;
+}
+
+void MemoryFolder::undoFlips() {
+  for (const Names* names : {&names_, &durableNames_}) {
+    for (const auto& [name, inode] : *names) {
+      while (!inode->flippedBits.empty()) inode->flip(*inode->flippedBits.begin());
+    }
+  }
+}
+
+void MemoryFolder::copySyncedTo(MemoryFolder& other) const {
+  for (const auto& [name, inode] : durableNames_) {
+    std::string bytes = inode->durable;
+    for (const std::uint64_t bit : inode->flippedBits) flipIfPresent(bytes, bit);
+    other.put(name, std::move(bytes));
+  }
 }
 
 void MemoryFolder::NameChange::applyTo(Names& names) const {
@@ -233,6 +273,13 @@ bool MemoryFolder::spendOperation() {
 std::unexpected<Error> MemoryFolder::failure(const std::string& name,
                                              const std::string& cause) const {
   return fileError(pathOf(name), {}, "Cannot use " + pathOf(name) + ": " + cause + ".");
+}
+
+std::unexpected<Error> MemoryFolder::failedWrite(const std::string& name,
+                                                 const std::string& cause) {
+  std::unexpected<Error> failed = failure(name, cause);
+  failedWrites_.insert(failed.error().message);
+  return failed;
 }
 
 void MemoryFolder::change(NameChange change) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,12 +45,20 @@ class MemoryFolder final : public Folder {
   // for good: they read as written until a crash, and no later sync saves them. A folder's changes
   // stay unsynced.
   void failNextSync(std::uint64_t skipped = 0) { syncsUntilFailure_ = skipped; }
+  // The read after the next `skipped` fails, as with EIO.
+  void failNextRead(std::uint64_t skipped = 0) { readsUntilFailure_ = skipped; }
   // The removal of that file fails, until another name is given.
   void keepFile(std::string name) { keptFile_ = std::move(name); }
   // From now on, only the cache can read that file: openUncached() fails.
   void makeUnreadable(const std::string& name) { names_.at(name)->isUnreadable = true; }
   // Takes back the failures that have not yet happened.
-  void cancelFailures() { writesUntilFailure_ = syncsUntilFailure_ = std::nullopt; }
+  void cancelFailures() {
+    writesUntilFailure_ = readsUntilFailure_ = syncsUntilFailure_ = std::nullopt;
+  }
+  // The messages of the failures that have happened. Syncs and removals count as writes.
+  const std::set<std::string>& failedWrites() const { return failedWrites_; }
+  const std::set<std::string>& failedReads() const { return failedReads_; }
+  void forgetFailures() { failedWrites_ = failedReads_ = {}; }
 
   // The unit in which a write tears, at least 1. At first 16.
   void setSectorBytes(std::uint64_t bytes) { sectorBytes_ = bytes; }
@@ -66,13 +75,19 @@ class MemoryFolder final : public Folder {
   std::uint64_t syncs() const { return syncs_; }
   std::uint64_t syncedBytes() const { return syncedBytes_; }
 
-  // Each name with its bytes, as they read now. This and the next three are no operations.
+  // Each name with its bytes, as they read now. This and the rest are no operations.
   std::map<std::string, std::string> files() const;
   // These change the disk behind the program's back, durably.
   void put(const std::string& name, std::string bytes);
   void erase(const std::string& name);
   // Requires that the file has that bit.
   void flipBit(const std::string& name, std::uint64_t bit);
+  // The names of the files in which flipBit() has left a bit wrong.
+  std::vector<std::string> flippedFiles() const;
+  // Flips those bits back. Requires that no write has covered them.
+  void undoFlips();
+  // Gives `other` the files that a power cut leaves at worst, but without flipped bits.
+  void copySyncedTo(MemoryFolder& other) const;
 
  private:
   class OpenFile;
@@ -85,6 +100,8 @@ class MemoryFolder final : public Folder {
     std::string durable = {};
     std::vector<UnsyncedWrite> unsynced = {};
     bool isUnreadable = false;
+    std::set<std::uint64_t> flippedBits = {};
+    void flip(std::uint64_t bit);
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
   // A creation has no `from`, and a removal no `to`.
@@ -97,6 +114,7 @@ class MemoryFolder final : public Folder {
 
   bool spendOperation();
   std::unexpected<Error> failure(const std::string& name, const std::string& cause) const;
+  std::unexpected<Error> failedWrite(const std::string& name, const std::string& cause);
   void change(NameChange change);
   void forgetChangesOf(const std::string& name);
   void tearUnsynced(Inode& inode);
@@ -117,6 +135,9 @@ class MemoryFolder final : public Folder {
   std::optional<std::uint64_t> operationsLeft_;
   std::optional<std::uint64_t> writesUntilFailure_;
   std::optional<std::uint64_t> syncsUntilFailure_;
+  std::optional<std::uint64_t> readsUntilFailure_;
+  std::set<std::string> failedWrites_;
+  std::set<std::string> failedReads_;
 };
 
 }  // namespace raft::wal

@@ -22,9 +22,11 @@ class LeaderInbox {
     std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
   };
 
-  LeaderInbox(const Settings& settings, const ClusterClock& clock, const Server& server,
-              Links& links, const ServerSet& diverged, Random& random, Callbacks callbacks)
+  LeaderInbox(const Settings& settings, const Budgets& budgets, const ClusterClock& clock,
+              const Server& server, Links& links, const ServerSet& diverged, Random& random,
+              Callbacks callbacks)
       : settings_(settings),
+        budgets_(budgets),
         clock_(clock),
         server_(server),
         links_(links),
@@ -55,6 +57,8 @@ class LeaderInbox {
   void proposeQueued();
   // Responds to the requests that a step has confirmed, and drops those that it has lost.
   void answerReads(const Effects& effects);
+  bool empty() const { return queued_.empty() && reads_.empty(); }
+  void assertInvariants() const;
 
  private:
   bool stampAndQueue(std::uint64_t expectedBytes, const auto& writePayload);
@@ -67,6 +71,7 @@ class LeaderInbox {
   };
 
   const Settings& settings_;
+  const Budgets& budgets_;
   const ClusterClock& clock_;
   const Server& server_;
   Links& links_;

@@ -22,7 +22,7 @@ void PendingProposals::add(std::string command, Time deadline, Callback<std::str
 }
 
 bool PendingProposals::canSend() const {
-  return !waiting_.empty() && bytesInFlight_ < maxForwardedBytesInFlight;
+  return !waiting_.empty() && bytesInFlight_ < budgets_.forwardedBytesInFlight;
 }
 
 void PendingProposals::formBatch() {
@@ -33,7 +33,7 @@ void PendingProposals::formBatch() {
     batch.calls.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   } while (!waiting_.empty() && batch.calls.size() < commandsPerEntry_ &&
-           batch.bytes + memoryOf(waiting_.front().command) <= maxBatchBytes);
+           batch.bytes + memoryOf(waiting_.front().command) <= budgets_.batchBytes);
   bytesInFlight_ += batch.bytes;
   batches_.push_back(std::move(batch));
 }

@@ -20,7 +20,8 @@ class PendingProposals {
  public:
   using Submit = std::function<void(const machine::Payload&)>;
 
-  explicit PendingProposals(std::uint32_t commandsPerEntry) : commandsPerEntry_(commandsPerEntry) {}
+  PendingProposals(std::uint32_t commandsPerEntry, const Budgets& budgets)
+      : commandsPerEntry_(commandsPerEntry), budgets_(budgets) {}
 
   void add(std::string command, Time deadline, Callback<std::string> done);
   // The memory of all pending commands, which maxWaitingBytes bounds.
@@ -38,6 +39,7 @@ class PendingProposals {
   // Fails the calls whose deadline is `now` or earlier.
   void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
+  void assertInvariants() const;
 
  private:
   struct PendingProposal {
@@ -54,6 +56,7 @@ class PendingProposals {
   SentBatch takeFirst();
 
   std::uint32_t commandsPerEntry_;
+  const Budgets& budgets_;
   std::deque<PendingProposal> waiting_ = {};  // never sent
   std::deque<SentBatch> batches_ = {};        // sent, in order
   std::uint64_t lastSequence_ = 0;
@@ -79,6 +82,7 @@ class PendingReads {
   void serveNext();
   void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
+  void assertInvariants() const;
 
  private:
   struct PendingRead {

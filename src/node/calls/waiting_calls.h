@@ -13,7 +13,7 @@ namespace raft::node {
 class WaitingCalls {
  public:
   WaitingCalls(Host& host, const Settings& settings, Random& random)
-      : proposals(settings.commandsPerEntry),
+      : proposals(settings.commandsPerEntry, host.budgets()),
         times(settings, random),
         host_(host),
         settings_(settings) {}
@@ -40,6 +40,7 @@ class WaitingCalls {
     snapshots.expire(now, why);
     times.expire(now, why);
   }
+  void assertInvariants() const;
 
   PendingProposals proposals;
   PendingReads reads = {};

@@ -61,7 +61,7 @@ LinkId Links::accept() {
   for (const auto& [id, link] : links_) {
     if (!link.handshake.isPeer() && link.dialledAddress.empty()) strangers.push_back(id);
   }
-  if (strangers.size() > maxStrangerLinks) close(strangers.front(), {});
+  if (strangers.size() > host_.budgets().strangerLinks) close(strangers.front(), {});
   return lastId_;
 }
 
@@ -159,7 +159,8 @@ void Links::selectSendLinks() {
     if (!link->second.handshake.isPeer()) continue;
     const ServerId peer = link->second.peer().id;
     const bool isSendLink = sendLinks_.try_emplace(peer, link->first).first->second == link->first;
-    if (++counts[peer] > maxLinksPerPeer && !isSendLink) link->second.handshake.refuse();
+    if (++counts[peer] > host_.budgets().linksPerPeer && !isSendLink)
+      link->second.handshake.refuse();
   }
 }
 

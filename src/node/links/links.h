@@ -111,6 +111,7 @@ class Links {
   // Dials without a backoff, unless a connection to that address is on its way.
   void dialNow(const std::string& address);
   bool hasDialled(LinkId id, const std::string& address) const;
+  void assertInvariants() const;
 
  private:
   struct Link {

@@ -9,7 +9,7 @@ Copies::Copies(Cluster& cluster, Time end) : cluster_(cluster), timeline_(cluste
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] { cloneWithOtherPassword(); });
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] {
     SimulatedMember& member = timeline_.oneOf(cluster_.members);
-    if (!member.isUp()) return;
+    if (!member.isUp() || !member.folder.flippedFiles().empty()) return;
     original_ = &member;
     clusterOfCopy_ = member.status().cluster;
     oldCopy_ = &cluster_.copyOf(member);
@@ -41,6 +41,7 @@ void Copies::watch(SimulatedMember& clone, Time until) {
 void Copies::rollBackDuringBootstrap() {
   SimulatedMember& member = timeline_.oneOf(cluster_.members);
   if (member.settings.bootstrap.size() < 2 || !member.isUp()) return;
+  if (!member.folder.flippedFiles().empty()) return;
   timeline_.after(timeline_.upTo(1500ms), [this, &member, files = member.folder.files()] {
     if (!member.isUp() || member.status().term != Term{0}) return;
     member.crash(Crash::PowerCut);

@@ -14,6 +14,7 @@ struct StoreFile {
   bool loadsAtOnce = false;
   std::uint64_t loads = 0;
   bool syncs = false;  // the machine's class has sync()
+  bool hasSynced = false;
 };
 
 template <class Base>
@@ -66,6 +67,7 @@ class Syncing : public OnDisk<Base> {
     RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
     std::vector<Contents>& commits = this->file().commits;
     commits.erase(commits.begin(), commits.end() - 1);
+    this->file().hasSynced = true;
   }
 };
 

@@ -17,7 +17,7 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
       timeline_(cluster.timeline),
       end_(end),
       burst_(std::move(burst)),
-      maxGap_(timeline_.random.between(300ms, 1500ms)),
+      maxGap_(timeline_.random.between(250ms, 1250ms)),
       newestVersion_(1 + timeline_.random.below(3)),
       hasDigest_(!timeline_.oneIn(5)),
       hasStoresOnDisk_(timeline_.oneIn(3)) {
@@ -49,7 +49,18 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
                            &Faults::applyLong,
                            &Faults::wipeDisk,
                            &Faults::addVanishingSpares,
-                           &Faults::feignCrash}) {
+                           &Faults::feignCrash,
+                           &Faults::failRead,
+                           &Faults::flipStoredBit,
+                           &Faults::causeFetch,
+                           &Faults::failRemoval,
+                           &Faults::stallWorker,
+                           &Faults::garbleBytes,
+                           &Faults::askTheImpossible,
+                           &Faults::flood,
+                           &Faults::sendSignsOfLife,
+                           &Faults::expireCalls,
+                           &Faults::raiseAlarm}) {
     if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
   }
   for (SimulatedMember& member : cluster_.members) manage(member);
@@ -64,6 +75,7 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
   if (timeline_.oneIn(3))
     timeline_.after(1s + timeline_.upTo(1s), [this] { wipeDuringBootstrap(); });
   if (hasStoresOnDisk_ && !timeline_.oneIn(3)) crashAfterSetTime();
+  if (!timeline_.oneIn(4)) keepChangingLayouts();
   timeline_.at(end_, [this] { endFaults(); });
   if (!kinds_.empty()) next();
 }
@@ -84,6 +96,7 @@ void Faults::next() {
 void Faults::endFaults() {
   timeline_.note("the faults end");
   for (SimulatedMember& member : cluster_.members) endFaultsOf(member);
+  if (has(&Faults::flipStoredBit) && timeline_.oneIn(2)) flipStoredBit();  // for a scrub to find
 }
 
 void Faults::endFaultsOf(SimulatedMember& member) {
@@ -108,6 +121,11 @@ void Faults::manage(SimulatedMember& member) {
   member.folder.setSectorBytes(timeline_.oneOf(sectors));
   member.hasLongTurns = timeline_.oneIn(6);
   drawProgram(member);
+  member.onReport = [this, &member](const Event& event) {
+    if (std::holds_alternative<event::SnapshotFetchStarted>(event)) onFetchStarted(member);
+  };
+  excuses_.watch(member);
+  promises_.watch(member);
   member.onDown = [this, &member] { restartLater(member); };
   timeline_.after(timeline_.upTo(100ms), [this, &member] { start(member); });
 }
@@ -137,15 +155,18 @@ void Faults::start(SimulatedMember& member) {
     const Crash crash = anyCrash();
     member.crashAfter(1 + timeline_.random.below(40), crash);
   }
+  harmStart(member);
+  excuses_.beforeStart(member);
   const Result<> started = member.start();
-  if (started) state.hasOpened = true;
-  if (started) return;
-  const bool isTooOld = member.knownVersion < cluster_.checks.highestRaise();
-  if (started.error().code == Error::Code::NeedsUpgrade && isTooOld) return upgrade(member);
-  if (state.hasDiskFault) return;
-  if (started.error().code == Error::Code::Stopped) return;
-  if (member.mayStop && started.error().code == Error::Code::Removed) return;
-  timeline_.fail(member.name() + " refuses an undamaged folder: " + started.error().message);
+  excuses_.afterStart(member, started);
+  if (!started) return onRefusal(member, started.error());
+  state.hasOpened = true;
+}
+
+// The next start shows whether a refusal has harmed anything.
+void Faults::onRefusal(SimulatedMember& member, const Error& error) {
+  if (error.code == Error::Code::NeedsUpgrade) upgrade(member);
+  if (error.code == Error::Code::Damaged) member.folder.undoFlips();
 }
 
 // Members with an empty folder must be given the founders' first addresses.
@@ -196,6 +217,7 @@ void Faults::removeMember() {
   });
   if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_ || hasLosses_) return;
   member.mayStop = true;
+  excuses_.onRemoval(id);
   contact->remove(id, timeline_.upTo(4s));
 }
 
@@ -325,41 +347,13 @@ void Faults::breakConnections() {
   }
 }
 
-// Disks.
-
-void Faults::failDisk() {
+void Faults::garbleBytes() {
   SimulatedMember& member = victim();
-  const bool isSync = !timeline_.oneIn(3);
-  if (isSync) {
-    member.folder.failNextSync(timeline_.random.below(6));
-  } else {
-    member.folder.failNextWrite(timeline_.random.below(6));
-  }
-  endDiskFaultLater(member, isSync ? " may fail a sync" : " may fail a write");
-}
-
-void Faults::fillDisk() {
-  SimulatedMember& member = victim();
-  member.folder.setCapacity(timeline_.oneIn(2) ? 0 : member.folder.usedBytes());
-  ++timeline_.counters["full disks"];
-  endDiskFaultLater(member, " has a full disk");
-}
-
-void Faults::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
-  const Time until = timeline_.now() + drawDuration(member.name() + what);
-  states_[member.number()].hasDiskFault = true;
-  timeline_.at(until, [this, &member] {
-    member.folder.cancelFailures();
-    member.folder.setCapacity(UINT64_MAX);
-    states_[member.number()].hasDiskFault = false;
-  });
-}
-
-void Faults::slowDisk() {
-  SimulatedMember& member = victim();
-  member.jobTime = 100ms;
-  timeline_.after(drawDuration(member.name() + " has a slow disk"),
-                  [&member] { member.jobTime = 1ms; });
+  member.onReceive = [this, &member, isDone = false](LinkId, std::string& bytes) mutable {
+    if (std::exchange(isDone, true) || isOver()) return;
+    timeline_.note("a bit flips on the way to " + member.name());
+    timeline_.oneOf(bytes) ^= 1;
+  };
 }
 
 // Random choices.

@@ -1,6 +1,7 @@
 // The faults of a seeded run, and the operator who restarts, upgrades, moves, adds and removes
 // members.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -9,6 +10,8 @@
 #include <vector>
 
 #include "node/simulator/cluster.h"
+#include "node/simulator/excuses.h"
+#include "node/simulator/promise_checks.h"
 
 namespace raft::node::simulator {
 
@@ -24,6 +27,9 @@ class Faults {
   void endRestarts() { restarts_ = false; }
   // Replaces a member that has `bootstrap` with an empty one at its address.
   void restartEmpty(SimulatedMember& old);
+  // One more fault, for a cluster that has recovered: among other faults, a fetch seldom meets one
+  // at a given block. It runs the timeline, and does nothing if that member leads.
+  void breakFetchHalfway(SimulatedMember& member);
   // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has
   // tried to remove it.
   static bool mustBeMember(const SimulatedMember& member);
@@ -32,7 +38,6 @@ class Faults {
   using Fault = void (Faults::*)();
   struct MemberState {
     bool hasOpened = false;
-    bool hasDiskFault = false;
     bool isLost = false;  // the member never starts again
   };
 
@@ -40,6 +45,7 @@ class Faults {
   void manage(SimulatedMember& member);
   void restartLater(SimulatedMember& member);
   void start(SimulatedMember& member);
+  void onRefusal(SimulatedMember& member, const Error& error);
   void move(SimulatedMember& member);
   void leaveBehind(SimulatedMember& member);
   void endFaults();
@@ -56,14 +62,40 @@ class Faults {
   void isolate();
   void partition();
   void breakConnections();
-  void failDisk();
-  void fillDisk();
-  void slowDisk();
+  void garbleBytes();
   void jumpClock();
   void addMember();
   void removeMember();
   void transfer();
   void requestSnapshot();
+
+  // faults_of_disks.cpp
+  void failDisk();
+  void fillDisk();
+  void endDiskFaultLater(SimulatedMember& member, const std::string& what);
+  void slowDisk();
+  void failRead();
+  void failReadAt(SimulatedMember& member);
+  void flipStoredBit();
+  void flipBitIn(SimulatedMember& member, std::string_view prefix);
+  void harmStart(SimulatedMember& member);
+  void failRemoval();
+  void stallWorker();
+
+  // faults_of_fetches.cpp
+  void causeFetch();
+  void saveEverywhereAfter(Duration delay);
+  void onFetchStarted(SimulatedMember& member);
+  void harmFetch(SimulatedMember& member);
+  void interruptFetch(const SimulatedMember& member);
+  void keepChangingLayouts();
+
+  // faults_of_hosts.cpp
+  void flood();
+  void sendSignsOfLife();
+  void expireCalls();
+  void raiseAlarm();
+  void askTheImpossible();
 
   // faults_of_members.cpp
   void wipeDisk();
@@ -99,12 +131,14 @@ class Faults {
   Crash anyCrash() { return timeline_.oneIn(3) ? Crash::Kill : Crash::PowerCut; }
   // Draws the duration of a fault, and logs the fault.
   Duration drawDuration(const std::string& what);
-  void endDiskFaultLater(SimulatedMember& member, const std::string& what);
+  bool has(Fault kind) const { return std::ranges::count(kinds_, kind) != 0; }
   bool mayMove() const;
   bool isOver() const { return timeline_.now() >= end_; }
 
   Cluster& cluster_;
   Timeline& timeline_;
+  Excuses excuses_{timeline_, cluster_.checks};
+  PromiseChecks promises_{timeline_};
   Time end_;
   std::function<void(SimulatedMember&)> burst_;
   std::vector<Fault> kinds_ = {};

@@ -57,6 +57,9 @@ void Faults::wipeDisk() {
     founder->settings = old.settings;
     founder->isChecked = false;
     founder->mayStop = true;
+    founder->hasCauseToStop = [](const Status& last) {
+      return last.problemCode == Error::Code::Replaced;
+    };
     std::ignore = founder->start();
   }
   timeline_.after(std::min(timeline_.upTo(1s), end_ - timeline_.now()), [this, &old, founder] {
@@ -136,6 +139,8 @@ void Faults::addVanishingSpare(std::uint32_t left) {
   spare.knownVersion = newestVersion_;
   spare.hasDigest = hasDigest_;
   spare.mayStop = true;
+  excuses_.watch(spare);
+  promises_.watch(spare);
   spares_.insert(spare.settings.address);
   std::ignore = spare.start();
   timeline_.after(std::min(timeline_.upTo(1s), end_ - timeline_.now()), [this, &spare, left] {

@@ -25,6 +25,11 @@ inline void checkThatALockEndsOnTime(Cluster& cluster) {
   const Duration passed = cluster.checks.time.lastTime() - granted;
   const Duration writes = timeline.now() - began - lock;
   ++timeline.counters["locks timed"];
+  Duration shown = {};
+  leader->useNode([&](const Node& node) { shown = node.time(); });
+  const Duration lead = shown - cluster.checks.time.lastTime();
+  if (lead < 0s || lead > 2 * writes + cluster.network.latency)
+    timeline.fail(words("time() is ", lead / 1us, " µs ahead of the last command"));
   if (lock - lock / 100 <= passed && passed <= lock + 2 * writes + cluster.network.latency) return;
   timeline.fail(
       words("in a lock's ", spanText(lock), ", the cluster's time moves by ", spanText(passed)));

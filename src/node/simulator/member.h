@@ -55,6 +55,8 @@ class SimulatedMember final : private Host, private Endpoint {
                                  const std::function<void()>& then = {});
   // For a run with a judge of its own.
   void callUnchecked(const ClientRequest& request, Duration timeout, Callback<std::string> then);
+  // Runs `use` between two turns, also in a pause. What the node sends leaves at once.
+  void useNode(const std::function<void(Node&)>& use);
   FutureResult<ServerId> add(const std::string& address, Duration timeout);
   FutureResult<void> remove(ServerId id, Duration timeout);
   FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
@@ -68,6 +70,8 @@ class SimulatedMember final : private Host, private Endpoint {
   // The simulator's number for the member, which may differ from its Raft id.
   std::uint32_t number() const override { return number_; }
   std::string name() const { return "m" + std::to_string(number_); }
+  ServerId lastId() const { return id_; }
+  const char* budgetInUse() const { return isUp() ? process_->node->budgetInUse() : nullptr; }
   bool hasReported(std::string_view words) const { return reports_.contains(words); }
   // Whether its process has reported that it differs from a majority, and not taken that back.
   bool knowsItIsWrong() const { return isUp() && process_->knowsItIsWrong; }
@@ -95,6 +99,8 @@ class SimulatedMember final : private Host, private Endpoint {
   bool mayStop = false;    // whether it may stop unasked, as after its removal
   bool mayDiffer = false;  // whether its state may diverge
   bool mayRot = false;     // whether it may stop for a corrupt state
+  std::function<bool(const Status&)> hasCauseToStop = [this](const Status&) { return mayStop; };
+  std::function<void(const Event&)> onReport = [](const Event&) {};
   std::function<void()> onDown = [] {};
   std::function<void(const Effects&, const Server&)> onStep = [](const Effects&, const Server&) {};
   // These see the bytes of its connections. They may change them; `onSend` gets whole frames.

@@ -53,11 +53,15 @@ FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Du
     process_->node->propose(request.command(call), deadline, std::move(done));
     return answer;
   }
-  process_->node->read(deadline, [this, call, key = request.key, done](Result<> read) {
-    if (!read) return done(std::unexpected(read.error()));
-    checks_.read(call, contents.commands);
-    done(contents.values.at(key));
-  });
+  const auto entry = request.isForBackup ? &Node::readForBackup : &Node::read;
+  std::invoke(entry, process_->node, deadline,
+              [this, call, key = request.key, done](Result<> read) {
+                if (!read) return done(std::unexpected(read.error()));
+                if (!process_->node->hasMachine())
+                  timeline_.fail(name() + " reads without its machine");
+                checks_.read(call, contents.commands);
+                done(contents.values.at(key));
+              });
   return answer;
 }
 
@@ -70,6 +74,12 @@ void SimulatedMember::callUnchecked(const ClientRequest& request, Duration timeo
   process_->node->read(deadline, [this, key = request.key, done](Result<> read) {
     read ? done(contents.values.at(key)) : done(std::unexpected(read.error()));
   });
+}
+
+void SimulatedMember::useNode(const std::function<void(Node&)>& use) {
+  use(*process_->node);
+  flush();
+  wake();
 }
 
 FutureResult<ServerId> SimulatedMember::add(const std::string& address, Duration timeout) {

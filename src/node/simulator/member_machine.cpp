@@ -64,7 +64,7 @@ void SimulatedMember::checkRecovery() {
   const auto whole = recoveredWith(store, false);
   loseCommits();
   ++timeline_.counters["recoveries from a store"];
-  const auto refilled = recoveredWith({}, store.syncs);
+  const auto refilled = recoveredWith({}, store.hasSynced);
   if (!refilled) ++timeline_.counters["lost stores refused"];
   if (recoveredWith(store, false) != whole || (refilled && refilled != whole))
     timeline_.fail(name() + " recovers another state with its store than without");

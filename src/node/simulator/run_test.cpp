@@ -141,6 +141,15 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "calls not done",
                                    "calls unknown",
                                    "locks timed",
+                                   "calls over budget",
+                                   "calls ended early",
+                                   "promises checked",
+                                   "long reads",
+                                   "stored bits flipped",
+                                   "damaged folders refused",
+                                   "starts that cannot read",
+                                   "fetches interrupted",
+                                   "fetches broken halfway",
                                    "starts from a store",
                                    "stores set back",
                                    "stores set back across a setTime",
@@ -155,7 +164,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
     std::erase_if(lacking, std::not_fn(lacks));
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
-  EXPECT_GT(all["calls answered"], all["calls"] / 2);
+  EXPECT_GT(all["calls answered"], (all["calls"] - all["calls over budget"]) / 2);
 }
 
 TEST(Seeded, OneSeedGivesOneRun) {

@@ -38,6 +38,7 @@ struct ClientRequest {
   std::uint64_t key = 0;
   std::string value = "v";
   std::string expected = {};
+  bool isForBackup = false;  // for a read
 
   std::string command(std::uint64_t call) const {
     return std::string(mark) + std::to_string(call) + " " + std::to_string(static_cast<int>(kind)) +
@@ -74,12 +75,14 @@ struct Contents {
   std::string mark = {};
   MachineVersion lastVersion = 1;  // the last command's version
   bool isInTransaction = false;
+  // Blanks that begin each snapshot, so that equal states have different bytes.
+  std::uint64_t paddingBytes = 0;
 
   std::string text(MachineVersion version) const {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
     std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
-    return words(all, " ", timeSets, " ", firstState, " ", mark);
+    return words(std::string(paddingBytes, ' '), all, " ", timeSets, " ", firstState, " ", mark);
   }
   void save(SnapshotSink& sink) const {
     const std::string all = text(sink.version);
@@ -123,6 +126,7 @@ class Store {
   void save(SnapshotSink& sink) const { contents_.save(sink); }
   bool load(std::string_view bytes, MachineVersion version) {
     RAFT_ASSERT(!bytes.contains(Contents::rottenMark), "no snapshot holds a rotten state");
+    while (bytes.starts_with(' ')) bytes.remove_prefix(1);
     if (takeNumber(bytes) != version.value) return false;
     contents_.commands = takeNumber(bytes);
     contents_.flaw = takeNumber(bytes);

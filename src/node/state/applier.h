@@ -88,6 +88,7 @@ class Applier {
   std::uint64_t snapshotBytes() const { return snapshotBytes_; }
   // Why the last save failed. Empty if it did not. A failed save is repeated after a while.
   const std::string& saveProblem() const { return saveProblem_; }
+  void assertInvariants(const Server& server) const;
 
  private:
   // What a start would do again.

@@ -90,7 +90,7 @@ void DivergenceDetector::receive(ServerId peer, const UnconfirmedDigest& digest)
 void DivergenceDetector::record(ServerId member, const Digest& digest, bool isUnconfirmed) {
   std::map<Index, Testimony>& kept = digests_[member];
   kept[digest.index] = {digest.value, isUnconfirmed};
-  if (kept.size() > maxKeptDigests) kept.erase(kept.begin());
+  if (kept.size() > host_.budgets().keptDigests) kept.erase(kept.begin());
   hasNews_ = true;
 }
 

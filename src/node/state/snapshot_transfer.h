@@ -60,6 +60,9 @@ class SnapshotTransfers {
     begunAgain_.clear();
   }
 
+  bool isIdle() const { return !fetch_ && pendingReads_ == 0; }
+  void assertInvariants() const;
+
  private:
   struct File {  // only the worker touches it
     std::unique_ptr<wal::SnapshotWriter> writer = {};
@@ -74,6 +77,7 @@ class SnapshotTransfers {
     std::shared_ptr<File> file = std::make_shared<File>();
     std::uint64_t received = 0;  // blocks
     std::uint64_t written = 0;
+    bool hasDroppedRequest = false;
   };
   void requestBlocks(LinkId link);
   void write(File& file, Index index, const std::string& bytes, bool isLast);
@@ -87,6 +91,7 @@ class SnapshotTransfers {
   Links& links_;
   Alarms& alarms_;
   Callbacks callbacks_;
+  const std::uint64_t window_ = host_.budgets().blocksInFlight;
   std::unique_ptr<Fetch> fetch_ = {};
   Time fetchNotBefore_ = {};
   bool hasFailedToStore_ = false;    // since the last complete fetch; retries are not logged

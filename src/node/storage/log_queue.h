@@ -53,6 +53,7 @@ class LogQueue {
   std::uint64_t spareBytes() const { return log_.spareBytes(); }
   // About the size of the writes that no job has begun.
   std::uint64_t queuedBytes() const;
+  void assertInvariants(const Server& server) const;
 
  private:
   struct Job {

@@ -1,0 +1,104 @@
+#include "node/simulator/excuses.h"
+
+#include <algorithm>
+
+#include "node/storage/inspection.h"
+#include "wal/format.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes) {
+  return std::ranges::any_of(causes, [&](const auto& cause) { return message.contains(cause); });
+}
+
+// It inspects a copy, which meets none of the planned faults.
+bool looksDamaged(const SimulatedMember& member) {
+  wal::MemoryFolder copy;
+  for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
+  Contents contents;
+  machine::MachineOf<Store> machine(
+      [&] { return Store(member.knownVersion, contents, [](const Applied&) {}); });
+  const wal::Result<Inspection> found = inspect(copy, machine);
+  return !found || found->verdict() == Inspection::Verdict::Damaged;
+}
+
+}  // namespace
+
+void Excuses::watch(SimulatedMember& member) {
+  // A running member outlives a failed write, and a full disk.
+  member.hasCauseToStop = [this, &member](const Status& last) {
+    if (last.problemCode == Error::Code::FolderUnusable ||
+        last.problemCode == Error::Code::DiskFull)
+      return quotesAnyOf(last.problem, member.folder.failedReads());
+    // The member itself checks the version, since the operator may have changed `knownVersion`.
+    return last.problemCode != Error::Code::NeedsUpgrade &&
+           explains(member, Error{.message = last.problem, .code = last.problemCode});
+  };
+  member.onStep = [this, &member](const Effects&, const Server&) { noteFlaw(member); };
+  member.onReport = [this, &member, before = member.onReport](const Event& event) {
+    before(event);
+    noteFlaw(member);
+    const auto* diverged = std::get_if<event::StateDiverged>(&event);
+    const auto* alarm = std::get_if<event::AlarmRaised>(&event);
+    if ((diverged && !explains(member.lastId(), *diverged)) || (alarm && !explains(member, *alarm)))
+      timeline_.fail(member.name() + " reports without cause: " + sentenceOf(event));
+  };
+}
+
+void Excuses::beforeStart(SimulatedMember& member) {
+  member.mayRot = false;
+  member.folder.forgetFailures();
+  if (member.folder.flippedFiles().empty() && timeline_.oneIn(4) && looksDamaged(member))
+    timeline_.fail("an inspection finds damage in the whole folder of " + member.name());
+}
+
+void Excuses::afterStart(const SimulatedMember& member, const Result<>& started) {
+  for (const std::string& failure : member.folder.failedReads()) {
+    if (failure.contains(wal::addressesFileName)) continue;  // that file holds only hints
+    ++timeline_.counters["starts that cannot read"];
+    if (started) timeline_.fail(member.name() + " starts, and ignores an error: " + failure);
+  }
+  if (started || started.error().code == Error::Code::Stopped) return;  // the latter is a crash
+  if (!explains(member, started.error()))
+    timeline_.fail(member.name() + " refuses an undamaged folder: " + started.error().message);
+  if (started.error().code != Error::Code::Damaged) return;
+  ++timeline_.counters["damaged folders refused"];
+  if (!looksDamaged(member)) timeline_.fail("an inspection misses the damage of " + member.name());
+}
+
+void Excuses::noteFlaw(const SimulatedMember& member) {
+  if (member.contents.flaw != 0 && member.lastId() != ServerId{0}) flawed_.insert(member.lastId());
+}
+
+bool Excuses::explains(const SimulatedMember& member, const Error& error) const {
+  const wal::MemoryFolder& folder = member.folder;
+  const auto isNamed = [&](const auto& file) {
+    return error.message.contains(folder.pathOf(file));
+  };
+  switch (error.code) {
+    case Error::Code::NeedsUpgrade: return member.knownVersion < checks_.highestRaise();
+    case Error::Code::Removed: return removals_.contains(member.lastId());
+    case Error::Code::Damaged: return std::ranges::any_of(folder.flippedFiles(), isNamed);
+    case Error::Code::DiskFull:
+    case Error::Code::FolderUnusable:
+      return quotesAnyOf(error.message, folder.failedWrites()) ||
+             quotesAnyOf(error.message, folder.failedReads());
+    default: return false;
+  }
+}
+
+bool Excuses::explains(ServerId reporter, const event::StateDiverged& report) const {
+  if (flawed_.contains(reporter)) return true;
+  const ServerSet flawed = report.members & flawed_;
+  if (report.verdict != event::StateDiverged::Verdict::SelfWrong) return flawed == report.members;
+  return 2 * flawed.size() > report.members.size();
+}
+
+bool Excuses::explains(const SimulatedMember& member, const event::AlarmRaised& alarm) const {
+  return alarm.code != Error::Code::FilesLost || quotesAnyOf(alarm.cause, damaged_) ||
+         quotesAnyOf(alarm.cause, member.folder.failedReads());
+}
+
+}  // namespace raft::node::simulator

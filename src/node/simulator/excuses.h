@@ -1,0 +1,39 @@
+// Judges each stop, refused start, report of damage and report of divergence in a run with faults.
+// It excuses one only if a fault has given that member that cause, and else fails the timeline.
+#pragma once
+#include <set>
+#include <string>
+
+#include "node/simulator/member.h"
+
+namespace raft::node::simulator {
+
+class Excuses {
+ public:
+  Excuses(Timeline& timeline, const Checks& checks) : timeline_(timeline), checks_(checks) {}
+
+  // Takes the member's `hasCauseToStop` and `onStep`, and extends its `onReport`.
+  void watch(SimulatedMember& member);
+  // The operator has asked to remove that member.
+  void onRemoval(ServerId id) { removals_.insert(id); }
+  // A fault has damaged the file at that path.
+  void onDamage(const std::string& path) { damaged_.insert(path); }
+  // The faults of one process excuse nothing in the next. These two also check inspect().
+  void beforeStart(SimulatedMember& member);
+  void afterStart(const SimulatedMember& member, const Result<>& started);
+
+ private:
+  // Whether its last process may stop with that error, or refuse to start.
+  bool explains(const SimulatedMember& member, const Error& error) const;
+  void noteFlaw(const SimulatedMember& member);
+  bool explains(ServerId reporter, const event::StateDiverged& report) const;
+  bool explains(const SimulatedMember& member, const event::AlarmRaised& alarm) const;
+
+  Timeline& timeline_;
+  const Checks& checks_;
+  ServerSet removals_ = {};
+  ServerSet flawed_ = {};  // these have had the corrupted state, perhaps from a snapshot
+  std::set<std::string> damaged_ = {};
+};
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,104 @@
+// Disks that fail, fill up, slow down and flip bits.
+#include <array>
+
+#include "node/simulator/faults.h"
+#include "wal/format.h"
+
+namespace raft::node::simulator {
+
+namespace {
+constexpr std::array<std::string_view, 3> storedKinds{wal::memberFileName, wal::segmentPrefix,
+                                                      wal::snapshotPrefix};
+}
+
+void Faults::failDisk() {
+  SimulatedMember& member = victim();
+  const bool isSync = !timeline_.oneIn(3);
+  if (isSync) {
+    member.folder.failNextSync(timeline_.random.below(6));
+  } else {
+    member.folder.failNextWrite(timeline_.random.below(6));
+  }
+  endDiskFaultLater(member, isSync ? " may fail a sync" : " may fail a write");
+}
+
+void Faults::fillDisk() {
+  SimulatedMember& member = victim();
+  const std::uint64_t room = timeline_.oneIn(2) ? 0 : timeline_.random.below(2000);
+  member.folder.setCapacity(timeline_.oneIn(3) ? 0 : member.folder.usedBytes() + room);
+  ++timeline_.counters["full disks"];
+  endDiskFaultLater(member, " has a full disk");
+}
+
+void Faults::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
+  const Time until = timeline_.now() + drawDuration(member.name() + what);
+  timeline_.at(until, [&member] {
+    member.folder.cancelFailures();
+    member.folder.keepFile({});
+    member.folder.setCapacity(UINT64_MAX);
+  });
+}
+
+void Faults::slowDisk() {
+  SimulatedMember& member = victim();
+  member.jobTime = 100ms;
+  timeline_.after(drawDuration(member.name() + " has a slow disk"),
+                  [&member] { member.jobTime = 1ms; });
+}
+
+void Faults::failRead() { failReadAt(victim()); }
+
+void Faults::failReadAt(SimulatedMember& member) {
+  member.folder.failNextRead(timeline_.random.below(timeline_.oneIn(2) ? 12 : 40));
+  endDiskFaultLater(member, " may fail a read");
+}
+
+void Faults::flipStoredBit() {
+  SimulatedMember& member = victim();
+  flipBitIn(member, timeline_.oneOf(storedKinds));
+}
+
+// The zeros at a segment's end are spared, since they hold nothing yet.
+void Faults::flipBitIn(SimulatedMember& member, std::string_view prefix) {
+  if (!member.folder.flippedFiles().empty()) return;
+  wal::MemoryFolder synced;
+  member.folder.copySyncedTo(synced);
+  const auto present = member.folder.files();
+  std::vector<std::pair<std::string, std::uint64_t>> files;
+  for (const auto& [name, bytes] : synced.files()) {
+    if (!name.starts_with(prefix) || name.ends_with(wal::unfinishedSuffix)) continue;
+    const std::uint64_t used = bytes.find_last_not_of('\0') + 1;
+    if (used != 0 && present.contains(name) && present.at(name) == bytes)
+      files.emplace_back(name, used);
+  }
+  if (files.empty()) return;
+  const auto& [name, size] = timeline_.oneOf(files);
+  const std::uint64_t bit = timeline_.random.below(8 * size);
+  timeline_.note(words("a bit flips in byte ", bit / 8, " of ", member.folder.pathOf(name)));
+  ++timeline_.counters["stored bits flipped"];
+  member.folder.flipBit(name, bit);
+  excuses_.onDamage(member.folder.pathOf(name));
+}
+
+// A start reads the most, and no memory can replace what it finds damaged.
+void Faults::harmStart(SimulatedMember& member) {
+  if (isOver() || !timeline_.oneIn(5)) return;
+  if (has(&Faults::failRead) && timeline_.oneIn(2)) return failReadAt(member);
+  if (has(&Faults::flipStoredBit)) flipBitIn(member, timeline_.oneOf(storedKinds));
+}
+
+void Faults::failRemoval() {
+  SimulatedMember& member = victim();
+  member.folder.keepFile(
+      wal::numberedName(wal::snapshotPrefix, member.status().snapshotIndex.value));
+  endDiskFaultLater(member, " cannot remove its snapshot");
+}
+
+void Faults::stallWorker() {
+  SimulatedMember& member = victim();
+  constexpr std::array workers{Worker::Log, Worker::Machine, Worker::Transfer};
+  const Worker worker = timeline_.oneOf(workers);
+  if (member.isUp()) member.stall(worker, drawDuration("a worker of " + member.name() + " hangs"));
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,36 @@
+// Checks that each vote and acknowledgement is durable when it leaves its member. It trusts neither
+// the core nor the node: it decodes the sent bytes, and reads the files as they were last synced.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "node/simulator/member.h"
+
+namespace raft::node::simulator {
+
+class PromiseChecks {
+ public:
+  explicit PromiseChecks(Timeline& timeline) : timeline_(timeline) {}
+
+  // Takes the member's `onSend`. A violation fails the timeline.
+  void watch(SimulatedMember& member);
+
+ private:
+  struct Synced {
+    ServerId id = 0;
+    Persistent state = {};
+  };
+
+  static wal::Result<Synced> readSynced(const SimulatedMember& member);
+  void sent(const SimulatedMember& member, const Envelope& envelope);
+  // What the message promises and the disk lacks. Null if there is nothing.
+  const char* lackOf(const Synced& disk, const Envelope& envelope) const;
+
+  Timeline& timeline_;
+  std::map<std::uint32_t, Synced> disks_ = {};  // by member; read again if they lack something
+  std::map<std::pair<Term, Index>, Term> offered_ = {};  // the terms of each leader's entries
+};
+
+}  // namespace raft::node::simulator
