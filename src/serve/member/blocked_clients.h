@@ -2,10 +2,9 @@
 // connections and its calls to the member. It lives on the member's loop.
 #pragma once
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
-
-#include <asio/steady_timer.hpp>
 
 #include "redis/waiting/waiters.h"
 #include "serve/member/client_pool.h"
@@ -19,7 +18,7 @@ class BlockedClients final : private redis::Waiters::Host {
 
   // Sets `shared.service.waiters`. `timeout` is that of the member's calls. No handler of the
   // loop may run after the destructor.
-  BlockedClients(asio::io_context& loop, ClientConnection::Shared& shared, ClientPool& clients,
+  BlockedClients(serve::Host& host, ClientConnection::Shared& shared, ClientPool& clients,
                  GetStore store, Duration timeout);
   BlockedClients(const BlockedClients&) = delete;
 
@@ -48,14 +47,14 @@ class BlockedClients final : private redis::Waiters::Host {
   void advance();
   void onPutBack(const Result<std::string>& answer);
 
-  asio::io_context& loop_;
+  serve::Host& host_;
   ClientConnection::Shared& shared_;
   ClientPool& clients_;
   const GetStore store_;
   const Duration timeout_;
   redis::Waiters waiters_{*this};
   Deliveries deliveries_;
-  asio::steady_timer timer_;
+  const std::unique_ptr<serve::Host::Timer> timer_;
   redis::Millis timerAt_ = redis::never;
   redis::Millis stoppingSince_ = redis::never;
   bool isAdvanceRequested_ = false;

@@ -7,10 +7,11 @@
 #include <utility>
 
 #include "serve/limits.h"
+#include "serve/member/settings.h"
 
 namespace raft::serve {
 
-// Only what a client holds beyond freeBufferBytes counts, so small requests never wait.
+// Only what a client holds beyond freeBytes() counts, so small requests never wait.
 class BufferBudget {
  public:
   struct Holder {
@@ -22,12 +23,16 @@ class BufferBudget {
   };
 
   // The budget calls `eased` when a client that waits may be able to go on.
-  BufferBudget(const redis::Limits& limits, std::function<void()> eased)
-      : limit_(std::max(minTotalBufferBytes,
+  BufferBudget(const redis::Limits& limits, std::function<void()> eased,
+               const Budgets& budgets = {})
+      : limit_(std::max(budgets.minTotalBufferBytes,
                         totalBufferFactor * std::max(limits.replyBytes, limits.requestBytes))),
+        freeBytes_(budgets.freeBufferBytes),
         eased_(std::move(eased)) {}
 
   std::uint64_t limit() const { return limit_; }
+  std::uint64_t freeBytes() const { return freeBytes_; }
+  std::uint64_t total() const { return total_; }
   // Clients with unread replies wait, and slow ones are closed. The other half is for the others.
   bool isCrowded() const { return total_ > limit_ / 2; }
   // Large requests wait, and so do reads with large replies.
@@ -45,7 +50,7 @@ class BufferBudget {
 
   // Notes all that the client holds now.
   void set(std::uint64_t client, std::uint64_t held) {
-    const std::uint64_t bytes = held - std::min(held, freeBufferBytes);
+    const std::uint64_t bytes = held - std::min(held, freeBytes_);
     if (bytes == 0 && !holders_.contains(client)) return;
     Holder& holder = holders_[client];
     const std::uint64_t freed = holder.bytes - std::min(holder.bytes, bytes);
@@ -63,6 +68,7 @@ class BufferBudget {
 
  private:
   const std::uint64_t limit_;
+  const std::uint64_t freeBytes_;
   const std::function<void()> eased_;
   std::map<std::uint64_t, Holder> holders_;  // by the client's id
   std::uint64_t total_ = 0;

@@ -39,7 +39,7 @@ ClientConnection::ClientConnection(Shared& shared, std::uint64_t id, const Trans
   };
   const auto wrote = [this] {
     stalledSeconds_ = 0;
-    activeAt_ = Clock::now();
+    activeAt_ = shared_.now();
     proceed();
   };
   connection_ = transport.open({.received = std::bind_front(&ClientConnection::receive, this),
@@ -56,7 +56,7 @@ void ClientConnection::noteLogin() {
 }
 
 void ClientConnection::receive(std::string_view bytes) {
-  activeAt_ = Clock::now();
+  activeAt_ = shared_.now();
   receivedSinceRequest_ += bytes.size();
   session_.receive(bytes);
   proceed();
@@ -65,7 +65,7 @@ void ClientConnection::receive(std::string_view bytes) {
 bool ClientConnection::hasRoomForReplies() const {
   const std::uint64_t unread = unsentBytes() + replies_.size();
   if (!session_.client.isAuthenticated) return unread < maxUnsentBytesBeforeAuth;
-  if (unread > freeBufferBytes && shared_.budget->isCrowded()) return false;
+  if (unread > shared_.budget->freeBytes() && shared_.budget->isCrowded()) return false;
   return unread < shared_.service.limits.replyBytes;
 }
 
@@ -113,7 +113,7 @@ void ClientConnection::updateConnection() {
   BufferBudget& budget = *shared_.budget;
   const bool takesInput = !session_.isClosed() && !isInputClosed();
   const bool isInputHeld = takesInput && budget.isFull() &&
-                           session_.inputBytes() > freeBufferBytes &&
+                           session_.inputBytes() > shared_.budget->freeBytes() &&
                            (hasWork || !budget.mayOverdraw(session_.client.id));
   const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
   if (isInputHeld || (isBlocked && budget.isCrowded())) waitForRoom();
@@ -182,7 +182,7 @@ void ClientConnection::dismiss() {
 }
 
 redis::ConnectionInfo ClientConnection::describe() const {
-  const Clock::time_point now = Clock::now();
+  const Clock::time_point now = shared_.now();
   redis::ConnectionInfo info = info_;
   info.ageSeconds = (now - openedAt_) / std::chrono::seconds(1);
   info.idleSeconds = (now - activeAt_) / std::chrono::seconds(1);
@@ -212,7 +212,7 @@ void ClientConnection::submit(redis::PendingRequest request) {
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }
-  submittedAt_ = Clock::now();
+  submittedAt_ = shared_.now();
   request_ = std::move(request);
   request_.isReadOnly ? read() : propose();
 }
@@ -237,12 +237,14 @@ void ClientConnection::read() {
 // Only its reply frees a large request.
 bool ClientConnection::hasRoomForRead() const {
   if (!shared_.budget->isFull()) return true;
-  return session_.inputBytes() > freeBufferBytes && shared_.budget->mayOverdraw(session_.client.id);
+  return session_.inputBytes() > shared_.budget->freeBytes() &&
+         shared_.budget->mayOverdraw(session_.client.id);
 }
 
 // A read can be repeated, so a large reply that finds no room is thrown away.
 void ClientConnection::takeReadResult(std::optional<std::string> result) {
-  const bool isTooLarge = result && result->size() > freeBufferBytes && !hasRoomForRead();
+  const bool isTooLarge =
+      result && result->size() > shared_.budget->freeBytes() && !hasRoomForRead();
   read_ = isTooLarge ? Read::TooLarge : Read::Plain;
   readResult_ = isTooLarge ? std::nullopt : std::move(result);
   updateBudget();
@@ -319,7 +321,8 @@ void ClientConnection::endWait(const Result<std::string>& answer) {
 // would deadlock, so it gets an error.
 void ClientConnection::checkForStall() {
   // With so much input, the member may have stopped reading, and would not see its end.
-  if (isInBlockingCommand_ && session_.inputBytes() > freeBufferBytes && hasLeft()) leaveWaiters();
+  if (isInBlockingCommand_ && session_.inputBytes() > shared_.budget->freeBytes() && hasLeft())
+    leaveWaiters();
   const bool isBlocked = session_.canProcessInput() && !hasRoomForReplies();
   const bool isClosing = (session_.isClosed() || isInputClosed()) && !session_.isWaiting();
   stalledSeconds_ = isBlocked || isClosing ? stalledSeconds_ + 1 : 0;

@@ -14,10 +14,6 @@
 #include "runtime/stream.h"
 #include "serve/http/metrics.h"
 
-namespace asio::ssl {
-class context;
-}
-
 namespace raft::serve {
 
 class BackupStreams;
@@ -42,6 +38,8 @@ struct RequestTotals {
 
 class ClientConnection {
  public:
+  using Clock = std::chrono::steady_clock;
+
   // What all connections of a server share.
   struct Shared {
     redis::ServerContext service = {};
@@ -49,7 +47,7 @@ class ClientConnection {
     WriteGate* writes = nullptr;
     BackupStreams* backups = nullptr;
     LongReads* longReads = nullptr;
-    asio::ssl::context* tls = nullptr;                // null: plain TCP
+    std::function<Clock::time_point()> now = [] { return Clock::now(); };
     std::function<redis::Millis()> clusterTime = {};  // about the time that an entry would get now
     Random random = {};
     FailedRequests failed = {};
@@ -67,6 +65,8 @@ class ClientConnection {
     std::string address = {};  // the client's address
     redis::ConnectionInfo info = {};
     std::function<std::shared_ptr<runtime::Stream>(runtime::Stream::Handlers)> open = {};
+    // In place of `open`: makes one attempt to send the error, unless that needs a handshake.
+    std::function<void(std::string_view error)> refuse = {};
   };
 
   ClientConnection(Shared& shared, std::uint64_t id, const Transport& transport);
@@ -107,12 +107,10 @@ class ClientConnection {
   bool isGuest() const;
   // Whether it is the member's doing that the buffers do not empty, and not the client's.
   bool waitsForMember() const;
-  bool hasMovedBytesWithin(Duration time) const { return Clock::now() - activeAt_ < time; }
+  bool hasMovedBytesWithin(Duration time) const { return shared_.now() - activeAt_ < time; }
   redis::ConnectionInfo describe() const;
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   // A connection only moves down this list.
   enum class Link : std::uint8_t {
     Open,
@@ -162,7 +160,7 @@ class ClientConnection {
   redis::RespSession session_;
   std::shared_ptr<runtime::Stream> connection_;
   redis::ConnectionInfo info_ = {};  // the fields that never change
-  const Clock::time_point openedAt_ = Clock::now();
+  const Clock::time_point openedAt_ = shared_.now();
   Clock::time_point activeAt_ = openedAt_;
   std::optional<Clock::time_point> submittedAt_ = {};  // when the member got the open request
   Duration requestTime_ = {};  // spent on the session's pending request so far

@@ -2,8 +2,6 @@
 
 #include "node/words.h"
 #include "serve/member/backup_streams.h"
-#include "serve/member/client_socket.h"
-#include "serve/member/log.h"
 
 namespace raft::serve {
 namespace {
@@ -11,25 +9,16 @@ namespace {
 constexpr std::string_view tooManyClients = "-ERR max number of clients reached\r\n";
 constexpr std::string_view loginIsLate = "-NOAUTH This connection has not logged in in time.\r\n";
 
-void logAcceptFailure(std::error_code error) {
-  writeLog({"connection", "acceptFailed",
-            "This member cannot accept clients: " + error.message() + ". It keeps trying."});
-}
-
 }  // namespace
 
-ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
+ClientPool::ClientPool(Host& host, ClientConnection::Shared& shared, ServerStats& stats,
                        const ServerSettings& settings)
-    : loop_(loop),
+    : host_(host),
       shared_(shared),
       stats_(stats),
       maxClients_(settings.maxClients),
       idleTimeout_(settings.idleSeconds()),
-      listener_(loop,
-                {std::bind_front(&ClientPool::accept, this, Port::Clients), logAcceptFailure}),
-      sentinelListener_(
-          loop, {std::bind_front(&ClientPool::accept, this, Port::Sentinel), logAcceptFailure}),
-      budget_(shared.service.limits, [this] { resumeWaiting(); }) {
+      budget_(shared.service.limits, [this] { resumeWaiting(); }, settings.budgets) {
   shared_.budget = &budget_;
   shared_.loggedIn = std::bind_front(&ClientPool::admit, this);
   shared_.done = std::bind_front(&ClientPool::remove, this);
@@ -40,32 +29,37 @@ ClientPool::ClientPool(asio::io_context& loop, ClientConnection::Shared& shared,
   };
   redis::Statistics& statistics = shared_.service.statistics;
   statistics.slowLog.threshold = settings.slowLogThreshold;
-  statistics.slowLog.wallClock = wallClockMillis;
+  statistics.slowLog.wallClock = [&host] { return host.wallClock(); };
   statistics.onReset = [this] { stats_.reset(shared_.service); };
   redis::pubsub::Broker& broker = shared_.service.broker;
   broker.maxUnreadBytes = shared_.service.limits.replyBytes;
   broker.maxHeldBytes = budget_.limit() / messageBufferDivisor;
-  broker.onTurnBegun = [this] { asio::post(loop_, [this] { serveSubscribers(); }); };
+  broker.onTurnBegun = [this] { host_.post([this] { serveSubscribers(); }); };
 }
 
 void ClientPool::disconnectAll() {
   for (auto& [id, client] : clients_) client.disconnect();
 }
 
-std::error_code ClientPool::bindSentinelPort(
-    const std::vector<asio::ip::tcp::endpoint>& endpoints) {
-  const std::error_code error = sentinelListener_.listen(endpoints);
-  sentinelListener_.refuse();
-  return error;
+Result<> ClientPool::listen() {
+  using enum Host::PortKind;
+  auto clients = host_.listen(Clients, std::bind_front(&ClientPool::accept, this, Clients));
+  if (!clients) return std::unexpected(clients.error());
+  listener_ = std::move(*clients);
+  auto sentinel = host_.listen(Sentinel, std::bind_front(&ClientPool::accept, this, Sentinel));
+  if (!sentinel) return std::unexpected(sentinel.error());
+  sentinelListener_ = std::move(*sentinel);
+  sentinelListener_->refuse();
+  return {};
 }
 
 void ClientPool::openSentinelPort() {
   if (sentinelPort_ == PortState::Open) return;
-  const std::error_code error = sentinelListener_.reopen();
+  const std::error_code error = sentinelListener_->reopen();
   if (error && sentinelPort_ == PortState::Closed) {
-    writeLog({"connection", "acceptFailed",
-              "This member cannot open the port of --sentinel-listen: " + error.message() +
-                  ". Stop the program that has this port. The member keeps trying."});
+    host_.log({"connection", "acceptFailed",
+               "This member cannot open the port of --sentinel-listen: " + error.message() +
+                   ". Stop the program that has this port. The member keeps trying."});
   }
   sentinelPort_ = error ? PortState::CannotOpen : PortState::Open;
   updateListener();
@@ -73,21 +67,19 @@ void ClientPool::openSentinelPort() {
 
 void ClientPool::closeSentinelPort() {
   if (std::exchange(sentinelPort_, PortState::Closed) == PortState::Open)
-    sentinelListener_.refuse();
+    sentinelListener_->refuse();
 }
 
-void ClientPool::accept(Port port, runtime::Socket socket) {
+void ClientPool::accept(Host::PortKind port, const ClientConnection::Transport& transport) {
   if (admitted_ >= maxClients_) {
     ++stats_.refusedConnections;
-    std::error_code ignored;
-    if (shared_.tls == nullptr) socket.write_some(asio::buffer(tooManyClients), ignored);
-    return;
+    return transport.refuse(tooManyClients);
   }
   if (isFull()) dropOldestStranger(loginIsLate);
   const std::uint64_t id = idOffset_ + ++stats_.connections;
   strangers_.emplace(id, ticks_);
-  clients_.try_emplace(id, shared_, id, transportOf(socket, shared_.tls));
-  shared_.service.sessions.at(id)->subscriber.isAtSentinelPort = port == Port::Sentinel;
+  clients_.try_emplace(id, shared_, id, transport);
+  shared_.service.sessions.at(id)->subscriber.isAtSentinelPort = port == Host::PortKind::Sentinel;
   clients_.at(id).start();
   updateListener();
 }
@@ -103,7 +95,7 @@ void ClientPool::remove(std::uint64_t id) {
   if (clients_.at(id).hasLoggedIn()) --admitted_;
   strangers_.erase(id);
   shared_.backups->cancel(id);
-  asio::post(loop_, [this, id] { clients_.erase(id); });
+  host_.post([this, id] { clients_.erase(id); });
   updateListener();
 }
 
@@ -133,9 +125,9 @@ bool ClientPool::hasOldestStrangerHad(Duration time) const {
 
 void ClientPool::updateListener() {
   const bool mustWait = isFull() && !hasOldestStrangerHad(minLoginTime);
-  mustWait ? listener_.suspend() : listener_.resume();
+  mustWait ? listener_->suspend() : listener_->resume();
   if (sentinelPort_ != PortState::Open) return;
-  mustWait ? sentinelListener_.suspend() : sentinelListener_.resume();
+  mustWait ? sentinelListener_->suspend() : sentinelListener_->resume();
 }
 
 void ClientPool::tick() {
@@ -155,22 +147,22 @@ void ClientPool::logLimitErrors() {
   const redis::Statistics& statistics = shared_.service.statistics;
   const std::uint64_t before = std::exchange(loggedLimitErrors_, statistics.limitErrors);
   if (before == statistics.limitErrors) return;
-  writeLog({"other", "limitReached",
-            node::words("This member has refused ", statistics.limitErrors - before,
-                        " of its clients' commands, scripts or transactions at a limit. The last "
-                        "one got: ",
-                        statistics.lastLimitError)});
+  host_.log({"other", "limitReached",
+             node::words("This member has refused ", statistics.limitErrors - before,
+                         " of its clients' commands, scripts or transactions at a limit. The last "
+                         "one got: ",
+                         statistics.lastLimitError)});
 }
 
 void ClientPool::noteMemoryLimit() {
   if (!shared_.service.statistics.hasRefusedForMemory) return;
   if (std::exchange(hasLoggedMemoryLimit_, true)) return;
-  writeLog({"other", "memoryLimitReached",
-            node::words(
-                "This member has refused a write with OOM: the data may have ",
-                shared_.service.memoryLimit(),
-                " bytes. Delete keys, or override --max-memory with CONFIG SET maxmemory. Further "
-                "refusals are not logged.")});
+  host_.log({"other", "memoryLimitReached",
+             node::words(
+                 "This member has refused a write with OOM: the data may have ",
+                 shared_.service.memoryLimit(),
+                 " bytes. Delete keys, or override --max-memory with CONFIG SET maxmemory. Further "
+                 "refusals are not logged.")});
 }
 
 void ClientPool::dropSlowClients() {
@@ -185,11 +177,12 @@ void ClientPool::dropSlowClients() {
     if (!budget_.isCrowded()) return;
     if (!budget_.isFull() && clients_.at(id).hasMovedBytesWithin(maxSlowTime)) continue;
     // The page shows the log, so this names no address.
-    writeLog({"connection", "slowClientDropped",
-              node::words("Client ", id, " is closed: it is slow to read or to send, and holds ",
-                          (bytes + freeBufferBytes) >> 10, " KiB of the ", budget_.limit() >> 20,
-                          " MiB that all clients' buffers may have. A higher --max-reply raises "
-                          "that limit.")});
+    host_.log(
+        {"connection", "slowClientDropped",
+         node::words("Client ", id, " is closed: it is slow to read or to send, and holds ",
+                     (bytes + budget_.freeBytes()) >> 10, " KiB of the ", budget_.limit() >> 20,
+                     " MiB that all clients' buffers may have. A higher --max-reply raises "
+                     "that limit.")});
     ++shared_.dropped.slow;
     strangers_.erase(id);
     clients_.at(id).drop({});
@@ -209,10 +202,10 @@ void ClientPool::serveSubscribers() {
 }
 
 void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
-  const auto note = [subscribers](std::uint64_t& counter, const char* why) {
+  const auto note = [this, subscribers](std::uint64_t& counter, const char* why) {
     counter += subscribers;
-    writeLog({"connection", "subscribersDropped",
-              node::words("This member closes ", subscribers, " of its subscribers: ", why)});
+    host_.log({"connection", "subscribersDropped",
+               node::words("This member closes ", subscribers, " of its subscribers: ", why)});
   };
   using enum redis::pubsub::Loss;
   switch (loss) {
@@ -230,7 +223,7 @@ void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
 
 void ClientPool::resumeWaiting() {
   if (shared_.waitingForRoom.empty()) return;
-  asio::post(loop_, [this, ids = std::exchange(shared_.waitingForRoom, {})] {
+  host_.post([this, ids = std::exchange(shared_.waitingForRoom, {})] {
     for (const std::uint64_t id : ids) {
       if (const auto found = clients_.find(id); found != clients_.end()) found->second.resume();
     }

@@ -2,10 +2,11 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <memory>
 
-#include "runtime/listener.h"
 #include "serve/member/buffer_budget.h"
 #include "serve/member/client.h"
+#include "serve/member/host.h"
 #include "serve/member/info.h"
 
 namespace raft::serve {
@@ -18,18 +19,16 @@ namespace raft::serve {
 class ClientPool {
  public:
   // Fills in those fields of `shared` by which clients reach the pool.
-  ClientPool(asio::io_context& loop, ClientConnection::Shared& shared, ServerStats& stats,
+  ClientPool(Host& host, ClientConnection::Shared& shared, ServerStats& stats,
              const ServerSettings& settings);
   ClientPool(const ClientPool&) = delete;
 
   // Call it before the destructor. No handler of the loop may run afterwards.
   void disconnectAll();
 
-  std::error_code listen(const std::vector<asio::ip::tcp::endpoint>& endpoints) {
-    return listener_.listen(endpoints);
-  }
+  // Binds both ports. Call it once, first.
+  Result<> listen();
   // The Sentinel port begins closed. It then refuses new connections; those that it has stay.
-  std::error_code bindSentinelPort(const std::vector<asio::ip::tcp::endpoint>& endpoints);
   void openSentinelPort();
   void closeSentinelPort();
   // Call it every tickInterval. Times are counted in ticks, so that a pause of the member's loop
@@ -37,18 +36,18 @@ class ClientPool {
   void tick();
   ClientConnection& at(std::uint64_t id) { return clients_.at(id); }
   std::size_t size() const { return clients_.size(); }
+  std::uint64_t takenPlaces() const { return admitted_ + strangers_.size(); }
 
  private:
-  enum class Port : std::uint8_t { Clients, Sentinel };
   enum class PortState : std::uint8_t { Closed, Open, CannotOpen };
 
-  void accept(Port port, runtime::Socket socket);
+  void accept(Host::PortKind port, const ClientConnection::Transport& transport);
   void admit(std::uint64_t id);
   void remove(std::uint64_t id);
   void dropStranger(std::uint64_t id, std::string_view error);
   void dropOldestStranger(std::string_view error);
   void dropLateStrangers();
-  bool isFull() const { return admitted_ + strangers_.size() >= maxClients_ + sparePlaces; }
+  bool isFull() const { return takenPlaces() >= maxClients_ + sparePlaces; }
   bool hasOldestStrangerHad(Duration time) const;
   void updateListener();
   void dropSlowClients();
@@ -58,13 +57,13 @@ class ClientPool {
   void serveSubscribers();
   void noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers);
 
-  asio::io_context& loop_;
+  Host& host_;
   ClientConnection::Shared& shared_;
   ServerStats& stats_;
   const std::uint64_t maxClients_;
   const std::chrono::seconds idleTimeout_;  // 0: none
-  runtime::Listener listener_;
-  runtime::Listener sentinelListener_;
+  std::unique_ptr<Host::Port> listener_;
+  std::unique_ptr<Host::Port> sentinelListener_;
   PortState sentinelPort_ = PortState::Closed;
   BufferBudget budget_;
   std::map<std::uint64_t, ClientConnection> clients_;

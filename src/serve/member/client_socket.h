@@ -25,10 +25,15 @@ inline ClientConnection::Transport transportOf(runtime::Socket& socket, asio::ss
         std::move(socket), tls, std::move(handlers),
         runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max()});
   };
+  const auto refuse = [&socket, tls](std::string_view error) {
+    std::error_code ignored;
+    if (tls == nullptr) socket.write_some(asio::buffer(error), ignored);
+  };
   std::error_code ignored;
   return {endpointText(socket.remote_endpoint(ignored)),
           {endpointText(socket.local_endpoint(ignored)), socket.native_handle()},
-          open};
+          open,
+          refuse};
 }
 
 }  // namespace raft::serve

@@ -10,7 +10,7 @@ namespace raft::serve {
 void ClientConnection::countRequest() {
   const auto since = std::exchange(submittedAt_, std::nullopt);
   if (!since) return;
-  const auto time = std::chrono::ceil<Duration>(Clock::now() - *since);
+  const auto time = std::chrono::ceil<Duration>(shared_.now() - *since);
   ++shared_.requests.count;
   shared_.requests.time += time;
   requestTime_ += time;

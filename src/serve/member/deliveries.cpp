@@ -1,10 +1,7 @@
 #include "serve/member/deliveries.h"
 
-#include <random>
-
 #include "node/words.h"
 #include "serve/limits.h"
-#include "serve/member/log.h"
 
 namespace raft::serve {
 namespace {
@@ -21,27 +18,23 @@ redis::Redelivery::ClusterView clusterViewOf(const Status& status) {
   return view;
 }
 
-void logRedelivery(const redis::Redelivery::Outcome& outcome) {
+void logRedelivery(Host& host, const redis::Redelivery::Outcome& outcome) {
   for (const auto& [member, pops] : outcome.recovered) {
-    writeLog({"connection", "popsRedelivered",
+    host.log({"connection", "popsRedelivered",
               node::words("This member has undone ", pops, " of the blocking pops at member ",
                           member, ", whose replies may not have reached their clients.")});
   }
   if (outcome.lost == 0) return;
-  writeLog({"connection", "putBackFailed",
+  host.log({"connection", "putBackFailed",
             node::words("This member could not undo ", outcome.lost,
                         " of the blocking pops, so their elements are lost: their key has another "
                         "type now.")});
 }
 
-std::uint64_t randomStart() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>()(device);
-}
-
 }  // namespace
 
-Deliveries::Deliveries(runtime::Member& member) : member_(member), redelivery_(randomStart()) {}
+Deliveries::Deliveries(Host& host, runtime::Member& member)
+    : host_(host), member_(member), redelivery_(host.randomSeed()) {}
 
 // A member that has data to pop has its id.
 redis::Receipt Deliveries::open() {
@@ -106,7 +99,7 @@ void Deliveries::propose() {
 
 // After a failure, the next tick tries again.
 void Deliveries::onAnswer(const Result<std::string>& answer) {
-  logRedelivery(redelivery_.onAnswer(answer.value_or("")));
+  logRedelivery(host_, redelivery_.onAnswer(answer.value_or("")));
   if (answer) propose();
 }
 

@@ -10,13 +10,14 @@
 #include "redis/waiting/redelivery.h"
 #include "runtime/member.h"
 #include "runtime/stream.h"
+#include "serve/member/host.h"
 
 namespace raft::serve {
 
 class Deliveries {
  public:
   // No callback of the member may run after the destructor.
-  explicit Deliveries(runtime::Member& member);
+  Deliveries(Host& host, runtime::Member& member);
   Deliveries(const Deliveries&) = delete;
 
   // Returns the receipt for a pop. If that may have parked anything, call track() or abandon().
@@ -44,6 +45,7 @@ class Deliveries {
   void propose();
   void onAnswer(const Result<std::string>& answer);
 
+  Host& host_;
   runtime::Member& member_;
   redis::Redelivery redelivery_;
   bool knowsMember_ = false;

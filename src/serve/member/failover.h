@@ -14,7 +14,8 @@ class Failover {
  public:
   // Fills in ServerContext::sentinel and Shared::isOutOfService. The arguments must outlive this
   // object.
-  Failover(const ServerSettings& settings, ClientConnection::Shared& shared, ClientPool& clients);
+  Failover(Host& host, const ServerSettings& settings, ClientConnection::Shared& shared,
+           ClientPool& clients);
   Failover(const Failover&) = delete;
 
   // Call it every tickInterval. A pause of the member's loop does not count as time.
@@ -33,6 +34,7 @@ class Failover {
   void announceNewMaster(const redis::SentinelView::Instance& master);
   void dismissClients();
 
+  Host& host_;
   const ServerSettings& settings_;
   ClientConnection::Shared& shared_;
   ClientPool& clients_;

@@ -26,14 +26,9 @@ struct LongReads::Job {
   }
 };
 
-LongReads::LongReads(runtime::Member& member, std::function<redis::Millis()> clusterTime,
-                     Random& random, Post post)
-    : member_(member),
-      clusterTime_(std::move(clusterTime)),
-      random_(random),
-      thread_([this, post = std::move(post)] { post([this] { thread_.finish(); }); }) {
-  thread_.start(nullptr, {"raft read"});
-}
+LongReads::LongReads(Host& host, runtime::Member& member,
+                     std::function<redis::Millis()> clusterTime, Random& random)
+    : host_(host), member_(member), clusterTime_(std::move(clusterTime)), random_(random) {}
 
 void LongReads::add(Read read) {
   reads_.push_back(std::move(read));
@@ -60,7 +55,7 @@ void LongReads::begin() {
     const auto work = [job, request = std::string_view(reads_.front().request)] {
       job->run(request);
     };
-    thread_.run(0, work, [this, job] { finish(std::move(job->answer)); });
+    host_.run(work, [this, job] { finish(std::move(job->answer)); });
   };
   member_.read(copy, copied, {});
 }

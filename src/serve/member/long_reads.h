@@ -8,7 +8,7 @@
 
 #include "redis/store.h"
 #include "runtime/member.h"
-#include "runtime/workers.h"
+#include "serve/member/host.h"
 
 namespace raft::serve {
 
@@ -23,12 +23,10 @@ class LongReads {
     // The callback gets the request back.
     std::function<void(Result<Answer> answer, std::string request)> done;
   };
-  // Any thread may call it, to have the loop run a function.
-  using Post = std::function<void(std::function<void()>)>;
 
-  // The destructor waits for the running read. No read gets an answer afterwards.
-  LongReads(runtime::Member& member, std::function<redis::Millis()> clusterTime, Random& random,
-            Post post);
+  // The host's thread uses the first read's request, so it must stop before the destructor.
+  LongReads(Host& host, runtime::Member& member, std::function<redis::Millis()> clusterTime,
+            Random& random);
 
   void add(Read read);
 
@@ -38,13 +36,13 @@ class LongReads {
   void begin();
   void finish(Result<Answer> answer);
 
+  Host& host_;
   runtime::Member& member_;
   std::function<redis::Millis()> clusterTime_;
   Random& random_;
   std::deque<Read> reads_ = {};  // at most one for each client
   bool isRunning_ = false;       // the first of them
   bool isBeginning_ = false;
-  runtime::Workers thread_;  // last, since it uses the first read's request
 };
 
 }  // namespace raft::serve

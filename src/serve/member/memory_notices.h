@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "redis/keyspace/dataset.h"
+#include "serve/member/host.h"
 #include "serve/member/settings.h"
 
 namespace raft::serve {
@@ -11,7 +12,7 @@ namespace raft::serve {
 class MemoryNotices {
  public:
   // The settings must outlive it.
-  explicit MemoryNotices(const ServerSettings& settings) : settings_(settings) {}
+  MemoryNotices(Host& host, const ServerSettings& settings) : host_(host), settings_(settings) {}
 
   // Logs what has changed since the last call. `version` is the one in force.
   void update(const redis::Dataset& data, MachineVersion version);
@@ -19,6 +20,7 @@ class MemoryNotices {
  private:
   void logOverride() const;
 
+  Host& host_;
   const ServerSettings& settings_;
   std::optional<std::uint64_t> override_ = {};
   bool isNearlyFull_ = false;

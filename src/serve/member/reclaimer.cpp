@@ -23,21 +23,19 @@ void mergeFreeChunks() {
 
 }  // namespace
 
-Reclaimer::Reclaimer(asio::io_context& loop, runtime::Member& member, runtime::LoopService& service,
-                     std::function<const redis::Store*()> peek, std::uint64_t snapshotAfterBytes)
-    : member_(member),
-      service_(service),
+Reclaimer::Reclaimer(Host& host, runtime::Member& member, std::function<const redis::Store*()> peek,
+                     std::uint64_t snapshotAfterBytes)
+    : host_(host),
+      member_(member),
       peek_(std::move(peek)),
       snapshotAfterBytes_(snapshotAfterBytes),
-      timer_(loop) {
+      timer_(host.newTimer()) {
   schedule(tickInterval);
 }
 
 void Reclaimer::schedule(Duration delay) {
-  timer_.expires_after(delay);
-  timer_.async_wait([this](std::error_code error) {
-    if (!error) schedule(freeSlice() ? garbageSlicePause : tickInterval);
-  });
+  timer_->set(host_.now() + delay,
+              [this] { schedule(freeSlice() ? garbageSlicePause : tickInterval); });
 }
 
 // Returns whether more garbage may be left.
@@ -58,7 +56,7 @@ void Reclaimer::releaseIfShrunk(std::uint64_t bytes) {
   if (quarter > std::max(bytes, snapshotAfterBytes_)) {
     member_.snapshot([](const Result<Index>&) {}, {});
   }
-  service_.hasFreedMemory = true;
+  host_.releaseMemory();
   peakBytes_ = bytes;
 }
 

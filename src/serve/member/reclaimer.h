@@ -2,12 +2,10 @@
 #pragma once
 #include <cstdint>
 #include <functional>
-
-#include <asio/io_context.hpp>
-#include <asio/steady_timer.hpp>
+#include <memory>
 
 #include "redis/store.h"
-#include "runtime/loop_service.h"
+#include "serve/member/host.h"
 
 namespace raft::serve {
 
@@ -15,19 +13,19 @@ namespace raft::serve {
 class Reclaimer {
  public:
   // `peek` returns null while another thread uses the store.
-  Reclaimer(asio::io_context& loop, runtime::Member& member, runtime::LoopService& service,
-            std::function<const redis::Store*()> peek, std::uint64_t snapshotAfterBytes);
+  Reclaimer(Host& host, runtime::Member& member, std::function<const redis::Store*()> peek,
+            std::uint64_t snapshotAfterBytes);
 
  private:
   void schedule(Duration delay);
   bool freeSlice();
   void releaseIfShrunk(std::uint64_t bytes);
 
+  Host& host_;
   runtime::Member& member_;
-  runtime::LoopService& service_;
   const std::function<const redis::Store*()> peek_;
   const std::uint64_t snapshotAfterBytes_;
-  asio::steady_timer timer_;
+  const std::unique_ptr<Host::Timer> timer_;
   std::uint64_t peakBytes_ = 0;  // the data's largest size since the last release
 };
 

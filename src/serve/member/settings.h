@@ -8,6 +8,7 @@
 #include "redis/limits.h"
 #include "runtime/options.h"
 #include "serve/advertised.h"
+#include "serve/limits.h"
 
 namespace raft::serve {
 
@@ -17,6 +18,13 @@ struct PasswordFile {
 
   // Empty if there is no such line.
   std::string line(std::size_t index) const { return index < lines.size() ? lines[index] : ""; }
+};
+
+// Limits that no flag sets. The simulator makes them small.
+struct Budgets {
+  std::uint64_t minTotalBufferBytes = serve::minTotalBufferBytes;
+  std::uint64_t freeBufferBytes = serve::freeBufferBytes;
+  std::uint64_t maxOpenWriteBytes = serve::maxOpenWriteBytes;
 };
 
 struct ServerSettings {
@@ -41,6 +49,7 @@ struct ServerSettings {
   std::string sentinelListen = {};          // a port that is only a Sentinel; empty: none
   bool sentinelNoPassword = false;          // for discovery and events at that port
   std::vector<std::string> httpHosts = {};  // further names under which the page answers
+  Budgets budgets = {};
 
   std::chrono::seconds idleSeconds() const {
     return std::chrono::ceil<std::chrono::seconds>(idleTimeout);

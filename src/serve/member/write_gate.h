@@ -9,6 +9,7 @@
 #include "redis/request.h"
 #include "runtime/member.h"
 #include "serve/limits.h"
+#include "serve/member/settings.h"
 
 namespace raft::serve {
 
@@ -25,8 +26,8 @@ class WriteGate {
 
   // `whyNoRoom` is that of redis::ServerContext. No callback of the member may run after the
   // destructor.
-  WriteGate(runtime::Member& member, const std::string& whyNoRoom)
-      : member_(member), whyNoRoom_(whyNoRoom) {}
+  WriteGate(runtime::Member& member, const std::string& whyNoRoom, const Budgets& budgets = {})
+      : member_(member), whyNoRoom_(whyNoRoom), budgetBytes_(budgets.maxOpenWriteBytes) {}
   WriteGate(const WriteGate&) = delete;
 
   // Writes are proposed in this order. `done` may run within the call.
@@ -35,6 +36,8 @@ class WriteGate {
   std::uint64_t roomFor(redis::WritePriority priority) const;
   // Call it every tickInterval.
   void tick();
+  // Of the writes that the member has now.
+  std::uint64_t openBytes() const { return openBytes_; }
 
   // Measures this member's disk at once.
   std::function<std::uint64_t()> freeDiskBytes = [] { return UINT64_MAX; };
@@ -56,6 +59,7 @@ class WriteGate {
 
   runtime::Member& member_;
   const std::string& whyNoRoom_;
+  const std::uint64_t budgetBytes_;
   std::deque<Waiting> waiting_ = {};  // at most one for each client
   std::uint64_t openBytes_ = 0;
   std::uint64_t maxOpenBytes_ = maxWriteBytesOnFullDisks;  // until it knows the disk
