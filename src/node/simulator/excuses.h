@@ -12,7 +12,7 @@ class Excuses {
  public:
   Excuses(Timeline& timeline, const Checks& checks) : timeline_(timeline), checks_(checks) {}
 
-  // Takes the member's `hasCauseToStop` and `onStep`, and extends its `onReport`.
+  // Takes the member's `hasCauseToStop` and `onStep`, and extends its `onEvent`.
   void watch(SimulatedMember& member);
   // The operator has asked to remove that member.
   void onRemoval(ServerId id) { removals_.insert(id); }

@@ -121,7 +121,7 @@ void Faults::manage(SimulatedMember& member) {
   member.folder.setSectorBytes(timeline_.oneOf(sectors));
   member.hasLongTurns = timeline_.oneIn(6);
   drawProgram(member);
-  member.onReport = [this, &member](const Event& event) {
+  member.onEvent = [this, &member](const Event& event) {
     if (std::holds_alternative<event::SnapshotFetchStarted>(event)) onFetchStarted(member);
   };
   excuses_.watch(member);

@@ -100,12 +100,23 @@ class SimulatedMember final : private Host, private Endpoint {
   bool mayDiffer = false;  // whether its state may diverge
   bool mayRot = false;     // whether it may stop for a corrupt state
   std::function<bool(const Status&)> hasCauseToStop = [this](const Status&) { return mayStop; };
-  std::function<void(const Event&)> onReport = [](const Event&) {};
   std::function<void()> onDown = [] {};
   std::function<void(const Effects&, const Server&)> onStep = [](const Effects&, const Server&) {};
   // These see the bytes of its connections. They may change them; `onSend` gets whole frames.
   std::function<void(std::string&)> onSend = [](std::string&) {};
   std::function<void(LinkId, std::string&)> onReceive = [](LinkId, std::string&) {};
+
+  // For a service on the member's loop, such as the Redis server.
+  std::function<std::unique_ptr<machine::Machine>()> makeMachine = {};  // in place of a Store
+  std::function<void()> beforeTurn = [] {};
+  std::function<void()> afterTurn = [] {};
+  std::function<void(const Event&)> onEvent = [](const Event&) {};
+  // Null while the member is down or starts.
+  Node* runningNode() const { return isUp() ? process_->node.get() : nullptr; }
+  // Schedules an event for the current process. A pause delays it, and a crash drops it.
+  void post(Time time, std::function<void()> event);
+  // Schedules a turn. Requires that it is up.
+  void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
 
  private:
   struct Job {
@@ -174,12 +185,9 @@ class SimulatedMember final : private Host, private Endpoint {
   void loseCommits();
   // With `hasLongTurns`, time may pass.
   void linger();
-  // Schedules an event for the current process. A pause delays it, and a crash drops it.
-  void post(Time time, std::function<void()> event);
   void postWork(Worker worker);
   void work(Worker worker);
   Duration diskTime() const;
-  void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
   void turnAt(Time time);
   void turn();
   void exitAfterStop();

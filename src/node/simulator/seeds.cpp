@@ -1,0 +1,92 @@
+#include "node/simulator/seeds.h"
+
+#include <cerrno>
+#include <charconv>
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+#include <tuple>
+
+#include <gtest/gtest.h>
+
+#include "node/words.h"
+#include "raft/effort_test_support.h"
+
+namespace raft::node::simulator {
+namespace {
+
+std::optional<std::uint64_t> seedIn(std::string_view text) {
+  std::uint64_t seed = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), seed);
+  if (error != std::errc() || end != text.end()) return std::nullopt;
+  return seed;
+}
+
+// Handles the signals that assertions raise. The sanitizers handle the others.
+void onFatalSignals(void (*handler)(int)) {
+  for (const int signal : {SIGABRT, SIGILL, SIGTRAP}) std::ignore = std::signal(signal, handler);
+}
+
+// Each failure prints the command that repeats it, also an exception or an assertion.
+Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
+  static std::string howToRepeat;
+  howToRepeat = words("Repeat it with: RAFTLAB_SEED=", seed, " ", program_invocation_name,
+                      " --gtest_filter=Seeded.",
+                      testing::UnitTest::GetInstance()->current_test_info()->name(), "\n");
+  onFatalSignals([](int signal) {
+    std::cerr << howToRepeat;
+    onFatalSignals(SIG_DFL);
+    std::ignore = std::raise(signal);
+  });
+  Outcome outcome{"the run throws an exception", {}, 0, {}};
+  EXPECT_NO_THROW(outcome = run(seed));
+  onFatalSignals(SIG_DFL);
+  if (tellsStory || !outcome.failure.empty()) std::cout << outcome.story;
+  EXPECT_EQ(outcome.failure, "") << howToRepeat;
+  return outcome;
+}
+
+void runSeeds(Runner run, Seeds seeds, int maxFailures) {
+  const auto [first, last] = seeds;
+  Counters all;
+  std::uint64_t fingerprint = 0;
+  int failures = 0;
+  std::uint64_t seed = first;
+  for (;; ++seed) {
+    const Outcome outcome = expectSuccess(run, seed, first == last);
+    for (const auto& [name, count] : outcome.counters) all[name] += count;
+    fingerprint = hashWith(fingerprint, outcome.fingerprint);
+    if (!outcome.failure.empty()) ++failures;
+    if (seed == last || failures == maxFailures) break;
+  }
+  for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
+  std::cout << words(seed - first + 1, " runs, ", failures, " failed, fingerprint ", fingerprint,
+                     "\n");
+  if (seed != last) std::cout << words("Seeds ", seed + 1, "..", last, " have not run.\n");
+}
+
+}  // namespace
+
+std::optional<Seeds> seedsIn(std::string_view text) {
+  const std::size_t dots = text.find("..");
+  if (dots == std::string_view::npos) return std::nullopt;
+  const std::optional<std::uint64_t> first = seedIn(text.substr(0, dots));
+  const std::optional<std::uint64_t> last = seedIn(text.substr(dots + 2));
+  if (!first || !last || *first > *last) return std::nullopt;
+  return Seeds(*first, *last);
+}
+
+void runChosenSeeds(Runner run, std::uint64_t usual) {
+  const char* one = std::getenv("RAFTLAB_SEED");     // NOLINT(concurrency-mt-unsafe)
+  const char* range = std::getenv("RAFTLAB_SEEDS");  // NOLINT(concurrency-mt-unsafe)
+  if (one != nullptr) {
+    if (const auto seed = seedIn(one)) return runSeeds(run, {*seed, *seed}, 1);
+    FAIL() << "RAFTLAB_SEED is '" << one << "': expected a number such as 17";
+  }
+  if (range == nullptr) return runSeeds(run, {1, scaled(usual)}, 1);
+  if (const auto seeds = seedsIn(range)) return runSeeds(run, *seeds, 5);
+  FAIL() << "RAFTLAB_SEEDS is '" << range << "': expected a rising range such as 1..500";
+}
+
+}  // namespace raft::node::simulator
