@@ -53,7 +53,7 @@ file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/serve"
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
 raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
-              PACKAGES fmt nlohmann_json)
+              TEST_LINKS redis wal machine check trace PACKAGES fmt nlohmann_json)
 
 add_executable(raftlab-server src/server_cli/main.cpp)
 target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
@@ -62,6 +62,9 @@ raftlab_warnings(raftlab-server)
 # These take long to compile, and their tests mostly wait.
 raftlab_cold(raftlab_serve "" -O0)
 raftlab_cold(raftlab-server -O1 -O0)
+if(TARGET raftlab_torment_test_support_code)
+  raftlab_cold(raftlab_torment_test_support_code -O1 -O0) # the server's simulator
+endif()
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(

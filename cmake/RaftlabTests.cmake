@@ -13,7 +13,7 @@ set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_h
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 
 # The tests of these floors use no support of those below, such as the node's simulator.
-set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve torment)
+set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve)
 
 # A test that computes takes so many of ctest's slots, and one that waits takes one
 # (tools/checks.sh).
@@ -136,6 +136,11 @@ endfunction()
 # A source *_hunt_test.cpp also gets the hunter.
 function(raftlab_floor_tests name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "" "" "LINKS;SUPPORT;TESTS")
+  # The server's simulator starts no thread, and takes long to compile.
+  if(RAFTLAB_THREADED_TESTS AND name STREQUAL torment)
+    list(FILTER floor_SUPPORT EXCLUDE REGEX "/simulator/")
+    list(APPEND RAFTLAB_WITHOUT_SUPPORT torment)
+  endif()
   # The support of a floor stands on that of the floors below: tests of sim/ may use that of raft/.
   set(support raftlab_${name}_test_support)
   add_library(${support} INTERFACE)

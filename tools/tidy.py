@@ -56,7 +56,7 @@ def floor_of(path):
 
 
 def is_test(path):
-    return re.search(r"_(test|test_support|fuzz)\.(cpp|h)$|^src/node/simulator/", path) is not None
+    return re.search(r"_(test|test_support|fuzz)\.(cpp|h)$|/simulator/", path) is not None
 
 
 def check_includes(path, text, _code):

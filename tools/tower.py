@@ -37,6 +37,7 @@ BELOW: dict[str, tuple[str, ...]] = {
 BELOW_TESTS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("node", "runtime"), ("check", "linear", "trace", "text")),
     "redis": ("hunt", *BELOW["hunt"], "text"),
+    "torment": ("redis", "machine"),
 }
 # The rooms of a floor, each with those that it may use. Beside them stands what uses libraries.
 ROOMS: dict[str, tuple[str, ...]] = {

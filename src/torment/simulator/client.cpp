@@ -1,0 +1,192 @@
+#include "torment/simulator/client.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/words.h"
+#include "redis/protocol/reply.h"
+#include "redis/protocol/words.h"
+#include "torment/simulator/world.h"
+
+namespace raft::torment::simulator {
+namespace {
+
+// Returns false if bytes are missing. What is no RESP becomes an error that nobody expects.
+bool parseReply(std::string_view& input, RespReply& reply) {
+  using Kind = RespReply::Kind;
+  const std::size_t end = input.find("\r\n");
+  if (end == std::string_view::npos) return false;
+  const std::string line(input.substr(0, end));
+  input.remove_prefix(end + 2);
+  const std::size_t type = std::string_view("+-:$*").find(line[0]);
+  reply = type == std::string_view::npos ? RespReply{Kind::Error, "NOTRESP " + line}
+                                         : RespReply{static_cast<Kind>(type + 1), line.substr(1)};
+  if (reply.kind < Kind::Bulk) return true;
+  const std::int64_t size = redis::parseInteger(std::exchange(reply.text, {})).value_or(0);
+  if (size < 0) reply.kind = Kind::Null;
+  if (reply.kind == Kind::Bulk) {
+    if (std::ssize(input) < size + 2) return false;
+    reply.text = input.substr(0, size);
+    input.remove_prefix(size + 2);
+    return true;
+  }
+  while (std::ssize(reply.elements) < size) {
+    if (!parseReply(input, reply.elements.emplace_back())) return false;
+  }
+  return true;
+}
+
+std::string textOf(const RespReply& reply) {
+  std::string text = reply.kind == RespReply::Kind::Null ? "(nil)" : reply.text.substr(0, 200);
+  for (const RespReply& each : reply.elements) text += "[" + textOf(each) + "]";
+  return text;
+}
+
+// After these, no later command runs. Like a stock client, this one knows them by their words.
+bool endsConnection(const RespReply& reply) {
+  return reply.isError() && (reply.text.starts_with("ERR max number of clients") ||
+                             reply.text.starts_with("ERR this client has too many unread replies"));
+}
+
+}  // namespace
+
+void Client::call(const Commands& commands, Then then) {
+  if (!isConnected()) connect();
+  ++calls_;
+  then_ = std::move(then);
+  command_ = commands.back().front();
+  commandCount_ = commands.size();
+  answer_ = {.call = {.server = server_, .begin = world_.now()}, .socket = socket_};
+  if (!socket_) return finish(linear::Outcome::NotDone);
+  queuedBefore_ = socket_->queuedBytes();
+  std::string bytes;
+  redis::Reply writer(bytes, redis::Protocol::Resp2);
+  for (const Words& command : commands) {
+    writer.array(command.size());
+    for (const std::string& word : command) writer.bulk(word);
+  }
+  socket_->write(bytes);
+  if (!departures.empty() && world_.timeline.oneIn(4)) planDeparture();
+}
+
+void Client::connect() {
+  disconnect();
+  server_ = onlyServer.value_or(world_.timeline.random.below(world_.servers.size()));
+  Process* process = world_.servers[server_].process.get();
+  if (process == nullptr) return;
+  socket_ = std::make_shared<Socket>(world_.timeline, world_.path);
+  socket_->onBytes = [this](std::string_view bytes) { receive(bytes); };
+  socket_->onEnd = [this] {
+    answer_.isUnanswered = socket_->queuedBytes() == queuedBefore_;
+    leave(Departure::Close);
+  };
+  process->connect(socket_);
+}
+
+void Client::disconnect() {
+  if (socket_) std::exchange(socket_, nullptr)->close();
+  input_.clear();
+  isLeaving_ = false;
+}
+
+void Client::planDeparture() {
+  Timeline& timeline = world_.timeline;
+  const Duration longest = 1ms * (1 << timeline.random.below(7));
+  timeline.after(timeline.upTo(longest), [this, call = calls_] {
+    if (call == calls_ && isCalling()) leave(world_.timeline.oneOf(departures));
+  });
+}
+
+void Client::leave(Departure departure) {
+  if (!socket_) return;
+  isLeaving_ = true;
+  if (departure == Departure::HalfClose) return socket_->halfClose();
+  if (departure == Departure::Vanish) {
+    ++world_.timeline.counters["clients vanished"];
+    socket_->vanish();
+  }
+  disconnect();
+  if (isCalling()) finish(linear::Outcome::Unknown);
+}
+
+void Client::stopReadingFor(Duration time) {
+  if (socket_) socket_->stopReadingFor(time);
+}
+
+void Client::receive(std::string_view bytes) {
+  input_ += bytes;
+  while (true) {
+    std::string_view rest = input_;
+    RespReply reply;
+    if (!parseReply(rest, reply)) return;
+    input_.erase(0, input_.size() - rest.size());
+    take(reply);
+  }
+}
+
+void Client::take(const RespReply& reply) {
+  if (!isCalling()) {
+    if (expect(onPush != nullptr, reply)) onPush(reply);
+    return;
+  }
+  const linear::Outcome outcome = outcomeOf(reply);
+  answer_.replies.push_back(reply);
+  answer_.reply = reply;
+  if (endsConnection(reply)) {
+    ++world_.timeline.counters["clients refused"];
+    disconnect();
+  }
+  if (!socket_ || answer_.replies.size() == commandCount_) finish(outcome);
+}
+
+linear::Outcome Client::outcomeOf(const RespReply& reply) const {
+  if (!reply.isError()) return linear::Outcome::Ok;
+  const std::string code = reply.errorCode();
+  const bool isAborted =
+      code == "EXECABORT" && std::ranges::any_of(answer_.replies, &RespReply::isError);
+  if (code == "CLUSTERDOWN" || isAborted || endsConnection(reply)) return linear::Outcome::NotDone;
+  expect(code == "UNKNOWN" || acceptsAnyError, reply);
+  return linear::Outcome::Unknown;
+}
+
+void Client::finish(linear::Outcome outcome) {
+  Answer answer = std::exchange(answer_, {});
+  answer.call.end = world_.now();
+  answer.call.outcome = outcome;
+  const char* failure = outcome == linear::Outcome::Unknown ? "calls unknown" : "calls not done";
+  ++world_.timeline.counters[answer.call.isDone() ? "calls done" : failure];
+  std::exchange(then_, nullptr)(answer);
+  scheduleStep();
+}
+
+void Client::repeat(Duration maxPause, std::function<void()> step) {
+  maxPause_ = maxPause;
+  step_ = std::move(step);
+  scheduleStep();
+}
+
+void Client::scheduleStep() {
+  if (!step_ || isCalling() || std::exchange(isStepDue_, true)) return;
+  const Duration longest = world_.timeline.oneIn(4) ? 1ms : maxPause_;
+  world_.timeline.after(1us + world_.timeline.upTo(longest), [this] {
+    isStepDue_ = false;
+    if (world_.isOver()) return;
+    step_();
+    scheduleStep();
+  });
+}
+
+bool Client::expect(bool fits, const RespReply& reply) const {
+  if (fits) return true;
+  world_.timeline.fail(node::words(name, " at m", server_ + 1, " gets a reply to ", command_,
+                                   " that does not fit: ", textOf(reply)));
+  return false;
+}
+
+std::string Client::whyBusy() const {
+  if (!isCalling()) return {};
+  return node::words(name, " at m", server_ + 1, " has no reply to its ", command_, " of ",
+                     answer_.call.begin / 1ms, " ms");
+}
+
+}  // namespace raft::torment::simulator

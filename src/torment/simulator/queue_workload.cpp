@@ -1,0 +1,152 @@
+// No job is lost, duplicated or out of order, beyond what docs/server/queues.md allows.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "node/words.h"
+#include "torment/messaging/queue_judge.h"
+#include "torment/simulator/workload.h"
+
+namespace raft::torment::simulator {
+namespace {
+
+class Queue final : public Workload {
+ public:
+  explicit Queue(World& world) : world_(world) {
+    history_.isReliable = world.timeline.oneIn(4);
+    redelivers_ = !history_.isReliable && world.timeline.oneIn(2);
+    if (redelivers_) world.insist({{"CONFIG", "SET", "redelivery", "yes"}});
+  }
+
+  // In some runs jobs wait, and in others consumers do.
+  void start() override {
+    const Duration consumerPause = world_.timeline.oneIn(2) ? 50ms : 300ms;
+    const std::vector<Departure> departures = drawDepartures(world_);
+    for (int i = 0; i < 2; ++i) {
+      Client& client = world_.newClient();
+      client.repeat(150ms, [this, &client] { produce(client); });
+    }
+    for (int i = 0; i < 4; ++i) {
+      Client& client = world_.newClient();
+      client.departures = departures;
+      client.repeat(consumerPause, [this, &client] { consume(client); });
+    }
+  }
+
+  void judge() override {
+    const Answer rest = world_.insist(
+        {{"MULTI"}, {"LRANGE", "queue", "0", "-1"}, {"LRANGE", "moved", "0", "-1"}, {"EXEC"}});
+    if (world_.hasFailed()) return;
+    history_.finalRead = rest.call;
+    for (const RespReply& job : rest.reply.elements.at(0).elements)
+      history_.waiting.push_back(job.text);
+    for (const RespReply& job : rest.reply.elements.at(1).elements)
+      history_.moved.push_back(job.text);
+    if (redelivers_) markRedeliveries();
+    const QueueVerdict verdict = judgeQueue(history_);
+    world_.timeline.counters[history_.isReliable ? "jobs moved" : "jobs popped"] +=
+        verdict.delivered;
+    world_.timeline.counters["jobs lost with their reply"] += verdict.lostWithReplies;
+    if (!verdict.mistake) return;
+    world_.timeline.note(
+        node::words("the calls", redelivers_ ? ", with redelivery" : "", ":\n", linesOf(history_)));
+    world_.timeline.fail(*verdict.mistake);
+  }
+
+ private:
+  void produce(Client& client) {
+    const std::string job = world_.newValue();
+    client.call({{"RPUSH", "queue", job}}, [this, job](const Answer& answer) {
+      history_.pushes.push_back({answer.call, job});
+    });
+  }
+
+  void consume(Client& client) {
+    const auto millis = static_cast<int>(100 + world_.timeline.random.below(900));
+    Words command = {"BLPOP", "queue"};
+    if (history_.isReliable) command = {"BLMOVE", "queue", "moved", "LEFT", "LEFT"};
+    command.push_back(node::words("0.", millis));
+    client.call({command}, [this, &client, millis](const Answer& answer) {
+      history_.pops.push_back({.call = answer.call, .timeout = millis * 1ms});
+      onPop(client, history_.pops.size() - 1, answer);
+    });
+  }
+
+  void onPop(Client& client, std::size_t index, const Answer& answer) {
+    Pop& pop = history_.pops[index];
+    const RespReply& reply = answer.reply;
+    if (answer.isUnanswered) whenSettled(answer, [this, index] { markReturned(index); });
+    if (!pop.call.isDone()) return;
+    if (reply.kind == RespReply::Kind::Null) {
+      ++world_.timeline.counters["pops timed out"];
+      client.expect(pop.call.end - pop.call.begin >= pop.timeout, reply);
+    } else if (history_.isReliable) {
+      pop.job = reply.text;
+      remove(client, index, reply.text);
+    } else if (client.expect(reply.elements.size() == 2, reply)) {
+      pop.job = reply.elements[1].text;
+      if (answer.socket->isClosed()) return;  // the member cannot know that the reply has arrived
+      whenSettled(answer, [this, index] { markReleased(index); });
+    }
+  }
+
+  void remove(Client& client, std::size_t index, const std::string& job) {
+    client.call({{"LREM", "moved", "0", job}}, [this, index](const Answer& answer) {
+      Call& removal = history_.pops[index].removal = answer.call;
+      if (removal.isDone() && answer.reply.text != "1") removal.outcome = linear::Outcome::Mismatch;
+    });
+  }
+
+  // A failed proposal just before the pop delays what the member puts back.
+  void whenSettled(const Answer& answer, std::function<void()> then) {
+    Process* process = world_.servers[answer.call.server].process.get();
+    if (process == nullptr || !process->owns(answer.socket)) return;
+    process->whenSettled(answer.call.begin - redis::waiterRetryMillis * 1ms, std::move(then));
+  }
+
+  // Whatever this pop has taken must be back by now.
+  void markReturned(std::size_t index) {
+    ++world_.timeline.counters["pops that excuse no loss"];
+    Pop& pop = history_.pops[index];
+    pop.job.reset();
+    pop.call.outcome = linear::Outcome::Unknown;
+    pop.call.end = world_.now();
+    pop.isReturned = true;
+  }
+
+  // This pop's job must not come back, unless the leader has had the time to undo the pop.
+  void markReleased(std::size_t index) {
+    const Duration parked = world_.now() - history_.pops[index].call.begin;
+    if (parked < redis::redeliveryDelayMillis * 1ms - serve::tickInterval) released_.insert(index);
+  }
+
+  // With redelivery no pop excuses a loss. One whose release is not proven excuses a duplicate.
+  void markRedeliveries() {
+    std::map<std::string, int> copies;
+    for (const std::string& job : history_.waiting) ++copies[job];
+    for (const Pop& pop : history_.pops) {
+      if (pop.job) ++copies[*pop.job];
+    }
+    for (std::size_t index = 0; index < history_.pops.size(); ++index) {
+      const Pop& pop = history_.pops[index];
+      if (pop.job && copies[*pop.job] > 1 && !released_.contains(index)) {
+        ++world_.timeline.counters["jobs delivered again"];
+        --copies[*pop.job];
+        markReturned(index);
+      } else if (pop.call.outcome == linear::Outcome::Unknown && !pop.isReturned) {
+        markReturned(index);
+      }
+    }
+  }
+
+  World& world_;
+  QueueHistory history_ = {.name = "queue"};
+  bool redelivers_ = false;
+  std::set<std::size_t> released_ = {};  // indexes of pops
+};
+
+}  // namespace
+
+std::unique_ptr<Workload> queueWorkload(World& world) { return std::make_unique<Queue>(world); }
+
+}  // namespace raft::torment::simulator

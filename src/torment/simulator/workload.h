@@ -1,0 +1,41 @@
+// What clients do in a run, and how it is judged. A new workload is a file with one function, which
+// is declared here and listed in run.cpp.
+#pragma once
+#include <memory>
+#include <vector>
+
+#include "torment/simulator/world.h"
+
+namespace raft::torment::simulator {
+
+// A workload has keys and clients of its own. Its constructor runs on a healthy cluster, and may
+// call World::insist(). It reports a mistake by Timeline::fail().
+class Workload {
+ public:
+  virtual ~Workload() = default;
+  // Starts its clients, by Client::repeat(). The faults begin at the same time.
+  virtual void start() = 0;
+  // Runs after the faults, when all calls have ended. Only subscribers are still connected.
+  virtual void finish() {}
+  // Runs when all clients have left, and the members hold nothing for them. It may call insist().
+  virtual void judge() = 0;
+};
+
+// A register, a counter, and keys that transactions and scripts change together.
+std::unique_ptr<Workload> objectWorkload(World& world);
+// Producers, and consumers in blocking pops or moves, with or without redelivery.
+std::unique_ptr<Workload> queueWorkload(World& world);
+// Publishers and subscribers.
+std::unique_ptr<Workload> messageWorkload(World& world);
+// Pipelines of large values from clients that are slow to read. They fill the budgets.
+std::unique_ptr<Workload> bulkWorkload(World& world);
+
+// For Client::departures. A client that leaves excuses something, so some draws have none. Others
+// have only half-closes, which lose no reply.
+inline std::vector<Departure> drawDepartures(World& world) {
+  if (world.timeline.oneIn(4)) return {};
+  if (world.timeline.oneIn(3)) return {Departure::HalfClose};
+  return world.someOf<Departure>({Departure::HalfClose, Departure::Close, Departure::Vanish});
+}
+
+}  // namespace raft::torment::simulator
