@@ -37,7 +37,7 @@ void Excuses::watch(SimulatedMember& member) {
            explains(member, Error{.message = last.problem, .code = last.problemCode});
   };
   member.onStep = [this, &member](const Effects&, const Server&) { noteFlaw(member); };
-  member.onEvent = [this, &member, before = member.onReport](const Event& event) {
+  member.onEvent = [this, &member, before = member.onEvent](const Event& event) {
     before(event);
     noteFlaw(member);
     const auto* diverged = std::get_if<event::StateDiverged>(&event);

@@ -185,7 +185,8 @@ TEST_F(Clients, QuitEndsOnlyTheMembersSide) {
 
 TEST_F(Clients, AJobIsSettledOnlyWhenTheStoreKnowsItsFate) {
   const auto stream = std::make_shared<FakeStream>();
-  Deliveries deliveries(member);
+  IdleHost host;
+  Deliveries deliveries(host, member);
   deliveries.track(deliveries.open(), 1, stream, 3);
   EXPECT_TRUE(stream->isWatched);
   EXPECT_FALSE(deliveries.settleAll());

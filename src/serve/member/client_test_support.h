@@ -9,6 +9,7 @@
 #include "redis/session_test_support.h"
 #include "serve/member/buffer_budget.h"
 #include "serve/member/client.h"
+#include "serve/member/host.h"
 #include "serve/member/write_gate.h"
 
 namespace raft::serve {
@@ -79,6 +80,20 @@ struct FakeMember final : runtime::Member {
   Status status() const override { return shown; }
   void stop() override {}
   bool ownsThisThread() const override { return true; }
+};
+
+// For a part that only logs and draws seeds.
+struct IdleHost final : Host {
+  Instant now() const override { return {}; }
+  redis::Millis wallClock() const override { return 0; }
+  void post(std::function<void()>) override { ADD_FAILURE(); }
+  std::unique_ptr<Timer> newTimer() override { return nullptr; }
+  void run(std::function<void()>, std::function<void()>) override { ADD_FAILURE(); }
+  Result<std::unique_ptr<Port>> listen(PortKind, Accept) override { return notDone("No port."); }
+  void log(const LogEntry&) override {}
+  std::uint64_t randomSeed() override { return 1; }
+  std::uint64_t freeDiskBytes() const override { return UINT64_MAX; }
+  void releaseMemory() override {}
 };
 
 struct Clients : testing::Test {
