@@ -31,7 +31,7 @@ class Gate(Night):
         for command in commands:
             if command in passed:
                 self.outcomes[command] = Outcome.PASSED
-            elif self.run(command, limit=nightly_jobs.limit_of(command)):
+            elif self.run(command, limit=nightly_jobs.LONG_LIMIT):
                 if not is_unchanged():
                     print("gate: the sources have changed meanwhile; commit, and run it again")
                     return 1

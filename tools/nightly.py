@@ -96,6 +96,7 @@ class Night:
         self.seconds = seconds
         self.deadline = time.monotonic() + seconds
         self.is_interrupted = False
+        self.hogs: list[str] = []  # the jobs that took most of their rotation without ending
         self.logs = (logs / f"{number}.log" for number in itertools.count(1))
         self.outcomes: dict[str, Outcome] = {}
 
@@ -157,9 +158,7 @@ class Night:
 
     def take_turn(self, command: str) -> None:
         limit = nightly_jobs.limit_of(command)
-        if limit == nightly_jobs.USUAL_LIMIT:
-            self.run(command, limit=min(limit, self.seconds / 2))
-        elif limit < self.seconds_left():
+        if limit == nightly_jobs.USUAL_LIMIT or limit < self.seconds_left():
             self.run(command, limit=limit)
         else:  # a long job could take the rest of the night, and tell nothing
             self.outcomes[command] = Outcome.NOT_REACHED
@@ -174,6 +173,8 @@ class Night:
             # The next night begins with the jobs that failed or did not finish. But one that takes
             # most of a night must not block the others.
             is_long = half > 0 and time.monotonic() - began > half
+            if is_long and self.outcomes[command] == Outcome.UNFINISHED:
+                self.hogs.append(command)
             if self.outcomes[command] in (Outcome.PASSED, Outcome.SKIPPED) or is_long:
                 turns[command] = time.time()
                 record.parent.mkdir(parents=True, exist_ok=True)
@@ -183,6 +184,9 @@ class Night:
         """The mutants get the last tenth of the night, and what the tests leave."""
         self.deadline -= self.seconds / 10
         self.rotate(tests, record)
+        for command in self.hogs:
+            print(f"  it may be endless; run it alone, or give the night more minutes: {command}")
+            self.outcomes[command] = Outcome.FAILED
         self.deadline += self.seconds / 10
         self.rotate(mutants, record)
 

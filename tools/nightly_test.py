@@ -109,7 +109,9 @@ class Nights(unittest.TestCase):
                 night = nightly.Night(seconds, self.folder)
                 night.run = use_up
                 night.share_out(["test"], ["mutant"], self.record)
-        self.assertEqual(given, [(1200, 3240), (1200, 360), (300, 540), (300, 60)])
+        self.assertEqual(given, [(1200, 3240), (1200, 360), (1200, 540), (1200, 60)])
+        # In the short night, the endless test never reached its limit.
+        self.assertEqual([each.value for each in night.outcomes.values()], ["failed", "unfinished"])
 
     def test_a_night_that_examined_nothing_fails(self):
         for job, seconds in (("true", 0), ("echo 0 passed, 0 failed, 1 skipped", 600),
