@@ -50,6 +50,10 @@ void Excuses::watch(SimulatedMember& member) {
 void Excuses::beforeStart(SimulatedMember& member) {
   member.mayRot = false;
   member.folder.forgetFailures();
+  if (member.folder.flippedFiles().empty()) {
+    std::erase_if(damaged_,
+                  [&](const auto& it) { return it.starts_with(member.folder.pathOf("")); });
+  }
   if (member.folder.flippedFiles().empty() && timeline_.oneIn(4) && looksDamaged(member))
     timeline_.fail("an inspection finds damage in the whole folder of " + member.name());
 }

@@ -9,6 +9,7 @@ namespace raft::node::simulator {
 namespace {
 
 bool overlooksDamage(const SimulatedMember& member) {
+  // Without a reserve, FileWatch is off.
   if (!member.isUp() || member.settings.reserveBytes == 0) return false;
   return std::ranges::any_of(member.folder.flippedFiles(), [&](const std::string& name) {
     const Status status = member.status();

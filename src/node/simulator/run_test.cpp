@@ -83,6 +83,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
   EXPECT_GT(all["calls answered"], (all["calls"] - all["calls over budget"]) / 2);
+  EXPECT_LT(all["calls over budget"], all["calls"] / 3);
 }
 
 TEST(Seeded, OneSeedGivesOneRun) {

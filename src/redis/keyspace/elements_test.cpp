@@ -108,7 +108,8 @@ TEST(Elements, ByKeyAgreeWithAMap) {
     // Keys that share eight bytes, that are shorter, and that have bytes above 127 or zeros.
     const std::vector<std::string> stems = {"", "the same stem", "\xff\x80", std::string(7, '\0')};
     for (int i = 0; i < 30'000; ++i) {
-      const std::string key = stems[random.below(4)] + std::to_string(random.below(2000));
+      const std::string& stem = stems[random.below(4)];
+      const std::string key = stem + std::to_string(random.below(2000));
       const auto old = model.find(key);
       ASSERT_EQ(elements.find(key),
                 old != model.end() ? std::optional<std::string_view>(old->second) : std::nullopt);

@@ -19,7 +19,7 @@ struct ClientPorts {
 
 class AsioHost final : public Host {
  public:
-  // The arguments must outlive the host.
+  // The arguments must live until stopThread(), after which only the destructor may run.
   AsioHost(asio::io_context& loop, runtime::LoopService& service, const ServerSettings& settings,
            const ClientPorts& ports);
 

@@ -22,7 +22,7 @@
 
 namespace raft::serve {
 
-// The member's loop calls all functions.
+// The member's start calls adjust() and newMachine(), and its loop all other functions.
 class StoreService {
  public:
   // The settings must outlive the service.
