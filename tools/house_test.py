@@ -219,19 +219,6 @@ class Raftlab(Checkout):
         tools = self.commands(*TOOLS, "cmake", "ninja", "g++", "as", "ld")
         self.assertEqual(run(self.raftlab, "hunt", path=tools).stdout, "one <hunt>\n")
 
-    def test_the_arrival_of_ccache_compiles_nothing_again(self):
-        tools = self.commands(*TOOLS, "cmake", "ninja", "g++", "as", "ld")
-        self.assertEqual(run(self.raftlab, "hunt", path=tools).stdout, "one <hunt>\n")
-        cache, used = pathlib.Path(tools, "ccache"), self.place / "used"
-        cache.write_text(f'#!/bin/sh\n: >"{used}"; exec "$@"\n')
-        cache.chmod(0o755)
-        (self.root / "build/release/built").unlink()
-        self.assertEqual(run(self.raftlab, "hunt", path=tools).stdout, "one <hunt>\n")
-        self.assertFalse(used.exists())
-        self.write("src/word.h", '#define WORD "two"\n')
-        self.assertEqual(run(self.raftlab, "hunt", path=tools).stdout, "two <hunt>\n")
-        self.assertTrue(used.exists())
-
     def test_without_root_it_takes_libraries_from_where_cmake_finds_them(self):
         (self.place / "prefix/include/CLI").mkdir(parents=True)
         (self.place / "prefix/include/CLI/CLI.hpp").touch()

@@ -2,9 +2,9 @@
 
 usage: nightly.py SECONDS
 
-The simulators and torment get new seeds for a third of the time. Mutants get a tenth, and the other
-jobs of nightly_jobs.py the rest, least recently run first. Exit code 1: a job has failed or exceeded
-its limit, or none has passed.
+The simulators and torment get new seeds for a third of the time. Mutants get a tenth, and the
+other jobs of nightly_jobs.py the rest, least recently run first. Exit code 1: a job has failed or
+exceeded its limit, or none has passed.
 """
 
 from __future__ import annotations

@@ -72,4 +72,9 @@ class Reference : public raftlab::Node {
   }
 };
 
-int main() { return raftlab::run<Reference>({{"messages", "paper"}}); }
+int main() try {
+  return raftlab::run<Reference>({{"messages", "paper"}});
+} catch (const std::exception& error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

@@ -45,7 +45,7 @@ wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspec
   if (!file) return std::unexpected(file.error());
   found.member = *file;
   if (!found.member) return {};
-  const wal::Result<> known = checkVersion(folder, found.member->roster, machine.knownVersion());
+  wal::Result<> known = checkVersion(folder, found.member->roster, machine.knownVersion());
   if (!known) return known;
   const auto log = readLog(folder, found.member->roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error());
