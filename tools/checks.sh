@@ -252,7 +252,7 @@ thorough() {
 
 # run_jobs <subcommand> <presets> <default minutes> [MINUTES]: runs tools/<subcommand>.py.
 run_jobs() {
-  local name=$1 presets=$2 minutes=${4:-$3} preset
+  local name=$1 builds=$2 minutes=${4:-$3} preset
   shift 3
   if [[ $# -gt 1 || ! $minutes =~ ^[1-9][0-9]{0,3}$ ]]; then
     say "$name takes a number of minutes from 1 to 9999, not '$*'"
@@ -261,7 +261,7 @@ run_jobs() {
   need_for_tests base server test
   need_developer_tools
   want_slurm
-  for preset in $presets; do
+  for preset in $builds; do
     lock "$preset" && configure_tests all "$preset" || exit "$CANNOT_SET_UP"
     unlock
   done

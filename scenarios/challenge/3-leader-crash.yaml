@@ -19,7 +19,7 @@ steps:
   - at: 100 ms
     expect: A is leader in term 1  # shows: example 3, a new leader
     crash: A
-  - when: B or C is leader in term 2  # shows: the failure of a leader; example 3, a new leader
+  - when: B or C is leader in term 2  # shows: example 3, a new leader
     within: 1 s
     name: {new: leader}
     expect:
