@@ -127,6 +127,12 @@ function(raftlab_test_program program floor)
                                            PROCESSORS ${RAFTLAB_SLOTS_OF_A_CORE})
   if(test_THOROUGH)
     set_tests_properties(${found} PROPERTIES LABELS thorough)
+  elseif(CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+    # These count what hundreds of seeds contain, which is the same in each build.
+    list(FILTER found INCLUDE REGEX "/Seeded\\.Runs.*Contain")
+    if(found)
+      set_tests_properties(${found} PROPERTIES LABELS thorough)
+    endif()
   endif()
 endfunction()
 
