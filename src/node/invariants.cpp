@@ -62,15 +62,17 @@ void LeaderInbox::assertInvariants() const {
   std::uint64_t bytes = 0;
   for (const Command& payload : queued_) bytes += payload.bytes().size() + callOverheadBytes;
   RAFT_ASSERT(queuedBytes_ == bytes, "the inbox counts exactly its payloads");
+  RAFT_ASSERT(senders_.size() == queued_.size(), "each payload has a sender");
   RAFT_ASSERT(server_.isLeader() || empty(), "only a leader keeps requests");
   ReadId last = 0;
-  std::uint64_t forwarded = 0;
+  ServerSet senders;
   for (const PendingReadIndex& read : reads_) {
+    senders.insert(read.from);
     RAFT_ASSERT(last < read.id && read.id <= server_.lastRead, "each request has its own read");
     last = read.id;
-    if (read.link != 0) ++forwarded;
   }
-  RAFT_ASSERT(forwarded <= budgets_.pendingReadIndexes, "read indexes keep their budget");
+  RAFT_ASSERT(reads_.size() <= budgets_.pendingReadIndexes + (std::uint64_t{2} * senders.size()),
+              "read indexes keep their budget");
 }
 
 void LogQueue::assertInvariants(const Server& server) const {

@@ -48,10 +48,11 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       announcer_.onClientsAt(from);
     } else if constexpr (std::same_as<Kind, ProposeRequest>) {
       announcer_.onClientsAt(from);
-      return mayBeForwarded(it.payload) && (!inbox_.leads(it.term) || inbox_.enqueue(it.payload));
+      return mayBeForwarded(it.payload) &&
+             (!inbox_.leads(it.term) || inbox_.enqueue(from, it.payload));
     } else if constexpr (std::same_as<Kind, ReadIndexRequest>) {
       announcer_.onClientsAt(from);
-      return !inbox_.leads(it.term) || inbox_.requestReadIndex(link, it.requestId);
+      if (inbox_.leads(it.term)) inbox_.requestReadIndex(from, link, it.requestId);
     } else if constexpr (std::same_as<Kind, TransferRequest>) {
       if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
     } else if constexpr (std::same_as<Kind, SetTimeRequest>) {

@@ -16,13 +16,14 @@ Route routeToLeader(const Server& server, const Links& links) {
 
 bool Forwarder::updateRoute() {
   const Route before = std::exchange(route_, routeToLeader(server_, links_));
-  return before.term != route_.term || before.link != route_.link;
+  return std::exchange(wasDropped_, false) || before.term != route_.term ||
+         before.link != route_.link;
 }
 
 bool Forwarder::submit(const machine::Payload& payload) {
   if (!route_.exists()) return false;
   if (route_.link == 0) {
-    inbox_.enqueueOwn(payload);
+    wasDropped_ |= !inbox_.enqueueOwn(payload);
   } else {
     links_.send(route_.link, ProposeRequest{route_.term, wire::bytesOf(payload)});
   }
@@ -50,7 +51,7 @@ void Forwarder::requestPromotion(ServerId learner) {
 
 void Forwarder::requestReadIndex(std::uint64_t requestId) {
   if (route_.link == 0) {
-    inbox_.requestReadIndex(0, requestId);
+    inbox_.requestReadIndex(server_.id, 0, requestId);
   } else {
     links_.send(route_.link, ReadIndexRequest{route_.term, requestId});
   }

@@ -8,7 +8,7 @@
 namespace raft::node {
 
 // The path to the leader. A request on a route arrives, or else the route changes: a connection
-// loses nothing until it closes, and a leader drops nothing until its term ends.
+// loses nothing until it closes, and within its term a leader drops nothing without closing it.
 struct Route {
   Term term = 0;    // 0: there is no route
   LinkId link = 0;  // 0: this member leads
@@ -41,6 +41,7 @@ class Forwarder {
   Links& links_;
   LeaderInbox& inbox_;
   Route route_ = {};
+  bool wasDropped_ = false;  // by the own inbox, which counts as a change of the route
 };
 
 }  // namespace raft::node

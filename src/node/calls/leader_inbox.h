@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,14 +38,13 @@ class LeaderInbox {
   // Whether this member leads that term. The next six functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
-  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if the
-  // queue is then too long.
-  bool enqueue(std::string_view payload);
-  // Encodes, stamps and queues a payload of this member.
-  void enqueueOwn(const machine::Payload& payload);
-  // Has the server confirm its leadership. `link` is 0 for this member's own request. Returns
-  // false, and drops the request, if too many are pending.
-  bool requestReadIndex(LinkId link, std::uint64_t requestId);
+  // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if it
+  // has dropped all payloads of that member instead, which must then resend the pending ones.
+  bool enqueue(ServerId from, std::string_view payload);
+  // The same for a payload of this member, which it encodes.
+  bool enqueueOwn(const machine::Payload& payload);
+  // Has the server confirm its leadership. `link` is 0 for this member's own request.
+  void requestReadIndex(ServerId from, LinkId link, std::uint64_t requestId);
   // The connected voter that should lead next.
   std::optional<ServerId> successor() const;
   // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
@@ -61,11 +61,13 @@ class LeaderInbox {
   void assertInvariants() const;
 
  private:
-  bool stampAndQueue(std::uint64_t expectedBytes, const auto& writePayload);
+  bool stampAndQueue(ServerId from, std::uint64_t expectedBytes, const auto& writePayload);
+  void dropQueuedOf(ServerId sender);
   void dropQueued();
 
   struct PendingReadIndex {
     ReadId id;
+    ServerId from;
     LinkId link;
     std::uint64_t requestId;
   };
@@ -80,7 +82,9 @@ class LeaderInbox {
   Callbacks callbacks_;
   std::string stamped_ = {};  // reused, to save allocations
   std::vector<Command> queued_ = {};
+  std::vector<ServerId> senders_ = {};  // of each of `queued_`
   std::uint64_t queuedBytes_ = 0;
+  std::map<ServerId, std::uint64_t> excessBytes_ = {};  // that each has added to the full queue
   std::deque<PendingReadIndex> reads_ = {};
 };
 
