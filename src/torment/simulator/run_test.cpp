@@ -7,6 +7,7 @@
 
 #include "node/simulator/seeds.h"
 #include "raft/effort_test_support.h"
+#include "torment/simulator/world.h"
 
 namespace raft::torment::simulator::run_test {
 namespace {
@@ -53,6 +54,32 @@ TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
   EXPECT_GT(all["calls done"], all["calls not done"] + all["calls unknown"]);
+}
+
+// The unacknowledged reply to a client that has vanished keeps the member from stopping at once.
+TEST(AStoppingServer, LetsNoPopTimeOutBesideAJob) {
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    World world(seed);
+    world.timeline.run(3s);
+    world.insist({{"CONFIG", "SET", "redelivery", "yes"}});
+    std::vector<Answer> answers;
+    const auto send = [&](const Words& command) -> Client& {
+      Client& client = world.newClient();
+      client.onlyServer = 0;
+      client.call({command}, [&](const Answer& answer) { answers.push_back(answer); });
+      world.timeline.run(100ms);
+      return client;
+    };
+    send({"BLPOP", "queue", "0"}).leave(Departure::Vanish);
+    send({"BLPOP", "queue", "0.6"});
+    send({"RPUSH", "queue", "first"}).leave(Departure::Close);
+    world.servers[0].process->stop();
+    send({"RPUSH", "queue", "second"});
+    world.timeline.run(2s);
+    ASSERT_EQ(answers.size(), 4U);
+    for (const Answer& answer : answers)
+      EXPECT_FALSE(answer.call.isDone() && answer.reply.kind == RespReply::Kind::Null) << seed;
+  }
 }
 
 TEST(Seeded, OneSeedGivesOneRunOfTheServer) {
