@@ -244,6 +244,7 @@ class LoadClient {
 
   // Sends the commands at once. The reply to the last one decides.
   OperationResult exchange(const Pipeline& commands, const ReplyParser& parse) {
+    const Duration calledAt = env_.run.now();
     for (const serve::RespClient::Words& command : commands) connection_->send(command);
     Result<serve::RespReply> reply = connection_->receive(replyTimeout);
     for (std::size_t i = 1; i < commands.size() && reply; ++i) {
@@ -254,7 +255,7 @@ class LoadClient {
       return {reply.error().kind == Error::Kind::NotDone ? Outcome::NotDone : Outcome::Unknown};
     }
     if (mayEndConnection(*reply)) connection_.reset();
-    if (outcomeOf(*reply, env_.run) == Outcome::NotDone) return {Outcome::NotDone};
+    if (outcomeOf(*reply, env_.run, calledAt) == Outcome::NotDone) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
     env_.run.fail(fmt::format("Client {} got a reply to {} on {} that does not fit: {}", name_,
@@ -274,10 +275,10 @@ class LoadClient {
 
 }  // namespace
 
-linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run) {
+linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run, Duration calledAt) {
   if (!reply.isError()) return linear::Outcome::Ok;
   const std::string code = reply.errorCode();
-  const bool hasNoRoom = (code == "OOM" || code == "EXECABORT") && run.hadFullDisk();
+  const bool hasNoRoom = (code == "OOM" || code == "EXECABORT") && run.mayLackRoom(calledAt);
   return hasNoRoom || code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;
 }
 

@@ -23,7 +23,7 @@ inline bool mayEndConnection(const serve::RespReply& reply) {
 }
 
 // Ok for a reply that is no error, NotDone for a refusal that the faults explain, and else Unknown.
-linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run);
+linear::Outcome outcomeOf(const serve::RespReply& reply, const RunState& run, Duration calledAt);
 
 // They stop when the threads are destroyed.
 std::vector<std::jthread> startClients(std::uint64_t seed, const Testbed& testbed, RunState& run,

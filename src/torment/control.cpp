@@ -92,6 +92,11 @@ Result<StringMap> compareMembers(const Testbed& testbed, RunState& run) {
   return first.value_or(StringMap());
 }
 
+// The command counts as adding data, and changes nothing.
+bool acceptsData(const Testbed& testbed, std::size_t server) {
+  return callServer(testbed, server, {"SET", "none", "", "XX"}).has_value();
+}
+
 }  // namespace
 
 std::optional<serve::RespReply> callServer(const Testbed& testbed, std::size_t server,
@@ -135,6 +140,13 @@ bool isClusterWhole(const Testbed& testbed) {
   return views.size() == 1;
 }
 
+bool haveAllRoom(const Testbed& testbed) {
+  return std::ranges::all_of(testbed.members(), [&](std::size_t server) {
+    StringMap info = raftInfoOf(testbed, server, 1s);
+    return !info.empty() && info["raft_problem"].empty() && acceptsData(testbed, server);
+  });
+}
+
 std::optional<std::string> numberOf(const Testbed& testbed, std::size_t server) {
   const std::string number = raftInfoOf(testbed, server, 1s)["raft_id"];
   return text::parseCount(number).value_or(0) == 0 ? std::nullopt : std::optional(number);
@@ -166,7 +178,7 @@ std::optional<StringMap> awaitEqualContents(const Testbed& testbed, RunState& ru
   constexpr int maxAttempts = 3;
   for (int attempt = 1;; ++attempt) {
     for (const std::size_t server : testbed.members()) {
-      const auto write = [&] { return callServer(testbed, server, {"DEL", "none"}).has_value(); };
+      const auto write = [&] { return acceptsData(testbed, server); };
       if (!run.await(letterOf(server) + " takes a write", write)) return std::nullopt;
     }
     Result<StringMap> contents = compareMembers(testbed, run);

@@ -26,6 +26,8 @@ std::map<std::string, std::string> fieldsOfInfo(const std::string& reply);
 
 // Whether each member takes a write, and all name one leader in one term.
 bool isClusterWhole(const Testbed& testbed);
+// Whether each member accepts data, and reports no problem, such as a full disk.
+bool haveAllRoom(const Testbed& testbed);
 // Nothing if it does not answer, or no cluster has admitted it.
 std::optional<std::string> numberOf(const Testbed& testbed, std::size_t server);
 

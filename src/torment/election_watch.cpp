@@ -72,13 +72,15 @@ std::optional<Duration> foreignBusyTime(const Testbed& testbed) {
 
 }  // namespace
 
-void watchForCalm(const std::stop_token& stop, const Testbed& testbed, const RunState& run,
+void watchForCalm(const std::stop_token& stop, const Testbed& testbed, RunState& run,
                   ElectionJudge& judge) {
   while (!stop.stop_requested() && !run.isOver()) {
     const Duration begin = run.now();
     const bool isWhole = judge.awaitsCalm(begin) && isClusterWhole(testbed);
     std::this_thread::sleep_for(maxLap);  // in which the last election is read from its log
     if (isWhole) judge.noteWhole(begin, run.now());
+    if (run.mayLackRoom(begin) && judge.isCalmSince(begin) && haveAllRoom(testbed))
+      run.noteRoom(begin);
   }
 }
 

@@ -8,8 +8,8 @@
 
 namespace raft::torment {
 
-// Tells when the cluster is whole again.
-void watchForCalm(const std::stop_token& stop, const Testbed& testbed, const RunState& run,
+// Tells when the cluster is whole again, and when its disks have room again.
+void watchForCalm(const std::stop_token& stop, const Testbed& testbed, RunState& run,
                   ElectionJudge& judge);
 
 // Tells when the machine is overloaded: a thread wakes late, a sync in `folder` is slow, or other

@@ -112,11 +112,12 @@ std::optional<serve::RespReply> LargeCommand::read(const Commands& commands) {
 // Nothing if the cluster is not available, or a transaction's many searches pass the limit of work.
 std::optional<serve::RespReply> LargeCommand::ask(const Commands& commands) {
   moveOnIfDown();
+  const Duration calledAt = run_.now();
   std::optional<serve::RespReply> reply = askServer(testbed_, server_, commands, largeReplyTimeout);
   if (!reply || !reply->isError()) return reply;
   if (reply->errorCode() == "EXECABORT" && reply->text.contains("copying and searching"))
     return std::nullopt;
-  const bool hasNoRoom = reply->errorCode() == "OOM" && run_.hadFullDisk();
+  const bool hasNoRoom = reply->errorCode() == "OOM" && run_.mayLackRoom(calledAt);
   expect(hasNoRoom || reply->errorCode() == "CLUSTERDOWN" || reply->errorCode() == "UNKNOWN",
          "the reply to " + commands.back().front() + " is " + text::quoted(reply->text));
   return std::nullopt;

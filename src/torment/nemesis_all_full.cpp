@@ -56,7 +56,7 @@ class Judge {
 
   void perform(const Write& write, std::size_t server) const {
     const auto reply = askServer(testbed_, server, write.commands, patience);
-    const Outcome outcome = reply ? outcomeOf(*reply, run_) : Outcome::Unknown;
+    const Outcome outcome = reply ? outcomeOf(*reply, run_, run_.now()) : Outcome::Unknown;
     if (reply && outcome == Outcome::Unknown && reply->errorCode() != "UNKNOWN")
       return fail(write, server, "replies " + text::quoted(reply->text));
     checkReads(write, write.deletedKey.empty() ? Outcome::Unknown : outcome);

@@ -75,4 +75,20 @@ std::optional<std::string> RunState::inconclusiveReason() const {
   return inconclusiveReason_;
 }
 
+void RunState::noteFullDisk() {
+  const std::lock_guard lock(mutex_);
+  filledAt_ = now();
+  hasRoomSince_ = Duration::max();
+}
+
+void RunState::noteRoom(Duration begin) {
+  const std::lock_guard lock(mutex_);
+  if (begin > filledAt_) hasRoomSince_ = std::min(hasRoomSince_, now());
+}
+
+bool RunState::mayLackRoom(Duration calledAt) const {
+  const std::lock_guard lock(mutex_);
+  return calledAt < hasRoomSince_;
+}
+
 }  // namespace raft::torment

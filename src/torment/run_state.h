@@ -41,16 +41,20 @@ class RunState {
   std::optional<std::string> inconclusiveReason() const;
 
   // From now on, members may rightly refuse data: no majority with room may be left.
-  void noteFullDisk() { hadFullDisk_ = true; }
-  bool hadFullDisk() const { return hadFullDisk_; }
+  void noteFullDisk();
+  // Ends that: no disk was filled, and each member had room, from `begin` until now.
+  void noteRoom(Duration begin);
+  // Whether a full disk explains the refusal of a call that was made at that time.
+  bool mayLackRoom(Duration calledAt) const;
 
  private:
   std::FILE* const story_;
   const std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
   std::atomic<Duration> end_ = Duration(0);
   std::atomic<bool> hasVerdict_ = false;
-  std::atomic<bool> hadFullDisk_ = false;
   mutable std::mutex mutex_ = {};
+  Duration filledAt_ = Duration::min();
+  Duration hasRoomSince_ = {};
   std::optional<std::string> failure_ = {};
   std::optional<std::string> inconclusiveReason_ = {};
 };

@@ -3,6 +3,7 @@
 
 #include "serve/flags/subcommand.h"
 #include "torment/history.h"
+#include "torment/run_state.h"
 #include "torment/summary.h"
 #include "torment/time_rules.h"
 
@@ -131,6 +132,18 @@ TEST(TormentVerdict, OnlyAWholeRunWithFaultsAndOperationsPasses) {
             serve::exitFailure);
   EXPECT_EQ(exitCodeIf([](Summary& own) { own.elections.withoutCause = {{5s, 0}}; }),
             serve::exitFailure);
+}
+
+TEST(TormentVerdict, AFullDiskExcusesRefusalsOnlyUntilAllHaveRoomAgain) {
+  RunState run;
+  const Duration before = run.now();
+  EXPECT_FALSE(run.mayLackRoom(before));
+  run.noteFullDisk();
+  run.noteRoom(before);  // that look is outdated
+  EXPECT_TRUE(run.mayLackRoom(run.now()));
+  run.noteRoom(run.now() + 1us);
+  EXPECT_TRUE(run.mayLackRoom(before - 1us));
+  EXPECT_FALSE(run.mayLackRoom(run.now()));
 }
 
 TEST(TormentTime, ItIsNeverAheadAndInACalmNotBehind) {

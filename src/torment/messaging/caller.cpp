@@ -84,7 +84,7 @@ Caller::Answer Caller::finish(const Commands& commands, Duration begin) {
       break;
     }
     const bool isAborted = wasRefused && reply->errorCode() == "EXECABORT";
-    answer.call.outcome = isAborted ? NotDone : outcomeOf(*reply, env_.run);
+    answer.call.outcome = isAborted ? NotDone : outcomeOf(*reply, env_.run, begin);
     wasRefused = wasRefused || answer.call.outcome == NotDone;
     expect(answer.call.outcome != Unknown || reply->errorCode() == "UNKNOWN", command[0], *reply);
     answer.reply = std::move(*reply);
