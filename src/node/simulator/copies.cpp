@@ -19,10 +19,23 @@ Copies::Copies(Cluster& cluster, Time end) : cluster_(cluster), timeline_(cluste
 void Copies::cloneWithOtherPassword() {
   const SimulatedMember& original = timeline_.oneOf(cluster_.members);
   if (original.password.empty() || !original.isUp()) return;
+  if (!original.folder.flippedFiles().empty()) return;
   SimulatedMember& clone = cluster_.copyOf(original);
   clone.settings.address = cluster_.newAddress();
   clone.password = "staging";
-  if (!clone.start()) return;
+  // No peer accepts it, so only the original can stop it: by its folder, or as a rival.
+  const auto isInherited = [](Error::Code code) {
+    return code == Error::Code::Removed || code == Error::Code::NeedsUpgrade;
+  };
+  clone.hasCauseToStop = [=](const Status& last) {
+    return isInherited(last.problemCode) || last.problemCode == Error::Code::Duplicate ||
+           last.problemCode == Error::Code::Stale;
+  };
+  clone.mayDiffer = original.mayDiffer;
+  if (const Result<> started = clone.start(); !started) {
+    if (!isInherited(started.error().code)) timeline_.fail(clone.name() + " does not start");
+    return;
+  }
   ++timeline_.counters["clones with another password"];
   watch(clone, timeline_.now() + 4s);
 }

@@ -36,7 +36,10 @@ void Excuses::watch(SimulatedMember& member) {
     return last.problemCode != Error::Code::NeedsUpgrade &&
            explains(member, Error{.message = last.problem, .code = last.problemCode});
   };
-  member.onStep = [this, &member](const Effects&, const Server&) { noteFlaw(member); };
+  member.onStep = [this, &member](const Effects&, const Server& server) {
+    noteFlaw(member);
+    voters_[server.id] = server.configuration.voters;
+  };
   member.onEvent = [this, &member, before = member.onEvent](const Event& event) {
     before(event);
     noteFlaw(member);
@@ -55,7 +58,7 @@ void Excuses::beforeStart(SimulatedMember& member) {
                   [&](const auto& it) { return it.starts_with(member.folder.pathOf("")); });
   }
   if (member.folder.flippedFiles().empty() && timeline_.oneIn(4) && looksDamaged(member))
-    timeline_.fail("an inspection finds damage in the whole folder of " + member.name());
+    timeline_.fail("an inspection finds damage in the undamaged folder of " + member.name());
 }
 
 void Excuses::afterStart(const SimulatedMember& member, const Result<>& started) {
@@ -93,11 +96,14 @@ bool Excuses::explains(const SimulatedMember& member, const Error& error) const 
   }
 }
 
-bool Excuses::explains(ServerId reporter, const event::StateDiverged& report) const {
-  if (flawed_.contains(reporter)) return true;
-  const ServerSet flawed = report.members & flawed_;
-  if (report.verdict != event::StateDiverged::Verdict::SelfWrong) return flawed == report.members;
-  return 2 * flawed.size() > report.members.size();
+// A flawed majority outvotes a member that is right, and that verdict outlasts the majority.
+bool Excuses::explains(ServerId reporter, const event::StateDiverged& report) {
+  using enum event::StateDiverged::Verdict;
+  const ServerSet blamed = report.verdict == SelfWrong ? ServerSet{reporter} : report.members;
+  const ServerSet voters = report.verdict == SelfWrong ? report.members : voters_[reporter];
+  if (report.verdict != NoMajority && 2 * (voters & flawed_).size() > voters.size())
+    outvoted_ = outvoted_ | blamed;
+  return flawed_.contains(reporter) || (blamed - flawed_ - outvoted_).empty();
 }
 
 bool Excuses::explains(const SimulatedMember& member, const event::AlarmRaised& alarm) const {

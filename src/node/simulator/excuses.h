@@ -1,6 +1,7 @@
 // Judges each stop, refused start, report of damage and report of divergence in a run with faults.
 // It excuses one only if a fault has given that member that cause, and else fails the timeline.
 #pragma once
+#include <map>
 #include <set>
 #include <string>
 
@@ -26,13 +27,15 @@ class Excuses {
   // Whether its last process may stop with that error, or refuse to start.
   bool explains(const SimulatedMember& member, const Error& error) const;
   void noteFlaw(const SimulatedMember& member);
-  bool explains(ServerId reporter, const event::StateDiverged& report) const;
+  bool explains(ServerId reporter, const event::StateDiverged& report);
   bool explains(const SimulatedMember& member, const event::AlarmRaised& alarm) const;
 
   Timeline& timeline_;
   const Checks& checks_;
   ServerSet removals_ = {};
-  ServerSet flawed_ = {};  // these have had the corrupted state, perhaps from a snapshot
+  ServerSet flawed_ = {};    // these have had the corrupted state, perhaps from a snapshot
+  ServerSet outvoted_ = {};  // by a majority of those
+  std::map<ServerId, ServerSet> voters_ = {};  // as each member knows them
   std::set<std::string> damaged_ = {};
 };
 

@@ -182,7 +182,9 @@ bool Operator::tryToRecover(Volume& volume) {
   machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
   wal::Result<Survivor> survivor = readSurvivor(volume.member.folder, machine);
   if (!survivor) {
-    judge_.refused(volume, codeOf(survivor.error()), survivor.error().message);
+    const bool hasPromisedEntries = volume.lineage.promises.entries.size() > 1;
+    if (hasPromisedEntries || survivor.error().isDamage())
+      judge_.refused(volume, codeOf(survivor.error()), survivor.error().message);
     return false;
   }
   const auto done =

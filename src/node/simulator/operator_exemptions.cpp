@@ -8,7 +8,7 @@ namespace raft::node::simulator {
 
 namespace {
 
-constexpr std::string_view earlierCopies = "exempt: the operator has taken promised entries";
+constexpr std::string_view takenEntries = "exempt: the operator has taken promised entries";
 constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
 constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
 constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
@@ -50,7 +50,7 @@ void OperatorJudge::checkRestore(const Leadership& leadership, const History& ab
     return timeline_.fail(words(leader.volume.member.name(), " leads without the committed entry ",
                                 lost, ", which the operator has taken from no member"));
   }
-  if (witnessesOf(abandoned).empty()) return exempt(earlierCopies);
+  if (witnessesOf(abandoned).empty()) return exempt(takenEntries);
   checkSecondCluster(leader, true);
 }
 
@@ -134,20 +134,22 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) con
       return it.cluster == process.cluster && it.id == process.id;
     };
     return isSelf(own) && std::ranges::any_of(processes_, [&](const Process& other) {
-             return other.settings.address == own.settings.address && !isSelf(other);
+             return other.settings.address == own.settings.address && !isSelf(other) &&
+                    !other.settings.bootstrap.empty() && other.startedAt >= own.startedAt;
            });
   };
   switch (code) {
-    case Error::Code::Stale:
-    case Error::Code::Duplicate: return std::ranges::any_of(processes_, hasTwin);
+    // A member is also ahead of its cluster if another one runs from an earlier copy.
+    case Error::Code::Stale: return hasTwin(process) || ledger_.isForked(process.key());
+    case Error::Code::Duplicate: return hasTwin(process);
     case Error::Code::Replaced:
       // An empty member has no id yet, but a copy may have its identity.
       if (process.cluster == 0) return process.volume.lineage.isCopied;
-      return std::ranges::any_of(processes_, hasTwin);
+      return hasTwin(process);
     case Error::Code::Removed:
       return removals_.contains({process.cluster, process.id}) ||
              std::ranges::any_of(processes_, hasSharedAddress);
-    default: return process.volume.lineage.lacksFile;
+    default: return false;
   }
 }
 

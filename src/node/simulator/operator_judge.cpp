@@ -20,6 +20,10 @@ Index acknowledgedBy(const Message& message) {
   return response != nullptr ? response->matchIndex : Index{0};
 }
 
+bool isAboutFiles(Error::Code code) {
+  return code == Error::Code::Damaged || code == Error::Code::FolderUnusable;
+}
+
 bool extends(const StoredLog& log, const StoredLog& prefix) {
   return prefix.size() <= log.size() && log[prefix.size() - 1] == prefix.back();
 }
@@ -31,6 +35,7 @@ void OperatorJudge::started(Volume& volume) {
   Process& process =
       processes_.emplace_back(Process{volume, member.settings, member.password, timeline_.now()});
   latest_[&volume] = &process;
+  volume.lineage.lastProcess = processes_.size() - 1;
   ledger_.started(volume);
   noteAdmission(process);
   member.onStep = [this, &process](const Effects& effects, const Server& server) {
@@ -45,15 +50,19 @@ void OperatorJudge::started(Volume& volume) {
     for (Process& other : processes_) {
       if (other.isUp()) noteAdmission(other);  // a twin may not have taken a step yet
     }
-    if (!hasCauseToStop(process, last.problemCode))
+    const Error::Code code = last.problemCode;
+    if (isAboutFiles(code) ? !process.volume.lineage.lacksFile : !hasCauseToStop(process, code))
       timeline_.fail(process.volume.member.name() + " stops without cause: " + last.problem);
   };
 }
 
 void OperatorJudge::refused(const Volume& volume, Error::Code code, const std::string& message) {
-  if (code != Error::Code::Damaged || volume.lineage.lacksFile) return;
-  if (!volume.lineage.entries.empty())
-    timeline_.fail(volume.member.name() + " refuses a whole directory: " + message);
+  const Lineage& lineage = volume.lineage;
+  if (isOver_ || lineage.entries.empty() || !lineage.lastProcess) return;
+  if (isAboutFiles(code) ? lineage.lacksFile
+                         : hasCauseToStop(processes_[*lineage.lastProcess], code))
+    return;
+  timeline_.fail(volume.member.name() + " refuses its directory without cause: " + message);
 }
 
 void OperatorJudge::noteRemoval(const Volume& volume, ServerId id) {

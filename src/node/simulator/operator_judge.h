@@ -6,7 +6,7 @@
 // - No entry passes between production and staging.
 // - A member that has rightly refused clients beside another cluster does not come to serve.
 // - An append takes effect at most once, and never if it is answered as not done.
-// - A member stops, or calls its directory damaged, only if the operator has given it a cause.
+// - A member stops, or refuses its directory, only if the operator has given it a cause.
 //
 // The exemptions are those of docs/server/operating.md, "Limits of detection". Each proves its
 // premise from what the operator did, mostly by the ledger.

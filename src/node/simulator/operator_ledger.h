@@ -48,6 +48,7 @@ struct Lineage {
   bool isCopied = false;        // it is a copy, or has one
   bool lacksFile = false;       // the operator has deleted one
   std::uint64_t directory = 0;  // each empty start and each placed copy gets a new number
+  std::optional<std::size_t> lastProcess = {};  // the judge numbers all processes of a run
 };
 
 struct Volume {
