@@ -20,6 +20,8 @@ class Process final : private serve::Host {
   // Sets the member's hooks. Start the member next, and call end() once it is down.
   Process(Cluster& cluster, SimulatedMember& simulated, serve::ServerSettings settings);
   Process(const Process&) = delete;
+  // As in the runtime, the status is there before a client can use the store.
+  void onStarted() { member_.board.publish(simulated_.status()); }
   void end(bool hasLostPower);
 
   // Begins a clean stop, as SIGTERM does.

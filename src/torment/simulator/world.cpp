@@ -77,6 +77,7 @@ void World::start(SimulatedServer& server) {
   server.member.settings.metadata = serve::toMetadata(own.advertised, std::nullopt);
   server.process = std::make_unique<Process>(cluster, server.member, std::move(own));
   const Result<> started = server.member.start();
+  if (started) server.process->onStarted();
   if (!started && started.error().code != Error::Code::Stopped)
     timeline.fail(started.error().message);
 }
