@@ -105,6 +105,9 @@ constexpr std::uint64_t reserveStepDivisor = 256;  // divides Settings::reserveB
 constexpr std::uint64_t lowDiskDivisor = 10;
 constexpr std::uint64_t lowDiskBytes = std::uint64_t{512} << 20;
 
+// A commit is stored with the next write, or at the latest so long after the last one.
+constexpr Duration maxCommitDelay = std::chrono::milliseconds(500);
+
 // A worker's job that takes longer raises an alarm. A snapshot also gets time for its size.
 constexpr Duration maxDiskJobTime = std::chrono::seconds(5);
 constexpr Duration maxSnapshotTime = std::chrono::seconds(30);

@@ -67,6 +67,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
       history_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, CommitReport>) {
+      if (!knownCommits_.receive(it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
       onBlockRequest(link, it);
     } else if constexpr (std::same_as<Kind, BlockResponse>) {
@@ -88,6 +90,7 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
   closeIfStale();
+  if (isActive() && !knownCommits_.accepts(envelope->message)) closeAsAheadOf(from);
   if (!isActive()) return true;
   const bool asksToStand = std::holds_alternative<TimeoutNow::Request>(envelope->message);
   if (asksToStand && detector_.hasDiverged()) return true;

@@ -55,8 +55,11 @@ void RunningNode::closeIfStale() {
 // After a step with a message of a peer.
 void RunningNode::closeIfContradicted() {
   const std::optional<ServerId> stranger = effects_.more->stranger;
-  if (!stranger || stranger != server_.leader() || !isActive()) return;
-  if (const std::optional<Reason> why = identity_.receive(*stranger, AheadNotice{})) close(*why);
+  if (stranger && stranger == server_.leader() && isActive()) closeAsAheadOf(*stranger);
+}
+
+void RunningNode::closeAsAheadOf(ServerId leader) {
+  if (const std::optional<Reason> why = identity_.receive(leader, AheadNotice{})) close(*why);
 }
 
 // `why` has no text after stop(). A diverged state is not saved: the right program may get the

@@ -13,6 +13,9 @@ constexpr std::uint64_t maxSnapshotBlockBytes = UINT32_MAX;
 constexpr std::uint64_t maxBackupBlockBytes = std::uint64_t{16} << 20;
 constexpr std::uint64_t maxBackupBytes = std::uint64_t{1} << 60;  // all blocks together
 
+// The entries of a CommitHistory. It needs two for each term that has committed any.
+constexpr std::uint64_t maxCommitHistory = 4096;
+
 // A checkpoint is split into records of about this size, so that it is never in memory twice.
 constexpr std::uint64_t checkpointRecordBytes = std::uint64_t{1} << 20;
 // A snapshot's writer syncs after so many bytes, since a sync of the log may have to wait for all

@@ -8,6 +8,7 @@
 
 #include "raft/effects.h"
 #include "raft/start.h"
+#include "wal/commit_history.h"
 #include "wal/folder.h"
 
 namespace raft::wal {
@@ -45,14 +46,18 @@ class Log {
 
   // The state that read() has found, with all successful appends applied.
   const Persistent& state() const;
+  // The same for the commits that append() was told of.
+  const CommitHistory& commits() const;
+  // For a recovery, which begins another history. The next checkpoint makes it durable.
+  void forgetCommits();
   // The damage at which read() has stopped, with OnDamage::Stop.
   const std::optional<Error>& stoppedAt() const;
 
   // Makes the writes durable, in order. After a failure all of them count as failed (WriteFailed),
   // and a later call may succeed; until then, a restart may find them or not. The first call must
   // succeed before anybody relies on state(), which may have been read from a cache; it may have no
-  // writes.
-  Result<> append(std::span<const Write> writes);
+  // writes. `commits` are added to commits(), in the same record.
+  Result<> append(std::span<const Write> writes, std::span<const EntryId> commits = {});
   // Appends an empty record if the last one holds writes. Damage to that one is then detected, and
   // not mistaken for a torn tail. Call it when the log has been idle for a moment, and at shutdown.
   Result<> seal();

@@ -13,13 +13,14 @@
 #include "machine/entry.h"
 #include "node/status.h"
 #include "raft/codec.h"
+#include "wal/commit_history.h"
 
 namespace raft::node {
 
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 7;
+constexpr std::uint32_t protocolVersion = 8;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // adds StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
@@ -37,6 +38,7 @@ constexpr std::uint32_t historyProtocol = 7;      // adds FirstLogEnd and AheadN
 constexpr std::uint32_t problemProtocol = 7;      // adds ProblemReport
 constexpr std::uint32_t syncProtocol = 7;         // adds SyncReport
 constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under TLS, too
+constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -214,6 +216,12 @@ struct SyncReport {                // is sent on each new connection, and when i
   std::uint64_t microseconds = 0;  // how long the sender's log takes for a write
 };
 
+// From version 8 on.
+struct CommitReport {  // precedes an InstallSnapshot of that term (node/members/known_commits.h)
+  Term term = 0;
+  std::vector<wal::EntryId> entries = {};
+};
+
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
                  ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
@@ -221,6 +229,6 @@ using Packet =
                  PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-                 AheadNotice, ProblemReport, SyncReport>;
+                 AheadNotice, ProblemReport, SyncReport, CommitReport>;
 
 }  // namespace raft::node

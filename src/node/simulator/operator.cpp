@@ -54,6 +54,7 @@ void Operator::play() {
   for (Volume* volume : volumesOf(Side::Production)) start(*volume);
   wait(2s);
   if (timeline_.oneIn(16)) restoreAllButOne();
+  if (timeline_.oneIn(8)) revertOneVolume();
   if (timeline_.oneIn(16)) cloneMajority();
   for (std::uint64_t left = 3 + timeline_.random.below(14); left > 0 && !isOver(); --left) {
     takeRandomStep();
@@ -336,6 +337,31 @@ void Operator::restoreAllButOne() {
   }
   runAllBut(latecomer);
   runAllBut(nullptr);
+}
+
+// A bare majority commits. One of it is reverted, and the other returns at once, or much later.
+void Operator::revertOneVolume() {
+  const std::vector<Volume*> all = volumesOf(Side::Production);
+  if (all.size() != 3) return;
+  const auto append = [this](const Volume& at, int count) {
+    for (; count > 0 && at.member.isUp(); --count) {
+      judge_.call(at, ClientRequest::Kind::Append, [](bool) {});
+      wait(20ms);
+    }
+  };
+  stop(*all[2]);
+  wait(1s);
+  const Copy& earlier = takeCopy(*all[1]);
+  append(*all[1], 1);
+  wait(1200ms);
+  all[0]->member.crash(Crash::Kill);
+  overwrite(*all[1], earlier);
+  start(*all[2]);
+  start(*all[1]);
+  wait(timeline_.upTo(2s));
+  if (timeline_.oneIn(2)) append(*all[1], 50);
+  start(*all[0]);
+  wait(1s);
 }
 
 // The clones list each other, and still know the addresses of the originals.

@@ -63,6 +63,7 @@ class Operator {
   void remove(Volume& volume);
   void recover(Volume& volume);
   void restoreAllButOne();
+  void revertOneVolume();
   void cloneMajority();
 
   // operator_remedies.cpp

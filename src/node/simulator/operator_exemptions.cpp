@@ -104,6 +104,24 @@ void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& le
                        leadership.leader->volume.member.name(), ", but does not store it"));
 }
 
+// `sender` is the leader whose snapshot replaces the entries, or null. Members compare only terms.
+void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDeleted,
+                                  const Leadership* sender) {
+  const Lineage& lineage = process.volume.lineage;
+  const std::size_t commit = lineage.promises.commit.value;
+  if (isOver_ || firstDeleted > commit) return;
+  const auto termsOf = [&](const StoredLog& log) {
+    std::vector<Term> terms;
+    for (std::size_t i = 0; i <= commit && i < log.size(); ++i) terms.push_back(log[i].term);
+    return terms;
+  };
+  isOver_ = sender != nullptr && termsOf(sender->entries) == termsOf(lineage.entries) &&
+            ledger_.isForked(process.key()) && hasRivalsEntry(process, *sender);
+  if (isOver_) return exempt(reusedTerm);
+  timeline_.fail(words(process.volume.member.name(), " deletes entry ", firstDeleted,
+                       ", which it has known as committed"));
+}
+
 // Whether some term has had two leaders: the member has an entry of one, which its present leader
 // lacks, and that leader has an entry of the other.
 bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& leadership) const {

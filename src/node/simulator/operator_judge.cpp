@@ -11,6 +11,7 @@ namespace raft::node::simulator {
 namespace {
 
 constexpr Duration timeToProbe = 4s;  // a listed address
+constexpr Duration timeToStoreCommit = 1s;
 
 // 0 if the message acknowledges nothing.
 Index acknowledgedBy(const Message& message) {
@@ -20,8 +21,10 @@ Index acknowledgedBy(const Message& message) {
   return response != nullptr ? response->matchIndex : Index{0};
 }
 
+// Only a directory without any file can have bad settings here.
 bool isAboutFiles(Error::Code code) {
-  return code == Error::Code::Damaged || code == Error::Code::FolderUnusable;
+  return code == Error::Code::Damaged || code == Error::Code::FolderUnusable ||
+         code == Error::Code::BadOption;
 }
 
 bool extends(const StoredLog& log, const StoredLog& prefix) {
@@ -44,6 +47,7 @@ void OperatorJudge::started(Volume& volume) {
   member.onDown = [this, &process] {
     if (!process.isUp()) return;  // a later start has failed
     noteAdmission(process);
+    noteKeptCommits(process);
     process.endedAt = timeline_.now();
     const Status last = process.volume.member.status();
     if (isOver_ || !last.isStopped || last.problem.empty()) return;
@@ -109,6 +113,10 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
 void OperatorJudge::stepped(Process& process, const Effects& effects, const Server& server) {
   noteAdmission(process);
   noteEntries(process, effects, server);
+  if (isOver_) return;
+  if (!effects.apply.entries.empty())
+    process.commits.emplace_back(timeline_.now(), server.commitIndex);
+  noteKeptCommits(process);
   ledger_.stepped(process.key(), process.volume, effects, server);
   if (server.isLeader()) return noteLeader(process, server);
   for (const Send& send : effects.send) {
@@ -128,15 +136,28 @@ void OperatorJudge::noteEntries(Process& process, const Effects& effects, const 
     from = log.baseIndex() + 1;
   }
   if (effects.more->restore) {
-    entries = leadershipOf(process, server.currentTerm, server.leader().value_or(0))->entries;
+    const Leadership& sender =
+        *leadershipOf(process, server.currentTerm, server.leader().value_or(0));
+    checkLastCopy(process, sharedLength(entries, sender.entries), &sender);
+    entries = sender.entries;
     from = log.baseIndex() + 1;
   }
   if (from == Index{0}) return;
+  const StoredLog before = from.value < entries.size() ? entries : StoredLog();
   entries.resize(from.value);
   for (const Entry& entry : log.from(from)) {
-    const std::uint64_t before = hashWith(entries.back().hash, entry.term.value);
-    entries.push_back({entry.term, hashWith(before, hashOf(entry.command.bytes()))});
+    const std::uint64_t chain = hashWith(entries.back().hash, entry.term.value);
+    entries.push_back({entry.term, hashWith(chain, hashOf(entry.command.bytes()))});
   }
+  if (!before.empty()) checkLastCopy(process, sharedLength(before, entries), nullptr);
+}
+
+void OperatorJudge::noteKeptCommits(Process& process) {
+  Index& kept = process.volume.lineage.promises.commit;
+  auto& commits = process.commits;
+  for (; !commits.empty() && commits[0].first + timeToStoreCommit <= timeline_.now();
+       commits.pop_front())
+    kept = std::max(kept, commits[0].second);
 }
 
 // The latest, since a restored cluster may use a term again.

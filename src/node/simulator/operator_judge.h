@@ -2,6 +2,7 @@
 //
 // The judge knows which entries each directory holds, and which cluster each client means.
 // - A member acknowledges only entries that it stores.
+// - A member never deletes an entry that it has known as committed for a second.
 // - The members that serve give one history. Clients append to one list, so each reply shows it.
 // - No entry passes between production and staging.
 // - A member that has rightly refused clients beside another cluster does not come to serve.
@@ -64,7 +65,8 @@ class OperatorJudge {
     Term firstLastTerm = 0;  // the log's last term at the start
     const History* history = nullptr;
     Time inHistorySince = {};
-    const Process* refusesFor = nullptr;  // a member of another cluster
+    const Process* refusesFor = nullptr;              // a member of another cluster
+    std::deque<std::pair<Time, Index>> commits = {};  // of the last second
 
     bool isUp() const { return endedAt == Time::max(); }
     ClusterKey key() const { return {cluster, side}; }
@@ -84,6 +86,7 @@ class OperatorJudge {
                           const std::function<bool(const Process&)>& fits) const;
   void stepped(Process& process, const Effects& effects, const Server& server);
   void noteEntries(Process& process, const Effects& effects, const Server& server);
+  void noteKeptCommits(Process& process);
   void noteLeader(Process& process, const Server& server);
   Leadership* leadershipOf(const Process& follower, Term term, ServerId leader);
   void checkAcknowledgement(Process& process, Leadership& leadership, Index matchIndex);
@@ -100,6 +103,7 @@ class OperatorJudge {
   void checkSecondCluster(const Process& leader, bool needsVotes);
   std::vector<const Process*> witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
+  void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
   bool hasCauseToStop(const Process& process, Error::Code code) const;
   void exempt(std::string_view why);

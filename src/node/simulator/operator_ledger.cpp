@@ -19,7 +19,7 @@ void notePromises(Lineage& lineage, const Server& server) {
 
 // Empty if the state keeps all promises.
 std::string brokenPromise(const Promises& promises, const Persistent& state) {
-  const auto& [entries, term, vote] = promises;
+  const auto& [entries, term, vote, commit] = promises;
   if (state.currentTerm < term) return words("term ", term);
   if (state.currentTerm == term && vote && state.votedFor != vote)
     return words("the vote of term ", term);

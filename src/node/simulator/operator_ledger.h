@@ -35,6 +35,7 @@ struct Promises {
   StoredLog entries = {};
   Term term = 0;
   std::optional<ServerId> vote = {};
+  Index commit = 0;  // it has known for a second that this entry is committed
 };
 
 // The truth about a directory, which is copied with it.

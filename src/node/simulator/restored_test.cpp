@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "node/simulator/members_fixture.h"
+#include "node/storage/stored.h"
 
 namespace raft::node::simulator::restored_test {
 namespace {
@@ -68,6 +69,42 @@ TEST_F(Restored, AMemberWithALongerSnapshotOfAnEarlierTermStops) {
   restore();
   ASSERT_GT(restored[0]->status().term, ahead.status().term);
   expectThatItStaysOut();
+}
+
+TEST_F(Restored, AKilledMemberKeepsTheCommitsInItsLog) {
+  loseWrites(false);
+  ASSERT_EQ(ahead.status().snapshotIndex, Index{0});
+  restore();
+  expectThatItStaysOut();
+}
+
+TEST_F(Restored, AMemberKeepsItsCommitsAlthoughTheOthersHaveCompactedAndRestarted) {
+  loseWrites(false);
+  restore();
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(call(*restored[0], {.value = "more"}));
+  timeline.run(1s);
+  for (SimulatedMember* member : restored) member->stop();
+  ASSERT_TRUE(stops(*restored[0]) && stops(*restored[1]));
+  restore();
+  ASSERT_GT(restored[0]->status().snapshotIndex, ahead.status().commitIndex);
+  expectThatItStaysOut();
+}
+
+TEST(StoredCommits, TheyAddNoSyncToAWriteAndNeedNoShortElectionTimeout) {
+  Cluster cluster(1, 1, {.electionTimeout = 20s, .reserveBytes = 0});
+  SimulatedMember& member = cluster.members[0];
+  ASSERT_TRUE(member.start());
+  const auto write = [&] { return cluster.await(member.call({.value = "v"}, 50s)); };
+  ASSERT_TRUE(write());
+  cluster.timeline.run(10s);
+  const std::uint64_t syncs = member.folder.syncs();
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(write());
+  EXPECT_EQ(member.folder.syncs(), syncs + 10);
+  const Index commit = member.status().commitIndex;
+  cluster.timeline.run(1s);
+  member.crash(Crash::PowerCut);
+  const Roster roster = readRosterFile(member.folder).value().value_or(RosterFile()).roster;
+  EXPECT_EQ(readLog(member.folder, roster, 1024).value().commits().last().index, commit);
 }
 
 TEST_F(Restored, AMemberWithEntriesOfTheLeadersOwnTermStops) {

@@ -23,6 +23,10 @@ class LogQueue {
   LogQueue(Host& host, wal::Folder& folder, wal::Log log, Duration delay, Step step);
 
   void add(Write write) { queued_.push_back(std::move(write)); }
+  // Stores that this entry is committed, with the next write or the seal.
+  void addCommit(wal::EntryId entry) { commits_.add(entry); }
+  // What the disk has of those. Requires that it is not busy.
+  const wal::CommitHistory& storedCommits() const { return log_.commits(); }
   // Writes the member file, before the writes that are added later.
   void addMemberFile(RosterFile file) { memberFile_ = std::move(file); }
   // Writes the whole log again from memory, because a segment is damaged.
@@ -35,6 +39,8 @@ class LogQueue {
 
   // Starts a job if one is due. With `closing`, it seals the log at once, and retries nothing.
   void turn(bool closing);
+  // When turn() must store the commits, if no write takes them along.
+  Time commitsDueAt() const;
   bool isBusy() const { return isBusy_; }
   // Whether a job runs, or writes wait for one.
   bool hasWork() const { return isBusy_ || !queued_.empty(); }
@@ -59,6 +65,7 @@ class LogQueue {
   struct Job {
     std::optional<RosterFile> memberFile;
     std::vector<Write> writes;
+    wal::CommitHistory commits;
     Time beganAt;
     wal::Result<> result = {};
   };
@@ -72,6 +79,7 @@ class LogQueue {
   Duration delay_;
   Step step_;
   std::vector<Write> queued_ = {};
+  wal::CommitHistory commits_ = {};  // that no job has begun
   std::optional<RosterFile> memberFile_ = {};
   std::deque<Send> held_ = {};
   WriteId durable_ = 0;

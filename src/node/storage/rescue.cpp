@@ -76,6 +76,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
                             .lastIncludedTerm = term,
                             .configuration = ServerSet{roster.self.id}};
   wal::Result<> result = writeRosterFile(folder, {survivor.roster, work});
+  survivor.log.forgetCommits();
   if (result) result = survivor.log.append({&write, 1});
   if (result) result = writeRosterFile(folder, {roster});
   if (result) result = wal::keepOnlySnapshot(folder, index);
