@@ -58,7 +58,7 @@ class Replica {
   }
 
   // Makes the empty or missing folder `options.data` a new cluster of one, with the state of the
-  // backup at `path`. Then open() it with these options, and let the others join. After a failure,
+  // backup at `path`. Then open() it with these options, and let the others join. After an Unknown,
   // open() may refuse the folder as Unfinished until another restore() has succeeded.
   static Result<> restore(const Options& options, const std::string& path,
                           std::function<M()> make) {
@@ -74,7 +74,8 @@ class Replica {
   // After an Unknown, call it again. A member that has diverged keeps its wrong state.
   //
   // It refuses an entry that is damaged or whose command throws, and says which. If `stopBefore` is
-  // not 0, the entry of that index and all later ones are lost instead.
+  // not 0, the entry of that index and all later ones are lost instead. That also accepts a whole
+  // snapshot or store whose log is damaged or missing.
   static Result<> recover(const std::string& folder, std::function<M()> make, Index stopBefore) {
     return runtime::Member::recover(folder, machineFrom(make), stopBefore);
   }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/storage/rescue.h"
+#include "node/storage/rollback.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "runtime/backup_path.h"
@@ -42,9 +43,27 @@ std::unexpected<Error> refusedBy(const wal::Error& error) {
   return notDone(node::codeOf(error), error.message);
 }
 
-bool hasFinishedMember(wal::Folder& folder) {
-  const auto file = node::readRosterFile(folder).value_or(std::nullopt);
-  return file && file->marker == node::Marker::None && file->roster.self.id != ServerId{0};
+// Runs the part of a rescue that writes. Its error is NotDone only if the folder is as before.
+Result<std::uint64_t> changeFolder(wal::Folder& folder, node::Marker work, const std::string& call,
+                                   const std::function<wal::Result<std::uint64_t>()>& change) {
+  const wal::Result<std::string> before = node::memberFileBytes(folder);
+  if (!before) return refusedBy(before.error());
+  const auto failure = [&](Error::Code code, const std::string& why) {
+    const std::string unchanged = " Nothing was changed.";
+    // A repeated rescue finds its marker in place, so that file does not show its progress.
+    const auto file = node::readRosterFile(folder).value_or(std::nullopt);
+    if ((!file || file->marker != work) && node::isUnchanged(folder, before))
+      return notDone(code, why.contains(unchanged) ? why : why + unchanged);
+    return unknown(code, node::words(why, " Run ", call, " again."));
+  };
+  try {
+    const wal::Result<std::uint64_t> cluster = change();
+    if (cluster) return *cluster;
+    return failure(node::codeOf(cluster.error()), cluster.error().message);
+  } catch (...) {
+    return failure(Error::Code::Exception,
+                   folder.pathOf("") + ": " + exceptionSentence("The state machine"));
+  }
 }
 
 // The owner of the member file, or else of the log. It is this process if there is neither.
@@ -72,10 +91,9 @@ Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
     return notDone(Error::Code::StateNotFresh, why + " Nothing was changed.");
   Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
-  const auto cluster = node::recoverAlone(**folder, std::move(*survivor), randomSeed());
-  if (cluster) return {};
-  if (cluster.error().code == wal::Error::Code::Refused) return refusedBy(cluster.error());
-  return unknown(node::codeOf(cluster.error()), cluster.error().message + " Run recover() again.");
+  const auto cluster = recoverSurvivor(**folder, std::move(*survivor), {});
+  if (!cluster) return std::unexpected(cluster.error());
+  return {};
 }
 
 // Runs a rescue with a new machine, and with the stack that the machine has in a member.
@@ -119,16 +137,16 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const auto folder = PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
   made.paths = missing;
-  const bool hadMember = hasFinishedMember(**folder);
-  const wal::Result<std::uint64_t> cluster = node::restoreAlone(
-      **folder, machine,
-      {*backup->blocks, path, member.address, randomSeed(), backup->header.version, member.names,
-       sinceEpochOf<std::chrono::system_clock>(), randomSeed(), hashOfBackup(backup->header)});
-  if (cluster) return Restored{backup->header, *cluster};
-  if (!hadMember && hasFinishedMember(**folder)) {  // only its last step has failed
-    return unknown(node::codeOf(cluster.error()), cluster.error().message);
-  }
-  return refusedBy(cluster.error());
+  const Result<std::uint64_t> cluster =
+      changeFolder(**folder, node::Marker::Restore, member.names.restore, [&] {
+        return node::restoreAlone(
+            **folder, machine,
+            {*backup->blocks, path, member.address, randomSeed(), backup->header.version,
+             member.names, sinceEpochOf<std::chrono::system_clock>(), randomSeed(),
+             hashOfBackup(backup->header)});
+      });
+  if (!cluster) return std::unexpected(cluster.error());
+  return Restored{backup->header, *cluster};
 }
 
 Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
@@ -162,6 +180,13 @@ Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machi
                    node::words(folder.pathOf(""), " was not recovered. ", exception.what(), ". ",
                                node::howToStopBefore(exception.entry, names)));
   }
+}
+
+Result<std::uint64_t> recoverSurvivor(wal::Folder& folder, node::Survivor survivor,
+                                      const node::OptionNames& names) {
+  return changeFolder(folder, node::Marker::Recovery, names.recover, [&] {
+    return node::recoverAlone(folder, std::move(survivor), randomSeed());
+  });
 }
 
 Result<> Member::restore(const Options& options, const std::string& path, const MakeMachine& make) {

@@ -27,8 +27,8 @@ enum class RestoreTarget : std::uint8_t {
 // What the folder `data` is to the backup at `path`. It changes nothing.
 RestoreTarget examineTarget(const std::string& path, const std::string& data);
 
-// Founds a cluster of one in the folder of `member`, which is made if it is missing. A refusal
-// leaves no new file or folder, unless the machine has files. It runs on the caller's thread.
+// Founds a cluster of one in the folder of `member`, which is made if it is missing. A NotDone
+// leaves no new file or folder. It runs on the caller's thread.
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
                                const node::GetMachine& machine);
 
@@ -37,5 +37,8 @@ Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);
 // As node::readSurvivor(). A command that throws is an error, too, which says how to leave it out.
 Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machine,
                                     const node::OptionNames& names, Index stopBefore);
+// As node::recoverAlone(). After a NotDone, the folder is as before.
+Result<std::uint64_t> recoverSurvivor(wal::Folder& folder, node::Survivor survivor,
+                                      const node::OptionNames& names);
 
 }  // namespace raft::runtime

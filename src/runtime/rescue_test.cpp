@@ -129,6 +129,34 @@ TEST(Restore, RefusesWithACodeAndLeavesNoFolder) {
   EXPECT_FALSE(fs::exists(options.data));
 }
 
+struct Unsavable : Journal {
+  std::string save() const {
+    if (!text->empty()) throw std::runtime_error("no room");
+    return {};
+  }
+};
+
+struct RefusingStore : Refusing {
+  Mark storedMark() const { return {}; }
+  void commit(const Mark&) {}
+};
+
+TEST(Restore, AFailureLeavesNeitherItsOwnFilesNorThoseOfAStore) {
+  Cluster cluster(1);
+  const std::string path = cluster.scratch / "backup";
+  ASSERT_TRUE(cluster.start(0).propose("some text"));
+  ASSERT_TRUE(cluster[0].backup(path));
+  const Options& options = cluster.options[1];
+  const auto make = [&] {
+    std::ofstream(options.data + "/store") << "empty";
+    return RefusingStore();
+  };
+  EXPECT_THAT(shown(Replica<RefusingStore>::restore(options, path, make)), StartsWith("NotDone"));
+  EXPECT_THAT(shown(Replica<Unsavable>::restore(options, path)),
+              AllOf(StartsWith("NotDone"), HasSubstr("no room")));
+  EXPECT_FALSE(fs::exists(options.data));
+}
+
 struct SecondVersion {
   static constexpr std::uint32_t machineVersion = 2;
   std::string apply(const Context& context, std::string_view) {

@@ -94,8 +94,14 @@ Calls joined(const std::vector<Calls>& parts) {
 
 // A marker in the member file guards the step from the old log to the new one.
 Calls founding(const Calls& removalOfOldLog) {
-  return joined({publishing("snapshot-N.saved", "snapshot-N"), publishing("member", "member"),
-                 publishing("log", "log-N"), removalOfOldLog, publishing("member", "member")});
+  const std::string room = "data/snapshot-N.room-for-member.tmp";
+  return joined({{"write " + room},
+                 publishing("snapshot-N.saved", "snapshot-N"),
+                 publishing("member", "member"),
+                 publishing("log", "log-N"),
+                 removalOfOldLog,
+                 {"remove " + room},
+                 publishing("member", "member")});
 }
 
 // The calls of other threads may come in between.

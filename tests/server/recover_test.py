@@ -140,6 +140,20 @@ class Recover(FolderTest):
                     f"Entry {last - 1} and all later ones are lost", f"can be read is {last}.")
         self.assertEqual(member.start().call("GET", "late"), "value-0" * 3)
 
+    def test_each_refusal_leads_to_the_snapshot_of_a_log_with_a_damaged_header(self):
+        member = self.stopped_member()
+        lost = inspected(member.data)[1]["snapshot"] + 1
+        flip(self.segment, 30)
+        damaged = self.segment.read_bytes()
+        words = ("recover", "--data", member.data, "--yes")
+        self.expect(run(*member.command[1:]), 2, "raftlab recover", "--stop-before")
+        self.expect(run("inspect", member.data), 1, "--stop-before", "a whole snapshot")
+        self.expect(run(*words), 1, f"set --stop-before to {lost}.")
+        self.expect(run(*words, "--stop-before", lost), 0, "Recovered", "damaged-*",
+                    f"Entry {lost} and all later ones are lost")
+        self.assertGreater(member.start().call("DBSIZE"), 10)
+        self.assertEqual([each.read_bytes() for each in member.data.glob("damaged-*")], [damaged])
+
     def test_a_directory_without_its_member_file_shows_its_last_entry(self):
         member = self.stopped_member()
         last = inspected(member.data)[1]["lastEntry"]

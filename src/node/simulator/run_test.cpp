@@ -73,6 +73,8 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "stores set back across a setTime",
                                    "stores set back across a version",
                                    "recoveries from a store",
+                                   "recoveries despite a damaged log",
+                                   "recoveries not done",
                                    "lost stores refused",
                                    "clusters that begin with data",
                                    "stamps despite a wrong clock"};

@@ -5,6 +5,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -16,23 +17,31 @@ namespace raft::node {
 
 struct Survivor {
   Roster roster;
+  std::unique_ptr<wal::Folder> logFolder;  // may be null
   wal::Log log;
-  machine::ReplicatedState state;            // after `last`, committed or not
-  Index last = log.state().log.lastIndex();  // the entries after it are given up
+  machine::ReplicatedState state;              // after `last`, committed or not
+  Index last = log.state().log.lastIndex();    // the entries after it are given up
+  std::optional<wal::Error> damage = {};       // why the log may lack entries
+  bool needsNoCopy = state.machine().syncs();  // the new snapshot is a bare header
+  bool needsCommit = false;                    // the machine has changes that its store lacks
+  std::uint64_t copyBytes = 0;  // about the size of a copy of the store after that commit
 };
 
 // Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
 // later program can apply. It needs no member file.
 // `machine` must be new, and outlive the result. Unless `stopBefore` is 0, it applies only the
-// entries before that one, and accepts damage to the others.
+// entries before that one, and accepts a log that lacks the others. A snapshot or a store needs
+// no log for the entries that it includes.
 wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machine,
                                    const OptionNames& names = {}, Index stopBefore = 0);
 // The advice for an entry that is damaged, or whose command throws.
 std::string howToStopBefore(Index entry, const OptionNames& names);
 
-// Makes the survivor the only member of a new cluster, and returns its id. After a failure or a
-// crash, the folder is the old one, or the new one, or one with which no member starts until
-// another call has completed it. `seed` must differ at each call.
+// Makes the survivor the only member of a new cluster, and returns its id. It sets the files of a
+// damaged log aside. A failure is rolled back, unless the store or the log has changed already:
+// isUnchanged() of rollback.h tells. Then, and after a crash, the folder is the old one, or the new
+// one, or one with which no member starts until another call has completed it. `seed` must differ
+// at each call.
 wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor, std::uint64_t seed);
 
 struct Restore {
@@ -51,10 +60,9 @@ struct Restore {
 // Makes a new machine, once the folder is known to be empty: that may create its files there.
 using GetMachine = std::function<machine::Machine&()>;
 
-// Founds a cluster of one in an empty folder, and returns its id. If it refuses the folder or the
-// backup, the folder is as before. After another failure or a crash, the folder has no member yet,
-// or is whole, or no member starts with it until another call has completed it. That also holds
-// after a machine that keeps its state has refused the backup.
+// Founds a cluster of one in an empty folder, and returns its id. A failure is rolled back, unless
+// a store has loaded the backup, or the last step has failed. Then, and after a crash, the folder
+// has no member yet, or is whole, or no member starts with it until another call has completed it.
 wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& getMachine,
                                         const Restore& restore);
 

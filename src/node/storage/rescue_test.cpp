@@ -109,9 +109,9 @@ void expectNewCluster(MemoryFolder& folder, const std::string& text) {
 TEST(Recovery, ACrashAtAnyPointLeavesTheOldFolderTheNewOneOrOneThatDoesNotStart) {
   std::map<std::string, int> seen;
   for (std::uint64_t point = 0; seen["ended"] < 3; ++point) {
-    for (std::uint64_t seed = 0; seed < 3; ++seed) {
+    for (std::uint64_t seed = 0; seed < 6; ++seed) {
       SCOPED_TRACE(testing::Message() << "operation " << point << ", seed " << seed);
-      MemoryFolder folder({.seed = 3 * point + seed});
+      MemoryFolder folder({.seed = 6 * point + seed});
       writeOldMember(folder);
       const Persistent before = readLog(folder, oldRoster(), 600)->state();
       folder.cutPowerAfter(point);

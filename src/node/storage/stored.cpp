@@ -72,6 +72,13 @@ wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
                                 " on this directory, which keeps its data."));
 }
 
+wal::Error withHintAtSalvage(const wal::Error& error, const OptionNames& names) {
+  if (!error.isDamage()) return error;
+  return error.followedBy(words("If the other members are no quorum, ", names.recover,
+                                " says which data is whole, and keeps that with ", names.stopBefore,
+                                "."));
+}
+
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
   const std::string_view mark = markers.at(std::to_underlying(file.marker));
   const std::uint8_t format = formatOf(file.roster);

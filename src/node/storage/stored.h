@@ -29,6 +29,8 @@ std::optional<std::uint64_t> identityWithoutMemberFile(wal::Folder& folder);
 // Adds to an error of readRosterFile() that a recovery accepts the folder, if that may be so.
 wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
                               const OptionNames& names);
+// The same for an error of readLog().
+wal::Error withHintAtSalvage(const wal::Error& error, const OptionNames& names);
 // Writes it durably and atomically.
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file);
 // Returns why a member must not start with this undamaged file, and what to do. Empty if it may.

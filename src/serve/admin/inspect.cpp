@@ -9,6 +9,7 @@
 
 #include "node/state/snapshot_stream.h"
 #include "node/storage/rescue.h"
+#include "node/storage/salvage.h"
 #include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"
@@ -39,7 +40,8 @@ constexpr const char* adviceOnDamage =
     "runs, remove this member with `raftlab admin remove`, and let it join with an empty data "
     "directory. Otherwise restore a backup, or run `raftlab recover` on an intact data directory. "
     "It also accepts one that lacks only its member file, or whose log merely ends early, as after "
-    "a power failure on ZFS. With --stop-before, it keeps the entries before a damaged one.";
+    "a power failure on ZFS. With --stop-before, it keeps the entries before a damaged one, "
+    "or a whole snapshot whose log is damaged or missing. Without that flag, it names the index.";
 
 // The result, as JSON and as text.
 struct InspectionReport {
@@ -93,6 +95,7 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Unfinished) return "unfinished; a start does not read it";
   if (file.kind == Reserve) return "room for the time when the disk is full";
   if (file.name.starts_with("initial-")) return "names the state before the first command";
+  if (file.name.starts_with(node::damagedPrefix)) return "set aside by a recovery";
   if (file.name == "lock") return "a running member locks it";
   if (file.kind == Other) return "no file of a member";
   std::string description = file.kind == Segment

@@ -8,10 +8,10 @@
 #include <unistd.h>
 
 #include "node/storage/rescue.h"
+#include "node/storage/salvage.h"
 #include "redis/lua/self_check.h"
 #include "redis/protocol/words.h"
 #include "runtime/rescue.h"
-#include "runtime/system.h"
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
 #include "serve/flags/subcommand.h"
@@ -66,17 +66,22 @@ int failToRecover(const std::string& sentence) {
 
 // Empty if no entry is left out. Only a survey reads the records after damage.
 std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
-  Index end = survivor.log.state().log.lastIndex();
-  if (survivor.log.stoppedAt()) {
+  Index end = std::max(survivor.last, survivor.log.state().log.lastIndex());
+  if (survivor.damage) {
     const auto survey = wal::survey(folder, survivor.roster.self.identity).value_or(wal::Survey());
     for (const wal::SurveyedFile& file : survey.files) end = std::max(end, file.last);
   } else if (survivor.last == end) {
     return {};
   }
+  const std::string ofDamage = survivor.damage ? fmt::format(
+                                                     "{}\nSo there may have been more. What is "
+                                                     "left of the log stays in files named {}*.\n",
+                                                     survivor.damage->message, node::damagedPrefix)
+                                               : "";
   return fmt::format(
       "\nEntry {} and all later ones are lost, even if they were acknowledged.\n"
-      "The last entry that can be read is {}.\n",
-      survivor.last.value + 1, end.value);
+      "The last entry that can be read is {}.\n{}",
+      survivor.last.value + 1, end.value, ofDamage);
 }
 
 int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
@@ -84,9 +89,13 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   const node::MemberRecord self = survivor.roster.self;
   const bool isRemoved = self.state == node::MemberRecord::State::Removed;
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
+  const auto log = node::LogSummary::of(survivor.log.state());
   const std::string summary = fmt::format(
       "Directory:   {}\n{}{}Keys:        {}\n{}{}{}{}", flags.data, rosterLines(survivor.roster),
-      logLines(node::LogSummary::of(survivor.log.state())), keys, warningOfLoss(folder, survivor),
+      survivor.last > log.lastIndex
+          ? fmt::format("Last entry:  {}, in a snapshot\n", survivor.last.value)
+          : logLines(log),
+      keys, warningOfLoss(folder, survivor),
       isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
@@ -95,8 +104,8 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
         "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
-  const auto cluster = node::recoverAlone(folder, std::move(survivor), runtime::randomSeed());
-  if (!cluster) return failToRecover(cluster.error().message + " Run `raftlab recover` again.");
+  const auto cluster = runtime::recoverSurvivor(folder, std::move(survivor), flagNames());
+  if (!cluster) return failToRecover(cluster.error().message);
   writeOutput(fmt::format(
       "Recovered: member {} is the only member of the new cluster {}.\n"
       "Start it as before. Then start each new member with an empty directory, and with\n"
