@@ -27,16 +27,18 @@ std::string answer(Replica& replica, const std::string& line) {
 
 int main(int argc, char** argv) try {
   const std::string mode = argc > 3 ? argv[3] : "";
-  const bool hasPeers = argc > 4 && (mode == "cluster" || mode == "join");
+  const bool hasPeers = argc > 4 && (mode == "cluster" || mode == "join" || mode == "bootstrap");
   if (!hasPeers && argc != (mode == "restore" ? 5 : mode == "recover" ? 4 : 3)) {
     std::cerr << "usage: database DIR ADDRESS "
-                 "[cluster ADDRESS... | join ADDRESS... | restore FILE | recover]\n";
+                 "[bootstrap|cluster|join ADDRESS... | restore FILE | recover]\n";
     return 2;
   }
   // SQL's 'localtime' must be the same at all members.
   ::setenv("TZ", "UTC", 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs yet
   raft::Options options{.data = argv[1], .address = argv[2]};
-  if (hasPeers) (mode == "join" ? options.join : options.cluster).assign(argv + 4, argv + argc);
+  if (mode == "bootstrap") options.bootstrap.assign(argv + 4, argv + argc);
+  if (mode == "cluster") options.cluster.assign(argv + 4, argv + argc);
+  if (mode == "join") options.join.assign(argv + 4, argv + argc);
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };
   const auto make = [&] { return Database(options.data + "/state.db"); };
   raft::Result<> ready;

@@ -39,6 +39,8 @@ struct MachineException : std::runtime_error {
 
 // Runs `work`. Returns the text of its MachineException, or an empty one.
 std::string failureOf(const std::function<void()>& work);
+// Saves without a header. An exception becomes a MachineException.
+void saveAlone(const Machine& machine, SnapshotSink& sink);
 
 // The state depends on the entries alone, and any bytes are a safe entry. An exception from the
 // machine becomes a MachineException.
@@ -92,9 +94,10 @@ class ReplicatedState {
   void skipUpTo(Index index) { skipped_ = index; }
   // Like load(), but leaves the machine's state as it is.
   bool loadHeader(SnapshotSource& source);
-  // Gives a snapshot that relies on the machine's store for all but the header.
   // Requires that `mark` is that of the last commit.
-  void syncAndSaveHeader(const Mark& mark, SnapshotSink& sink);
+  void sync(const Mark& mark);
+  // Gives a snapshot that relies on the machine's synced store for all but the header.
+  void saveBareHeader(SnapshotSink& sink) const;
   // Whether a snapshot that begins with these bytes is of that kind. load() refuses it.
   static bool beginsBareHeader(std::string_view bytes);
   bool hasReadBareHeader = false;  // in the last load() or loadHeader()

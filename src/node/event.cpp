@@ -43,6 +43,7 @@ constexpr auto labels = std::to_array<Label>({
     {"alarmCleared", "alarm"},
     {"memberReplaced", "membership"},
     {"functionIgnored", "start"},
+    {"storeCopied", "start"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -174,6 +175,11 @@ std::string say(const MemberReplaced& it) {
   return words("Member ", it.member, " replaces member ", it.former, " at ", it.address,
                ", and began with an empty data directory. If nobody has emptied that, check its ",
                "path and its volume before you restart another member.");
+}
+std::string say(const StoreCopied& it) {
+  return words(it.path, " is a backup of what the state machine's store had before this member ",
+               "used it. If the cluster lacks that data, restore() it into a new directory and ",
+               "store. Otherwise delete the file.");
 }
 std::string say(const FunctionIgnored& it) {
   return words("The state machine has no public `", it.expected, "`, but something similar, which ",

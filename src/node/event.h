@@ -123,6 +123,9 @@ struct MemberReplaced {  // a new member has the address of a removed one
 struct FunctionIgnored {  // the state machine has an optional function's name, but not its form
   std::string expected = {};
 };
+struct StoreCopied {  // at each start, for each backup of a store whose data the cluster may lack
+  std::string path = {};
+};
 
 }  // namespace event
 
@@ -135,7 +138,7 @@ using Event =
                  event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
                  event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
                  event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared,
-                 event::MemberReplaced, event::FunctionIgnored>;
+                 event::MemberReplaced, event::FunctionIgnored, event::StoreCopied>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

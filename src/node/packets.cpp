@@ -67,6 +67,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
       history_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, FirstStore>) {
+      founders_.receive(from, it);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!knownCommits_.receive(it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {

@@ -26,6 +26,7 @@ constexpr std::uint64_t maxCommandsPerEntry = 3;
 constexpr std::uint64_t maxEntriesPerBatch = 8;
 constexpr std::uint64_t reopenings = 15;
 constexpr std::array<std::uint64_t, 4> savePoints = {0, 10, 70, 140};
+constexpr std::array<std::uint64_t, 4> interruptionPoints = {30, 60, 90, 120};
 constexpr std::uint64_t entriesBesideView = 30;
 constexpr Duration firstTime = std::chrono::seconds(1'700'000'000);
 constexpr Duration clockTick = std::chrono::milliseconds(1100);  // time() counts seconds
@@ -54,6 +55,8 @@ History drawHistory(const NextCommand& next, Random random, MachineVersion known
   return history;
 }
 
+struct Interruption : std::exception {};
+
 class SavedBytes final : public SnapshotSource {
  public:
   explicit SavedBytes(const machine::Machine::Frozen& save) {
@@ -63,11 +66,14 @@ class SavedBytes final : public SnapshotSource {
     version = sink.version;
   }
   std::string_view read(std::uint64_t size) override {
+    if (breaksHalfway && size > left() - (bytes_.size() / 2)) throw Interruption();
     const std::string_view piece = std::string_view(bytes_).substr(offset_, size);
     offset_ += piece.size();
     return piece;
   }
   std::uint64_t left() const override { return bytes_.size() - offset_; }
+
+  bool breaksHalfway = false;
 
  private:
   std::string bytes_;
@@ -136,10 +142,7 @@ class Subject {
   }
   // The store may be back at any commit since its last sync.
   void reopen() {
-    const MachineVersion version = machine_->version;
-    machine_.reset();
-    machine_ = make_(directory_.path());
-    machine_->version = version;
+    makeAnew();
     const Mark mark = machine_->storedMark();
     applied_ = mark.index.value;
     if (mark != markAt(applied_) || applied_ > committed_ || applied_ < synced_) {
@@ -156,10 +159,42 @@ class Subject {
     if (!machine_->load(saved)) throw std::runtime_error("load() refuses the bytes of save()");
     applied_ = last;
   }
+  // Drops the object before the commit of a load. Returns the entry that the store then names.
+  std::uint64_t interruptLoad(SavedBytes saved) {
+    try {
+      machine_->load(saved);
+    } catch (const std::exception&) {
+      if (!saved.breaksHalfway) throw;
+    }
+    makeAnew();
+    return machine_->storedMark().index.value;
+  }
+  // Whether the state behaves like that after the entry.
+  bool continuesFrom(const History& history, std::uint64_t last) {
+    applied_ = last;
+    try {
+      followUpTo(history, entries);
+      return true;
+    } catch (const std::exception&) {
+      return false;
+    }
+  }
+  std::optional<bool> hasDataWithoutMark() {
+    machine_->commit(Mark());
+    machine_->sync(Mark());
+    makeAnew();
+    return machine_->hasData();
+  }
 
  private:
   static Mark markAt(std::uint64_t index) { return index == 0 ? Mark() : Mark{index, 1, 1}; }
 
+  void makeAnew() {
+    const MachineVersion version = machine_->version;
+    machine_.reset();
+    machine_ = make_(directory_.path());
+    machine_->version = version;
+  }
   std::string apply(const Step& step) {
     machine_->version = step.context.version;
     return machine_->apply(step.context, step.command);
@@ -212,6 +247,42 @@ class Trials {
   void reopenBeforeCommits() { reopen(true); }
   void loadIntoNew() { load(false); }
   void loadOverOld() { load(true); }
+  void interruptLoads() {
+    Subject source(make_);
+    if (!source.machine().keepsState()) return;
+    source.followUpTo(history_, savePoints.back());
+    // Later commands may overwrite what one load has lost.
+    for (const std::uint64_t old : interruptionPoints) interruptLoadAt(old, source);
+  }
+  void interruptLoadAt(std::uint64_t old, const Subject& source) {
+    SavedBytes saved = source.save();
+    const auto leaves = [&](std::optional<std::uint64_t> last) {
+      Subject target(make_);
+      target.followUpTo(history_, old);
+      const std::uint64_t marked = target.interruptLoad(saved);
+      return target.continuesFrom(history_, last.value_or(marked));
+    };
+    for (const bool isHalfway : {false, true}) {
+      saved.breaksHalfway = isHalfway;
+      if (leaves(std::nullopt) || leaves(source.applied())) continue;
+      throw std::runtime_error(words("a load that ends ", isHalfway ? "halfway" : "before commit()",
+                                     " leaves neither the old state nor the new one"));
+    }
+  }
+  // Commands may delete all data again, and a class may look only in its constructor.
+  void findData() {
+    Subject subject(make_);
+    const std::uint64_t emptyBytes = subject.save().left();
+    bool hasGrown = false;
+    while (subject.applied() < entries) {
+      applyBatch(subject);
+      subject.machine().commit(Mark());
+      if (subject.machine().hasData() != false) return;
+      hasGrown |= subject.save().left() > emptyBytes;
+    }
+    if (hasGrown && subject.hasDataWithoutMark() == false)
+      throw std::runtime_error("it stays false while save() gives more bytes than at first");
+  }
   void saveViews() {
     Subject source(make_);
     for (const std::uint64_t point : savePoints) {
@@ -287,6 +358,8 @@ constexpr auto rules = std::to_array<Rule>({
     {&Trials::reopenBeforeCommits, "Changes without a commit() vanish with the object"},
     {&Trials::loadIntoNew, "save() and load() carry all of the state"},
     {&Trials::loadOverOld, "load() replaces all that the store had"},
+    {&Trials::interruptLoads, "load() is atomic, or a part of the next commit()"},
+    {&Trials::findData, "hasData() is true for a store that has data and no mark"},
     {&Trials::saveViews, "The view from freeze() does not see later commands"},
     {&Trials::checkForm, "A member with the name of an optional function has its form"},
 });

@@ -25,6 +25,9 @@ enum class Mistake : std::uint8_t {
   LiveView,
   HasDataAtFirst,
   Throws,
+  NeverHasData,
+  LoadClearsAtOnce,
+  LoadFillsAtOnce,
 };
 
 struct Rows {
@@ -51,7 +54,10 @@ class Table {
     const Rows& read = mistake_ == Mistake::ReadsOnlyCommitted ? disk_ : open_;
     return read.values.contains(key) ? std::to_string(read.values.at(key)) : "none";
   }
-  bool hasData() const { return mistake_ == Mistake::HasDataAtFirst || !open_.values.empty(); }
+  bool hasData() const {
+    if (mistake_ == Mistake::NeverHasData) return false;
+    return mistake_ == Mistake::HasDataAtFirst || !open_.values.empty();
+  }
   const Mark& storedMark() const { return disk_.mark; }
   void commit(const Mark& mark) {
     if (mistake_ != Mistake::MarkOutsideTransaction) open_.mark = mark;
@@ -77,11 +83,15 @@ class Table {
             mistake_ == Mistake::SaveOmitsField};
   }
   std::string save() const { return freeze().save(); }
-  bool load(std::string_view bytes) {
+  bool load(SnapshotSource& source) {
+    if (mistake_ == Mistake::LoadClearsAtOnce || mistake_ == Mistake::LoadFillsAtOnce)
+      disk_.values.clear();
+    const std::string_view bytes = source.read(source.left());
     if (mistake_ != Mistake::LoadKeepsRows) open_.values.clear();
     std::istringstream in{std::string(bytes)};
     in >> open_.writes;
     for (std::uint64_t key = 0; in >> key;) in >> open_.values[key];
+    if (mistake_ == Mistake::LoadFillsAtOnce) disk_ = open_;
     return mistake_ != Mistake::LoadRefuses;
   }
 
@@ -125,6 +135,9 @@ TEST(CheckMachine, NamesEachPlantedMistakeAndTheSeed) {
       {LoadRefuses, "load() refuses"},
       {LiveView, "does not see later commands"},
       {HasDataAtFirst, "hasData() is true"},
+      {NeverHasData, "it stays false"},
+      {LoadClearsAtOnce, "ends before commit()"},
+      {LoadFillsAtOnce, "ends halfway"},
       {Throws, "No command throws"}};
   for (const auto& [mistake, rule] : rules) {
     EXPECT_THAT(verdictOn(mistake),

@@ -124,9 +124,9 @@ class Database(BankTest):
 
     def test_a_file_with_rows_becomes_the_first_state(self):
         self.give_file(0, 1000)
-        self.start(0, "cluster", self.addresses[0])
-        for place in (1, 2):
-            self.start(place, "join", self.addresses[0])
+        self.assertEqual(self.start(0, "cluster", self.addresses[0]).end(), 0)
+        for place in range(3):
+            self.start(place, "bootstrap", *self.addresses[:3])
         # Each try has its own row: the outcome is unknown if the joiner's snapshot includes it.
         self.numbers = itertools.count(1000)
         until(lambda: self.insert(2) or self.answered(), "an acknowledged INSERT")
@@ -136,6 +136,16 @@ class Database(BankTest):
         self.give_file(3, 5)
         self.assertEqual(self.start(3, "join", self.addresses[0]).end(), 1)
         self.assertIn("has data of its own", self.members[3].log.read_text("utf-8"))
+
+    def test_a_file_is_written_again_after_a_failed_sync(self):
+        self.give_file(0, 1000)
+        self.assertEqual(self.start(0, "cluster", self.addresses[0]).end(), 0)
+        record = self.folder / "0" / "store-syncing"
+        record.touch()
+        self.start(0)
+        until(lambda: self.insert(0) or self.insist(0, ".snapshot") and not record.exists(),
+              "a sync")
+        self.assertEqual(self.insist(0, "SELECT count(DISTINCT n) FROM t"), "1000")
 
     def test_founders_with_equal_files_serve_them(self):
         for place in range(3):

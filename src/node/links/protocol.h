@@ -39,6 +39,7 @@ constexpr std::uint32_t problemProtocol = 7;      // adds ProblemReport
 constexpr std::uint32_t syncProtocol = 7;         // adds SyncReport
 constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under TLS, too
 constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
+constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -221,6 +222,9 @@ struct CommitReport {  // precedes an InstallSnapshot of that term (node/members
   Term term = 0;
   std::vector<wal::EntryId> entries = {};
 };
+struct FirstStore {  // see node/state/founder_check.h
+  std::uint64_t hash = 0;
+};
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -229,6 +233,6 @@ using Packet =
                  PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-                 AheadNotice, ProblemReport, SyncReport, CommitReport>;
+                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore>;
 
 }  // namespace raft::node

@@ -1,6 +1,8 @@
 // The simulator's stores, with their state on a disk that syncs only when it is told to.
 #pragma once
 #include <cstdint>
+#include <stdexcept>
+#include <utility>
 #include <vector>
 
 #include "machine/mark.h"
@@ -15,6 +17,15 @@ struct StoreFile {
   std::uint64_t loads = 0;
   bool syncs = false;  // the machine's class has sync()
   bool hasSynced = false;
+  bool tellsOfData = true;  // the class has hasData(); one without it has no sync() either
+  bool failsNextSync = false;
+  // A sync has failed. All commits but the first are in the page cache alone, and no later sync
+  // saves them, until a load writes the store anew.
+  bool isOnlyCached = false;
+
+  void dropCache() {
+    if (std::exchange(isOnlyCached, false)) commits.resize(1);
+  }
 };
 
 template <class Base>
@@ -38,6 +49,7 @@ class OnDisk : public Base {
   bool load(std::string_view bytes, MachineVersion version) {
     ++file_.loads;
     if (!static_cast<Store&>(*this).load(bytes, version)) return false;
+    isWrittenAnew_ = true;
     if (file_.loadsAtOnce) commit(Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)));
     open_.isInTransaction = true;
     return true;
@@ -46,6 +58,7 @@ class OnDisk : public Base {
   bool hasData() const { return open_.firstState != 0; }
   void commit(const Mark& mark) {
     open_.isInTransaction = false;
+    if (std::exchange(isWrittenAnew_, false)) file_.isOnlyCached = false;
     open_.mark = mark.bytes();
     file_.commits.emplace_back(open_).isRotten = false;  // that bit has flipped in memory
   }
@@ -56,6 +69,15 @@ class OnDisk : public Base {
  private:
   Contents& open_;
   StoreFile& file_;
+  bool isWrittenAnew_ = false;
+};
+
+template <class Base>
+class WithoutHasData : public OnDisk<Base> {
+ public:
+  using OnDisk<Base>::OnDisk;
+
+  bool hasData() const = delete;
 };
 
 template <class Base>
@@ -65,6 +87,11 @@ class Syncing : public OnDisk<Base> {
 
   void sync(const Mark& mark) {
     RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
+    if (std::exchange(this->file().failsNextSync, false)) {
+      this->file().isOnlyCached = true;
+      throw std::runtime_error("the disk has failed");
+    }
+    if (this->file().isOnlyCached) return;
     std::vector<Contents>& commits = this->file().commits;
     commits.erase(commits.begin(), commits.end() - 1);
     this->file().hasSynced = true;

@@ -183,6 +183,8 @@ class SimulatedMember final : private Host, private Endpoint {
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();
   void loseCommits();
+  // Runs `work`. If the store's sync fails in it, the member is killed.
+  bool survives(const std::function<void()>& work);
   // With `hasLongTurns`, time may pass.
   void linger();
   void postWork(Worker worker);

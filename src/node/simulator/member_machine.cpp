@@ -15,6 +15,12 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     beBusy(longApplies.front());
     longApplies.pop_front();
   };
+  if (keepsState && !store.tellsOfData) {
+    return std::make_unique<machine::MachineOf<WithoutHasData<M>>>(
+        [this, observer, known = knownVersion] {
+          return WithoutHasData<M>(known, contents, observer, store);
+        });
+  }
   if (keepsState && store.syncs) {
     return std::make_unique<machine::MachineOf<Syncing<M>>>([this, observer, known = knownVersion] {
       return Syncing<M>(known, contents, observer, store);
@@ -32,6 +38,17 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
 std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
   if (!hasDigest) return newMachineOf<StoreWithoutDigest>();
   return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
+}
+
+// The process ends at once, so it cannot record the failure.
+bool SimulatedMember::survives(const std::function<void()>& work) {
+  const bool mayFail = store.failsNextSync;
+  const std::string why = machine::failureOf(work);
+  if (why.empty()) return true;
+  if (!mayFail || store.failsNextSync) timeline_.fail(name() + " stops without cause: " + why);
+  timeline_.note(name() + ": " + why);
+  crash(Crash::Kill);
+  return false;
 }
 
 void SimulatedMember::loseCommits() {

@@ -22,8 +22,10 @@ Outcome runSeed(std::uint64_t seed);
 Outcome runOperator(std::uint64_t seed);
 // A run with disks, links and names that stay slow, and a judge of progress (slow_run.cpp).
 Outcome runSlowly(std::uint64_t seed);
+// A run with stores that fail to sync, or are exchanged (store_run.cpp).
+Outcome runWithStores(std::uint64_t seed);
 
-// Plays a run on that timeline, for those three.
+// Plays a run on that timeline, for those functions.
 Outcome outcomeOf(const Timeline& timeline, const std::function<void()>& play);
 
 }  // namespace raft::node::simulator

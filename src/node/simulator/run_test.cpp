@@ -18,6 +18,8 @@ TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator); }
 
 TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly); }
 
+TEST(Seeded, NoRunDestroysAStore) { runChosenSeeds(runWithStores); }
+
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));
   EXPECT_EQ(seedsIn("0..18446744073709551615"), Seeds(0, UINT64_MAX));

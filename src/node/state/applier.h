@@ -5,7 +5,8 @@
 // leader.
 //
 // The snapshot of a machine that syncs() is a bare header. A whole one is saved only when a
-// follower asks for it, and soon gives way to a bare header again.
+// follower asks for it, and soon gives way to a bare header again. After a failed sync, the store
+// is saved whole and loaded, so that all of it is written again. Until then, it is not synced.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -104,6 +105,8 @@ class Applier {
   void onSaveFailed(const wal::Error& error);
   void save();
   void sync();
+  void rewriteStore();
+  bool hasCurrentCopy() const;
   using SaveJob = std::function<wal::Result<std::uint64_t>()>;
   void runSave(SaveJob job, bool needsMachine, bool isWhole);
   void onDiscarded();
@@ -136,6 +139,7 @@ class Applier {
   bool isSaving_ = false;
   bool isNewestLost_ = false;
   bool isNewestWhole_;
+  bool isStoreInDoubt_;
   bool isWholeWanted_ = false;
   std::string saveProblem_ = {};
   Backlog backlog_ = {};

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_files.h"
+#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "raft/random.h"
 
@@ -58,9 +60,24 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
   return std::unexpected(wal::Error(
       wal::Error::Code::Refused,
       words(folder.pathOf(""), ": the state machine's store has data of its own. To make that the ",
-            "first state of a new cluster, give this member a new data directory, and only its ",
-            "own address in ", settings.names.cluster, ". To join a cluster, move the store away. ",
+            "first state of a new cluster, start this member once with a new data directory and ",
+            "only its own address in ", settings.names.cluster, ", and from then on with ",
+            settings.names.bootstrap, ". To join a cluster, move the store away. ",
             "Its data is untouched.")));
+}
+
+wal::Result<> adoptStore(wal::Folder& folder, const machine::ReplicatedState& state,
+                         bool isFirstState) {
+  const machine::Machine& machine = state.machine();
+  // Once its sync has succeeded, a store never falls back to its first state, so it needs no hash.
+  if (!machine.keepsState() || (isFirstState && machine.syncs())) return {};
+  wal::Result<> result = recordNoLoad(folder);
+  if (!result || state.storedMark() != Mark()) return result;
+  if (!isFirstState && machine.hasData() == false) return {};
+  if (!isFirstState) result = guardStore(folder, machine, {});
+  if (!result) return result;
+  const std::optional<std::uint64_t> hash = hashOfStore(machine);
+  return hash ? recordFirstStore(folder, *hash) : result;
 }
 
 wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,
@@ -69,13 +86,16 @@ wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& setting
   const Mark mark = firstMarkOf(roster);
   state.commit(mark);
   wal::Result<std::uint64_t> size;
-  const auto saveBy = [&](const machine::Machine::Frozen& save) {
-    size = saveSnapshot(folder, mark.index, settings.blockBytes, save);
+  const auto saveWhole = [&] {
+    size = saveSnapshot(folder, mark.index, settings.blockBytes,
+                        [&](SnapshotSink& sink) { state.save(sink); });
   };
-  const auto saveWhole = [&] { saveBy([&](SnapshotSink& sink) { state.save(sink); }); };
-  // If save() throws, it is tried again when another member needs the data.
-  const bool isWhole = !state.machine().syncs() && machine::failureOf(saveWhole).empty();
-  if (!isWhole) saveBy([&](SnapshotSink& sink) { state.syncAndSaveHeader(mark, sink); });
+  const bool isInDoubt = hasFailedSync(folder, state.machine());
+  if (isInDoubt) saveWhole();
+  // Otherwise, a save() that throws is tried again when another member needs the data.
+  const bool isWhole =
+      isInDoubt || (!state.machine().syncs() && machine::failureOf(saveWhole).empty());
+  if (!isWhole) size = syncStore(folder, state, mark, settings.blockBytes);
   if (!size) return std::unexpected(size.error());
   Write write{.id = 0, .currentTerm = mark.term};
   write.snapshot = Snapshot{.lastIncludedIndex = mark.index,
@@ -83,7 +103,10 @@ wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& setting
                             .configuration = ServerSet::firstServers(roster.founders)};
   if (const wal::Result<> written = log.append({&write, 1}); !written)
     return std::unexpected(written.error());
-  return Resumed{.applied = mark, .snapshotBytes = *size, .isSnapshotWhole = isWhole};
+  return Resumed{.applied = mark,
+                 .snapshotBytes = *size,
+                 .isSnapshotWhole = isWhole,
+                 .isStoreInDoubt = isInDoubt};
 }
 
 bool hasOnlyFirstState(const Roster& roster, const Log& log) {

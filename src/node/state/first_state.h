@@ -18,6 +18,11 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
                                    const Persistent& stored, const machine::ReplicatedState& state,
                                    Roster& roster);
 
+// Call it in each start whose log has no snapshot, before any commit. Keeps a copy of what the
+// store may have and the cluster lacks, and records how the store began.
+wal::Result<> adoptStore(wal::Folder& folder, const machine::ReplicatedState& state,
+                         bool isFirstState);
+
 // Requires that the member file is durable. After a crash, the next start repeats it.
 wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,
                                     const Roster& roster, wal::Log& log,

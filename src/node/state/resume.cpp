@@ -1,6 +1,10 @@
 #include "node/state/resume.h"
 
+#include <utility>
+
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_files.h"
+#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "raft/random.h"
 
@@ -11,6 +15,25 @@ namespace {
 std::unexpected<wal::Error> storeDoesNotFit(const wal::Folder& folder, std::string_view why) {
   return std::unexpected(wal::Error(wal::Error::Code::Refused,
                                     words(folder.pathOf(""), ": the state machine's store ", why)));
+}
+
+bool isFirstStore(wal::Folder& folder, const machine::Machine& machine) {
+  if (!machine.keepsState()) return false;
+  const std::optional<std::uint64_t> first = firstStoreIn(folder);
+  return first && first == hashOfStore(machine);
+}
+
+// Requires that the state has the header of that snapshot.
+wal::Result<std::uint64_t> overwriteStore(wal::Folder& folder, Index snapshot,
+                                          machine::ReplicatedState& state, bool isOwnData) {
+  const auto isKnown = [&] {
+    if (isOwnData) return true;
+    const auto reader = wal::openSnapshot(folder, snapshot);
+    return reader && savesExactly([&](SnapshotSink& sink) { state.save(sink); }, **reader);
+  };
+  const auto allowed = guardStore(folder, state.machine(), {isKnown, mayHaveUnmarkedLoad(folder)});
+  if (!allowed) return std::unexpected(allowed.error());
+  return readSnapshot(folder, snapshot, state);
 }
 
 }  // namespace
@@ -25,7 +48,8 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
   const Mark stored = state.storedMark();
   Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
   const bool isOwn = stored.directory == resumed.applied.directory;
-  const bool isKept = isOwn && stored.index >= log.baseIndex();
+  resumed.isStoreInDoubt = hasFailedSync(folder, state.machine());
+  bool isKept = isOwn && stored.index >= log.baseIndex();
   // The machine gets only entries that this log has synced, and a committed one never leaves it.
   if (isKept && !log.matches(stored.index, stored.term)) {
     return storeDoesNotFit(
@@ -35,16 +59,19 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
               "data directory is a stale copy. Put the right one back, or replace the member."));
   }
   if (log.baseIndex() != Index{0}) {
-    const auto size = readSnapshot(folder, log.baseIndex(), state,
-                                   isKept ? SnapshotPart::Header : SnapshotPart::All);
+    // A header sets the version, and the first store was saved under version 1.
+    const bool isFirst = stored == Mark() && isFirstStore(folder, state.machine());
+    auto size = readSnapshot(folder, log.baseIndex(), state, SnapshotPart::Header);
     if (state.hasReadBareHeader && !isKept) {
       return storeDoesNotFit(folder, words("lacks the entries up to ", log.baseIndex(), ", which ",
                                            "it had synced, and the data directory has no copy. ",
                                            "Put the right store back, or replace the member."));
     }
+    resumed.isSnapshotWhole = !state.hasReadBareHeader;
+    if (resumed.isSnapshotWhole && std::exchange(resumed.isStoreInDoubt, false)) isKept = false;
+    if (size && !isKept) size = overwriteStore(folder, log.baseIndex(), state, isOwn || isFirst);
     if (!size) return std::unexpected(size.error());
     resumed.snapshotBytes = *size;
-    resumed.isSnapshotWhole = !state.hasReadBareHeader;
   } else if (!isOwn && stored != Mark()) {
     return storeDoesNotFit(folder,
                            "belongs to another data directory. Start the member with that "
@@ -55,7 +82,9 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
   const wal::Result<std::uint64_t> bytes =
       replay(folder, log, log.baseIndex(), stored.index, state);
   if (!bytes) return std::unexpected(bytes.error());
-  return Resumed{stored, resumed.snapshotBytes, *bytes, resumed.isSnapshotWhole};
+  resumed.applied = stored;
+  resumed.logBytes = *bytes;
+  return resumed;
 }
 
 wal::Result<std::uint64_t> replay(const wal::Folder& folder, const Log& log, Index after,

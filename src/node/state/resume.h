@@ -14,6 +14,7 @@ struct Resumed {
   std::uint64_t snapshotBytes = 0;
   std::uint64_t logBytes = 0;    // the size of the entries from the snapshot to `applied`
   bool isSnapshotWhole = false;  // false for a bare header
+  bool isStoreInDoubt = false;   // a sync has failed, and no load has written the store anew
 };
 
 // The mark of that entry at this member.
@@ -21,7 +22,7 @@ Mark markOf(const Roster& roster, Index index, Term term);
 
 // Loads the log's snapshot. A machine that has stored that much or more keeps its state, and only
 // the sessions, the time, the version and the members are replayed. Refuses a store that does not
-// fit the log. It commits nothing.
+// fit the log, or that guardStore() refuses. It commits nothing.
 wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log& log,
                             machine::ReplicatedState& state);
 

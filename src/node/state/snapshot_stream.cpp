@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/state/store_files.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "wal/format.h"
@@ -66,8 +67,8 @@ class FileSource final : public SnapshotSource {
   wal::Result<> result_ = {};
 };
 
-wal::Result<bool> loadPart(wal::BlockReader& reader, machine::ReplicatedState& state,
-                           SnapshotPart part) {
+wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
+                           machine::ReplicatedState& state, SnapshotPart part) {
   if (part == SnapshotPart::Header) {
     FileSource source(reader);
     const bool isLoaded = state.loadHeader(source);
@@ -75,7 +76,7 @@ wal::Result<bool> loadPart(wal::BlockReader& reader, machine::ReplicatedState& s
     return isLoaded;
   }
   return loadBlocks(reader, [&](SnapshotSource& source) {
-    if (!state.load(source)) return false;
+    if (!recordLoad(folder, state, [&] { return state.load(source); })) return false;
     // A machine that keeps its state refuses an ambiguous snapshot: its next commit would hide the
     // ambiguity from each later start.
     if (state.machine().keepsState()) return !source.isAmbiguous;
@@ -124,7 +125,7 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
                                         machine::ReplicatedState& state, SnapshotPart part) {
   const auto reader = wal::openSnapshot(folder, index);
   if (!reader) return std::unexpected(reader.error());
-  const wal::Result<bool> isLoaded = loadPart(**reader, state, part);
+  const wal::Result<bool> isLoaded = loadPart(folder, **reader, state, part);
   if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
   if (const MachineVersion known = state.machine().knownVersion(); state.version() > known) {

@@ -7,6 +7,8 @@
 
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_files.h"
+#include "node/state/store_guard.h"
 #include "node/storage/rollback.h"
 #include "node/storage/salvage.h"
 #include "node/words.h"
@@ -80,14 +82,13 @@ wal::Result<> commitStore(wal::Folder& folder, Survivor& survivor, const Mark& m
 }
 
 wal::Result<> saveSurvivor(wal::Folder& folder, Survivor& survivor, const Mark& mark) {
-  const auto save = [&](SnapshotSink& sink) {
-    if (survivor.needsNoCopy) return survivor.state.syncAndSaveHeader(mark, sink);
-    survivor.state.save(sink);
-  };
+  const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
   const bool mayBeStub = survivor.state.mayBeStub && hasCommands(survivor.log.state().log) &&
                          !survivor.state.machine().keepsState();
-  const auto saved = saveSnapshot(folder, mark.index, Settings().blockBytes, save,
-                                  mayBeStub ? IfEmpty::Discard : IfEmpty::Save);
+  const auto saved = survivor.needsNoCopy
+                         ? syncStore(folder, survivor.state, mark, Settings().blockBytes)
+                         : saveSnapshot(folder, mark.index, Settings().blockBytes, save,
+                                        mayBeStub ? IfEmpty::Discard : IfEmpty::Save);
   if (!saved) return std::unexpected(saved.error());
   if (*saved != 0) return {};
   return std::unexpected(wal::Error(
@@ -167,6 +168,15 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
       words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
 }
 
+// A restore is an order to replace the store, so other data is copied, and not refused.
+wal::Result<> guardRestore(wal::Folder& folder, const machine::Machine& machine,
+                           const Restore& restore) {
+  const auto save = [&](SnapshotSink& sink) { machine::saveAlone(machine, sink); };
+  return guardStore(
+      folder, machine,
+      {.isKnown = [&] { return savesExactly(save, restore.backup); }, .isCopyEnough = true});
+}
+
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Rollback& rollback) {
   if (restore.version > machine.knownVersion()) {
     return std::unexpected(
@@ -221,6 +231,8 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
     return std::unexpected(marked.error());
   }
   machine::Machine& machine = getMachine();
+  if (const wal::Result<> allowed = guardRestore(folder, machine, restore); !allowed)
+    return std::unexpected(allowed.error());
   if (const wal::Result<> loaded = loadBackup(machine, restore, **rollback); !loaded)
     return std::unexpected(loaded.error());
   if (restore.time) machine.onTimeSet(*restore.time, *restore.time);

@@ -4,6 +4,7 @@
 
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_files.h"
 #include "node/storage/rescue.h"
 #include "node/storage/salvage.h"
 #include "node/words.h"
@@ -102,7 +103,9 @@ wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& l
   const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
-  const bool isKept = stored == resumed->applied;
+  const bool isReloaded =
+      hasFailedSync(folder, survivor.state.machine()) && !resumed->isStoreInDoubt;
+  const bool isKept = stored == resumed->applied && !isReloaded;
   survivor.needsCommit =
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);
   const bool needsRoom = survivor.needsCommit && !survivor.needsNoCopy;
@@ -144,6 +147,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   Survivor survivor{stored->roster, std::move(read->view), std::move(read->log),
                     machine::ReplicatedState(machine)};
   survivor.damage = read->damage;
+  if (hasFailedSync(folder, machine)) survivor.needsNoCopy = false;
   Log log = survivor.log.state().log;
   wal::Result<> result;
   if (survivor.damage || stored->marker == Marker::Recovery)

@@ -1,0 +1,169 @@
+// A store that may be the last copy of its data.
+#include "node/simulator/members_fixture.h"
+#include "node/state/store_guard.h"
+#include "node/storage/rescue.h"
+#include "wal/backup_file.h"
+
+namespace raft::node::simulator::last_copy_test {
+namespace {
+
+using testing::HasSubstr;
+
+class LastCopy : public Members {
+ protected:
+  void SetUp() override {}
+  void found(const StoreFile& store) {
+    cluster.checks.firstState = store.commits.back().firstState;
+    for (SimulatedMember& each : cluster.members) {
+      each.keepsState = true;
+      each.store = store;
+    }
+    Members::SetUp();
+    ASSERT_TRUE(cluster.await(first.snapshot(5s)));
+  }
+  void failSync() {
+    ASSERT_TRUE(write(first));
+    first.store.failsNextSync = true;
+    first.snapshot(5s);
+    ASSERT_TRUE(stops(first));
+  }
+  // Returns the refusal.
+  std::string startWith(const Contents& data) {
+    first.crash(Crash::Kill);
+    first.store.commits = {data};
+    const Result<> started = first.start();
+    EXPECT_TRUE(started || first.store.commits == std::vector{data});
+    return started ? "" : started.error().message;
+  }
+  std::size_t copies() { return storeCopiesIn(first.folder).size(); }
+  wal::Result<std::uint64_t> restoreCopy(wal::Folder& folder, StoreFile& store) {
+    const std::string path = storeCopiesIn(first.folder).at(0);
+    const auto backup = wal::openBackup(first.folder, path.substr(path.rfind('/') + 1)).value();
+    Contents open;
+    machine::MachineOf<OnDisk<Store>> machine([&] { return OnDisk<Store>(1, open, {}, store); });
+    return restoreAlone(folder, [&]() -> auto& { return machine; },
+                        {*backup.blocks, path, "b:1", 1});
+  }
+
+  SimulatedMember& first = cluster.members[0];
+};
+
+TEST_F(LastCopy, AFailedSyncCostsOneLoadAndAKillNone) {
+  found({.syncs = true});
+  failSync();
+  ASSERT_TRUE(first.start());
+  for (const Crash crash : {Crash::Kill, Crash::PowerCut, Crash::Kill}) {
+    ASSERT_TRUE(write(first));
+    ASSERT_TRUE(cluster.await(first.snapshot(5s)));
+    first.crash(crash);
+    ASSERT_TRUE(first.start());
+  }
+  EXPECT_EQ(first.store.loads, 1U);
+}
+
+TEST_F(LastCopy, AFounderWhoseFirstSyncFailsMayFallBackToItsFirstState) {
+  first.keepsState = true;
+  first.store = {.commits = {{.firstState = 7}}, .syncs = true, .failsNextSync = true};
+  ASSERT_FALSE(first.start());
+  ASSERT_TRUE(first.start());
+  first.crash(Crash::PowerCut);
+  EXPECT_TRUE(first.start());
+  EXPECT_EQ(first.contents.firstState, 7U);
+}
+
+TEST_F(LastCopy, WithoutRoomForACopyTheMemberServesAndKeepsItsLog) {
+  found({.commits = {{.ballastBytes = 50'000}}, .syncs = true});
+  const Index kept = first.status().snapshotIndex;
+  failSync();
+  first.folder.setCapacity(30'000);
+  ASSERT_TRUE(first.start());
+  EXPECT_TRUE(write(first));
+  EXPECT_FALSE(cluster.await(first.snapshot(5s)));
+  EXPECT_EQ(first.status().snapshotIndex, kept);
+  first.folder.setCapacity(UINT64_MAX);
+  EXPECT_TRUE(eventually([&] { return !first.store.isOnlyCached; }));
+}
+
+TEST_F(LastCopy, OtherDataIsRefusedButNotTheFirstState) {
+  found({.commits = {{.firstState = 1000}}});
+  EXPECT_THAT(startWith({.firstState = 2000}), HasSubstr("has data of its own"));
+  EXPECT_EQ(startWith({.firstState = 1000}), "");
+  EXPECT_EQ(copies(), 0U);
+  EXPECT_TRUE(write(first));
+}
+
+TEST_F(LastCopy, ALoadThatAnEarlierReleaseLeftInterruptedStarts) {
+  found({.commits = {{.firstState = 1000}}});
+  Contents loaded = first.store.commits.back();
+  loaded.mark.clear();
+  for (const auto& [name, bytes] : first.folder.files()) {
+    if (name.starts_with("store-")) first.folder.erase(name);
+  }
+  ASSERT_EQ(startWith(loaded), "");
+  EXPECT_TRUE(write(first));
+}
+
+TEST_F(LastCopy, CopiesHaveABoundAndNeedRoom) {
+  found({.tellsOfData = false});
+  EXPECT_FALSE(first.hasReported("different stores"));
+  first.folder.setCapacity(30'000);
+  EXPECT_THAT(startWith({.ballastBytes = 50'000}), HasSubstr("no copy can be kept"));
+  first.folder.setCapacity(UINT64_MAX);
+  for (std::uint64_t data = 1; data < maxStoreCopies; ++data)
+    ASSERT_EQ(startWith({.firstState = data}), "");
+  EXPECT_THAT(startWith({.firstState = 99}), HasSubstr("must be moved away"));
+  EXPECT_EQ(startWith({.firstState = 1}), "");
+  EXPECT_EQ(copies(), maxStoreCopies);
+}
+
+TEST_F(LastCopy, FoundersOfAnOlderClassThatDifferRaiseAnAlarmAndTheCopyRestores) {
+  cluster.useBootstrap();
+  first.store.commits = {{.firstState = 7}};
+  for (SimulatedMember& each : cluster.members) {
+    each.keepsState = true;
+    each.hasDigest = each.store.tellsOfData = false;
+    ASSERT_TRUE(each.start());
+  }
+  for (SimulatedMember& each : cluster.members)
+    EXPECT_TRUE(eventually([&] { return each.hasReported("different stores"); }));
+  EXPECT_TRUE(first.hasReported(storeCopiesIn(first.folder).at(0)));
+  wal::MemoryFolder folder;
+  StoreFile store;
+  ASSERT_TRUE(restoreCopy(folder, store));
+  EXPECT_EQ(store.commits.back().firstState, 7U);
+}
+
+TEST_F(LastCopy, ARestoreRefusesOtherDataAndCopiesAMarkedStore) {
+  found({.tellsOfData = false});
+  wal::MemoryFolder folder;
+  StoreFile store{.commits = {{.firstState = 9}}};
+  for (int i = 0; i < 2; ++i) EXPECT_FALSE(restoreCopy(folder, store));
+  EXPECT_EQ(store.loads + folder.files().size(), 0U);
+  store = first.store;
+  EXPECT_TRUE(restoreCopy(folder, store));
+  EXPECT_EQ(storeCopiesIn(folder).size(), 1U);
+}
+
+TEST_F(LastCopy, AMemberThatHasMovedDataInGetsItBackAfterLosingItsDisk) {
+  cluster.checks.firstState = 7;
+  first.keepsState = true;
+  first.store = {.commits = {{.firstState = 7}}, .syncs = true};
+  first.settings.cluster = {first.settings.address};
+  ASSERT_TRUE(first.start());
+  first.crash(Crash::Kill);
+  first.settings.cluster = cluster.addresses();
+  cluster.useBootstrap();
+  for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
+  for (SimulatedMember& each : cluster.members) ASSERT_TRUE(votes(each));
+  ASSERT_TRUE(write(first));
+  first.crash(Crash::Kill);
+  SimulatedMember& empty = cluster.newMember();
+  empty.settings = first.settings;
+  ASSERT_TRUE(empty.start());
+  ASSERT_TRUE(votes(empty));
+  EXPECT_TRUE(read(empty));
+  EXPECT_EQ(empty.contents.firstState, 7U);
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::last_copy_test
