@@ -53,7 +53,8 @@ constexpr Duration maxAdaptedTimeout = std::chrono::seconds(10);
 constexpr std::uint64_t maxElectionDoublings = 2;
 constexpr int slowestVoteFactor = 4;  // another member's vote may take so many times as long
 constexpr Duration maxVoteTime = maxAdaptedTimeout / slowestVoteFactor;  // more is a stall
-constexpr int syncReportDivisor = 30;  // a change by this part of the timeout is worth a report
+constexpr int syncReportDivisor = 30;    // a change by this part of the timeout is worth a report
+constexpr int timeoutDecayDivisor = 32;  // a long timeout falls by this part in each tick
 // An idle member forgets its syncs, since its disk may have recovered.
 constexpr Duration syncMemory = std::chrono::minutes(1);
 // An alarm begins at the first of these times for a sync, and ends below the second.
@@ -138,8 +139,10 @@ constexpr int timeoutsToGatherDigests = 2;       // then a difference without a 
 constexpr int timeoutsUntilDivergedStands = 10;  // without a leader
 constexpr int timeoutsUntilRaiseRetry = 3;
 constexpr int timeoutsUntilSetTimeRetry = 3;
-constexpr int timeoutsUntilRoomAgain = 3;  // after the log has met a full disk
-constexpr int timeoutsOfPatience = 20;     // at most, with a peer that may still be applying
+constexpr int timeoutsUntilRoomAgain = 3;     // after the log has met a full disk
+constexpr int timeoutsOfPatience = 20;        // at most, with a peer that may still be applying
+constexpr int timeoutsBetweenHandovers = 10;  // of a leader that is not healthy
+constexpr int timeoutsUntilRemeasuring = 10;  // without a write, while a disk seems slow
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsToStop = 4;

@@ -32,6 +32,24 @@ void RunningNode::received(LinkId link, std::string_view bytes) {
   }
 }
 
+// Takes what a peer tells of its clock, its disk and its status, and ignores other packets.
+template <class Kind>
+void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] ServerId from,
+                               const Kind& it) {
+  if constexpr (std::same_as<Kind, SyncReport>) {
+    timing_.onReport(from, it);
+  } else if constexpr (std::same_as<Kind, ClockReport>) {
+    if (const auto roundTrip = clock_.onReport(from, it)) timing_.onRoundTrip(from, *roundTrip);
+  } else if constexpr (std::same_as<Kind, DiskReport> || std::same_as<Kind, RoomReport>) {
+    space_.onReport(from, it);
+  } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
+    reporter_.onPeerReport(link, from, it);
+    health_.onProblem(link, from, reporter_.problemCodeOf(from));
+  } else if constexpr (std::same_as<Kind, HealthReport>) {
+    health_.onReport(link, from, it);
+  }
+}
+
 bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet) {
   if (!isActive()) return true;
   if (server_.id == ServerId{0}) saveRosterIfChanged();  // an earlier packet may have admitted it
@@ -39,7 +57,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     if constexpr (requires { identity_.receive(from, it); }) {
       if (const std::optional<Reason> why = identity_.receive(from, it)) close(*why);
     }
-    if constexpr (std::same_as<Kind, SyncReport>) timing_.onReport(from, it);
+    handleReport(link, from, it);
     if constexpr (std::same_as<Kind, Rpc>) {
       return handleRpc(link, from, it);
     } else if constexpr (std::same_as<Kind, CommitNotice>) {
@@ -59,10 +77,6 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
     } else if constexpr (std::same_as<Kind, PromoteRequest>) {
       if (inbox_.leads(it.term)) requestPromotion(it.learner);
-    } else if constexpr (std::same_as<Kind, ClockReport>) {
-      if (const auto roundTrip = clock_.onReport(from, it)) timing_.onRoundTrip(from, *roundTrip);
-    } else if constexpr (std::same_as<Kind, DiskReport> || std::same_as<Kind, RoomReport>) {
-      space_.onReport(from, it);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
@@ -78,8 +92,6 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
     } else if constexpr (std::same_as<Kind, Digest> || std::same_as<Kind, ReplyHash> ||
                          std::same_as<Kind, UnconfirmedDigest>) {
       detector_.receive(from, it);
-    } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
-      reporter_.onPeerReport(link, from, it);
     } else if constexpr (std::same_as<Kind, MemberDetails>) {
       return reporter_.onPeerDetails(from, it);
     }

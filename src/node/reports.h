@@ -1,4 +1,4 @@
-// The latest status report of each other member. Only operators use these; no decision does.
+// The latest status report of each other member.
 #pragma once
 #include <algorithm>
 #include <map>

@@ -31,6 +31,16 @@ struct MemberDetails {
   std::vector<Term> newestTerms = {};  // for up to 32 entries that end at `lastIndex`
 };
 
+// Whether a member can store entries and serve, or else the first of these reasons why not.
+enum class MemberHealth : std::uint8_t {
+  Healthy,
+  Silent,
+  CannotWrite,  // the last write of its log has failed
+  DiskStalled,  // a write of its log does not end
+  Diverged,
+  DiskFull,  // it still stores, in its reserve
+};
+
 struct MemberStatus {
   ServerId id = 0;
   std::string address = {};
@@ -57,6 +67,9 @@ struct MemberStatus {
   Error::Code problemCode = Error::Code::Other;  // valid if the report has a problem
   // From the reporting member: the least of three measurements. Nothing unless it answers.
   std::optional<Duration> roundTrip = {};
+  MemberHealth health = MemberHealth::Silent;
+  // Whether it should get clients: it is healthy, or merely full while no majority is healthy.
+  bool isUsable = false;
 };
 
 namespace node {
@@ -69,6 +82,8 @@ struct NoQuorum {
 };
 // "1 of 3 members answers; a majority is 2, §5.2."
 std::string sentenceOf(const NoQuorum& count);
+// "Member 3 has a full disk."
+std::string sentenceOf(ServerId member, MemberHealth health);
 
 }  // namespace node
 
@@ -104,6 +119,8 @@ struct Status {
   std::uint32_t replacements = 0;
   // The minimum that is in use: the option's, or more if disks or links are slow.
   Duration electionTimeout = {};
+  // How many more voters may fail, so that the healthy ones are still a majority.
+  std::uint32_t failureTolerance = 0;
 };
 
 namespace node {

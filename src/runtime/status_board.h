@@ -56,10 +56,12 @@ class StatusBoard {
   static void forgetCluster(Status& status) {
     status.role = RoleName::Follower;
     status.leader.reset();
+    status.failureTolerance = 0;
     for (MemberStatus& member : status.members) {
       member.lag.reset();
       if (member.id != status.id) {
-        member.isConnected = member.answers = false;
+        member.isConnected = member.answers = member.isUsable = false;
+        member.health = MemberHealth::Silent;
         member.report.reset();
       }
       if (member.report) member.report->role = RoleName::Follower;

@@ -69,6 +69,8 @@ class Admin(ServerTest):
         known = ("--password-file", self.folder / "password")
         until(lambda: first.call("SET", "a", 1) == "OK", "a write")
         self.expect(admin(first, *known, "remove", 1), 1, "Member 1 is the only voter.")
+        self.assertIn("Member 1 is the only voter.", first.call("RAFT", "REMOVE", first.peer))
+        self.expect(admin(first, *known, "remove", "127.0.0.1:1"), 1, "No member has that peer")
         new = self.member("--wait-for-add", *known)
         new.password = "secret"
         self.expect(admin(first, *known, "add", new.peer), 1, "and --wait-for-add")
@@ -78,7 +80,7 @@ class Admin(ServerTest):
         until(lambda: admin(new, *known, "transfer", 2).stdout == "Member 2 leads.\n",
               "the transfer")
         first.run.asked_to_end = True
-        until(lambda: admin(new, *known, "remove", 1).stdout == "Member 1 is removed.\n",
+        until(lambda: admin(new, *known, "remove", first.peer).stdout == "Member 1 is removed.\n",
               "the removal")
         self.assertEqual(first.run.child.wait(PATIENCE), 0)
         self.assertIn("Member 1 was removed from its cluster", first.run.log.read_text())

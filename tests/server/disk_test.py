@@ -165,6 +165,19 @@ class Isolated(SmallDisks):
             until(lambda: not alarms(member), "the end of all alarms")
             self.assertEqual(member.call("SET", "k", 1), "OK")
 
+    def test_a_member_with_the_only_full_disk_does_not_count(self):
+        cluster = self.small_cluster()
+        full, (asked, other) = cluster.leader(), cluster.followers()
+        until(lambda: metrics(asked)["raftlab_failure_tolerance"] == 1, "three healthy members")
+        fill(full.data)
+        until(lambda: "is full" in get(full, "/readyz")[1], "a failed probe")
+        until(lambda: cluster.leader() is not full, "a handover")
+        until(lambda: metrics(asked)["raftlab_failure_tolerance"] == 0, "the report")
+        self.assertRegex(asked.call("SENTINEL", "CKQUORUM", "raftlab"), "^OK 2 usable")
+        self.assertRegex(asked.call("RAFT", "STATUS"), "0 more failures. Member . has a full disk")
+        self.assertRegex(asked.call("RAFT", "REMOVE", other.peer), "^-ERR .* has a full disk")
+        self.assertEqual(asked.call("SET", "k", 1), "OK")
+
     def test_two_disks_that_another_program_has_filled_allow_all_but_more_data(self):
         cluster = self.small_cluster()
         self.assertEqual(cluster[0].call("MSET", "kept", 1, "doomed", 2), "OK")

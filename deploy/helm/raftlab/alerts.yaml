@@ -22,6 +22,9 @@ MemberDiverged:
 MemberDown:
   expr: raftlab_member_up{} == 0
   summary: A member is down or cut off, so the cluster survives one failure less.
+NoFailureTolerance:
+  expr: raftlab_failure_tolerance{} == 0 and ignoring(member) raftlab_member_healthy{} == 0
+  summary: The cluster tolerates no further failure. `admin status` names the unhealthy members.
 MemberReplaced:
   expr: increase(raftlab_member_replacements_total{}[1h]) > 0
   summary: A member has started without its data, and has replaced itself. Check its volume.

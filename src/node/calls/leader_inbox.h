@@ -13,6 +13,7 @@
 #include "machine/entry.h"
 #include "node/calls/clock.h"
 #include "node/links/links.h"
+#include "node/members/health.h"
 
 namespace raft::node {
 
@@ -24,18 +25,18 @@ class LeaderInbox {
   };
 
   LeaderInbox(const Settings& settings, const Budgets& budgets, const ClusterClock& clock,
-              const Server& server, Links& links, const ServerSet& diverged, Random& random,
+              const Server& server, Links& links, const ClusterHealth& health, Random& random,
               Callbacks callbacks)
       : settings_(settings),
         budgets_(budgets),
         clock_(clock),
         server_(server),
         links_(links),
-        diverged_(diverged),
+        health_(health),
         random_(random),
         callbacks_(std::move(callbacks)) {}
 
-  // Whether this member leads that term. The next six functions require it.
+  // Whether this member leads that term. The next seven functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
   // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if it
@@ -45,10 +46,12 @@ class LeaderInbox {
   bool enqueueOwn(const machine::Payload& payload);
   // Has the server confirm its leadership. `link` is 0 for this member's own request.
   void requestReadIndex(ServerId from, LinkId link, std::uint64_t requestId);
-  // The connected voter that should lead next.
+  // The voter that should lead next: a healthy one, or else one that is merely full.
   std::optional<ServerId> successor() const;
   // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
   void transferLeadership(ServerId to);
+  // Hands over to the successor(), unless this member is usable itself.
+  void yieldIfUnhealthy(Time now);
   // Appends a SetTime entry at once, or drops the request.
   void setTime(std::uint64_t requestId);
 
@@ -77,7 +80,7 @@ class LeaderInbox {
   const ClusterClock& clock_;
   const Server& server_;
   Links& links_;
-  const ServerSet& diverged_;
+  const ClusterHealth& health_;
   Random& random_;
   Callbacks callbacks_;
   std::string stamped_ = {};  // reused, to save allocations
@@ -86,6 +89,7 @@ class LeaderInbox {
   std::uint64_t queuedBytes_ = 0;
   std::map<ServerId, std::uint64_t> excessBytes_ = {};  // that each has added to the full queue
   std::deque<PendingReadIndex> reads_ = {};
+  Time yieldNotBefore_ = {};
 };
 
 }  // namespace raft::node

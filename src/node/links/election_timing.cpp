@@ -37,6 +37,9 @@ std::optional<Duration> ElectionTiming::roundTripTo(ServerId peer) const {
 void ElectionTiming::tick(Time now, Duration syncTime) {
   const Duration writing = server_.writing.empty() ? Duration() : now - server_.writing[0].asked;
   report(std::max(syncTime, std::min(writing, maxVoteTime)));
+  syncTime_ = syncTime;
+  if (std::exchange(lastIndex_, server_.log.lastIndex()) != server_.log.lastIndex())
+    idleSince_ = now;
   const Term term = server_.currentTerm;
   const Term led = server_.leader() ? term : lastLedTerm_.value_or(term);
   lastLedTerm_ = led;
@@ -44,12 +47,32 @@ void ElectionTiming::tick(Time now, Duration syncTime) {
   const int backoff = 1 << std::min(term.value - led.value, maxElectionDoublings);
   // The timeout falls slowly, since a quick member that has just connected has not answered yet.
   const Duration wanted = std::min(timeForElection(syncTime), maxAdaptedTimeout);
-  measured_ = std::max({least, wanted, measured_ - server_.settings.heartbeatInterval});
+  const Duration decay =
+      std::max(server_.settings.heartbeatInterval, measured_ / timeoutDecayDivisor);
+  measured_ = std::max({least, wanted, measured_ - decay});
   if (isIsolatedLeader()) measured_ = least;
   const Duration needed = backoff * measured_;
   server_.settings.electionTimeoutMin = std::max(least, std::min(needed, maxAdaptedTimeout));
   server_.settings.electionTimeoutMax = 2 * server_.settings.electionTimeoutMin;
   shortenTimer(now);
+}
+
+bool ElectionTiming::takeDueProbe(Time now, const ServerSet& members) {
+  if (now - idleSince_ < timeoutsUntilRemeasuring * settings_.electionTimeout) return false;
+  const auto isIdleAndSlow = [&](ServerId id) {
+    const Duration sync = id == server_.id ? syncTime_ : peers_[id].syncTime.value_or(Duration());
+    return sync >= settings_.electionTimeout &&
+           server_.as<Leader>()->of(id).matchIndex == lastIndex_;
+  };
+  if (those(members, isIdleAndSlow).empty()) return false;
+  idleSince_ = now;
+  return true;
+}
+
+bool ElectionTiming::isBeingPromoted(ServerId learner) const {
+  const Leader* leader = server_.as<Leader>();
+  return leader && leader->beyond.catchUp && server_.configuration.learners.contains(learner) &&
+         leader->beyond.catchUp->target.isVoter(learner);
 }
 
 // Pings wait for no disk. So such a leader has no reason to keep its clients waiting.
@@ -87,14 +110,17 @@ void ElectionTiming::turn(Time now) {
 }
 
 // A follower counts on the quickest majority without its leader. A leader may need any voter. Each
-// of the two syncs may have to wait for one that has begun.
+// of the two syncs may have to wait for one that has begun. A learner gets its vote only if it
+// catches up within the timeout (thesis §4.2.1), so it counts then, with a margin.
 Duration ElectionTiming::timeForElection(Duration syncTime) const {
   const ServerSet voters = server_.configuration.allVoters();
   std::vector<Duration> times;
   for (const auto& [id, peer] : peers_) {
-    if (!voters.contains(id) || id == server_.leader() || links_.to(id) == 0) continue;
+    const bool isNew = isBeingPromoted(id);
+    if (!(voters.contains(id) || isNew) || id == server_.leader() || links_.to(id) == 0) continue;
     const Duration roundTrip = roundTripTo(id).value_or(Duration::zero());
-    times.push_back(2 * (syncTime + roundTrip + peer.syncTime.value_or(syncTime)));
+    const Duration time = 2 * (syncTime + roundTrip + peer.syncTime.value_or(syncTime));
+    times.push_back(isNew ? 2 * time : time);
   }
   std::ranges::sort(times);
   if (!server_.isLeader() && times.size() >= majority(voters.size()))

@@ -23,6 +23,10 @@ class ElectionTiming {
   // Sets the server's timeouts for its next steps, and tells the peers of a changed `syncTime`.
   void tick(Time now, Duration syncTime);
 
+  // Whether an idle leader should append an entry now, because only a write shows that a slow disk
+  // among `members` has recovered. Requires a leader.
+  bool takeDueProbe(Time now, const ServerSet& members);
+
   // Call it in each turn, before timerWaitsUntil().
   void turn(Time now);
   // The server must get no Timeout before this time.
@@ -41,6 +45,7 @@ class ElectionTiming {
   };
 
   Duration timeForElection(Duration syncTime) const;
+  bool isBeingPromoted(ServerId learner) const;
   bool isIsolatedLeader() const;
   void shortenTimer(Time now);
   void report(Duration syncTime);
@@ -53,6 +58,9 @@ class ElectionTiming {
   std::optional<Time> votingSince_ = {};  // while a term or a vote is being written
   Time waitsUntil_ = {};
   std::optional<Term> lastLedTerm_ = {};  // or the term at the start
+  Duration syncTime_ = {};
+  Time idleSince_ = {};
+  Index lastIndex_ = 0;
 };
 
 }  // namespace raft::node

@@ -40,6 +40,7 @@ constexpr std::uint32_t syncProtocol = 7;         // adds SyncReport
 constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under TLS, too
 constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
 constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
+constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -225,6 +226,11 @@ struct CommitReport {  // precedes an InstallSnapshot of that term (node/members
 struct FirstStore {  // see node/state/founder_check.h
   std::uint64_t hash = 0;
 };
+struct HealthReport {  // about the sender's log; is sent when it changes, and is repeated
+  bool cannotWrite = false;
+  bool isStalled = false;
+  Index durableIndex = 0;
+};
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -233,6 +239,6 @@ using Packet =
                  PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore>;
+                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport>;
 
 }  // namespace raft::node

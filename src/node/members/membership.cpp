@@ -12,9 +12,15 @@ namespace {
 
 using State = MemberRecord::State;
 
-// A member that has diverged does not count: it serves nobody, and its log may delay elections.
-ServerSet reachable(const ClusterView& view) {
-  return (view.links.answering() | ServerSet{view.server.id}) - view.diverged;
+// A sentence about each of these members, which do not count. A space precedes each.
+std::string whyNotCounted(const ClusterView& view, const ServerSet& members) {
+  std::string text;
+  for (const ServerId id : members) {
+    const MemberHealth health = view.health.of(id);
+    text += health == MemberHealth::Healthy ? words(" Member ", id, " has not stored a new entry.")
+                                            : " " + sentenceOf(id, health);
+  }
+  return text;
 }
 
 // The index of the last configuration, or of the snapshot that includes it.
@@ -44,11 +50,10 @@ bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
   return versions && versions->known >= view.roster.version;
 }
 
-// A voter that has diverged serves nobody, and its log may delay elections.
 bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
   return member.state == State::Present && view.server.configuration.learners.contains(member.id) &&
          knowsVersionInForce(view, member.id) && isCatchingUpByLog(view.server, member.id) &&
-         reachable(view).contains(member.id);
+         view.health.usable().contains(member.id);
 }
 
 // Every second new voter raises the majority. So spares that join and vanish in turn would end the
@@ -57,24 +62,26 @@ bool isReadyToVote(const ClusterView& view, const MemberRecord& member) {
 bool canAffordVoter(const ClusterView& view) {
   const std::uint32_t voters = view.server.configuration.allVoters().size();
   if (majority(voters + 1) == majority(voters)) return true;
-  const Leader& leader = *view.server.as<Leader>();
-  const ServerSet answering = view.links.answering();
-  const auto isSilent = [&](ServerId voter) {
-    return !answering.contains(voter) || leader.of(voter).matchIndex < configuredAt(view.server);
-  };
-  return those(view.server.configuration.allVoters() - ServerSet{view.server.id}, isSilent).empty();
+  // A diverged voter still stores and votes.
+  const ServerSet storing = view.health.usable() | view.health.with(MemberHealth::Diverged);
+  const ServerSet current = view.health.storedAfter(configuredAt(view.server) - 1);
+  return (view.server.configuration.allVoters() - (storing & current)).empty();
 }
 
-// Returns why the cluster would lose its quorum without that member. Empty if it would not.
-std::string whyIndispensable(const ClusterView& view, ServerId id) {
+// Returns why the cluster would lose its quorum without that member. Empty if it would not. With
+// `probedAfter`, only voters count that have stored a later entry. Full disks cannot make up for a
+// healthy one, but they must not keep a cluster without room from replacing its members.
+std::string whyIndispensable(const ClusterView& view, ServerId id,
+                             std::optional<Index> probedAfter = {}) {
   if (view.server.configuration.learners.contains(id)) return {};
   const ServerSet left = view.server.configuration.allVoters() - ServerSet{id};
   if (left.empty()) return words("Member ", id, " is the only voter.");
-  const std::uint32_t reached = (left & reachable(view)).size();
-  if (reached >= majority(left.size())) return {};
-  return words("Without member ", id, ", this member would reach ", reached, " of ", left.size(),
-               " voters, and a majority is ", majority(left.size()), ".",
-               (left & view.diverged).empty() ? "" : " A member that has diverged does not count.");
+  ServerSet counted = view.health.substitutesFor(id);
+  if (probedAfter) counted = counted & view.health.storedAfter(*probedAfter);
+  if (counted.size() >= majority(left.size())) return {};
+  return words("Without member ", id, ", this member would reach ", counted.size(), " of ",
+               left.size(), " voters, and a majority is ", majority(left.size()), ".",
+               whyNotCounted(view, left - counted), " Repair or remove such members first.");
 }
 
 // The member that has lost its folder, and has returned at its address as this newcomer.
@@ -117,15 +124,32 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
   return std::nullopt;
 }
 
-std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view) {
+// A removal that has had to wait needs a new proof.
+ServerSet RemovalGuard::tick(const ClusterView& view, Forwarder& forwarder) {
+  ServerSet leaving;
+  for (const MemberRecord& member : view.table) {
+    if (member.state != State::Present && view.server.configuration.contains(member.id) &&
+        mayReconfigure(view) && whyIndispensable(view, member.id).empty())
+      leaving.insert(member.id);
+  }
+  const Index last = view.server.log.lastIndex();
+  if (leaving != leaving_ || view.server.currentTerm != term_) probedAfter_ = last;
+  leaving_ = leaving;
+  term_ = view.server.currentTerm;
+  const ServerSet proven =
+      those(leaving, [&](ServerId id) { return whyIndispensable(view, id, probedAfter_).empty(); });
+  if (proven != leaving && last == probedAfter_) forwarder.submit(diskProbe);
+  return proven;
+}
+
+std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view,
+                                                           const ServerSet& mayLeave) {
   if (!mayReconfigure(view)) return std::nullopt;
   const Configuration& configuration = view.server.configuration;
   for (const MemberRecord& member : view.table) {
     const ServerSet one = {member.id};
     if (member.state != State::Present) {
-      const bool mayLeave =
-          configuration.contains(member.id) && whyIndispensable(view, member.id).empty();
-      if (mayLeave) return ChangeConfiguration{.removed = one};
+      if (mayLeave.contains(member.id)) return ChangeConfiguration{.removed = one};
     } else if (!configuration.contains(member.id)) {
       return ChangeConfiguration{.learners = one};
     } else if (isReadyToVote(view, member) && canAffordVoter(view)) {
@@ -224,14 +248,24 @@ AdminRequests::Outcome AdminRequests::advanceRemove(AdminRequest& request, const
   }
   if (member->state == State::Removed) return request.id;
   request.hasBegun |= member->state == State::Leaving;
-  if (member->state == State::Leaving || !forwarder) return std::nullopt;
+  request.isProven = false;
+  request.obstacle.clear();
   // Without a leader, this member may just have started, and not have met the others yet.
-  if (!request.hasBegun && view.server.leader()) {
-    if (std::string why = whyIndispensable(view, request.id); !why.empty()) {
+  if (member->state == State::Leaving || !routeToLeader(view.server, view.links).exists())
+    return std::nullopt;
+  // A removal cannot be taken back, so the proof comes first.
+  if (!request.hasBegun) {
+    if (std::string why = request.probedAfter ? "" : whyIndispensable(view, request.id);
+        !why.empty())
       return notDone(Error::Code::ChangeRefused, std::move(why));
-    }
+    const Index last = view.server.log.lastIndex();
+    request.probedAfter = std::min(request.probedAfter.value_or(last), last);
+    request.obstacle = whyIndispensable(view, request.id, request.probedAfter);
+    request.isProven = request.obstacle.empty();
+    if (forwarder && !request.isProven && request.probedAfter == last) forwarder->submit(diskProbe);
+    if (!request.isProven) return std::nullopt;
   }
-  request.hasBegun |= forwarder->submit(machine::BeginRemoval{request.id});
+  if (forwarder) request.hasBegun |= forwarder->submit(machine::BeginRemoval{request.id});
   return std::nullopt;
 }
 
@@ -254,9 +288,14 @@ AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
     return notDone(Error::Code::ChangeRefused,
                    words("The state of member ", request.id, " has diverged."));
   }
-  // This member may just have started, so it waits for them until the deadline.
-  request.isTargetSilent = ((isToAny ? others : ServerSet{request.id}) & reachable(view)).empty();
-  if (!request.hasBegun && request.isTargetSilent) return std::nullopt;
+  // This member may just have started, and a disk may recover, so it waits until the deadline.
+  const ServerSet targets = isToAny ? others : ServerSet{request.id};
+  request.isTargetSilent = (targets - view.health.with(MemberHealth::Silent)).empty();
+  request.obstacle.clear();
+  if (!request.hasBegun && (targets & view.health.substitutesFor(*leader)).empty()) {
+    request.obstacle = "Only a healthy voter can take the lead." + whyNotCounted(view, targets);
+    return std::nullopt;
+  }
   if (forwarder) request.hasBegun |= forwarder->requestTransfer(request.id);
   return std::nullopt;
 }
@@ -280,6 +319,7 @@ void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names
       return notDone(Error::Code::Unreachable,
                      "Nothing has changed: the voter to lead does not answer.");
     }
+    if (!request.obstacle.empty()) return notDone(Error::Code::ChangeRefused, request.obstacle);
     if (request.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);
     return notDone(
         Error::Code::Unreachable,
@@ -297,6 +337,11 @@ void AdminRequests::completeIf(const std::function<Outcome(AdminRequest&)>& outc
   }
   std::erase_if(requests_, [](const AdminRequest& request) { return !request.done; });
   for (auto& [done, result] : ended) done(std::move(result));
+}
+
+bool AdminRequests::hasProvenRemoval() const {
+  return std::ranges::any_of(requests_,
+                             [](const AdminRequest& it) { return it.isProven && !it.hasBegun; });
 }
 
 Time AdminRequests::nextDeadline() const {

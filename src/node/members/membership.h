@@ -11,6 +11,7 @@
 
 #include "node/calls/forwarder.h"
 #include "node/links/links.h"
+#include "node/members/health.h"
 #include "node/node.h"
 #include "node/words.h"
 
@@ -24,13 +25,28 @@ struct ClusterView {
   const Server& server;
   const Links& links;
   const ServerSet& diverged;  // the members that serve nobody
+  const ClusterHealth& health;
+};
+
+// Keeps a leaving voter in a leader's configuration until a majority of the others has stored a new
+// entry. The new configuration takes effect at once, and nothing could undo it without them.
+class RemovalGuard {
+ public:
+  // Returns the members that may leave the configuration now. It submits that entry if needed.
+  ServerSet tick(const ClusterView& view, Forwarder& forwarder);
+
+ private:
+  Term term_ = 0;
+  ServerSet leaving_ = {};
+  Index probedAfter_ = 0;
 };
 
 // The next change of the table that this member must propose: the founders, its own address, a
 // newcomer that has connected to it, or the removal of that newcomer's former self.
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);
 // A leader's next steps to make the configuration match the table.
-std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view);
+std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& view,
+                                                           const ServerSet& mayLeave);
 // The change that gives a learner its vote because add() asks for it, if the learner is ready.
 std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, ServerId learner);
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view);
@@ -53,6 +69,8 @@ class AdminRequests {
   void advance(const ClusterView& view, Forwarder* forwarder);
   void expire(Time now, const Reason& why, const OptionNames& names);
   Time nextDeadline() const;
+  // Whether a removal waits only for an advance() with a forwarder.
+  bool hasProvenRemoval() const;
   bool empty() const { return requests_.empty(); }
 
  private:
@@ -65,7 +83,10 @@ class AdminRequests {
     Callback<ServerId> done;
     bool hasBegun = false;
     ServerId firstLeader = 0;
-    bool isTargetSilent = false;  // no voter that could take over answers
+    bool isTargetSilent = false;            // no voter that could take over answers
+    std::optional<Index> probedAfter = {};  // the remaining voters must store a later entry
+    bool isProven = false;
+    std::string obstacle = {};  // why it is refused at its deadline, unless it has begun
   };
   using Outcome = std::optional<Result<ServerId>>;
   static Outcome advanceAdd(AdminRequest& request, const ClusterView& view);

@@ -167,9 +167,10 @@ TEST_F(BadMoment, ARemovalWaitsIfAnotherVoterFailsAfterItHasBegun) {
   SimulatedMember& leaving = follower();
   SimulatedMember& failing = otherFollower();
   leaving.mayStop = true;
-  for (SimulatedMember& each : cluster.members) each.stall(Worker::Log, 100ms);
+  timeline.run(5s);
+  const Index begun = leader().status().commitIndex + 2;  // after the probe of the disks
   const auto removed = leader().remove(leaving.lastId(), 30s);
-  timeline.run(20ms);
+  ASSERT_TRUE(eventually([&] { return leader().status().commitIndex >= begun; }));
   failing.crash(Crash::Kill);
   timeline.run(2s);
   EXPECT_TRUE(write(leader()));

@@ -133,15 +133,13 @@ TEST_F(LastCopy, FoundersOfAnOlderClassThatDifferRaiseAnAlarmAndTheCopyRestores)
   EXPECT_EQ(store.commits.back().firstState, 7U);
 }
 
-TEST_F(LastCopy, ARestoreRefusesOtherDataAndCopiesAMarkedStore) {
+TEST_F(LastCopy, ARestoreCopiesOtherDataWithOrWithoutAMark) {
   found({.tellsOfData = false});
-  wal::MemoryFolder folder;
-  StoreFile store{.commits = {{.firstState = 9}}};
-  for (int i = 0; i < 2; ++i) EXPECT_FALSE(restoreCopy(folder, store));
-  EXPECT_EQ(store.loads + folder.files().size(), 0U);
-  store = first.store;
-  EXPECT_TRUE(restoreCopy(folder, store));
-  EXPECT_EQ(storeCopiesIn(folder).size(), 1U);
+  for (StoreFile store : {StoreFile{.commits = {{.firstState = 9}}}, first.store}) {
+    wal::MemoryFolder folder;
+    EXPECT_TRUE(restoreCopy(folder, store));
+    EXPECT_EQ(storeCopiesIn(folder).size(), 1U);
+  }
 }
 
 TEST_F(LastCopy, AMemberThatHasMovedDataInGetsItBackAfterLosingItsDisk) {

@@ -50,6 +50,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "stale copies stopped",
                                    "spares vanished",
                                    "bare majorities",
+                                   "sick minorities",
                                    "clean stops",
                                    "crashes in a start",
                                    "crashes in a job of the log",

@@ -35,12 +35,16 @@ class DiskSpace {
   // Tells the others at once when the disk is full. Clients may fill one between two ticks.
   void turn();
   void tick();
+  // The room of members whose logs fail or hang is of no use.
+  void setFailing(const ServerSet& members) { failing_ = members; }
   void onReport(ServerId from, const DiskReport& report);
   void onReport(ServerId from, const RoomReport& report) { peerRooms_[from] = report.logRoom; }
   // Call it for each entry that the log gets.
   void onEntry(const Entry& entry);
   // For Status::logRoom.
   std::uint64_t logRoom() const;
+  // The members whose disks are full, this one included.
+  ServerSet fullMembers() const;
 
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
@@ -84,6 +88,7 @@ class DiskSpace {
   bool renewsAllowance_ = false;
   bool isFull_ = false;
   bool isNearlyFull_ = false;
+  ServerSet failing_ = {};
   std::map<ServerId, Time> fullPeers_ = {};  // when each peer's report expires
   // Each entry since the last measurement or report is subtracted from these.
   std::uint64_t room_ = 0;

@@ -9,14 +9,14 @@
 namespace raft::node {
 
 void StallWatch::tick(std::uint64_t dataBytes) {
-  if (settings_.reserveBytes == 0) return;
-  judgeSyncs();
   // While the whole process is paused, its workers are not to blame.
   const Time now = host_.now();
   const Duration passed =
       std::min(now - std::exchange(lastTickAt_, now), settings_.electionTimeout);
   const bool isSameJob = std::exchange(logJob_, log_.jobsBegun()) == log_.jobsBegun();
   logWaited_ = log_.isBusy() && isSameJob ? logWaited_ + passed : Duration::zero();
+  if (settings_.reserveBytes == 0) return;
+  judgeSyncs();
   const Duration machineWaited = advance(machine_, passed);
   const Duration transferWaited = advance(transfer_, passed);
   const Duration snapshotTime =
@@ -27,7 +27,7 @@ void StallWatch::tick(std::uint64_t dataBytes) {
                  ". Check that disk, and replace the member if this lasts.");
   };
   alarms_.set(Error::Code::DiskStalled,
-              logWaited_ >= maxDiskJobTime       ? sentence("A write of the log in ", logWaited_)
+              isLogStalled()                     ? sentence("A write of the log in ", logWaited_)
               : transferWaited >= maxDiskJobTime ? sentence("A use of a file in ", transferWaited)
               : machineWaited >= snapshotTime    ? sentence("Work on a snapshot in ", machineWaited)
                                                  : "");

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "node/alarms.h"
+#include "node/limits.h"
 #include "node/settings.h"
 #include "node/storage/log_queue.h"
 
@@ -16,6 +17,8 @@ class StallWatch {
 
   // A snapshot of more data may take longer.
   void tick(std::uint64_t dataBytes);
+  // Whether a write of the log does not end, as of the last tick.
+  bool isLogStalled() const { return logWaited_ >= maxDiskJobTime; }
 
  private:
   // An empty job. It ends when the worker has done all jobs before it.

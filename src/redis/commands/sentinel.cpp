@@ -107,7 +107,7 @@ void sentinelCheckQuorum(RespSession& session, Args args, Reply& reply) {
     return reply.status("OK " + usable + "Quorum and failover authorization can be reached");
   }
   reply.error("NOQUORUM " + usable + "A majority is " + std::to_string(view->quorum) +
-              ". `admin status` shows which members are missing.");
+              ". `admin status` shows which members are not healthy.");
 }
 
 bool isOfferedAtSentinelPort(const CommandSpec& command) {
@@ -141,7 +141,7 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
      .arity = 3,
      .flags = CommandSpec::NoScript,
      .handler = sentinelCheckQuorum,
-     .summary = "Tells whether enough members answer to elect a leader.",
+     .summary = "Tells whether a majority of the voters is healthy.",
      .since = 3},
     {.name = "sentinel|failover",
      .arity = 3,

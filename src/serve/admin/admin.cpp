@@ -20,7 +20,7 @@ constexpr const char* adminFooter = R"(
 Verbs:
   status            each member's role, term, lag, disk and version; needs no quorum
   add HOST:PORT     add the member with this peer address, started with --wait-for-add
-  remove NUMBER     remove a member permanently
+  remove NUMBER     remove a member permanently; its peer address HOST:PORT works, too
   transfer [NUMBER] transfer leadership to that member, or to any follower
   backup FILE       save all data, for `raftlab serve --restore FILE`; - is standard output
   snapshot          take a snapshot on this member, so that it restarts faster
@@ -84,8 +84,23 @@ int addVerb(const AdminContext& admin) {
                        {{"added", jsonNumber(id->text)}});
 }
 
+// The result names the number, and earlier releases take nothing else. Returns the operand itself
+// unless it is the address of exactly one member.
+std::string memberNumberOf(const AdminContext& admin, const std::string& operand) {
+  if (!operand.contains(':')) return operand;
+  const Result<RespReply> reply = admin.call({"RAFT", "STATUS", "JSON"});
+  const auto status = Json::parse(reply ? reply->text : "", nullptr, false);
+  if (!status.contains("members")) return operand;
+  std::vector<std::string> ids;
+  for (const Json& member : status["members"]) {
+    if (member.contains("id") && member.value("address", Json()) == Json(operand))
+      ids.push_back(member["id"].dump());
+  }
+  return ids.size() == 1 ? ids[0] : operand;
+}
+
 int removeVerb(const AdminContext& admin) {
-  const std::string& id = admin.operands[0];
+  const std::string id = memberNumberOf(admin, admin.operands[0]);
   const Result<RespReply> removed = admin.call({"RAFT", "REMOVE", id});
   if (!removed) return admin.fail(removed.error());
   return admin.succeed(fmt::format("Member {} is removed.", id), {{"removed", jsonNumber(id)}});
@@ -122,7 +137,7 @@ struct Verb {
 constexpr auto adminVerbs = std::to_array<Verb>({
     {"status", "", statusVerb},
     {"add", "HOST:PORT", addVerb},
-    {"remove", "NUMBER", removeVerb},
+    {"remove", "NUMBER or HOST:PORT", removeVerb},
     {"transfer", "[NUMBER]", transferVerb},
     {"backup", "FILE", backupVerb},
     {"snapshot", "", snapshotVerb},

@@ -36,6 +36,28 @@ std::string versionLine(const Status& status) {
                      isHoldLate ? " A lower --max-version cannot undo that." : "");
 }
 
+std::string toleranceLine(const Status& status) {
+  std::string line = fmt::format("The cluster tolerates {} more {}.", status.failureTolerance,
+                                 status.failureTolerance == 1 ? "failure" : "failures");
+  for (const MemberStatus& member : status.members) {
+    if (member.health != MemberHealth::Healthy)
+      line += " " + node::sentenceOf(member.id, member.health);
+  }
+  return line + "\n";
+}
+
+const char* healthName(MemberHealth health) {
+  switch (health) {
+    case MemberHealth::Healthy: break;
+    case MemberHealth::Silent: return "silent";
+    case MemberHealth::CannotWrite: return "cannotWrite";
+    case MemberHealth::DiskStalled: return "diskStalled";
+    case MemberHealth::Diverged: return "diverged";
+    case MemberHealth::DiskFull: return "diskFull";
+  }
+  return "healthy";
+}
+
 StatusRow statusRowOf(const MemberStatus& member) {
   const std::string clients = advertisedBy(member).clients;
   StatusRow row = {std::to_string(member.id.value),
@@ -113,6 +135,7 @@ Json jsonOfMember(const MemberStatus& member) {
   json["allowedVersion"] = versionOrNull(member.allowedVersion);
   json["diverged"] = member.hasDiverged;
   addDetails(json, member);
+  json["health"] = healthName(member.health);
   return json;
 }
 
@@ -135,7 +158,8 @@ std::string statusAsText(const Status& status) {
     out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
   }
   out += troubleLines(status);
-  out += "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status);
+  out +=
+      "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status) + toleranceLine(status);
   for (const MemberStatus& member : status.members) {
     if (!member.report || member.report->problem.empty()) continue;
     if (member.report->problem == status.problem) continue;
@@ -154,7 +178,8 @@ Json statusAsJson(const Status& status) {
                {"members", Json::array()},
                {"version", status.version.value},
                {"knownVersion", status.knownVersion.value},
-               {"alarms", Json::array()}};
+               {"alarms", Json::array()},
+               {"failureTolerance", status.failureTolerance}};
   for (const Alarm& alarm : status.alarms) {
     json["alarms"].push_back(
         {{"name", std::string(node::alarmNameOf(alarm.code))}, {"message", alarm.message}});

@@ -95,6 +95,10 @@ void writeMemberMetrics(MetricsWriter& out, const Status& status) {
   for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
   out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
+  out.begin("raftlab_member_healthy", "gauge", "1 if that member can store and serve, else 0.");
+  for (const MemberStatus& each : status.members)
+    out.add(label(each), each.health == MemberHealth::Healthy ? 1 : 0);
+  out.gauge("raftlab_failure_tolerance", status.failureTolerance, "How many more voters may fail.");
   out.begin("raftlab_member_round_trip_seconds", "gauge", "To that member, while it answers.");
   for (const MemberStatus& each : status.members) {
     if (each.roundTrip) out.add(label(each), secondsOf(*each.roundTrip));

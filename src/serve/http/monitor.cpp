@@ -110,9 +110,14 @@ void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, status.problem + "\n"});
   }
   const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);
+  if (own != status.members.end() && !own->isUsable) {
+    const std::string why =
+        status.problem.empty() ? node::sentenceOf(own->id, own->health) : status.problem;
+    return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, why + "\n"});
+  }
   if (isReadyOnlyAsVoter && (own == status.members.end() || !own->isVoter)) {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE,
-                    "This member does not vote yet: it catches up, or another voter is silent.\n"});
+                    "This member does not vote yet: it catches up, or a voter is not healthy.\n"});
   }
   const auto done = [respond](const Result<>& read) {
     respond(read ? HttpReply{HTTP_STATUS_OK, "ok\n"}

@@ -47,8 +47,22 @@ std::optional<ServerId> memberOperand(const AdminOperation& operation) {
   return std::nullopt;
 }
 
+// The same for a peer address. While members move, two may be listed at one.
+std::optional<ServerId> addressOperand(const AdminOperation& operation) {
+  std::vector<MemberStatus> members = operation.member.status().members;
+  std::erase_if(members, [&](const MemberStatus& it) { return it.address != operation.words[2]; });
+  if (members.size() == 1) return members[0].id;
+  replyWithError(
+      operation,
+      members.empty()
+          ? "ERR No member has that peer address. See the column `address` of the status."
+          : "ERR Several members have that address. Give the number of one.");
+  return std::nullopt;
+}
+
 void removeMember(const AdminOperation& operation) {
-  if (const auto id = memberOperand(operation))
+  const bool isAddress = operation.words[2].contains(':');
+  if (const auto id = isAddress ? addressOperand(operation) : memberOperand(operation))
     operation.member.remove(*id, replyWithOk(operation), {});
 }
 

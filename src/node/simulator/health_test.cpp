@@ -1,0 +1,103 @@
+// A member counts if it can store, however slowly, and only then. See also health_check.h.
+#include "node/simulator/members_fixture.h"
+
+namespace raft::node::simulator::health_test {
+namespace {
+
+using testing::HasSubstr;
+
+class Health : public Members {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) enlarge(member);
+    Members::SetUp();
+    timeline.run(5s);
+  }
+  static void enlarge(SimulatedMember& member) {
+    member.settings.reserveBytes = 8192;
+    member.settings.segmentBytes = member.settings.snapshotAfterBytes = 1'000'000;
+  }
+  SimulatedMember& otherFollower() { return cluster.members[follower().number() % 3]; }
+  void fill(SimulatedMember& member) {
+    member.folder.setCapacity(member.folder.usedBytes());
+    timeline.run(1s);
+  }
+};
+
+TEST_F(Health, ARemovalIsRefusedForGoodIfADiskHasHungWhileIdle) {
+  SimulatedMember& hung = otherFollower();
+  hung.stall(Worker::Log, 4s);
+  const Result<> removed = cluster.await(follower().remove(leader().lastId(), 2s));
+  ASSERT_FALSE(removed);
+  EXPECT_EQ(removed.error().code, Error::Code::ChangeRefused);
+  EXPECT_THAT(removed.error().message, HasSubstr(words("Member ", hung.lastId(), " has not")));
+  timeline.run(5s);
+  EXPECT_EQ(leader().status().failureTolerance, 1U);
+}
+
+TEST_F(Health, ARemovalThatHasBegunWaitsForADiskThatHangs) {
+  SimulatedMember& leaving = follower();
+  leaving.mayStop = true;
+  const Index begun = leader().status().commitIndex + 2;  // after the probe
+  const auto removed = leader().remove(leaving.lastId(), 30s);
+  ASSERT_TRUE(eventually([&] { return leader().status().commitIndex >= begun; }));
+  otherFollower().stall(Worker::Log, 10s);
+  timeline.run(1s);
+  EXPECT_TRUE(write(leader()));
+  EXPECT_FALSE(removed->has_value());
+  EXPECT_TRUE(cluster.await(removed));
+}
+
+TEST_F(Health, AFullLeaderHandsOverAndCanBeRemoved) {
+  SimulatedMember& full = leader();
+  fill(full);
+  EXPECT_NE(&leader(), &full);
+  full.mayStop = true;
+  EXPECT_TRUE(cluster.await(leader().remove(full.lastId(), 5s)));
+}
+
+TEST_F(Health, MembersStayUsableIfAllAreFullAndOneWithRoomCanJoin) {
+  for (SimulatedMember& member : cluster.members) fill(member);
+  const Status status = leader().status();
+  for (const MemberStatus& each : status.members) {
+    EXPECT_EQ(each.health, MemberHealth::DiskFull);
+    EXPECT_TRUE(each.isUsable);
+  }
+  EXPECT_EQ(status.failureTolerance, 0U);
+  EXPECT_TRUE(cluster.await(leader().transfer(std::nullopt, 5s)));
+  SimulatedMember& member = joiner();
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(votes(member));
+}
+
+TEST_F(Health, ANewMemberWithSlowSyncsGetsItsVoteUnderLoad) {
+  SimulatedMember& member = joiner();
+  enlarge(member);
+  member.syncTime = 350ms;
+  ASSERT_TRUE(member.start());
+  const auto voters = [&] {
+    return std::ranges::count_if(leader().status().members, &MemberStatus::isVoter);
+  };
+  for (const Time end = timeline.now() + 10s; timeline.now() < end && voters() < 4;) {
+    ASSERT_TRUE(write(leader()));
+    timeline.run(20ms);
+  }
+  EXPECT_EQ(voters(), 4);
+}
+
+TEST_F(Health, TheElectionTimeoutFallsSoonAfterAStallWithoutWrites) {
+  for (SimulatedMember& member : cluster.members) member.syncTime = 2s;
+  ASSERT_TRUE(cluster.await(leader().call({}, 30s)));
+  timeline.run(20s);
+  ASSERT_GE(follower().status().electionTimeout, 8s);
+  for (SimulatedMember& member : cluster.members) member.syncTime = {};
+  timeline.run(10s);
+  for (const SimulatedMember& member : cluster.members)
+    EXPECT_EQ(member.status().electionTimeout, member.settings.electionTimeout);
+  const Index last = leader().status().commitIndex;
+  timeline.run(10s);
+  EXPECT_EQ(leader().status().commitIndex, last);
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::health_test
