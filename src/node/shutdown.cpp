@@ -75,9 +75,10 @@ void RunningNode::close(const Reason& why) {
 }
 
 // Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.
+// A fetched snapshot includes all that was applied, so the member need neither load nor save then.
 void RunningNode::continueSaving() {
   applier_.saveIfDue();
-  if (applier_.isSnapshotRequested() && !applier_.awaitsLog()) return;
+  if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return;
   if (applier_.lastSaved() > server_.log.baseIndex()) step(Compact{applier_.lastSaved()});
   if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return;
   compactor_.removeOldSnapshots(log_.durableSnapshot());

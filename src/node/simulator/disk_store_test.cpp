@@ -45,6 +45,24 @@ class KeptState : public Members {
   SimulatedMember* member = nullptr;
 };
 
+TEST_F(KeptState, AMemberStopsWhileABackupDelaysAFetchedSnapshotAndAnotherIsRequested) {
+  machine::Machine* made = nullptr;
+  member->makeMachine = [&] {
+    using M = OnDisk<FreezingStore>;
+    auto machine = std::make_unique<machine::MachineOf<M>>(
+        [this] { return M(1, member->contents, [](const Applied&) {}, member->store); });
+    made = machine.get();
+    return machine;
+  };
+  ASSERT_TRUE(write(*member));
+  fetchWhileTheLogStalls();
+  const machine::Machine::Frozen backup = made->freeze();
+  timeline.run(5s);
+  member->snapshot(5s);
+  member->stop();
+  EXPECT_TRUE(stops(*member));
+}
+
 TEST_F(KeptState, ABatchIsOneTransaction) {
   const std::uint64_t before = leader().contents.commands;
   for (int i = 0; i < 9; ++i) member->call({}, 5s);

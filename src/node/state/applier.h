@@ -47,6 +47,8 @@ class Applier {
   void setDurable(Index entries, Index snapshot);
   // Whether a fetched snapshot waits for that.
   bool awaitsLog() const { return keepsState_ && pendingRestore_ > durableSnapshot_; }
+  // Whether a fetched snapshot waits for anything, such as the end of a backup.
+  bool awaitsLoad() const { return pendingRestore_ != Index{0}; }
   bool keepsState() const { return keepsState_; }
 
   // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an
