@@ -140,4 +140,7 @@ constexpr auto maxElectionTimeout = std::chrono::hours(1);
 
 static_assert(maxLocalMembers <= ServerSet::maxServers);
 
+// Lua's heap reserves 8 GiB, and the threads' stacks and arenas take the rest.
+constexpr std::uint64_t scriptAddressBytes = std::uint64_t{9} << 30;
+
 }  // namespace raft::serve

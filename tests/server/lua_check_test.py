@@ -3,7 +3,7 @@
 import subprocess
 
 from server.support.rescue import logged
-from server.support.servers import PROGRAM, ServerTest
+from server.support.servers import PATIENT, PROGRAM, ServerTest
 from support.marks import mark
 from support.process import PATIENCE
 
@@ -48,3 +48,14 @@ class AnotherProcessor(ServerTest):
         for member in (first, joiner):
             logged(member, "the same kind of processor")
         self.assertEqual(first.info()["raft_members"], "1")
+
+
+@mark(sanitizers=False)
+class AddressSpace(ServerTest):
+    def test_a_member_without_address_space_refuses_scripts(self):
+        shell = ["sh", "-c", f'ulimit -v {4 << 20} && exec "$@"', "sh"]
+        member = self.member(*PATIENT)
+        member.command[:0] = shell
+        logged(member.start(), "refuses scripts")
+        self.assertIn("ulimit -v", str(member.call("EVAL", "return 1", 0)))
+        self.assertEqual(member.call("INCR", "runs"), 1)

@@ -45,7 +45,8 @@ std::string messageOf(const Rejection& rejection, Args args) {
       return "Can't execute '" + std::string(rejection.command) +
              "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
              "context";
-    case ScriptsDisabled: return "scripts are turned off at this member (--no-scripts)";
+    case ScriptsDisabled:
+      return "scripts are turned off at this member (--no-scripts), or its ulimit -v is too low";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
     case NoRoom: return std::string(disksAreFull) + rejection.reason;
     case RefusedSetting:

@@ -287,6 +287,18 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
   return fit;
 }
 
+// A member must stop at a script of its log that it cannot run, so none may get there.
+bool checkRoomForScripts() {
+  rlimit space = {};
+  const bool isLimited = ::getrlimit(RLIMIT_AS, &space) == 0 && space.rlim_cur < scriptAddressBytes;
+  if (!isLimited && redis::luaFingerprint() != 0) return true;
+  writeLog({"other", "scriptsUnavailable",
+            node::words("This member refuses scripts: they need ", scriptAddressBytes >> 30,
+                        " GiB of address space. A script that another member accepts would stop ",
+                        "it. Raise that limit (ulimit -v), or give all members --no-scripts.")});
+  return false;
+}
+
 int refuseToServe(const Error& error, bool logsJson) {
   const bool mayPass = error.code == Error::Code::DiskFull || error.isAddressUnavailable;
   const int exitCode = mayPass ? exitTryAgain : exitBadInput;
@@ -318,6 +330,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   catchStopSignals();
   catchReloadSignal();
   settings.maxClients = raiseFileLimit(settings.maxClients);
+  settings.scripts = settings.scripts && checkRoomForScripts();
   if (const auto low = checkCgroupMemory(settings)) writeLog({"other", "cgroupMemoryLow", *low});
   Options& member = settings.member;
   member.names = flagNames();
