@@ -16,6 +16,7 @@ namespace raft::runtime {
 inline Duration extraSyncTime = {};
 
 // Errors name the path, the action and the cause. A folder must outlive its open files.
+// The sync of a file fails once it has no name, since no start would find its bytes.
 class PosixFolder final : public wal::Folder {
  public:
   // Creates the folder and its parents if they are missing, durably and for their owner alone.
@@ -56,6 +57,7 @@ class PosixFolder final : public wal::Folder {
   class OpenFile;
   PosixFolder(std::string path, int descriptor);
   bool lockFile();
+  void reopenIfDeleted();
 
   std::string path_;
   std::string absolutePath_;  // the program may change its working folder
@@ -64,6 +66,7 @@ class PosixFolder final : public wal::Folder {
   bool removesLockFile_ = false;  // this object created the lock file, and must leave no trace
   std::atomic<bool> isAbandoned_ = false;
   std::mutex reserveMutex_;
+  std::mutex reopenMutex_;
 };
 
 }  // namespace raft::runtime

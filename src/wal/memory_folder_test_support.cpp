@@ -100,6 +100,9 @@ class MemoryFolder::OpenFile final : public File {
       folder_.tearUnsynced(*inode_);
       return folder_.failedWrite(name_, "the sync has failed");
     }
+    const auto isOwn = [this](const auto& named) { return named.second == inode_; };
+    if (std::ranges::none_of(folder_.names_, isOwn))
+      return folder_.failedWrite(name_, "it was deleted or replaced");
     for (const auto& [offset, bytes] : inode_->unsynced) {
       overwrite(inode_->durable, offset, bytes);
       folder_.syncedBytes_ += bytes.size();

@@ -4,7 +4,6 @@ import os
 import pathlib
 import re
 import shutil
-import time
 
 from server.support.files import change_snapshot
 from server.support.rescue import RescueTest, flip, inspected, logged, run
@@ -124,26 +123,45 @@ class Damage(RescueTest):
             shutil.rmtree(cluster[0].data)
             for file in (*cluster[1].data.iterdir(), *cluster[2].data.glob("log-*")):
                 file.unlink()
+        until(lambda: "filesLost" in alarms_of(cluster[0]), "the alarm")
         for member in cluster:
-            until(lambda: "filesLost" in alarms_of(member), "the alarm")
             self.expect(self.back_up(member), 0, "1 key")
 
-    def test_so_do_files_that_copies_have_replaced(self):
+    def test_a_lone_member_acknowledges_no_write_to_deleted_files(self):
+        member = self.with_owner()
+        with paused(member):
+            for file in member.data.glob("log-*"):
+                file.unlink()
+        until(lambda: member.call("SET", "late", "1") == "OK", "a write")
+        member.kill()
+        self.assertEqual(member.start().call("MGET", "owner", "late"), ["alice", "1"])
+        member.call("RAFT", "SNAPSHOT")
+        with paused(member):
+            shutil.rmtree(member.data)
+        logged(member, "Cannot create")
+        until(lambda: "filesLost" in alarms_of(member), "the alarm")
+        self.assertNotEqual(member.call("SET", "lost", "1"), "OK")
+        member.data.mkdir()
+        until(lambda: not alarms_of(member), "the end of the alarms")
+        member.kill()
+        self.assertEqual(member.start().call("MGET", "owner", "late"), ["alice", "1"])
+
+    def test_a_replaced_log_is_written_again_and_a_replaced_directory_raises_an_alarm(self):
         swapped, moved, cut = cluster = self.cluster(*QUICK)
         self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
         with paused(*cluster):
             log = max(swapped.data.glob("log-*"))
             shutil.copy(log, self.folder / "copy").replace(log)
             shutil.copytree(moved.data.rename(self.folder / "moved"), moved.data)
-        self.assertEqual([each.call("INCR", "n") for each in cluster], [4, 5, 6])
-        for member in (swapped, moved):
-            until(lambda: "filesLost" in alarms_of(member), "the alarm")
-        os.truncate(max(cut.data.glob("log-*")), 100)
-        until(lambda: "filesLost" in alarms_of(cut), "the alarm")
-        for _ in range(3):  # until it begins the next file
-            self.assertEqual(swapped.call("SET", "large", "x" * 7_000_000), "OK")
-        time.sleep(2.5)  # two looks
-        self.assertIn("filesLost", alarms_of(swapped))
+        self.assertEqual(cut.call("INCR", "n"), 4)
+        until(lambda: "filesLost" in alarms_of(moved), "the alarm")
+        short = max(cut.data.glob("log-*"))
+        os.truncate(short, 100)
+        until(lambda: not log.exists() and not short.exists(), "new logs")
+        for member in (swapped, cut):
+            member.kill()
+            self.assertEqual(member.start().call("GET", "n"), "4")
+        self.assertIn("filesLost", alarms_of(moved))
 
     def test_a_lone_member_replaces_a_rotted_or_foreign_member_file(self):
         member, other = self.with_owner(), self.single(*QUICK)

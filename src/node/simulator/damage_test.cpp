@@ -118,19 +118,43 @@ TEST_F(Damage, ADeletedMemberFileIsWrittenAgainOnlyBesideTheMembersLog) {
   restart(member);
 }
 
-TEST_F(Damage, TheLossOfAnySegmentRaisesAnAlarm) {
+TEST_F(Damage, TheLossOfAnySegmentRaisesAnAlarmUntilTheLogIsWrittenAgain) {
   SimulatedMember& member = follower();
-  fillUntil([&] { return member.folder.files().contains("log-0000000003"); });
-  timeline.run(10s);
-  for (const auto& [name, bytes] : member.folder.files()) {
-    if (!name.starts_with("log")) continue;
-    member.folder.erase(name);
-    timeline.run(3s);
-    EXPECT_TRUE(hasLostFiles(member)) << name;
-    member.folder.put(name, bytes);
-    timeline.run(2s);
-    EXPECT_FALSE(hasLostFiles(member)) << name;
+  const auto segments = [&] {
+    std::vector<std::string> names;
+    for (const auto& [name, bytes] : member.folder.files()) {
+      if (wal::numberInName(wal::segmentPrefix, name)) names.push_back(name);
+    }
+    return names;
+  };
+  member.settings.snapshotAfterBytes = 1'000'000;
+  for (const std::size_t place : {0U, 1U, 2U}) {
+    restart(member);
+    fillUntil([&] { return segments().size() >= 3; });
+    timeline.run(10s);
+    member.folder.erase(segments().at(place));
+    EXPECT_TRUE(eventually([&] { return hasLostFiles(member); })) << place;
+    EXPECT_TRUE(eventually([&] { return !hasLostFiles(member); })) << place;
   }
+  restart(member);
+}
+
+TEST_F(Damage, AWriteThatIsAcknowledgedAfterTheLossOfAllFilesSurvivesAKill) {
+  SimulatedMember& member = follower();
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  otherFollower().crash(Crash::Kill);
+  timeline.run(10s);
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+  ASSERT_TRUE(write(leader(), "precious"));
+  restart(member);
+  EXPECT_NE(fileOf(member, "log-", "precious"), "");
+}
+
+TEST_F(Damage, AnIdleMemberSyncsNothing) {
+  timeline.run(10s);
+  const std::uint64_t syncs = follower().folder.syncs();
+  timeline.run(10s);
+  EXPECT_EQ(follower().folder.syncs(), syncs);
 }
 
 TEST_F(Damage, AnOlderCopyOfASegmentRaisesAnAlarmAfterTheLogHasMovedOn) {
@@ -144,8 +168,9 @@ TEST_F(Damage, AnOlderCopyOfASegmentRaisesAnAlarmAfterTheLogHasMovedOn) {
   ASSERT_FALSE(hasLostFiles(member));
   member.folder.erase(name);
   member.folder.put(name, older);
-  timeline.run(3s);
-  EXPECT_TRUE(hasLostFiles(member));
+  EXPECT_TRUE(timeline.runUntil([&] { return hasLostFiles(member); }, 3s));
+  timeline.run(1s);
+  restart(member);
 }
 
 }  // namespace

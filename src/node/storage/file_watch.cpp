@@ -9,6 +9,7 @@
 #include "node/limits.h"
 #include "node/words.h"
 #include "wal/format.h"
+#include "wal/segment.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -20,6 +21,9 @@ struct FoundFiles {
   wal::Result<> memberFile = {};
   wal::Result<> records = {};
   wal::Result<> snapshot = {};
+  // These two are set if the log is not whole.
+  bool mayRepair = false;
+  bool lacksMemberFile = false;
 };
 
 // The page cache would hide damage on the disk until the machine restarts.
@@ -38,7 +42,7 @@ class UncachedFolder final : public wal::Folder {
     return folder_.rename(from, to);
   }
   wal::Result<> remove(const std::string& name) override { return folder_.remove(name); }
-  wal::Result<> sync() override { return folder_.sync(); }
+  wal::Result<> sync() override { return {}; }  // a look relies on nothing that it reads
   std::string pathOf(const std::string& name) const override { return folder_.pathOf(name); }
 
  private:
@@ -72,6 +76,19 @@ wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
   return wal::damage(folder.pathOf(wal::memberFileName), 0, "it belongs to another member");
 }
 
+// The member must not overwrite another's files. And a new log replaces only the segments up to
+// `last`, which is 0 in a folder that has moved.
+bool mayRepairLog(wal::Folder& folder, std::uint64_t identity, std::uint64_t last) {
+  const auto file = readRosterFile(folder).value_or(std::nullopt);
+  if (file && file->roster.self.identity != identity) return false;
+  const auto names = folder.list();
+  return names && std::ranges::none_of(*names, [&](const std::string& name) {
+           const auto number = wal::numberInName(wal::segmentPrefix, name);
+           return number && (*number > last ||
+                             wal::identityOfSegment(folder, name).value_or(identity) != identity);
+         });
+}
+
 // A file that cannot be opened may be whole: the process may be out of descriptors.
 wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look) {
   const std::string name = wal::numberedName(wal::snapshotPrefix, index.value);
@@ -91,7 +108,10 @@ wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look
 }  // namespace
 
 void FileWatch::tick(std::uint64_t identity) {
-  if (settings_.reserveBytes == 0 || host_.now() < lookAt_) return;
+  if (settings_.reserveBytes == 0 || lookAt_ == Time::max()) return;
+  // If the log has lost its file, the other files should be back before it tries again.
+  const bool hadLogFailed = std::exchange(hasLogFailed_, !log_.problem().empty());
+  if (host_.now() < lookAt_ && (hadLogFailed || !hasLogFailed_)) return;
   lookAt_ = Time::max();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
@@ -100,28 +120,41 @@ void FileWatch::tick(std::uint64_t identity) {
     UncachedFolder disk(folder_);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(disk, snapshot, look);
     found->log = checkLog(folder_, identity, records);
-    if (!found->log) return;  // the folder may be another member's, so these are not written there
+    if (!found->log) {
+      const std::uint64_t last = folder_.hasMoved() || records.empty() ? 0 : records.back().segment;
+      found->mayRepair = mayRepairLog(disk, identity, last);
+      found->lacksMemberFile = found->mayRepair && lacksFile(disk, wal::memberFileName);
+      return;
+    }
     found->memberFile = checkMemberFile(disk, identity);
     found->records =
         logScrub_.step(disk, identity, records, blocksPerFileCheck * settings_.blockBytes);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
-    if (reportIfDamaged(found->memberFile)) callbacks_.memberFileDamaged();
+    if (reportIfDamaged(found->memberFile) || found->lacksMemberFile)
+      callbacks_.memberFileDamaged();
     if (reportIfDamaged(found->records)) log_.rewrite();
-    if (found->memberFile && found->records) judgeLog(found->log);
+    if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.
-void FileWatch::judgeLog(const wal::Result<>& checked) {
+void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
   if (checked) {
     isSuspect_ = false;
     return alarms_.set(Error::Code::FilesLost, "");
   }
   const wal::Error& error = checked.error();
   if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;
+  if (mayRepair) {
+    log_.rewrite();
+    return alarms_.set(Error::Code::FilesLost,
+                       words(error.message, " This member would lose its data at a restart, until ",
+                             "it has written its files again. If its directory is gone, create ",
+                             "an empty one there, with the same owner."));
+  }
   alarms_.set(Error::Code::FilesLost,
               words(error.message, " This member would lose its data at a restart. Take a backup ",
                     "now, while it runs. ", howToReplace(settings_.names)));

@@ -1,8 +1,8 @@
 // Finds files that are deleted or damaged under a running member, while its memory has the data.
 //
-// A write to a deleted or replaced file succeeds, so only a look at the folder shows the loss. Each
+// A sync fails only if its own file is gone, so only a look at the folder shows every loss. Each
 // look also scrubs: it reads the member file, a block of the snapshot and as much of the log from
-// the disk itself. The member writes again what is damaged.
+// the disk itself. The member writes again what is missing or damaged.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -36,7 +36,7 @@ class FileWatch {
   void tick(std::uint64_t identity);
 
  private:
-  void judgeLog(const wal::Result<>& checked);
+  void judgeLog(const wal::Result<>& checked, bool mayRepair);
   bool reportIfDamaged(const wal::Result<>& scrubbed);
 
   Host& host_;
@@ -48,6 +48,7 @@ class FileWatch {
   wal::LogScrub logScrub_ = {};  // only the worker touches it
   Time lookAt_ = {};             // Time::max() while it looks
   std::uint64_t looks_ = 0;
+  bool hasLogFailed_ = false;
   bool isSuspect_ = false;
 };
 
