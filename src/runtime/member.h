@@ -29,6 +29,8 @@ class Member {
   static Result<> restore(const Options& options, const std::string& path, const MakeMachine& make);
   static Result<> recover(const std::string& folder, const MakeMachine& make);
   static Result<> recover(const std::string& folder, const MakeMachine& make, Index stopBefore);
+  static Result<> recoverWith(const RecoverOptions& options, const std::string& folder,
+                              const MakeMachine& make);
   virtual ~Member() = default;
 
   virtual void propose(std::string command, Callback<std::string> done, TimeLimit timeout) = 0;

@@ -124,4 +124,12 @@ class TimeLimit {
   std::optional<Duration> length_;
 };
 
+// For Replica<M>::recover().
+struct RecoverOptions {
+  Index stopBefore = 0;  // unless it is 0, this entry and all later ones are lost
+  // The old members stop for good when they meet the new cluster, if it has their password. They
+  // keep their data. Set it after a disaster, and never for a copy that serves tests.
+  bool retireOldCluster = false;
+};
+
 }  // namespace raft

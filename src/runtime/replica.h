@@ -85,6 +85,14 @@ class Replica {
   static Result<> recover(const std::string& folder) {
     return recover(folder, [] { return M(); });
   }
+  // The same, with options.
+  static Result<> recover(const RecoverOptions& options, const std::string& folder,
+                          std::function<M()> make) {
+    return runtime::Member::recoverWith(options, folder, machineFrom(make));
+  }
+  static Result<> recover(const RecoverOptions& options, const std::string& folder) {
+    return recover(options, folder, [] { return M(); });
+  }
 
   // The member runs on. The object that it leaves may only be assigned to or destroyed.
   Replica(Replica&&) noexcept = default;

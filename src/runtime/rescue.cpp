@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/storage/rescue.h"
+#include "node/storage/retiring_recovery.h"
 #include "node/storage/rollback.h"
 #include "node/words.h"
 #include "raft/random.h"
@@ -83,15 +83,17 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
       hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
-Result<> recoverFolder(const std::string& path, const node::GetMachine& machine, Index stopBefore) {
+Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
+                       const RecoverOptions& options) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
   machine::Machine& made = machine();
   if (const std::string why = InitialState(made).differenceIn(**folder); !why.empty())
     return notDone(Error::Code::StateNotFresh, why + " Nothing was changed.");
-  Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, stopBefore);
+  Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, options.stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
-  const auto cluster = recoverSurvivor(**folder, std::move(*survivor), {});
+  const auto cluster =
+      recoverSurvivor(**folder, std::move(*survivor), {}, options.retireOldCluster);
   if (!cluster) return std::unexpected(cluster.error());
   return {};
 }
@@ -183,10 +185,10 @@ Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machi
 }
 
 Result<std::uint64_t> recoverSurvivor(wal::Folder& folder, node::Survivor survivor,
-                                      const node::OptionNames& names) {
-  return changeFolder(folder, node::Marker::Recovery, names.recover, [&] {
-    return node::recoverAlone(folder, std::move(survivor), randomSeed());
-  });
+                                      const node::OptionNames& names, bool retiresOldCluster) {
+  const auto recover = retiresOldCluster ? node::recoverAndRetire : node::recoverAlone;
+  return changeFolder(folder, node::Marker::Recovery, names.recover,
+                      [&] { return recover(folder, std::move(survivor), randomSeed()); });
 }
 
 Result<> Member::restore(const Options& options, const std::string& path, const MakeMachine& make) {
@@ -206,8 +208,13 @@ Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
 }
 
 Result<> Member::recover(const std::string& folder, const MakeMachine& make, Index stopBefore) {
+  return recoverWith({.stopBefore = stopBefore}, folder, make);
+}
+
+Result<> Member::recoverWith(const RecoverOptions& options, const std::string& folder,
+                             const MakeMachine& make) {
   return withNewMachine(make, folder + " was not recovered.", [&](const node::GetMachine& machine) {
-    return recoverFolder(folder, machine, stopBefore);
+    return recoverFolder(folder, machine, options);
   });
 }
 

@@ -37,8 +37,8 @@ Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);
 // As node::readSurvivor(). A command that throws is an error, too, which says how to leave it out.
 Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machine,
                                     const node::OptionNames& names, Index stopBefore);
-// As node::recoverAlone(). After a NotDone, the folder is as before.
+// As node::recoverAlone() or recoverAndRetire(). After a NotDone, the folder is as before.
 Result<std::uint64_t> recoverSurvivor(wal::Folder& folder, node::Survivor survivor,
-                                      const node::OptionNames& names);
+                                      const node::OptionNames& names, bool retiresOldCluster);
 
 }  // namespace raft::runtime

@@ -197,7 +197,8 @@ TEST(Recover, KeepsTheStateWhenTwoDisksOfThreeAreLost) {
   EXPECT_EQ(codeOf(Replica<Journal>::recover(cluster.options[0].data)), FolderUnusable);
   EXPECT_FALSE(fs::exists(cluster.options[0].data));
 
-  ASSERT_EQ(shown(Replica<Journal>::recover(survivor)), "ok");
+  ASSERT_EQ(shown(Replica<Journal>::recover({.retireOldCluster = true}, survivor)), "ok");
+  EXPECT_TRUE(fs::exists(survivor + "/predecessors"));
   EXPECT_EQ(shown(cluster.start(2).propose("c")), "3");
   for (const std::size_t i : {0, 1}) {
     cluster.options[i].cluster.clear();

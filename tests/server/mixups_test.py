@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 
+from server.support.rescue import run
 from server.support.servers import PATIENT, Cluster
 from server.support.volumes import VolumeTest, log_of
 from support.marks import mark
@@ -107,3 +108,15 @@ class TwoClusters(VolumeTest):
         second.start()
         self.await_voters(members)
         until(lambda: third.call("GET", "port") == str(first.port), "the data that was kept")
+
+    def test_a_lost_site_that_returns_is_retired(self):
+        survivor, *lost = cluster = self.cluster(*PATIENT)
+        self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
+        for member in cluster:
+            member.kill()
+        done = run("recover", "--yes", "--retire-old-cluster", "--data", survivor.data)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        survivor.start()
+        for member in lost:
+            self.expect_refusal(member, "has retired")
+        self.assertEqual(survivor.call("SET", "lock", "1", "NX"), "OK")

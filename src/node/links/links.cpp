@@ -45,7 +45,8 @@ Links::Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& 
       callbacks_(std::move(callbacks)),
       process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
                host.serviceSettings.bootstrapsFromBackup, settings.fingerprint},
-      lastAddresses_(host, folder, roster) {}
+      lastAddresses_(host, folder, roster),
+      succession_(host, folder, roster) {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 
@@ -102,12 +103,17 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       sendHandshake(link);
       if (next == Handshake::Next::Decide) decide(id, link);
       return next != Handshake::Next::Close;
+    } else if constexpr (std::same_as<Kind, RetireNotice>) {
+      return !mustObey(it, link) || deliver(id, link.peer().id, *packet);
     } else {
       if constexpr (std::same_as<Kind, VersionReport>) link.versions = it;
       if (handshake.state() == Handshake::State::Opening) return false;
       if (!handshake.isPeer()) return true;
       if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
+      if constexpr (std::same_as<Kind, Predecessors>) {
+        if (succession_.learn(it)) broadcast(it, retirementProtocol);
+      }
       return deliver(id, link.peer().id, *packet);
     }
   };
@@ -309,6 +315,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);
   lastAddresses_.tick();
+  succession_.tick();
   std::map<std::string, std::string> named = lastAddressesToDial();
   std::erase_if(named, [&](const auto& each) { return !missing.insert(each.first).second; });
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });

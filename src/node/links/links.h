@@ -19,12 +19,14 @@
 #include "node/links/sent_entries.h"
 #include "node/members/contacts.h"
 #include "node/members/roster.h"
+#include "node/members/succession.h"
 
 namespace raft::node {
 
 class Links {
  public:
   // Handles a packet from a member. Returns false if it is invalid, which closes the connection.
+  // A valid RetireNotice is delivered, too, with the sender 0 if that is no member.
   using Deliver = std::function<bool(LinkId, ServerId from, const Packet&)>;
 
   struct Callbacks {
@@ -103,7 +105,7 @@ class Links {
   // Sends the changed roster to all peers, and stops talking to those that it now excludes.
   void broadcastHello();
   // Sends pings, closes silent connections, and dials missing members and `joiningAddresses`.
-  // Probes the other addresses of the contacts.
+  // Probes the other addresses of the contacts, and those of retired clusters.
   void tick(const std::vector<std::string>& joiningAddresses);
   // This member has not read its connections for so long, which is not the silence of its peers.
   void excuseSilence(Duration stall);
@@ -158,7 +160,7 @@ class Links {
   void probe(const std::set<std::string>& dialled);
 
   // links_admission.cpp
-  void noteHello(const Link& link, const Hello& hello);
+  void noteHello(Link& link, const Hello& hello);
   void reportRefusedPassword(const Link& link);
   Admission judge(const Link& link) const;
   void decide(LinkId id, Link& link);
@@ -168,6 +170,10 @@ class Links {
   void onAlive(const Link& first, LinkId secondId);
   void reviewDeferred();
   void noteDispute(const Hello& hello);
+
+  // links_succession.cpp
+  void retireSenderOf(const Hello& hello, Link& link);
+  bool mustObey(const RetireNotice& notice, Link& link);
 
   Host& host_;
   const Settings& settings_;
@@ -191,6 +197,7 @@ class Links {
   Time disputedUntil_ = {};
   Contacts contacts_{settings_, roster_};
   LastAddresses lastAddresses_;
+  Succession succession_;
   Time probeAt_ = {};
 };
 

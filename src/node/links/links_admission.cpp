@@ -27,7 +27,8 @@ bool areRivals(const Handshake& accepted, const Handshake& claimant) {
 
 }  // namespace
 
-void Links::noteHello(const Link& link, const Hello& hello) {
+void Links::noteHello(Link& link, const Hello& hello) {
+  retireSenderOf(hello, link);
   if (!link.dialledAddress.empty())
     contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
   if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello.cluster);
@@ -112,6 +113,8 @@ void Links::onNewPeer(LinkId id, Link& link) {
   sendLinks_[peer.id] = id;  // an older one may lead to a process that is gone
   if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
   if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
+  if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())
+    send(id, succession_.predecessors());
 }
 
 // A rival may just have died, so it is asked. If it replies, both run at once.

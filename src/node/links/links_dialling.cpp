@@ -87,6 +87,7 @@ void Links::probe(const std::set<std::string>& dialled) {
   if (now < probeAt_) return;
   probeAt_ = now + timeoutsBetweenProbes * settings_.electionTimeout;
   std::set<std::string> addresses = contacts_.addresses();
+  addresses.merge(succession_.addressesToProbe());
   for (const auto& [id, link] : links_) {
     if (link.isProbe()) addresses.erase(link.dialledAddress);
     if (link.handshake.isPeer()) addresses.erase(link.peer().address);

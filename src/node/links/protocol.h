@@ -41,6 +41,7 @@ constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under
 constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
 constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
 constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
+constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -231,6 +232,22 @@ struct HealthReport {  // about the sender's log; is sent when it changes, and i
   bool isStalled = false;
   Index durableIndex = 0;
 };
+// For these three, see node/members/succession.h.
+struct Predecessor {  // a member of `cluster`, which the cluster `successor` retires
+  std::uint64_t successor = 0;
+  std::uint64_t cluster = 0;
+  std::uint64_t identity = 0;
+  std::string address = {};
+};
+struct Predecessors {  // goes to each new peer; also a stored format
+  std::vector<Predecessor> members = {};
+};
+struct RetireNotice {  // comes from a peer, or before any Hello
+  std::uint64_t cluster = 0;
+  std::uint64_t identity = 0;  // of any of its members
+  std::string successor = {};  // the address of a member
+  std::string proof = {};      // of the password; empty: it has none
+};
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -239,6 +256,7 @@ using Packet =
                  PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport>;
+                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
+                 Predecessors, RetireNotice>;
 
 }  // namespace raft::node

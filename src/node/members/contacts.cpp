@@ -49,7 +49,8 @@ void Contacts::onNoAnswer(const std::string& address) {
 bool Contacts::mustNotServe() const {
   if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
   const auto isRival = [this](const auto& each) {
-    return isRecoveredCluster(each.second) && ofOtherClusters_.contains(each.first);
+    return isRecoveredCluster(each.second) && !isRecoveredFrom(roster_.cluster, each.second) &&
+           ofOtherClusters_.contains(each.first);
   };
   return roster_.members.size() == 1 && (disputedBy_ || std::ranges::any_of(clusters_, isRival));
 }

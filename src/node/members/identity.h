@@ -57,6 +57,7 @@ class Identity {
   // These return why this member must stop at once, and have then marked its folder.
   std::optional<Reason> receive(ServerId from, const Watermarks& watermarks);
   std::optional<Reason> receive(ServerId from, const DuplicateNotice& notice);
+  std::optional<Reason> receive(ServerId from, const RetireNotice& notice);
   std::optional<Reason> receive(ServerId from, const StaleNotice& notice);
   std::optional<Reason> receive(ServerId from, const AliveRequest& request);
   std::optional<Reason> receive(ServerId from, const AheadNotice& notice);

@@ -85,7 +85,21 @@ void acceptAdmission(Roster& roster, const Hello& hello) {
   roster.members = {roster.self};
 }
 
+// This hash must never change: it is stored as a part of a cluster's id.
+std::uint64_t withOrigin(std::uint64_t cluster, std::uint64_t old) {
+  const std::uint64_t upper = cluster >> 32;
+  return (upper << 32) | ((2 * (hashWith(old, upper) | 1)) & UINT32_MAX);
+}
+
 }  // namespace
+
+std::uint64_t recoveredClusterOf(std::uint64_t old, std::uint64_t seed) {
+  return withOrigin(Random::stream(seed, 0, 1).next(), old);
+}
+
+bool isRecoveredFrom(std::uint64_t cluster, std::uint64_t old) {
+  return cluster == withOrigin(cluster, old);
+}
 
 bool isPrintableAddress(std::string_view address) {
   const auto isVisible = [](char c) { return '!' <= c && c <= '~'; };

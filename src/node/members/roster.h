@@ -35,6 +35,11 @@ constexpr bool isRecoveredCluster(std::uint64_t cluster) {
   return cluster != 0 && cluster % 2 == 0;
 }
 
+// The id that a recovery gives to the successor of `old`. Its upper half is random, and its lower
+// half tells that origin.
+std::uint64_t recoveredClusterOf(std::uint64_t old, std::uint64_t seed);
+bool isRecoveredFrom(std::uint64_t cluster, std::uint64_t old);
+
 // The upper half of a restored cluster's id is a hash of its backup.
 constexpr std::uint32_t backupHashOf(std::uint64_t cluster) { return cluster >> 32; }
 

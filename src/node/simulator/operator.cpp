@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "node/simulator/run.h"
-#include "node/storage/rescue.h"
+#include "node/storage/retiring_recovery.h"
 
 namespace raft::node::simulator {
 
@@ -56,6 +56,7 @@ void Operator::play() {
   if (timeline_.oneIn(16)) restoreAllButOne();
   if (timeline_.oneIn(8)) revertOneVolume();
   if (timeline_.oneIn(16)) cloneMajority();
+  if (timeline_.oneIn(16)) loseSite();
   for (std::uint64_t left = 3 + timeline_.random.below(14); left > 0 && !isOver(); --left) {
     takeRandomStep();
     wait(timeline_.upTo(timeline_.oneIn(2) ? 300ms : 2s));
@@ -157,6 +158,7 @@ void Operator::launch(Volume& volume) {
         .side = lineage.side, .hasGivenId = !settings.cluster.empty(), .directory = ++directories_};
   if (member.status().id == ServerId{0}) lineage.entries.clear();
   judge_.started(volume);
+  judge_.retirements().started(volume);
   mayPassForOriginal(volume);
 }
 
@@ -188,10 +190,13 @@ bool Operator::tryToRecover(Volume& volume) {
       judge_.refused(volume, codeOf(survivor.error()), survivor.error().message);
     return false;
   }
-  const auto done =
-      recoverAlone(volume.member.folder, std::move(*survivor), timeline_.random.next());
+  const Roster old = survivor->roster;
+  const bool retires = old.cluster != 0 && timeline_.oneIn(2);
+  const auto done = (retires ? recoverAndRetire : recoverAlone)(
+      volume.member.folder, std::move(*survivor), timeline_.random.next());
   if (!done) timeline_.fail(volume.member.name() + " is not recovered: " + done.error().message);
-  timeline_.note(volume.member.name() + " is recovered");
+  if (done && retires) judge_.retirements().ordered(old, volume.lineage.side, *done);
+  timeline_.note(words(volume.member.name(), " is recovered", retires ? ", as the successor" : ""));
   ++timeline_.counters["recoveries"];
   // The cluster is new, but the directory keeps the identity that its copies have.
   volume.lineage.entries = {StoredEntry{}};
@@ -381,6 +386,18 @@ void Operator::cloneMajority() {
     launch(clone);
   }
   wait(3s);
+}
+
+// All members but one are lost, and boot again after its recovery.
+void Operator::loseSite() {
+  const std::vector<Volume*> all = volumesOf(Side::Production);
+  for (Volume* volume : all) stop(*volume);
+  Volume& survivor = *timeline_.oneOf(all);
+  recover(survivor);
+  start(survivor);
+  wait(timeline_.upTo(2s));
+  for (Volume* volume : all) start(*volume);
+  wait(2s);
 }
 
 Outcome runOperator(std::uint64_t seed) {

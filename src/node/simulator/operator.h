@@ -65,6 +65,7 @@ class Operator {
   void restoreAllButOne();
   void revertOneVolume();
   void cloneMajority();
+  void loseSite();
 
   // operator_remedies.cpp
   void repair();

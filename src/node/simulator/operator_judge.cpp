@@ -280,6 +280,7 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
   History* history = leadership != nullptr ? leadership->history : nullptr;
   if (!ledger_.isForked(process.key())) history = present_[process.key()];  // it has no other
   checkValues(process, reply);
+  retirements_.served(process.volume);
   if (history == nullptr) return;
   std::string& observed = history->observed;
   if (history == before && reply.size() < observedBefore)
@@ -299,6 +300,7 @@ void OperatorJudge::noteRefusal(Process& process) {
   process.refusesFor = listedBy(process, [&](const Process& other) {
     return other.isUp() && other.cluster != 0 && other.cluster != process.cluster &&
            (!isRecoveredCluster(process.cluster) || isRecoveredCluster(other.cluster)) &&
+           !isRecoveredFrom(process.cluster, other.cluster) &&
            (other.admittedAt < process.startedAt ||
             other.admittedAt + timeToProbe <= timeline_.now());
   });

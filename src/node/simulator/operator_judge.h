@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "node/simulator/operator_ledger.h"
+#include "node/simulator/retirement_judge.h"
 
 namespace raft::node::simulator {
 
@@ -40,6 +41,7 @@ class OperatorJudge {
   void call(const Volume& volume, ClientRequest::Kind kind, std::function<void(bool)> then);
   // Whether an exemption has left nothing to judge.
   bool isOver() const { return isOver_; }
+  RetirementJudge& retirements() { return retirements_; }
 
  private:
   struct Process;
@@ -110,6 +112,7 @@ class OperatorJudge {
 
   Timeline& timeline_;
   OperatorLedger ledger_{timeline_};
+  RetirementJudge retirements_{timeline_};
   std::deque<Process> processes_ = {};
   std::map<const Volume*, Process*> latest_ = {};
   std::deque<Leadership> leaderships_ = {};

@@ -209,7 +209,8 @@ wal::Result<std::uint64_t> recoverAlone(wal::Folder& folder, Survivor survivor,
                                         std::uint64_t seed) {
   const auto rollback = Rollback::begin(folder, Rollback::Removes::NewLogsAndSnapshots);
   if (!rollback) return std::unexpected(rollback.error());
-  return bootstrapAlone(folder, survivor, Marker::Recovery, drawCluster(seed), **rollback);
+  const std::uint64_t cluster = recoveredClusterOf(survivor.roster.cluster, seed);
+  return bootstrapAlone(folder, survivor, Marker::Recovery, cluster, **rollback);
 }
 
 // The marker is written before the slow steps, because a start would treat an empty folder as a new

@@ -98,8 +98,8 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
   }
   if (file.marker == Marker::Stale) {
     return words(path, ": this is a stale copy of the data directory of member ",
-                 file.roster.self.id, ", or its cluster has gone back to earlier data. ",
-                 howToUseCopy(names));
+                 file.roster.self.id, ", or its cluster has gone back to earlier data, ",
+                 "or was retired by a recovery. ", howToUseCopy(names));
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   if (hasYieldedId(file.roster)) {

@@ -14,7 +14,7 @@ enum class Marker : std::uint8_t {
   None,
   Recovery,  // these two operations of rescue.h were interrupted
   Restore,
-  Stale,  // the member has gone on with another copy of this folder
+  Stale,  // the member has gone on with another copy of this folder, or its cluster is retired
 };
 
 struct RosterFile {

@@ -38,7 +38,8 @@ This makes the folder a new cluster of one, with a new id. It cannot be undone.
 - If a log file of this folder is cut short, the writes after the cut are lost, too.
 - All entries that it keeps take effect, even those that were never acknowledged.
 - The other members can never join with their folders. Stop them first: if a majority of them
-  returns, it continues as the old cluster, with other data.
+  returns, it continues as the old cluster, with other data. With --retire-old-cluster, they stop
+  when they meet the new one.
 
 If the others can return, start them instead: that loses nothing. If several members survive, run
 `raftlab inspect` on each. The best is the one whose last entry has the highest term and, among
@@ -50,6 +51,7 @@ struct RecoverFlags {
   std::string data = {};
   bool yes = false;
   std::uint64_t stopBefore = 0;
+  bool retires = false;
 };
 
 bool askForConfirmation() {
@@ -104,7 +106,8 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
         "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
-  const auto cluster = runtime::recoverSurvivor(folder, std::move(survivor), flagNames());
+  const auto cluster =
+      runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
   if (!cluster) return failToRecover(cluster.error().message);
   writeOutput(fmt::format(
       "Recovered: member {} is the only member of the new cluster {}.\n"
@@ -148,6 +151,8 @@ Subcommand recoverSubcommand() {
       .footer = recoverFooter,
       .flags = {pathFlag("data", "DIR", flags->data, "Data directory of a stopped member"),
                 switchFlag("yes", flags->yes, "Do not ask for confirmation"),
+                switchFlag("retire-old-cluster", flags->retires,
+                           "Stop the old members if they return; not for staging"),
                 countFlag("stop-before", flags->stopBefore, {0, farthest},
                           "Discard the entry of this index and all later ones; 0 keeps all")},
       .run = [flags] { return runtime::callWithFullStack([&] { return runRecover(*flags); }); }};

@@ -1,0 +1,108 @@
+#include "node/members/succession.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "node/words.h"
+#include "raft/random.h"
+#include "raft/wire.h"
+#include "wal/format.h"
+
+namespace raft::node {
+
+namespace {
+
+// It holds Predecessors (raft/wire.h), and their checksum.
+constexpr const char* predecessorsFileName = "predecessors";
+
+// Probes tell the identities of removed members to strangers, so those prove nothing.
+bool hasSecretIdentity(const std::vector<MemberRecord>& members, std::uint64_t identity) {
+  return identity != 0 && std::ranges::any_of(members, [&](const MemberRecord& each) {
+           return each.identity == identity && !isRemoved(each);
+         });
+}
+
+std::string retirementText(std::uint64_t cluster, std::uint64_t identity) {
+  return words("raftlab retires ", cluster, " ", identity);
+}
+
+Predecessors retiredBy(std::uint64_t cluster, Predecessors all) {
+  std::erase_if(all.members, [&](const Predecessor& each) {
+    return each.successor != cluster || !isPrintableAddress(each.address);
+  });
+  return all;
+}
+
+}  // namespace
+
+Predecessors readPredecessors(wal::Folder& folder, std::uint64_t cluster) {
+  if (!isRecoveredCluster(cluster)) return {};
+  auto bytes = wal::readFile(folder, predecessorsFileName);
+  if (!bytes || !wal::hasChecksum(*bytes, 0)) return {};
+  bytes->resize(bytes->size() - wal::wordBytes);
+  return retiredBy(cluster, wire::valueOf<Predecessors>(*bytes).value_or(Predecessors()));
+}
+
+wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors) {
+  if (predecessors.members.empty()) return folder.remove(predecessorsFileName);
+  std::string bytes;
+  wire::Writer{bytes, UINT8_MAX}.put(predecessors);
+  const auto created = wal::NewFile::create(folder, predecessorsFileName);
+  if (!created) return std::unexpected(created.error());
+  const wal::Result<> written = (*created)->file().write(0, wal::withChecksum(bytes, 0));
+  return written ? (*created)->publish(predecessorsFileName) : written;
+}
+
+Succession::Succession(Host& host, wal::Folder& folder, const Roster& roster)
+    : host_(host),
+      folder_(folder),
+      roster_(roster),
+      predecessors_(readPredecessors(folder, roster.cluster)) {}
+
+std::set<std::string> Succession::addressesToProbe() const {
+  std::set<std::string> addresses;
+  for (const Predecessor& each : predecessors_.members) addresses.insert(each.address);
+  addresses.erase(roster_.self.address);
+  return addresses;
+}
+
+// A cluster's list never changes.
+bool Succession::learn(const Predecessors& predecessors) {
+  if (!predecessors_.members.empty()) return false;
+  predecessors_ = retiredBy(roster_.cluster, predecessors);
+  needsSave_ = !predecessors_.members.empty();
+  tick();
+  return !predecessors_.members.empty();
+}
+
+void Succession::tick() {
+  if (!std::exchange(needsSave_, false)) return;
+  const auto saved = std::make_shared<wal::Result<>>();
+  const auto work = [this, saved] { *saved = writePredecessors(folder_, predecessors_); };
+  host_.run(Worker::Transfer, work, [this, saved] { needsSave_ = !*saved; });
+}
+
+std::optional<RetireNotice> Succession::noticeFor(const Hello& hello,
+                                                  const std::string& dialled) const {
+  if (hello.version < retirementProtocol) return std::nullopt;
+  for (const Predecessor& each : predecessors_.members) {
+    if (each.cluster != hello.cluster) continue;
+    if (each.address != dialled && !hasSecretIdentity(hello.members, each.identity)) continue;
+    return RetireNotice{each.cluster, each.identity, roster_.self.address,
+                        host_.sign(retirementText(each.cluster, each.identity))};
+  }
+  return std::nullopt;
+}
+
+bool Succession::namesOwnCluster(const RetireNotice& notice) const {
+  return notice.cluster == roster_.cluster && hasSecretIdentity(roster_.members, notice.identity);
+}
+
+// It compares hashes, so that its time does not tell how much of the proof is right.
+bool Succession::provesPassword(const RetireNotice& notice) const {
+  return hashOf(notice.proof) ==
+         hashOf(host_.sign(retirementText(notice.cluster, notice.identity)));
+}
+
+}  // namespace raft::node

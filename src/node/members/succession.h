@@ -1,0 +1,50 @@
+// How a recovered cluster retires the one that it replaces, so that the two do not both serve.
+//
+// The recovery notes the old members in a file, which each member passes on to its peers. A member
+// that meets the old cluster sends it a RetireNotice. That must name the identity of an old member,
+// which strangers lack, and prove the password, which a clone for staging lacks.
+#pragma once
+#include <optional>
+#include <set>
+#include <string>
+
+#include "node/host.h"
+#include "node/members/roster.h"
+#include "wal/folder.h"
+
+namespace raft::node {
+
+// Those that `cluster` retires. None if the file is missing or damaged: the peers send them again.
+Predecessors readPredecessors(wal::Folder& folder, std::uint64_t cluster);
+// Replaces the file durably and atomically. It removes the file if there are none.
+wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors);
+
+class Succession {
+ public:
+  // Reads the file.
+  Succession(Host& host, wal::Folder& folder, const Roster& roster);
+
+  // These are for a member of the successor.
+  const Predecessors& predecessors() const { return predecessors_; }
+  std::set<std::string> addressesToProbe() const;
+  // Takes a peer's list. Returns whether it is news.
+  bool learn(const Predecessors& predecessors);
+  // Saves what it has learnt, until that succeeds.
+  void tick();
+  // The notice for the sender of that Hello, if its cluster is to retire. An identity goes only to
+  // its own address, or to a sender that has named it.
+  std::optional<RetireNotice> noticeFor(const Hello& hello, const std::string& dialled) const;
+
+  // These are for a member of the old cluster, which obeys a stranger if both hold.
+  bool namesOwnCluster(const RetireNotice& notice) const;
+  bool provesPassword(const RetireNotice& notice) const;
+
+ private:
+  Host& host_;
+  wal::Folder& folder_;
+  const Roster& roster_;
+  Predecessors predecessors_;
+  bool needsSave_ = false;
+};
+
+}  // namespace raft::node

@@ -1,0 +1,56 @@
+#include "node/simulator/retirement_judge.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/storage/stored.h"
+
+namespace raft::node::simulator {
+
+void RetirementJudge::ordered(const Roster& old, Side side, std::uint64_t successor) {
+  orders_.push_back({old, side, successor});
+}
+
+bool RetirementJudge::isOrdered(const ClusterKey& cluster) const {
+  return std::ranges::any_of(
+      orders_, [&](const Order& it) { return ClusterKey{it.old.cluster, it.side} == cluster; });
+}
+
+// A member that has joined knows of the order once it has stored an entry.
+bool RetirementJudge::retires(const Process& successor, const Process& old) const {
+  const SimulatedMember& member = successor.volume.member;
+  if (!successor.isUp || successor.volume.lineage.lacksFile) return false;
+  if (member.password != old.volume.member.password) return false;
+  if (memberAt(old.roster.members, member.settings.address) == nullptr) return false;
+  return std::ranges::any_of(orders_, [&](const Order& it) {
+    return it.old.cluster == old.roster.cluster && isPresentMember(it.old, old.roster.self) &&
+           it.successor == member.status().cluster && member.status().lastApplied != Index{0};
+  });
+}
+
+void RetirementJudge::started(Volume& volume) {
+  SimulatedMember& member = volume.member;
+  const auto file = readRosterFile(member.folder).value_or(std::nullopt);
+  Process& process = processes_.emplace_back(Process{volume, file ? file->roster : Roster()});
+  for (const Process& other : processes_) {
+    if (retires(other, process)) process.successor = &other;
+  }
+  member.onDown = [this, &process, next = member.onDown] {
+    next();
+    const Status last = process.volume.member.status();
+    if (!std::exchange(process.isUp, false) || !last.problem.contains("has retired")) return;
+    ++timeline_.counters["members retired"];
+    if (!isOrdered({last.cluster, process.volume.lineage.side}))
+      timeline_.fail(process.volume.member.name() + " retires without an order");
+  };
+}
+
+void RetirementJudge::served(const Volume& volume) {
+  for (const Process& it : processes_) {
+    if (&it.volume != &volume || !it.isUp || !it.successor || !it.successor->isUp) continue;
+    timeline_.fail(words(volume.member.name(), " serves beside its successor ",
+                         it.successor->volume.member.name()));
+  }
+}
+
+}  // namespace raft::node::simulator

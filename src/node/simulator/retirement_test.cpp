@@ -1,0 +1,123 @@
+// A recovery that retires the old cluster, on the simulator.
+#include "node/members/succession.h"
+#include "node/simulator/members_fixture.h"
+#include "node/storage/retiring_recovery.h"
+
+namespace raft::node::simulator::retirement_test {
+namespace {
+
+class Retirement : public Members {
+ protected:
+  void SetUp() override {
+    Members::SetUp();
+    timeline.run(1s);
+    for (SimulatedMember& each : cluster.members) {
+      each.crash(Crash::Kill);
+      each.isChecked = false;
+      each.mayStop = true;
+    }
+  }
+  // Returns the number of commands that it keeps.
+  std::uint64_t recover(SimulatedMember& member, bool retires) {
+    member.crash(Crash::Kill);
+    Contents contents;
+    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
+    auto survivor = readSurvivor(member.folder, machine);
+    const auto rescue = retires ? recoverAndRetire : recoverAlone;
+    EXPECT_TRUE(survivor && rescue(member.folder, std::move(*survivor), timeline.random.next()));
+    return contents.commands;
+  }
+  SimulatedMember& newMember() {
+    SimulatedMember& member = joiner();
+    member.isChecked = false;
+    member.mayStop = true;
+    return member;
+  }
+  bool serves(SimulatedMember& member) {
+    if (!member.isUp()) return false;
+    const auto reply = std::make_shared<std::optional<Result<std::string>>>();
+    member.callUnchecked({}, 5s, [reply](const Result<std::string>& it) { *reply = it; });
+    return cluster.await(reply).has_value();
+  }
+  void expectRetired(SimulatedMember& member) {
+    ASSERT_TRUE(stops(member));
+    EXPECT_THAT(member.status().problem, testing::HasSubstr("has retired"));
+    member.crash(Crash::PowerCut);
+    const Result<> started = member.start();
+    ASSERT_FALSE(started);
+    EXPECT_EQ(started.error().code, Error::Code::Stale);
+  }
+  void expectToServeBeside(SimulatedMember& other) {
+    ASSERT_TRUE(other.start() && b.start() && c.start());
+    timeline.run(10s);
+    EXPECT_TRUE(serves(b) && serves(c));
+  }
+
+  SimulatedMember& a = cluster.members[0];
+  SimulatedMember& b = cluster.members[1];
+  SimulatedMember& c = cluster.members[2];
+};
+
+TEST_F(Retirement, TheLostSiteServesNobodyAndKeepsItsDataEvenAfterTwoRecoveries) {
+  recover(a, true);
+  recover(a, true);
+  ASSERT_TRUE(a.start() && serves(a) && b.start() && c.start());
+  EXPECT_FALSE(serves(b));
+  expectRetired(b);
+  expectRetired(c);
+  EXPECT_TRUE(serves(a));
+  EXPECT_EQ(recover(b, false), 3U);
+}
+
+TEST_F(Retirement, ALaterMemberAtAnotherAddressFindsTheOldOnesAfterItsRestart) {
+  recover(a, true);
+  SimulatedMember& heir = newMember();
+  ASSERT_TRUE(a.start() && heir.start() && votes(heir));
+  ASSERT_TRUE(cluster.await(heir.remove(a.status().id, 10s)));
+  a.crash(Crash::Kill);
+  heir.crash(Crash::PowerCut);
+  c.settings.address = cluster.newAddress();  // so only its peer can tell it
+  ASSERT_TRUE(b.start() && c.start() && serves(c) && heir.start());
+  expectRetired(b);
+  expectRetired(c);
+}
+
+TEST_F(Retirement, ACopyOfTheSuccessorForStagingRetiresNobodyEvenAfterItsOwnDisaster) {
+  recover(a, true);
+  recover(a, false);
+  recover(a, true);
+  expectToServeBeside(a);
+}
+
+TEST_F(Retirement, ACopyWithAnotherPasswordRetiresNobody) {
+  recover(a, true);
+  a.password = "staging";
+  expectToServeBeside(a);
+  EXPECT_TRUE(b.hasReported("has another password"));
+}
+
+TEST_F(Retirement, AStrangerWithTheIdOfTheClusterRetiresNobody) {
+  const std::uint64_t old = a.status().cluster;
+  recover(a, false);
+  ASSERT_TRUE(a.start());
+  const std::uint64_t own = a.status().cluster;
+  a.crash(Crash::Kill);
+  ASSERT_TRUE(writePredecessors(
+      a.folder, {{{own, old, 0, b.settings.address}, {own, old, 7, c.settings.address}}}));
+  expectToServeBeside(a);
+}
+
+TEST_F(Retirement, ARecoveredMemberServesBesideItsOldClusterEvenIfThatWasRecovered) {
+  recover(a, false);
+  SimulatedMember& old = newMember();
+  ASSERT_TRUE(a.start() && old.start() && votes(old));
+  recover(a, false);
+  a.settings.join = {old.settings.address};
+  ASSERT_TRUE(a.start());
+  timeline.run(5s);
+  EXPECT_TRUE(a.hasReported("belongs to another cluster"));
+  EXPECT_TRUE(serves(a));
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::retirement_test
