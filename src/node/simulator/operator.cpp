@@ -13,7 +13,6 @@ namespace raft::node::simulator {
 namespace {
 
 constexpr std::uint32_t addressesInPool = 6;
-constexpr std::uint64_t maxVolumes = 9;
 
 // Snapshots are frequent, so that they fall between two copies.
 Settings drawOperatorsSettings(Random random) {
@@ -320,85 +319,6 @@ void Operator::remove(Volume& volume) {
 }
 
 void Operator::recover(Volume& volume) { tryToRecover(volume); }
-
-// Sequences that lead to the edge of an exemption, and that single steps seldom form.
-
-// Both histories begin with an election, so they mostly use the same term.
-void Operator::restoreAllButOne() {
-  const std::vector<Volume*> all = volumesOf(Side::Production);
-  const auto runAllBut = [&](const Volume* absent) {
-    for (Volume* volume : all) {
-      if (volume != absent) start(*volume);
-    }
-    wait(1s + timeline_.upTo(1s));
-  };
-  for (Volume* volume : all) stop(*volume);
-  for (Volume* volume : all) copy(*volume);
-  runAllBut(nullptr);
-  for (Volume* volume : all) stop(*volume);
-  const Volume* latecomer = timeline_.oneOf(all);
-  for (Volume* volume : all) {
-    if (volume != latecomer) putBack(*volume);
-  }
-  runAllBut(latecomer);
-  runAllBut(nullptr);
-}
-
-// A bare majority commits. One of it is reverted, and the other returns at once, or much later.
-void Operator::revertOneVolume() {
-  const std::vector<Volume*> all = volumesOf(Side::Production);
-  if (all.size() != 3) return;
-  const auto append = [this](const Volume& at, int count) {
-    for (; count > 0 && at.member.isUp(); --count) {
-      judge_.call(at, ClientRequest::Kind::Append, [](bool) {});
-      wait(20ms);
-    }
-  };
-  stop(*all[2]);
-  wait(1s);
-  const Copy& earlier = takeCopy(*all[1]);
-  append(*all[1], 1);
-  wait(1200ms);
-  all[0]->member.crash(Crash::Kill);
-  overwrite(*all[1], earlier);
-  start(*all[2]);
-  start(*all[1]);
-  wait(timeline_.upTo(2s));
-  if (timeline_.oneIn(2)) append(*all[1], 50);
-  start(*all[0]);
-  wait(1s);
-}
-
-// The clones list each other, and still know the addresses of the originals.
-void Operator::cloneMajority() {
-  const std::vector<Volume*> originals = volumesOf(Side::Production);
-  std::vector<std::string> list = pool_;
-  std::erase_if(list, [this](const std::string& address) { return !isFree(address); });
-  const std::size_t count = (originals.size() / 2) + 1;
-  if (count < 2 || list.size() < count || volumes_.size() + count > maxVolumes) return;
-  list.resize(count);
-  wait(1s);
-  for (std::size_t i = 0; i < count; ++i) {
-    Volume& clone = newVolume(Side::Production, list[i]);
-    overwrite(clone, takeCopy(*originals[i]));
-    clone.member.settings.bootstrap = list;
-    clone.member.password = originals[i]->member.password;
-    launch(clone);
-  }
-  wait(3s);
-}
-
-// All members but one are lost, and boot again after its recovery.
-void Operator::loseSite() {
-  const std::vector<Volume*> all = volumesOf(Side::Production);
-  for (Volume* volume : all) stop(*volume);
-  Volume& survivor = *timeline_.oneOf(all);
-  recover(survivor);
-  start(survivor);
-  wait(timeline_.upTo(2s));
-  for (Volume* volume : all) start(*volume);
-  wait(2s);
-}
 
 Outcome runOperator(std::uint64_t seed) {
   Operator run(seed);

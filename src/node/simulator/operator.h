@@ -33,6 +33,7 @@ class Operator {
     Lineage lineage;
   };
   using Step = void (Operator::*)(Volume&);
+  static constexpr std::uint64_t maxVolumes = 9;
 
   // operator.cpp
   bool isOver() const { return judge_.isOver() || !timeline_.failure().empty(); }
@@ -62,6 +63,8 @@ class Operator {
   void changePassword(Volume& volume);
   void remove(Volume& volume);
   void recover(Volume& volume);
+
+  // operator_sequences.cpp
   void restoreAllButOne();
   void revertOneVolume();
   void cloneMajority();
