@@ -36,11 +36,12 @@ class LastCopy : public Members {
     return started ? "" : started.error().message;
   }
   std::size_t copies() { return storeCopiesIn(first.folder).size(); }
+  template <class M = OnDisk<Store>>
   wal::Result<std::uint64_t> restoreCopy(wal::Folder& folder, StoreFile& store) {
     const std::string path = storeCopiesIn(first.folder).at(0);
     const auto backup = wal::openBackup(first.folder, path.substr(path.rfind('/') + 1)).value();
     Contents open;
-    machine::MachineOf<OnDisk<Store>> machine([&] { return OnDisk<Store>(1, open, {}, store); });
+    machine::MachineOf<M> machine([&] { return M(1, open, {}, store); });
     return restoreAlone(folder, [&]() -> auto& { return machine; },
                         {*backup.blocks, path, "b:1", 1});
   }
@@ -140,6 +141,52 @@ TEST_F(LastCopy, ARestoreCopiesOtherDataWithOrWithoutAMark) {
     EXPECT_TRUE(restoreCopy(folder, store));
     EXPECT_EQ(storeCopiesIn(folder).size(), 1U);
   }
+}
+
+struct FailsAfterLoad : OnDisk<Store> {
+  using OnDisk::OnDisk;
+  bool load(std::string_view bytes, MachineVersion version) {
+    OnDisk::load(bytes, version);
+    return false;
+  }
+};
+
+TEST_F(LastCopy, AFailedRestoreKeepsItsCopyAndCanBeRepeated) {
+  found({.tellsOfData = false});
+  wal::MemoryFolder folder;
+  StoreFile store{.commits = {{.firstState = 9}}, .loadsAtOnce = true};
+  ASSERT_FALSE(restoreCopy<FailsAfterLoad>(folder, store));
+  ASSERT_NE(store.commits.back().firstState, 9U);
+  EXPECT_EQ(storeCopiesIn(folder).size(), 1U);
+  EXPECT_TRUE(restoreCopy(folder, store));
+}
+
+TEST_F(LastCopy, ARecoveryWithoutASnapshotRefusesOtherData) {
+  first.keepsState = true;
+  first.settings.snapshotAfterBytes = 1'000'000;
+  Members::SetUp();
+  ASSERT_TRUE(write(first));
+  ASSERT_EQ(first.status().snapshotIndex, Index{0});
+  first.crash(Crash::Kill);
+  StoreFile store{.commits = {{.firstState = 9}}};
+  Contents open;
+  machine::MachineOf<OnDisk<Store>> machine(
+      [&] { return OnDisk<Store>(first.knownVersion, open, [](const Applied&) {}, store); });
+  const wal::Result<Survivor> survivor = readSurvivor(first.folder, machine);
+  ASSERT_FALSE(survivor);
+  EXPECT_THAT(survivor.error().message, HasSubstr("has data of its own"));
+}
+
+TEST_F(LastCopy, AStoreThatIsDeletedWithItsDirectoryIsSavedWhole) {
+  first.settings.reserveBytes = 4096;
+  found({.commits = {{.firstState = 7}}, .syncs = true});
+  timeline.run(10s);
+  for (const auto& [name, bytes] : first.folder.files()) first.folder.erase(name);
+  timeline.run(10s);
+  ASSERT_TRUE(write(first));
+  timeline.run(60s);
+  ASSERT_EQ(startWith({}), "");
+  EXPECT_EQ(first.contents.firstState, 7U);
 }
 
 TEST_F(LastCopy, AMemberThatHasMovedDataInGetsItBackAfterLosingItsDisk) {

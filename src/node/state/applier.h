@@ -69,6 +69,8 @@ class Applier {
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
   void onSnapshotLost(Index index) { isNewestLost_ |= index == newestSnapshot_; }
   bool isReplacing(Index snapshot) const { return isNewestLost_ && snapshot == newestSnapshot_; }
+  // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
+  void onFilesDeleted() { mayLackStore_ = state_.machine().syncs(); }
   // A follower has asked for that snapshot, which is a bare header.
   void requestWhole(Index index) { isWholeWanted_ |= index == newestSnapshot_ && !isNewestWhole_; }
   // A follower is fetching a snapshot.
@@ -101,6 +103,7 @@ class Applier {
   };
 
   void applyNext();
+  bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
   bool hasUnusedCopy() const;
   bool isSyncDue() const;
   void onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole);
@@ -142,6 +145,7 @@ class Applier {
   bool isNewestLost_ = false;
   bool isNewestWhole_;
   bool isStoreInDoubt_;
+  bool mayLackStore_ = false;
   bool isWholeWanted_ = false;
   std::string saveProblem_ = {};
   Backlog backlog_ = {};

@@ -17,12 +17,6 @@ std::unexpected<wal::Error> storeDoesNotFit(const wal::Folder& folder, std::stri
                                     words(folder.pathOf(""), ": the state machine's store ", why)));
 }
 
-bool isFirstStore(wal::Folder& folder, const machine::Machine& machine) {
-  if (!machine.keepsState()) return false;
-  const std::optional<std::uint64_t> first = firstStoreIn(folder);
-  return first && first == hashOfStore(machine);
-}
-
 // Requires that the state has the header of that snapshot.
 wal::Result<std::uint64_t> overwriteStore(wal::Folder& folder, Index snapshot,
                                           machine::ReplicatedState& state, bool isOwnData) {

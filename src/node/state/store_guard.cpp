@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/settings.h"
+#include "node/state/store_files.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "wal/backup_file.h"
@@ -85,7 +86,7 @@ wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
   };
   if (hasData == true && !overwrite.isCopyEnough) {
     return refusal(
-        "has data of its own, which a load would overwrite. To make that the first state of a new "
+        "has data of its own, which would be overwritten. To make that the first state of a new "
         "cluster, start with a new data directory. Otherwise move the store away.");
   }
   const wal::Result<> kept = keepStoreCopy(folder, machine);
@@ -94,10 +95,14 @@ wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
                        kept.error().message, " Correct that, or move the store away."));
 }
 
+bool isStoreCopy(const std::string& name) {
+  return wal::numberInName(storeCopyPrefix, name).has_value();
+}
+
 std::vector<std::string> storeCopiesIn(wal::Folder& folder) {
   std::vector<std::string> paths;
   for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
-    if (wal::numberInName(storeCopyPrefix, name)) paths.push_back(folder.pathOf(name));
+    if (isStoreCopy(name)) paths.push_back(folder.pathOf(name));
   }
   return paths;
 }
@@ -105,6 +110,12 @@ std::vector<std::string> storeCopiesIn(wal::Folder& folder) {
 std::optional<std::uint64_t> hashOfStore(const machine::Machine& machine) {
   StreamHash data;
   return trySave(machine, data) ? std::optional(data.hash) : std::nullopt;
+}
+
+bool isFirstStore(wal::Folder& folder, const machine::Machine& machine) {
+  if (!machine.keepsState()) return false;
+  const std::optional<std::uint64_t> first = firstStoreIn(folder);
+  return first && first == hashOfStore(machine);
 }
 
 bool savesExactly(const machine::Machine::Frozen& save, wal::BlockReader& reader) {

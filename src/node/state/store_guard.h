@@ -26,11 +26,14 @@ struct Overwrite {
 // known, it first keeps a backup in the folder, and refuses if it cannot.
 wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
                          const Overwrite& overwrite);
+bool isStoreCopy(const std::string& name);
 // The paths of those backups.
 std::vector<std::string> storeCopiesIn(wal::Folder& folder);
 
 // A hash of what the machine saves, below 2^63. Nothing if save() fails.
 std::optional<std::uint64_t> hashOfStore(const machine::Machine& machine);
+// Whether the store has what it had before its first mark.
+bool isFirstStore(wal::Folder& folder, const machine::Machine& machine);
 // Whether `save` gives exactly the bytes of the reader.
 bool savesExactly(const machine::Machine::Frozen& save, wal::BlockReader& reader);
 

@@ -21,8 +21,7 @@ struct FoundFiles {
   wal::Result<> memberFile = {};
   wal::Result<> records = {};
   wal::Result<> snapshot = {};
-  // These two are set if the log is not whole.
-  bool mayRepair = false;
+  bool mayRepair = false;  // set if the log is not whole
   bool lacksMemberFile = false;
 };
 
@@ -127,11 +126,13 @@ void FileWatch::tick(std::uint64_t identity) {
       return;
     }
     found->memberFile = checkMemberFile(disk, identity);
+    found->lacksMemberFile = !found->memberFile && lacksFile(disk, wal::memberFileName);
     found->records =
         logScrub_.step(disk, identity, records, blocksPerFileCheck * settings_.blockBytes);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
+    if (found->lacksMemberFile) callbacks_.filesDeleted();
     if (reportIfDamaged(found->memberFile) || found->lacksMemberFile)
       callbacks_.memberFileDamaged();
     if (reportIfDamaged(found->records)) log_.rewrite();

@@ -17,10 +17,11 @@ namespace raft::node {
 
 class FileWatch {
  public:
-  // The member's memory can replace these two files.
+  // The member's memory can replace these files.
   struct Callbacks {
     std::function<void(Index, const wal::Error&)> snapshotUnreadable;
     std::function<void()> memberFileDamaged;
+    std::function<void()> filesDeleted;  // the member file, and so perhaps all
   };
 
   FileWatch(Host& host, const Settings& settings, wal::Folder& folder, LogQueue& log,

@@ -158,6 +158,7 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
   std::erase(*names, "member.tmp");
   std::erase(*names, "reserve");
   std::erase(*names, "lock");
+  std::erase_if(*names, isStoreCopy);
   if (names->empty()) return std::nullopt;
   std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
   if (file && (file->marker == Marker::Restore || file->roster.self.id == ServerId{0})) return file;

@@ -27,8 +27,8 @@ struct Survivor {
   std::uint64_t copyBytes = 0;  // about the size of a copy of the store after that commit
 };
 
-// Changes nothing in the folder. Refuses damage, a member without entries, and entries that only a
-// later program can apply. It needs no member file.
+// Changes nothing in the folder, but for the copy of guardStore(). Refuses damage, a member without
+// entries, and entries that only a later program can apply. It needs no member file.
 // `machine` must be new, and outlive the result. Unless `stopBefore` is 0, it applies only the
 // entries before that one, and accepts a log that lacks the others. A snapshot or a store needs
 // no log for the entries that it includes.

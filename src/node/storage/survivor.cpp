@@ -5,6 +5,7 @@
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
 #include "node/state/store_files.h"
+#include "node/state/store_guard.h"
 #include "node/storage/rescue.h"
 #include "node/storage/salvage.h"
 #include "node/words.h"
@@ -100,6 +101,11 @@ std::uint64_t sizeOfSave(const machine::ReplicatedState& state) {
 // cannot be taken back.
 wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& log) {
   const Mark stored = survivor.state.storedMark();
+  if (stored == Mark() && log.baseIndex() == Index{0}) {  // resume() guards only a load
+    const auto isKnown = [&] { return isFirstStore(folder, survivor.state.machine()); };
+    if (auto allowed = guardStore(folder, survivor.state.machine(), {isKnown}); !allowed)
+      return allowed;
+  }
   const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
