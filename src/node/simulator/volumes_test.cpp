@@ -71,6 +71,7 @@ TEST_F(Volumes, AFollowerKeepsAStaleCopyFromVoting) {
   EXPECT_THAT(copy.status().problem, HasSubstr("Replace a member"));
   EXPECT_EQ(witness.status().term, term);
   EXPECT_TRUE(witness.hasReported("stale copy"));
+  EXPECT_TRUE(witness.hasReported("Keep that directory"));  // it cannot tell a last copy from this
   ASSERT_TRUE(member.start());
   EXPECT_TRUE(eventually([&] { return witness.status().problem.empty(); }));
 }
