@@ -55,9 +55,9 @@ inline std::string howToResolveSecondFounding(const OptionNames& names) {
 
 inline std::string howToUseCopy(const OptionNames& names) {
   return words("Run the member with its latest data directory, or replace it with an empty one (",
-               names.manual, ", \"Replace a member\"). But if the others were restored, keep ",
-               "this directory: it may have writes that they lack. To make a cluster of it, run ",
-               names.recover, " on it.");
+               names.manual, ", \"Replace a member\"). But keep this directory: if another ",
+               "member was restored or reverted, it may have the last copy of some writes. ",
+               "To make a cluster of it, run ", names.recover, " on it.");
 }
 
 inline std::string needsVersion(std::string_view what, MachineVersion needed,

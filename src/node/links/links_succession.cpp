@@ -1,5 +1,6 @@
 // Carries the packets by which a recovered cluster retires the old one (members/succession.h).
 #include "node/links/links.h"
+#include "node/words.h"
 
 namespace raft::node {
 
@@ -17,15 +18,20 @@ void Links::retireSenderOf(const Hello& hello, Link& link) {
 }
 
 bool Links::mustObey(const RetireNotice& notice, Link& link) {
-  if (!isPrintableAddress(notice.successor)) return false;
-  if (link.handshake.isPeer()) return true;
-  if (link.dialledAddress.empty()) link.handshake.refuse();  // a stranger gets one guess
-  if (!succession_.namesOwnCluster(notice)) return false;
-  if (succession_.provesPassword(notice)) return true;
-  reportOnce(event::PeerRefused{notice.successor,
-                                "it would retire this cluster, but has another password. If it "
-                                "has replaced this cluster, stop this member"});
-  return false;
+  if (!isPrintableAddress(notice.successor) || !ServerSet::canHold(notice.survivor)) return false;
+  const auto refuse = [&](const std::string& why) {
+    reportOnce(event::PeerRefused{notice.successor,
+                                  words("it would retire this cluster, but ", why,
+                                        ". If it has replaced this cluster, stop this member")});
+    return false;
+  };
+  if (!link.handshake.isPeer()) {
+    if (link.dialledAddress.empty()) link.handshake.refuse();  // a stranger gets one guess
+    if (!succession_.namesOwnCluster(notice)) return false;
+    if (!succession_.provesPassword(notice)) return refuse("has another password");
+  }
+  if (!succession_.isFromCopy(notice, answering() | ServerSet{roster_.self.id})) return true;
+  return refuse(words("was recovered from a copy of member ", notice.survivor));
 }
 
 }  // namespace raft::node

@@ -238,6 +238,7 @@ struct Predecessor {  // a member of `cluster`, which the cluster `successor` re
   std::uint64_t cluster = 0;
   std::uint64_t identity = 0;
   std::string address = {};
+  ServerId survivor = 0;  // the member of `cluster` whose folder was recovered
 };
 struct Predecessors {  // goes to each new peer; also a stored format
   std::vector<Predecessor> members = {};
@@ -247,6 +248,8 @@ struct RetireNotice {  // comes from a peer, or before any Hello
   std::uint64_t identity = 0;  // of any of its members
   std::string successor = {};  // the address of a member
   std::string proof = {};      // of the password; empty: it has none
+  std::uint64_t successorCluster = 0;
+  ServerId survivor = 0;
 };
 
 using Packet =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "node/words.h"
@@ -15,6 +16,8 @@ namespace {
 
 // It holds Predecessors (raft/wire.h), and their checksum.
 constexpr const char* predecessorsFileName = "predecessors";
+// An empty file. The id of a cluster follows.
+constexpr std::string_view copyPrefix = "copied-to-";
 
 // Probes tell the identities of removed members to strangers, so those prove nothing.
 bool hasSecretIdentity(const std::vector<MemberRecord>& members, std::uint64_t identity) {
@@ -58,7 +61,11 @@ Succession::Succession(Host& host, wal::Folder& folder, const Roster& roster)
     : host_(host),
       folder_(folder),
       roster_(roster),
-      predecessors_(readPredecessors(folder, roster.cluster)) {}
+      predecessors_(readPredecessors(folder, roster.cluster)) {
+  for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
+    if (name.starts_with(copyPrefix)) copies_.insert(name);
+  }
+}
 
 std::set<std::string> Succession::addressesToProbe() const {
   std::set<std::string> addresses;
@@ -89,14 +96,28 @@ std::optional<RetireNotice> Succession::noticeFor(const Hello& hello,
   for (const Predecessor& each : predecessors_.members) {
     if (each.cluster != hello.cluster) continue;
     if (each.address != dialled && !hasSecretIdentity(hello.members, each.identity)) continue;
-    return RetireNotice{each.cluster, each.identity, roster_.self.address,
-                        host_.sign(retirementText(each.cluster, each.identity))};
+    return RetireNotice{
+        each.cluster,         each.identity,
+        roster_.self.address, host_.sign(retirementText(each.cluster, each.identity)),
+        each.successor,       each.survivor};
   }
   return std::nullopt;
 }
 
 bool Succession::namesOwnCluster(const RetireNotice& notice) const {
   return notice.cluster == roster_.cluster && hasSecretIdentity(roster_.members, notice.identity);
+}
+
+// After a failure, the next notice writes the file again.
+bool Succession::isFromCopy(const RetireNotice& notice, const ServerSet& running) {
+  const std::string name = words(copyPrefix, notice.successorCluster);
+  if (!running.contains(notice.survivor) && !copies_.contains(name)) return false;
+  copies_.insert(name);
+  const auto work = [this, name] {
+    if (!folder_.openToRead(name) && folder_.create(name)) std::ignore = folder_.sync();
+  };
+  host_.run(Worker::Transfer, work, [] {});
+  return true;
 }
 
 // It compares hashes, so that its time does not tell how much of the proof is right.

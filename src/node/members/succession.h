@@ -2,7 +2,8 @@
 //
 // The recovery notes the old members in a file, which each member passes on to its peers. A member
 // that meets the old cluster sends it a RetireNotice. That must name the identity of an old member,
-// which strangers lack, and prove the password, which a clone for staging lacks.
+// which strangers lack, and prove the password. A cluster in which the recovered member still runs
+// knows that only a copy was recovered, and never obeys that successor.
 #pragma once
 #include <optional>
 #include <set>
@@ -21,7 +22,7 @@ wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predece
 
 class Succession {
  public:
-  // Reads the file.
+  // Reads its files.
   Succession(Host& host, wal::Folder& folder, const Roster& roster);
 
   // These are for a member of the successor.
@@ -38,6 +39,9 @@ class Succession {
   // These are for a member of the old cluster, which obeys a stranger if both hold.
   bool namesOwnCluster(const RetireNotice& notice) const;
   bool provesPassword(const RetireNotice& notice) const;
+  // Whether that successor has come from a copy. `running` are the members that answer, with this
+  // one. The folder remembers a copy, since its original will be down at times.
+  bool isFromCopy(const RetireNotice& notice, const ServerSet& running);
 
  private:
   Host& host_;
@@ -45,6 +49,7 @@ class Succession {
   const Roster& roster_;
   Predecessors predecessors_;
   bool needsSave_ = false;
+  std::set<std::string> copies_ = {};  // the names of their files
 };
 
 }  // namespace raft::node

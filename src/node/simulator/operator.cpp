@@ -149,6 +149,8 @@ void Operator::launch(Volume& volume) {
       ", password '", member.password, "'", listOf(", bootstrap", settings.bootstrap),
       listOf(", cluster", settings.cluster), listOf(", join", settings.join)));
   const bool isEmpty = !readRosterFile(member.folder).value_or(std::nullopt);
+  if (isEmpty && readRosterFile(member.folder))
+    volume.lineage = {volume.lineage.side};  // as after a wipe
   if (const Result<> started = member.start(); !started)
     return judge_.refused(volume, started.error().code, started.error().message);
   Lineage& lineage = volume.lineage;
@@ -191,6 +193,7 @@ bool Operator::tryToRecover(Volume& volume) {
   }
   const Roster old = survivor->roster;
   const bool retires = old.cluster != 0 && timeline_.oneIn(2);
+  if (retires) wait(1s);  // after a power cut, the survivor still seems to answer for a moment
   const auto done = (retires ? recoverAndRetire : recoverAlone)(
       volume.member.folder, std::move(*survivor), timeline_.random.next());
   if (!done) timeline_.fail(volume.member.name() + " is not recovered: " + done.error().message);

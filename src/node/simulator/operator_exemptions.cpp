@@ -156,7 +156,7 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) con
                     !other.settings.bootstrap.empty() && other.startedAt >= own.startedAt;
            });
   };
-  if (code == Error::Code::Stale && retirements_.isOrdered(process.key())) return true;
+  if (code == Error::Code::Stale && process.hasRetired) return true;
   switch (code) {
     // A member is also ahead of its cluster if another one runs from an earlier copy.
     case Error::Code::Stale: return hasTwin(process) || ledger_.isForked(process.key());

@@ -21,10 +21,8 @@ Index acknowledgedBy(const Message& message) {
   return response != nullptr ? response->matchIndex : Index{0};
 }
 
-// Only a directory without any file can have bad settings here.
 bool isAboutFiles(Error::Code code) {
-  return code == Error::Code::Damaged || code == Error::Code::FolderUnusable ||
-         code == Error::Code::BadOption;
+  return code == Error::Code::Damaged || code == Error::Code::FolderUnusable;
 }
 
 bool extends(const StoredLog& log, const StoredLog& prefix) {
@@ -50,6 +48,7 @@ void OperatorJudge::started(Volume& volume) {
     noteKeptCommits(process);
     process.endedAt = timeline_.now();
     const Status last = process.volume.member.status();
+    process.hasRetired = last.problem.contains("has retired");
     if (isOver_ || !last.isStopped || last.problem.empty()) return;
     for (Process& other : processes_) {
       if (other.isUp()) noteAdmission(other);  // a twin may not have taken a step yet

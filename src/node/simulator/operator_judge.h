@@ -64,7 +64,8 @@ class OperatorJudge {
     ServerId id = 0;
     Time admittedAt = {};
     bool hasStepped = false;
-    Term firstLastTerm = 0;  // the log's last term at the start
+    bool hasRetired = false;  // the RetirementJudge checks that
+    Term firstLastTerm = 0;   // the log's last term at the start
     const History* history = nullptr;
     Time inHistorySince = {};
     const Process* refusesFor = nullptr;              // a member of another cluster

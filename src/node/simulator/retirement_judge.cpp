@@ -8,12 +8,20 @@
 namespace raft::node::simulator {
 
 void RetirementJudge::ordered(const Roster& old, Side side, std::uint64_t successor) {
-  orders_.push_back({old, side, successor});
+  orders_.push_back({old, side, successor, timeline_.now()});
 }
 
 bool RetirementJudge::isOrdered(const ClusterKey& cluster) const {
   return std::ranges::any_of(
       orders_, [&](const Order& it) { return ClusterKey{it.old.cluster, it.side} == cluster; });
+}
+
+bool RetirementJudge::isOfCopy(const Order& order) const {
+  return std::ranges::any_of(processes_, [&](const Process& it) {
+    const Status status = it.isUp ? it.volume.member.status() : it.last;
+    return it.endedAt > order.time && status.cluster == order.old.cluster &&
+           status.id == order.old.self.id;
+  });
 }
 
 // A member that has joined knows of the order once it has stored an entry.
@@ -24,7 +32,8 @@ bool RetirementJudge::retires(const Process& successor, const Process& old) cons
   if (memberAt(old.roster.members, member.settings.address) == nullptr) return false;
   return std::ranges::any_of(orders_, [&](const Order& it) {
     return it.old.cluster == old.roster.cluster && isPresentMember(it.old, old.roster.self) &&
-           it.successor == member.status().cluster && member.status().lastApplied != Index{0};
+           it.successor == member.status().cluster && member.status().lastApplied != Index{0} &&
+           !isOfCopy(it);
   });
 }
 
@@ -37,8 +46,10 @@ void RetirementJudge::started(Volume& volume) {
   }
   member.onDown = [this, &process, next = member.onDown] {
     next();
-    const Status last = process.volume.member.status();
-    if (!std::exchange(process.isUp, false) || !last.problem.contains("has retired")) return;
+    if (!std::exchange(process.isUp, false)) return;
+    process.endedAt = timeline_.now();
+    const Status& last = process.last = process.volume.member.status();
+    if (!last.problem.contains("has retired")) return;
     ++timeline_.counters["members retired"];
     if (!isOrdered({last.cluster, process.volume.lineage.side}))
       timeline_.fail(process.volume.member.name() + " retires without an order");
@@ -47,7 +58,7 @@ void RetirementJudge::started(Volume& volume) {
 
 void RetirementJudge::served(const Volume& volume) {
   for (const Process& it : processes_) {
-    if (&it.volume != &volume || !it.isUp || !it.successor || !it.successor->isUp) continue;
+    if (&it.volume != &volume || !it.isUp || !it.successor || !retires(*it.successor, it)) continue;
     timeline_.fail(words(volume.member.name(), " serves beside its successor ",
                          it.successor->volume.member.name()));
   }

@@ -2,6 +2,8 @@
 //
 // - A member retires only if the operator has ordered that for its cluster, on its side.
 // - A member that starts beside the successor, and dials it, serves no client.
+//
+// The recovery of a copy, whose original runs on, has no successor.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -18,7 +20,6 @@ class RetirementJudge {
 
   // The operator has recovered a directory with that roster, and has given the option.
   void ordered(const Roster& old, Side side, std::uint64_t successor);
-  bool isOrdered(const ClusterKey& cluster) const;
   // Call it after OperatorJudge::started().
   void started(Volume& volume);
   void served(const Volume& volume);
@@ -28,13 +29,18 @@ class RetirementJudge {
     Roster old;
     Side side;
     std::uint64_t successor;
+    Time time;
   };
   struct Process {
     const Volume& volume;
     Roster roster;  // at its start
     bool isUp = true;
+    Time endedAt = Time::max();
+    Status last = {};
     const Process* successor = nullptr;  // was up at its start
   };
+  bool isOrdered(const ClusterKey& cluster) const;
+  bool isOfCopy(const Order& order) const;
   bool retires(const Process& successor, const Process& old) const;
 
   Timeline& timeline_;

@@ -89,6 +89,18 @@ TEST_F(Retirement, ACopyOfTheSuccessorForStagingRetiresNobodyEvenAfterItsOwnDisa
   expectToServeBeside(a);
 }
 
+TEST_F(Retirement, ARehearsalOnACopyRetiresNobodyEvenWhileItsOriginalIsDownLater) {
+  SimulatedMember& copy = cluster.copyOf(a);
+  copy.settings.address = cluster.newAddress();
+  expectToServeBeside(a);
+  recover(copy, true);
+  ASSERT_TRUE(copy.start());
+  timeline.run(10s);
+  EXPECT_TRUE(serves(a) && b.hasReported("from a copy of member 1"));
+  for (SimulatedMember* member : {&a, &b, &c, &copy}) member->crash(Crash::PowerCut);
+  expectToServeBeside(copy);
+}
+
 TEST_F(Retirement, ACopyWithAnotherPasswordRetiresNobody) {
   recover(a, true);
   a.password = "staging";
@@ -103,7 +115,7 @@ TEST_F(Retirement, AStrangerWithTheIdOfTheClusterRetiresNobody) {
   const std::uint64_t own = a.status().cluster;
   a.crash(Crash::Kill);
   ASSERT_TRUE(writePredecessors(
-      a.folder, {{{own, old, 0, b.settings.address}, {own, old, 7, c.settings.address}}}));
+      a.folder, {{{own, old, 0, b.settings.address, 1}, {own, old, 7, c.settings.address, 1}}}));
   expectToServeBeside(a);
 }
 

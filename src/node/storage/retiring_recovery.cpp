@@ -22,9 +22,11 @@ wal::Result<std::uint64_t> recoverAndRetire(wal::Folder& folder, Survivor surviv
   const Predecessors before = readPredecessors(folder, old);
   Predecessors both = before;
   for (const Predecessor& each : before.members)
-    both.members.push_back({successor, each.cluster, each.identity, each.address});
+    both.members.push_back({successor, each.cluster, each.identity, each.address, each.survivor});
   for (const MemberRecord& each : survivor.roster.members) {
-    if (!isRemoved(each)) both.members.push_back({successor, old, each.identity, each.address});
+    if (!isRemoved(each))
+      both.members.push_back(
+          {successor, old, each.identity, each.address, survivor.roster.self.id});
   }
   if (auto noted = writePredecessors(folder, both); !noted) return std::unexpected(noted.error());
   auto cluster = recoverAlone(folder, std::move(survivor), seed);
