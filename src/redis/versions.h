@@ -10,6 +10,8 @@
 //       digest; it has isDiskFull of request.h, and charges more for lookups in a large Lua heap
 //   4   gives scripts a budget of their own, and a price that no other client's scripts change;
 //       undoes a script that calls what only Redis has; has the settings for memory, and eviction
+//   5   lets a script catch a call that only Redis has; keeps scripts while there is room; counts
+//       errors by their size; evicts by age across databases, and spares those that are not listed
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -20,7 +22,7 @@
 namespace raft::redis {
 
 // The highest version that this program knows.
-constexpr MachineVersion latestVersion = 4;
+constexpr MachineVersion latestVersion = 5;
 constexpr MachineVersion firstEvictingVersion = 4;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }

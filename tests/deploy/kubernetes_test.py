@@ -130,7 +130,7 @@ class Chart(ControlPlaneTest):
 
     def upgrade(self):
         self.section("Rolling upgrade")
-        until(lambda: self.status()["version"] == 4, "version 4")
+        until(lambda: self.status()["version"] == 5, "version 5")
 
     def scale(self):
         before = self.pods()

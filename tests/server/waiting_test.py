@@ -106,7 +106,7 @@ class OneMember(ServerTest):
 class ThreeMembers(ServerTest):
     def start(self, *flags):
         cluster = self.cluster(*PATIENT, *flags)
-        until(lambda: all(each.info()["raft_version"] == "4" for each in cluster), "version 4")
+        until(lambda: all(each.info()["raft_version"] == "5" for each in cluster), "version 5")
         return cluster
 
     def test_a_failover_disturbs_no_client_of_another_member(self):

@@ -45,11 +45,11 @@ def change_snapshot(folder, change):
     file.write_bytes(header + with_checksum(changed, seed))
 
 
-def with_version_5(state):
-    """Takes a state of version 4, which ends its header (src/machine/replicated.cpp)."""
+def with_version_6(state):
+    """Takes a state of version 5, which ends its header (src/machine/replicated.cpp)."""
     last = 3 + int.from_bytes(state[:4], "little")
-    assert state[last] == 4
-    return state[:last] + b"\5" + state[last + 1:]
+    assert state[last] == 5
+    return state[:last] + b"\6" + state[last + 1:]
 
 
 def backup_with_version(data, version):
