@@ -45,6 +45,15 @@ void Contacts::onNoAnswer(const std::string& address) {
   if (!hasAlwaysBeenAlone(roster_)) ofOtherClusters_.erase(address);
 }
 
+// The machine of a removed member may serve any other cluster.
+bool Contacts::mayAdmit() const {
+  const auto isOfRemoved = [this](const std::string& address) {
+    return std::ranges::count(roster_.members, address, &MemberRecord::address) != 0 &&
+           memberAt(roster_.members, address) == nullptr;
+  };
+  return std::ranges::all_of(ofOtherClusters_, isOfRemoved) && !mustNotServe();
+}
+
 // A recovered member serves beside its old cluster, but not beside another recovered one.
 bool Contacts::mustNotServe() const {
   if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
@@ -69,6 +78,7 @@ std::string Contacts::alarm() const {
   if (std::ranges::count(settings_.bootstrap, address) != 0) option = names.bootstrap;
   const std::string found = words(address, " is in this member's ", option,
                                   ", but belongs to another cluster, with other data. ");
+  if (mayAdmit()) return words(found, "Its member was removed, so take it out of ", option, ".");
   if (!mustNotServe()) {
     return words(found, "No new member is admitted meanwhile. Stop the members of the wrong ",
                  "cluster, and let them join empty. Or correct ", option, ".");

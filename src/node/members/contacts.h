@@ -33,7 +33,7 @@ class Contacts {
   // have been that of a member. Without any list, it waits for an add().
   bool invites(std::uint64_t cluster) const;
   // Whether it may admit a newcomer. That would end mustNotServe(), perhaps in both clusters.
-  bool mayAdmit() const { return ofOtherClusters_.empty() && !mustNotServe(); }
+  bool mayAdmit() const;
   bool hasTriedAll() const { return untried_.empty(); }
   bool hasMetOtherCluster() const { return disputedBy_ || !ofOtherClusters_.empty(); }
   // Whether it is alone, and may be a second cluster beside the real one.

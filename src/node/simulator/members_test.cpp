@@ -85,6 +85,27 @@ TEST_F(FoundedAlone, ItServesNobodyBesideAnotherClusterUntilThatOneJoins) {
   EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
 }
 
+TEST_F(Members, OneJoinsAlthoughTheAddressOfARemovedOneServesAnotherCluster) {
+  SimulatedMember& removed = cluster.members[2];
+  removed.mayStop = true;
+  ASSERT_TRUE(cluster.await(cluster.members[0].remove(removed.lastId(), 5s)));
+  removed.crash(Crash::Kill);
+  SimulatedMember& other = cluster.newMember();
+  other.isChecked = false;
+  other.password = "other";
+  other.settings.address = removed.settings.address;
+  other.settings.cluster = {other.settings.address};
+  ASSERT_TRUE(other.start());
+  timeline.run(5s);
+  EXPECT_TRUE(leader().hasReported("belongs to another cluster"));
+  for (const auto list : {&Settings::join, &Settings::bootstrap}) {
+    SimulatedMember& added = cluster.newMember();
+    added.settings.*list = removed.settings.cluster;
+    ASSERT_TRUE(added.start());
+    EXPECT_TRUE(votes(added) && write(added));
+  }
+}
+
 TEST_F(FoundedAlone, TwoThatListEachOtherAdmitNobody) {
   startAlone(second);
   for (SimulatedMember& member : cluster.members) {
