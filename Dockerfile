@@ -1,5 +1,6 @@
 # Two images: `server` has the store alone, and `grader` adds raftlab, its lab and Python.
-# `server` is the default. docs/installing.md shows their use, and tools/containers.py tests them.
+# `grader` is the default, since raftlab also runs the server's subcommands.
+# docs/installing.md shows their use, and tools/containers.py tests them.
 ARG BASE=debian:bookworm-slim
 
 FROM ${BASE} AS server-build
@@ -40,6 +41,3 @@ COPY --from=grader-build /stage/grader/share /usr/local/share/raftlab
 USER 10001:10001
 ENTRYPOINT ["raftlab"]
 CMD ["help"]
-
-# A build without --target gives the last stage.
-FROM server

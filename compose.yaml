@@ -4,7 +4,7 @@
 x-member: &member
   build:
     context: .
-    target: server  # without BuildKit, the default also compiles the grader
+    target: server  # the default image also has the grader
   command: [serve]
   secrets: [password]
   restart: unless-stopped

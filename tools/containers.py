@@ -224,7 +224,9 @@ def check_all(folder: pathlib.Path, base: pathlib.Path | None) -> None:
     with contextlib.closing(Images(folder)) as images:
         images.import_base(base or bootstrap(folder / "base"))
         images.build()
-        expect(Container(images, "default").entrypoint, ["raftlab-server"], "the default image")
+        default = Container(images, "default")
+        for subcommand in ("serve", "grade"):
+            output("unshare", "--net", *default.command(*default.entrypoint, subcommand, "--help"))
         images.build("server")
         check_cluster(images, services, folder)
         images.build("grader")

@@ -30,6 +30,10 @@ class Compose(ServerTest):
         self.assertEqual(kind, "CMD")
         return subprocess.run(words, capture_output=True).returncode == 0
 
+    def test_the_default_image_adds_the_grader_to_the_server(self):
+        stage = (ROOT / "Dockerfile").read_text("utf-8").split("\nFROM ")[-1]
+        self.assertRegex(stage, r'(?s)\Aserver AS grader\n.*\nENTRYPOINT \["raftlab"\]')
+
     def test_its_settings_make_one_cluster_that_passes_the_health_checks(self):
         (self.folder / "password").write_text("sesame\n", "utf-8")
         services, cluster = self.services_on_loopback(), Cluster()
