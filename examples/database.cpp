@@ -1,8 +1,10 @@
 // A replicated SQLite database (docs/runtime.md). It answers each line of its input.
 #include "database.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <thread>
 
 #include <raftlab/runtime/replica.h>
 
@@ -17,11 +19,28 @@ std::string shown(const auto& result) {
   return "done";
 }
 
-std::string answer(Replica& replica, const std::string& line) {
+// Under version 1, a command must name the rules of the members that are not upgraded yet.
+std::string change(Replica& replica, const ReleaseNote& note, const std::string& sql) {
+  for (int tries = 0; replica.status().version < 2; ++tries) {
+    if (const auto met = replica.read([](const Database&) {}); !met) return shown(met);
+    const auto isOld = [](const auto& each) {
+      return each.knownVersion == raft::MachineVersion{1};
+    };
+    const bool isNew =
+        note.release().empty() && std::ranges::none_of(replica.status().members, isOld);
+    const std::string label = ReleaseNote::label(isNew ? "0.15.0" : note.release());
+    if (note.rulesOf(label)) return shown(replica.propose(label + sql));
+    if (tries == 100) return "not done: start all members with this program, or " + note.advice();
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
+  return shown(replica.propose(sql));
+}
+
+std::string answer(Replica& replica, const ReleaseNote& note, const std::string& line) {
   const std::chrono::hours patience(1);
   if (line == ".snapshot") return shown(replica.snapshot(patience));
   if (line.starts_with(".backup ")) return shown(replica.backup(line.substr(8), patience));
-  if (sqlite3_strnicmp(line.c_str(), "SELECT", 6) != 0) return shown(replica.propose(line));
+  if (sqlite3_strnicmp(line.c_str(), "SELECT", 6) != 0) return change(replica, note, line);
   return shown(replica.read([&](const Database& state) { return state.query(line); }));
 }
 
@@ -41,6 +60,8 @@ int main(int argc, char** argv) try {
   if (mode == "join") options.join.assign(argv + 4, argv + argc);
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };
   const auto make = [&] { return Database(options.data + "/state.db"); };
+  const ReleaseNote note(options.data + "/state.db");
+  note.writeIfInherited(options.data);
   raft::Result<> ready;
   if (mode == "restore") ready = Replica::restore(options, argv[4], make);
   if (mode == "recover") ready = Replica::recover(options.data, make);
@@ -49,7 +70,10 @@ int main(int argc, char** argv) try {
     std::cerr << "database: " << replica.error().message << '\n';
     return 1;
   }
-  for (std::string line; std::getline(std::cin, line);) std::cout << answer(*replica, line) + "\n";
+  // A new member then gets the store, and not the commands of an earlier release.
+  if (!note.release().empty()) options.log("Snapshot: " + answer(*replica, note, ".snapshot"));
+  for (std::string line; std::getline(std::cin, line);)
+    std::cout << answer(*replica, note, line) + "\n";
 } catch (const std::exception& error) {
   std::cerr << "database: " << error.what() << '\n';
   return 1;

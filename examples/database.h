@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <mutex>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,21 +14,23 @@
 
 class Database {
  public:
-  explicit Database(const std::string& path) : path_(path), db_(open(path)) {
+  static constexpr std::uint32_t machineVersion = 2;
+
+  explicit Database(const std::string& path) : path_(path), note_(path), db_(open(path)) {
+    note_.append("");
     for (const char* ending : {".saving", ".loading"}) std::filesystem::remove(path + ending);
   }
 
   std::string apply(const raft::Context& context, std::string_view command) {
-    if (!db_.isInTransaction()) db_.run("BEGIN");
-    db_.run("SAVEPOINT command");
-    const auto rows = UserSql(db_).execute(context, std::string(command));
-    if (rows) uncommitted_.emplace_back(context, command);
-    if (db_.isInTransaction()) {
-      db_.run(rows ? "RELEASE command" : "ROLLBACK TO command; RELEASE command");
-    } else {  // such as INSERT OR ROLLBACK has undone the earlier commands, too
-      db_.run("BEGIN");
-      for (const auto& [itsContext, sql] : uncommitted_)
-        UserSql(db_).execute(itsContext, sql).value();
+    db_.requireFiles();
+    const std::string sql(command);
+    const SqlRules rules = context.version < 2 ? oldRules(context, sql) : SqlRules::Version2;
+    const UserSql::Rows rows = begin(context, sql, rules).rows;
+    if (rows) {
+      uncommitted_.emplace_back(context, sql, rules);
+      db_.run("RELEASE command");
+    } else {
+      undo();
     }
     return rows ? *rows : "error: " + rows.error();
   }
@@ -46,7 +49,10 @@ class Database {
     if (db_.isInTransaction()) db_.run("COMMIT");
     uncommitted_.clear();
   }
-  void sync(const raft::Mark&) { db_.syncFiles(); }
+  void sync(const raft::Mark&) {
+    db_.syncFiles();
+    db_.requireFiles();
+  }
 
   // A read transaction on a connection of its own. No later commit or load() changes what it sees.
   struct Frozen {
@@ -74,8 +80,10 @@ class Database {
     std::string copy;
   };
   Frozen freeze() const {
+    db_.requireFiles();
     Frozen frozen{Sqlite(path_), path_ + ".saving"};
     frozen.view.run(std::string("PRAGMA query_only=ON; BEGIN;") + selectMark);
+    db_.requireFiles();  // so the view has opened the same files
     return frozen;
   }
   void save(raft::SnapshotSink& sink) const { freeze().save(sink); }
@@ -104,6 +112,44 @@ class Database {
     std::string path;
   };
 
+  struct Outcome {
+    UserSql::Rows rows;
+    std::vector<unsigned> changes;
+    bool isInDoubt = false;
+  };
+  // Runs a command in a savepoint, which the caller must release or undo().
+  Outcome begin(const raft::Context& context, const std::string& sql, SqlRules rules) {
+    if (!db_.isInTransaction()) db_.run("BEGIN");
+    db_.run("SAVEPOINT command");
+    UserSql user(db_, rules);
+    return {user.execute(context, sql), user.changes(), user.isInDoubt()};
+  }
+  void undo() {
+    if (db_.isInTransaction()) {
+      db_.run("ROLLBACK TO command; RELEASE command");
+    } else {  // such as INSERT OR ROLLBACK has undone the earlier commands, too
+      db_.run("BEGIN");
+      for (const auto& [context, sql, rules] : uncommitted_)
+        UserSql(db_, rules).execute(context, sql).value();
+    }
+  }
+  // A command of an unknown release runs only if both releases agree on it.
+  SqlRules oldRules(const raft::Context& context, const std::string& sql) {
+    const std::optional<SqlRules> known = note_.rulesOf(sql);
+    if (known == SqlRules::Release15) return SqlRules::Release15;
+    const Outcome of14 = begin(context, sql, SqlRules::Release14);
+    undo();
+    const bool isInDoubt = of14.rows && of14.isInDoubt;
+    if (known && !isInDoubt) return *known;
+    if (known) throw std::runtime_error("only 0.14.0 can run this command; replace this member");
+    const Outcome of15 = begin(context, sql, SqlRules::Release15);
+    undo();
+    const bool isSame = of14.rows == of15.rows && of14.changes == of15.changes && !isInDoubt;
+    if (isSame || (!of14.rows && !of15.rows)) return SqlRules::Release15;
+    throw std::runtime_error("releases differ on this command; " + note_.advice() +
+                             ", and restart");
+  }
+
   static Sqlite open(const std::string& path) {
     Sqlite db = SqlContext::open(path);
     // No commit syncs: Raft's log has what a power cut takes back.
@@ -115,6 +161,7 @@ class Database {
   }
 
   std::string path_;
+  ReleaseNote note_;
   Sqlite db_;
-  std::vector<std::pair<raft::Context, std::string>> uncommitted_;
+  std::vector<std::tuple<raft::Context, std::string, SqlRules>> uncommitted_;
 };

@@ -36,7 +36,7 @@ class Sql : public testing::Test {
 
   std::string folder = testing::TempDir() + "raftlab-XXXXXX";
   std::unique_ptr<Database> db;
-  raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1};
+  raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1, .version = 2};
 };
 
 TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
@@ -50,6 +50,7 @@ TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
         "PRAGMA query_only=ON",
         "ATTACH '' AS other",
         "VACUUM",
+        "CREATE TABLE raft.u(n)",
         "DROP TABLE raft_mark",
         "SELECT * FROM raft_mark",
         "CREATE TEMP TABLE u(n)",
@@ -145,8 +146,80 @@ TEST_F(Sql, AFailedSaveLeavesNoFile) {
   EXPECT_FALSE(std::filesystem::exists(folder + "/db.saving"));
 }
 
+constexpr const char* child =
+    "CREATE TABLE c(n REFERENCES t(n) ON DELETE CASCADE); INSERT INTO c VALUES(1)";
+
+TEST_F(Sql, ARebuiltTableKeepsItsChildRows) {
+  apply(child);
+  std::string all;
+  for (const char* step : {"CREATE TABLE u(n UNIQUE, m);", "INSERT INTO u(n) SELECT n FROM t;",
+                           "DROP TABLE t;", "ALTER TABLE u RENAME TO t;"}) {
+    EXPECT_EQ(apply(step), "");
+    all += step;
+  }
+  EXPECT_EQ(apply(all + "SELECT count(*) FROM c"), "1");
+  EXPECT_EQ(apply(all + "INSERT INTO c VALUES(9)"), "error: FOREIGN KEY constraint failed");
+  EXPECT_EQ(apply("DROP TABLE t; CREATE TABLE t(n UNIQUE)"),
+            "error: FOREIGN KEY constraint failed");
+  EXPECT_EQ(apply(all + "DELETE FROM t; SELECT count(*) FROM c"), "0");
+  EXPECT_EQ(apply("INSERT INTO t(n) VALUES(1); INSERT INTO c VALUES(1)"), "");
+  context.version = 1;
+  EXPECT_EQ(apply(ReleaseNote::label("0.15.0") + all + "SELECT count(*) FROM c"), "0");
+}
+
+TEST_F(Sql, AnOldCommandRunsUnderTheRulesOfItsReleaseOrNotAtAll) {
+  context.version = 1;
+  EXPECT_EQ(apply(child), "");
+  db->commit({2, 1, 1});
+  const auto under = [&](const char* release, const char* sql) {
+    std::ofstream(folder + "/db.release") << release;
+    const bool fails = reopen().apply(context, sql).starts_with("error: ");
+    apply("INSERT OR ROLLBACK INTO t VALUES(1)");  // runs the command again
+    return fails ? "error" : apply("SELECT count(*) FROM c");
+  };
+  for (const auto& [sql, of14, of15] : std::vector<std::array<const char*, 3>>{
+           {"REPLACE INTO t VALUES(1)", "1", "0"},
+           {"INSERT INTO c VALUES(9)", "2", "error"},
+           {"CREATE INDEX i ON t(\"email\")", "1", "error"},
+           {"INSERT INTO t VALUES(random())", "error", "1"},
+           {"INSERT INTO t VALUES(date('now'))", "error", "1"},
+           {"INSERT INTO t SELECT value FROM json_each('[7]')", "error", "1"},
+           {"CREATE TABLE u(n INTEGER PRIMARY KEY AUTOINCREMENT)", "error", "1"}}) {
+    EXPECT_EQ(under("0.14.0", sql), of14) << sql;
+    EXPECT_EQ(under("0.15.0", sql), of15) << sql;
+    EXPECT_ANY_THROW(under("unknown", sql)) << sql;
+  }
+  EXPECT_ANY_THROW(under("0.14.0", "INSERT INTO t VALUES(date('2000-01-01'))"));
+}
+
+TEST_F(Sql, OrphansHideNoViolationOfALaterCommand) {
+  Sqlite(folder + "/db")
+      .run(
+          "CREATE TABLE c(n REFERENCES t(n) DEFERRABLE INITIALLY DEFERRED);"
+          "INSERT INTO c VALUES(5), (5), (5)");
+  reopen();
+  EXPECT_EQ(apply("INSERT INTO c VALUES(5); INSERT INTO t VALUES(5)"), "");
+  EXPECT_EQ(apply("INSERT INTO c VALUES(9)"), "error: FOREIGN KEY constraint failed");
+  db->commit({2, 1, 1});
+  EXPECT_EQ(apply("INSERT INTO c VALUES(9)"), "error: FOREIGN KEY constraint failed");
+}
+
+TEST_F(Sql, ADeletedFileGivesNoReplyAndNoSnapshot) {
+  for (const char* name : {"/db-wal", "/db"}) {
+    reopen();
+    ASSERT_TRUE(std::filesystem::remove(folder + name));
+    EXPECT_ANY_THROW(db->freeze());
+    EXPECT_ANY_THROW(db->sync({1, 1, 1}));
+    EXPECT_ANY_THROW(apply("INSERT INTO t VALUES(2)"));
+    EXPECT_FALSE(std::filesystem::exists(folder + name));
+  }
+}
+
 TEST(Database, KeepsAllRules) {
-  const auto make = [](const std::string& directory) { return Database(directory + "/db"); };
+  const auto make = [](const std::string& directory) {
+    std::ofstream(directory + "/db.release") << "0.15.0";
+    return Database(directory + "/db");
+  };
   const auto next = [](raft::Random& random) -> std::string {
     const std::string key = std::to_string(random.below(20));
     switch (random.below(6)) {

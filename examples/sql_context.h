@@ -17,6 +17,8 @@ class SqlContext {
   }
   SqlContext(const SqlContext&) = delete;
   ~SqlContext() { current = nullptr; }
+  // Whether SQL has asked for the time or a random number.
+  static bool isUsed() { return current->isUsed_; }
 
   // Such a connection must run SQL with these functions only within a context.
   static Sqlite open(const std::string& path) {
@@ -36,19 +38,23 @@ class SqlContext {
   }
 
  private:
+  static SqlContext& use() {
+    current->isUsed_ = true;
+    return *current;
+  }
   static int now(sqlite3_vfs*, sqlite3_int64* julianMilliseconds) {
     constexpr sqlite3_int64 at1970 = 210'866'760'000'000;
-    *julianMilliseconds = at1970 + (current->time_ / std::chrono::milliseconds(1));
+    *julianMilliseconds = at1970 + (use().time_ / std::chrono::milliseconds(1));
     return SQLITE_OK;
   }
   static void random(sqlite3_context* call, int, sqlite3_value**) {
-    sqlite3_result_int64(call, static_cast<sqlite3_int64>(current->random_.next()));
+    sqlite3_result_int64(call, static_cast<sqlite3_int64>(use().random_.next()));
   }
   static void randomBlob(sqlite3_context* call, int, sqlite3_value** arguments) {
     const sqlite3_int64 size = std::max<sqlite3_int64>(1, sqlite3_value_int64(arguments[0]));
     if (size > 1 << 24) return sqlite3_result_error_toobig(call);
     std::string bytes(static_cast<std::size_t>(size), 0);
-    for (char& byte : bytes) byte = static_cast<char>(current->random_.next());
+    for (char& byte : bytes) byte = static_cast<char>(use().random_.next());
     sqlite3_result_blob64(call, bytes.data(), bytes.size(), SQLITE_TRANSIENT);
   }
   static void refuse(sqlite3_context* call, int, sqlite3_value**) {
@@ -58,4 +64,5 @@ class SqlContext {
   static inline thread_local SqlContext* current = nullptr;
   raft::Duration time_;
   raft::Random random_;
+  bool isUsed_ = false;
 };

@@ -2,6 +2,7 @@
 #pragma once
 #include <cerrno>
 #include <expected>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <stdexcept>
@@ -27,20 +28,30 @@ class Sqlite {
     check(sqlite3_db_status(get(), SQLITE_DBSTATUS_DEFERRED_FKS, &has, &ignored, 0));
     return has != 0;
   }
+  // SQLite goes on writing to a deleted file, and a new connection would not see that data.
+  void requireFiles() const {
+    int hasMoved = 0;
+    check(sqlite3_file_control(get(), "main", SQLITE_FCNTL_HAS_MOVED, &hasMoved));
+    const std::string file = sqlite3_db_filename(get(), "main");
+    if (hasMoved == 0 && std::filesystem::exists(file + "-wal")) return;
+    throw std::runtime_error(path_ + " or its -wal file has been deleted or replaced");
+  }
   void define(const char* name, int arguments,
               void (*function)(sqlite3_context*, int, sqlite3_value**)) const {
     check(sqlite3_create_function(get(), name, arguments, SQLITE_UTF8, {}, function, {}, {}));
   }
 
   // Gives the rows as "1|a 2|b", or a mistake in the SQL. A failure of disk or memory throws.
-  // `afterEach` follows each statement, and returns a code of SQLite.
+  // `afterEach` follows each statement, and returns a code of SQLite. `beforeEach` comes between
+  // its compilation and its first step.
   std::expected<std::string, std::string> attempt(
-      const std::string& sql, const std::function<int()>& afterEach = {}) const {
+      const std::string& sql, const std::function<int()>& afterEach = {},
+      const std::function<void()>& beforeEach = {}) const {
     std::string rows;
     int code = SQLITE_OK;
     errno = 0;
     for (const char* rest = sql.c_str(); code == SQLITE_OK && *rest != 0;) {
-      code = runNext(rest, rows);
+      code = runNext(rest, rows, beforeEach);
       if (code == SQLITE_OK && afterEach) code = afterEach();
     }
     for (int each : {SQLITE_ERROR, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG, SQLITE_AUTH})
@@ -75,17 +86,19 @@ class Sqlite {
   }
 
  private:
-  int runNext(const char*& sql, std::string& rows) const {
+  int runNext(const char*& sql, std::string& rows, const std::function<void()>& before) const {
     sqlite3_stmt* statement = nullptr;
     const int code = sqlite3_prepare_v2(get(), sql, -1, &statement, &sql);
     if (statement == nullptr) return code;
+    std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> owner(statement, sqlite3_finalize);
+    if (before) before();
     while (sqlite3_step(statement) == SQLITE_ROW) {
       for (int i = 0; i < sqlite3_column_count(statement); ++i) {
         const auto* text = reinterpret_cast<const char*>(sqlite3_column_text(statement, i));
         rows.append(i ? "|" : " ").append(text ? text : "");
       }
     }
-    return sqlite3_finalize(statement);
+    return sqlite3_finalize(owner.release());
   }
 
   std::string path_;

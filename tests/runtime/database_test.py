@@ -4,13 +4,14 @@ import concurrent.futures
 import contextlib
 import itertools
 import random
+import shutil
 import sqlite3
 import threading
 
 from runtime.support import BankTest
 from support.marks import mark
 from support.process import until
-from support.programs import program
+from support.programs import ROOT, program
 
 MARK = mark(needs=("database",), threads=True)
 
@@ -114,6 +115,25 @@ class Database(BankTest):
         self.assertEqual(self.members[5].end(), 0)
         self.start(5)
         self.assertEqual(self.check(5, backed_up), restored)
+
+    def test_a_new_member_gets_the_store_of_an_earlier_release_and_not_its_log(self):
+        shutil.unpack_archive(ROOT / "tests/released/0.14.0/examples/data.tar.gz", self.folder)
+        (self.folder / "data/log-only").rename(self.folder / "0")
+        with contextlib.closing(sqlite3.connect(self.folder / "0/state.db")) as file:
+            # It stands for a row that a replay under other rules would lose.
+            file.execute("INSERT INTO t VALUES('kept')")
+            file.commit()
+        rows = self.start(0).insist("SELECT word FROM t")
+        self.assertEqual(rows, "first marked kept logged")
+        self.start(1, "join", self.addresses[0])
+        self.assertEqual(self.insist(1, "SELECT word FROM t"), rows)
+
+    def test_two_of_three_founders_serve_all_sql(self):
+        for place in range(2):
+            self.start(place, "cluster", *self.addresses[:3])
+        self.insist(0, "CREATE TABLE IF NOT EXISTS t AS SELECT random() AS n")
+        self.start(2, "cluster", *self.addresses[:3])
+        self.assertEqual(self.check(2, set()), self.check(0, set()))
 
     def give_file(self, place, rows):
         (self.folder / str(place)).mkdir()
