@@ -184,22 +184,24 @@ TEST_F(Eviction, AMembersOwnRequestEvictsNothing) {
 // Each step is a quarter of a second.
 TEST_F(Eviction, AnHourOfNewKeysAndScriptsLeavesEachCountBounded) {
   evictBy("allkeys-lru");
+  const auto padded = [](const std::string& script) { return script + std::string(1000, ' '); };
   for (int step = 1; step <= 4 * 3600; ++step) {
     context.time += std::chrono::milliseconds(250);
     context.seed = static_cast<std::uint64_t>(step);
     const std::string name = to_string(step);
-    const std::string reused = "return(redis.call('hset'," + name + ",'f',1))";
+    const std::string reused = padded("return(redis.call('hset'," + name + ",'f',1))");
     ASSERT_THAT(send({{"SET", name, "lock", "EX", "5"},
                       {"SELECT", "1"},
                       {"EVAL", reused, "0"},
                       {"EVALSHA", sha1Hex(reused), "0"},
-                      {"EVAL", "--" + name, "0"},
-                      {"SCRIPT", "LOAD", "return " + name}}),
+                      {"EVAL", padded("--" + name), "0"},
+                      {"SCRIPT", "LOAD", padded("return " + name)}}),
                 ElementsAre("+OK", "+OK", ":1", StartsWith(":"), "$-1", StartsWith("$40")));
     ASSERT_LE(used(), 20'000U);
   }
   const Dataset& data = store.data();
-  EXPECT_EQ(data.scripts.size(), maxEvaluatedScripts + (2 * maxScriptsPerPool));
+  EXPECT_LE(data.scripts.bytes(), 3 * maxScriptPoolBytes);
+  EXPECT_GT(data.scripts.bytes(), 3 * (maxScriptPoolBytes - 2000));
   EXPECT_EQ(data.database(0).items(true).size(), 21U);
   EXPECT_LT(data.keyCount(), 200U);
   EXPECT_GT(data.freeGarbage(20'000), 0U) << "The garbage is less than the data.";

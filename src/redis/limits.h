@@ -117,10 +117,14 @@ constexpr std::uint64_t maxEvictionsPerCommand = 8192;
 constexpr std::uint64_t maxExtraEvictionsPerCommand = 16;
 constexpr std::uint64_t maxEvictionsPerEmptyRequest = 1024;
 
-// The budget of each pool of the script cache. The first is as in Redis 7.4.
+// The budget of each pool of the script cache. Only version 4 limits the number of scripts.
 constexpr std::uint64_t maxEvaluatedScripts = 500;
 constexpr std::uint64_t maxScriptsPerPool = 10'000;
 constexpr std::uint64_t maxScriptPoolBytes = std::uint64_t{16} << 20;
+// The room for loaded scripts where the memory has no limit.
+constexpr std::uint64_t scriptRoomWithoutLimit = std::uint64_t{1} << 30;
+// The refused scripts that one connection keeps. This one is local to a member.
+constexpr std::uint64_t maxRefusedScriptBytes = std::uint64_t{1} << 20;
 
 // To undo a change within a larger string, a savepoint keeps only the old bytes, and this overhead.
 constexpr std::uint64_t maxCopiedStringBytes = 256;

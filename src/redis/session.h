@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "redis/protocol/version.h"
 #include "redis/pubsub/broker.h"
 #include "redis/pubsub/census.h"
+#include "redis/refused_scripts.h"
 #include "redis/request.h"
 #include "redis/sentinel_view.h"
 #include "redis/statistics.h"
@@ -98,6 +100,8 @@ struct Transaction {
   bool visitsData = false;                      // a command has CommandSpec::visitedBytes
   std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
   PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
+  bool mayRunAtRedis = false;              // it has failed for a reason that Redis may not have
+  std::set<std::string> sentScripts = {};  // SHA-1s, while the session has refused scripts
 };
 
 // What a session asks its server to carry out.
@@ -151,9 +155,10 @@ class RespSession {
   WritePriority priority() const;
   // The size of the received commands that have no reply yet.
   std::size_t unansweredBytes() const { return input_.size() - answered_; }
-  // The memory for its input and for the commands of its transaction.
+  // The memory for its input, its refused scripts, and the commands of its transaction.
   std::uint64_t inputBytes() const {
-    return input_.size() + parser_.bufferBytes() + (transaction ? transaction->bytes : 0);
+    return input_.size() + parser_.bufferBytes() + refusedScripts_.bytes() +
+           (transaction ? transaction->bytes : 0);
   }
   // A closed session takes no more commands. Its connection ends when no request is pending.
   bool isClosed() const { return isClosed_; }
@@ -184,7 +189,7 @@ class RespSession {
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;
   bool usesOtherDatabase(const CommandSpec& command) const;
-  void queue(const CommandSpec& command, Transaction& multi, Reply& reply) const;
+  void queue(const CommandSpec& command, Transaction& multi, Reply& reply);
   std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
   std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);
   void completeExec(std::string_view answer, std::string& out);
@@ -194,6 +199,15 @@ class RespSession {
   bool setsDiskFullFlag() const;
   bool mayAddData(const CommandSpec& command) const;
   bool fitsBatchOnFullDisks(const CommandSpec& command, const PendingRequest& request) const;
+
+  // session_scripts.cpp
+  void keepScriptOf(Args args);
+  void keepScriptsOf(const Transaction& multi);
+  void keepRejectedScripts(const std::optional<Rejection>& rejection);
+  void keepPendingScripts(std::optional<std::string_view> answer);
+  bool awaitsScript(const CommandSpec& command) const;
+  const std::string* prepareScript(const CommandSpec& command);
+  void appendParsed(std::string& request, const std::string* script);
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void countAnswer(std::string_view answer, Duration time);
@@ -207,6 +221,8 @@ class RespSession {
   std::uint64_t answered_ = 0;  // the offset in `input_` of the first unanswered command
   std::vector<PendingCommand> pending_ = {};
   CatchUp catchUp_ = CatchUp::NotTried;  // for the first unanswered command
+  RefusedScripts refusedScripts_ = {};
+  bool batchHasScriptText_ = false;
   bool needsInput_ = true;
   bool isClosed_ = false;
 };

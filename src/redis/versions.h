@@ -30,6 +30,8 @@ constexpr bool pricesCacheMisses(MachineVersion version) { return version.value 
 constexpr bool savesDigest(MachineVersion version) { return version.value >= 3; }
 constexpr bool budgetsScripts(MachineVersion version) { return version.value >= 4; }
 constexpr bool undoesUnsupported(MachineVersion version) { return version.value >= 4; }
+constexpr bool catchesUnsupported(MachineVersion version) { return version.value >= 5; }
+constexpr bool keepsScriptsWhileRoom(MachineVersion version) { return version.value >= 5; }
 constexpr bool undoesByPatches(MachineVersion version) { return version.value >= 4; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What

@@ -12,6 +12,7 @@
 #include "raft/little_endian.h"
 #include "raft/random.h"
 #include "redis/limits.h"
+#include "redis/versions.h"
 
 namespace raft::redis {
 
@@ -135,7 +136,8 @@ void ScriptCache::add(std::string_view text) {
   insert(std::make_shared<Script>(Script{sha1Hex(text), std::string(text)}), 0);
 }
 
-void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool) {
+void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool,
+                      MachineVersion version) {
   const Node* node = findNode(sha);
   const bool stays = node != nullptr && node->rank / ranksPerPool <= std::to_underlying(pool);
   if (stays) pool = static_cast<Pool>(node->rank / ranksPerPool);
@@ -145,11 +147,24 @@ void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool) 
   insert(node != nullptr ? remove(sha) : std::make_shared<Script>(Script{sha, std::string(text)}),
          rank);
   if (stays) return;
-  trim(pool);
-  if (pool != Pool::Loaded) trim(Pool::Loaded);
+  if (!keepsScriptsWhileRoom(version)) {
+    trim(pool);
+    if (pool != Pool::Loaded) trim(Pool::Loaded);
+  } else if (pool != Pool::Loaded) {
+    shrink(pool, maxScriptPoolBytes);
+  }
 }
 
-// An earlier version may have left millions of scripts, so one call drops a bounded number.
+std::uint64_t ScriptCache::shrink(Pool pool, std::uint64_t maxBytes, std::uint64_t most) {
+  std::uint64_t dropped = 0;
+  for (; dropped < most && poolBytes_.at(std::to_underlying(pool)) > maxBytes; ++dropped) {
+    remove(std::string(byRank_.at(byRank_.countBelow(firstRankOf(pool))).key()));
+    hasDropped_ = true;
+  }
+  return dropped;
+}
+
+// For version 4. Earlier ones may have left millions of scripts, so a call drops a bounded number.
 void ScriptCache::trim(Pool pool) {
   const std::uint64_t most = pool == Pool::Evaluated ? maxEvaluatedScripts : maxScriptsPerPool;
   const std::uint64_t first = byRank_.countBelow(firstRankOf(pool));

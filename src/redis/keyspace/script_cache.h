@@ -31,7 +31,10 @@ class ScriptCache {
   void add(std::string_view text);
   // Adds the script to the pool, unless an earlier pool has it, and marks it as used. A pool beyond
   // its budget drops the scripts that were used least recently. `sha` is sha1Hex(text).
-  void use(const std::string& sha, std::string_view text, Pool pool);
+  // From version 5 on, the caller limits Pool::Loaded, by shrink().
+  void use(const std::string& sha, std::string_view text, Pool pool, MachineVersion version);
+  // Drops up to `most` such scripts while the pool exceeds `maxBytes`, and returns their number.
+  std::uint64_t shrink(Pool pool, std::uint64_t maxBytes, std::uint64_t most = UINT64_MAX);
 
   std::uint64_t size() const { return byRank_.size(); }
   // The memory usage, by a formula that is the same on all members.

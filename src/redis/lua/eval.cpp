@@ -116,7 +116,8 @@ bool hasRoomForScript(const WriteCall& call) {
 void keepScript(const WriteCall& call, const std::string& sha, std::string_view text,
                 ScriptCache::Pool pool) {
   ScriptCache& scripts = call.data.scripts;
-  if (budgetsScripts(call.request.version)) return scripts.use(sha, text, pool);
+  const MachineVersion version = call.request.version;
+  if (budgetsScripts(version)) return scripts.use(sha, text, pool, version);
   if (scripts.find(sha) == nullptr) scripts.add(text);
 }
 

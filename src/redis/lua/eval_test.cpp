@@ -173,6 +173,7 @@ TEST_F(Scripts, NewScriptsOfEvalDisplaceOnlyTheirKindByLastUse) {
 }
 
 TEST_F(Scripts, ADroppedScriptLeavesNoHalfOfATransaction) {
+  context.version = 4;
   say({"RPUSH", "jobs", "job"});
   for (std::uint64_t i = 1; i <= maxEvaluatedScripts + 1; ++i) eval("return " + std::to_string(i));
   EXPECT_TRUE(say({"EVALSHA", shaOfReturnOne, "0"}).starts_with("-NOSCRIPT"));
@@ -185,7 +186,7 @@ TEST_F(Scripts, ADroppedScriptLeavesNoHalfOfATransaction) {
 TEST(ScriptCache, AnyNewScriptBringsThoseOfEarlierVersionsWithinTheBudget) {
   ScriptCache cache;
   for (std::uint64_t i = 0; i < maxScriptsPerPool + 50; ++i) cache.add(std::to_string(i));
-  cache.use(sha1Hex("new"), "new", ScriptCache::Pool::Evaluated);
+  cache.use(sha1Hex("new"), "new", ScriptCache::Pool::Evaluated, 4);
   EXPECT_EQ(cache.size(), maxScriptsPerPool + 1);
 }
 
@@ -193,7 +194,7 @@ TEST(ScriptCache, APoolHasABudgetOfBytes) {
   ScriptCache cache;
   for (const char letter : {'a', 'b', 'c'}) {
     const std::string text(maxScriptPoolBytes / 3, letter);
-    cache.use(sha1Hex(text), text, ScriptCache::Pool::Loaded);
+    cache.use(sha1Hex(text), text, ScriptCache::Pool::Loaded, 4);
     EXPECT_NE(cache.find(sha1Hex(text)), nullptr);
   }
   EXPECT_EQ(cache.size(), 2U);

@@ -144,7 +144,7 @@ int unpackTable(lua_State* state) {
 
 int raiseMissingGlobal(lua_State* state) {
   const char* name = luaL_checkstring(state, 2);
-  stopAtUnsupportedGlobal(Sandbox::of(state), name);
+  noteMissingGlobal(Sandbox::of(state), name);
   return luaL_error(state, "Script attempted to access nonexistent global variable '%s'", name);
 }
 
@@ -329,7 +329,7 @@ void openLibraries(lua_State* state, MachineVersion version) {
     pushStructLibrary(state);
     lua_setfield(state, -2, "struct");
   }
-  if (undoesUnsupported(version)) addRemainingFunctions(state);
+  if (undoesUnsupported(version)) addRemainingFunctions(state, version);
   lua_pushstring(state, LUA_VERSION);
   lua_setfield(state, -2, "_VERSION");
   lua_pushvalue(state, -1);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -48,6 +49,8 @@ struct Sandbox : Meter {
   std::vector<std::string_view> words = {};  // the command in progress
   std::string text = {};                     // that command's reply, and in the end the script's
   std::uint64_t countedBytes = 0;            // the size of the script's reply
+  // The errors that calls of unsupported.h have given, each with the name of its last call.
+  std::map<std::string, std::string_view> unsupportedErrors = {};
 };
 
 // A function that scripts may call, and how it is metered.

@@ -9,6 +9,7 @@
 #include "redis/lua/library.h"
 #include "redis/lua/mutable_ranges.h"
 #include "redis/lua/string_hash.h"
+#include "redis/lua/unsupported.h"
 
 namespace raft::redis::lua {
 namespace {
@@ -135,6 +136,7 @@ int compileAndRun(lua_State* state) {
   Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.request.limits.replyBytes,
               sandbox.errorSize);
   hasFailed ? writeError(state, reply) : popAsReply(state, reply);
+  stopIfUnsupportedLeaves(sandbox);
   sandbox.countedBytes = reply.countedBytes();
   if (reply.isTruncated()) {
     sandbox.call.request.notePassed(PassedLimit::Reply);

@@ -221,9 +221,10 @@ TEST_F(Lua, TheSandboxIsClosedAndReadOnly) {
     refuses("return " + name, "nonexistent global variable '" + name + "'");
   }
   for (const std::string name : {"load", "loadstring", "collectgarbage", "gcinfo", "newproxy",
-                                 "getfenv", "setfenv", "string.dump", "('').dump", "cjson.new"}) {
+                                 "getfenv", "setfenv", "string.dump", "cjson.new"}) {
     refuses("return " + name + "()", "does not support");
   }
+  refuses("return ('').dump()", "a nil value");
   for (const char* script :
        {"redis = 1", "_G.x = 1", "string.rep = nil", "rawset(_G, 'x', 1)", "setmetatable(_G, nil)",
         "getmetatable('').__index = nil", "table.insert(math, 1)",
@@ -266,8 +267,7 @@ TEST_F(Lua, NoCallOfTheLibrariesLeavesATrace) {
     for _, member in pairs(library) do
       for _, first in ipairs(values) do
         for _, second in ipairs(values) do
-          local endsScript = member == string.dump or member == cjson.new
-          if not endsScript then pcall(member, first, second, second) end
+          pcall(member, first, second, second)
           calls = calls + 1
         end
       end

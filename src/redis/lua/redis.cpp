@@ -71,6 +71,7 @@ void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
+  makeUnsupportedCatchable(sandbox);
   sandbox.stopIfLimitIsPassed();
   if (call.request.heldMessageBytes > call.request.limits.scriptBytes) {
     sandbox.notePassed(PassedLimit::ScriptMemory);
@@ -96,7 +97,7 @@ int callCommand(lua_State* state) {
     lua_settop(state, 0);
     pushReply(state, reply);
   } else {
-    if (error.empty()) stopAtUnsupportedCommand(sandbox);
+    if (error.empty()) noteRefusedCommand(sandbox, command.error());
     sandbox.charge(32);
     pushError(state, command.error());
   }

@@ -41,6 +41,19 @@ constexpr auto unsupportedCommands = std::to_array<std::string_view>({"acl help"
                                                                       "wait",
                                                                       "waitaof"});
 
+// Those of Redis 7.4 and 8, from version 5 on. A star stands for any rest.
+constexpr auto laterCommands = std::to_array<std::string_view>(
+    {"bf.*",        "cf.*",    "cms.*",       "digest",   "ft.*",     "hexpire",    "hexpireat",
+     "hexpiretime", "hgetdel", "hgetex",      "hpersist", "hpexpire", "hpexpireat", "hpexpiretime",
+     "hpttl",       "hsetex",  "httl",        "json.*",   "msetex",   "tdigest.*",  "topk.*",
+     "ts.*",        "vadd",    "vcard",       "vdim",     "vemb",     "vgetattr",   "vinfo",
+     "vismember",   "vlinks",  "vrandmember", "vrange",   "vrem",     "vsetattr",   "vsim",
+     "xackdel",     "xcfgset", "xdelex"});
+
+// From version 5 on these are nil, since scripts test for them. Lua has these words for a call.
+constexpr auto missingFunctions = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{"cjson.new", "'new' (a nil value)"}, {"string.dump", "'dump' (a nil value)"}});
+
 constexpr auto unsupportedGlobals =
     std::to_array<std::string_view>({"__redis__err__handler", "collectgarbage", "gcinfo", "getfenv",
                                      "load", "loadstring", "newproxy", "setfenv"});
@@ -55,6 +68,14 @@ bool callsCommand(Args words, std::string_view name) {
   return equalsIgnoreCase(words[0], name.substr(0, blank)) &&
          (blank == std::string_view::npos ||
           (words.size() > 1 && equalsIgnoreCase(words[1], name.substr(blank + 1))));
+}
+
+bool mayCatch(const Sandbox& sandbox) { return catchesUnsupported(sandbox.call.request.version); }
+
+// Leaves out the error's code and the end of its line.
+std::string wordsOfError(std::string_view error) {
+  error.remove_prefix(error.find(' ') + 1);
+  return std::string(error.substr(0, error.find('\r')));
 }
 
 int refuseNewJson(lua_State* state) {
@@ -79,19 +100,59 @@ int ignoreCall(lua_State*) { return 0; }
 
 }  // namespace
 
-void stopAtUnsupportedCommand(Sandbox& sandbox) {
+std::string_view findUnsupportedCommand(Args words, MachineVersion version) {
   for (const std::string_view name : unsupportedCommands) {
-    if (callsCommand(sandbox.words, name)) stopAt(sandbox, name);
+    if (callsCommand(words, name)) return name;
+  }
+  const std::string_view called = words[0];
+  if (!catchesUnsupported(version) || findCommand(called, version) != nullptr) return {};
+  for (const std::string_view name : laterCommands) {
+    const std::size_t star = name.find('*');
+    if (equalsIgnoreCase(called.substr(0, star), name.substr(0, star))) return name;
+  }
+  return {};
+}
+
+void noteRefusedCommand(Sandbox& sandbox, std::string_view error) {
+  const std::string_view name = findUnsupportedCommand(sandbox.words, sandbox.call.request.version);
+  if (name.empty()) {
+    sandbox.unsupportedErrors.erase(wordsOfError(error));  // these words are the script's fault now
+  } else if (mayCatch(sandbox)) {
+    sandbox.unsupportedErrors[wordsOfError(error)] = name;
+  } else {
+    stopAt(sandbox, name);
   }
 }
 
-void stopAtUnsupportedGlobal(Sandbox& sandbox, std::string_view name) {
+void noteMissingGlobal(Sandbox& sandbox, std::string_view name) {
   for (const std::string_view known : unsupportedGlobals) {
-    if (name == known) stopAt(sandbox, known);
+    if (name != known) continue;
+    if (!mayCatch(sandbox)) return stopAt(sandbox, known);
+    sandbox.unsupportedErrors[std::string("global variable '").append(known).append("'")] = known;
   }
 }
 
-void addRemainingFunctions(lua_State* state) {
+void makeUnsupportedCatchable(Sandbox& sandbox) {
+  RequestState& request = sandbox.call.request;
+  if (request.passedLimit != PassedLimit::Unsupported || !mayCatch(sandbox)) return;
+  request.passedLimit = PassedLimit::None;
+  sandbox.unsupportedErrors[wordsOfError(sandbox.text)] = request.unsupported;
+}
+
+// A script may raise a caught error again, return it, or wrap it. Only the words survive all that.
+void stopIfUnsupportedLeaves(Sandbox& sandbox) {
+  if (!isErrorReply(sandbox.text) || !mayCatch(sandbox)) return;
+  for (const auto& [words, name] : sandbox.unsupportedErrors) {
+    if (sandbox.text.contains(words)) stopAt(sandbox, name);
+  }
+  for (const auto& [name, words] : missingFunctions) {
+    if (!sandbox.text.contains(words)) continue;
+    sandbox.charge(price::scan(sandbox.script.source.size()));
+    if (sandbox.script.source.contains(name)) stopAt(sandbox, name);
+  }
+}
+
+void addRemainingFunctions(lua_State* state, MachineVersion version) {
   static constexpr auto functions = std::to_array<std::pair<const char*, LibraryFunction>>({
       {"cjson", {"new", refuseNewJson}},
       {"string", {"dump", refuseDump}},
@@ -100,6 +161,8 @@ void addRemainingFunctions(lua_State* state) {
       {"redis", {"debug", ignoreCall}},
   });
   for (const auto& [library, spec] : functions) {
+    const bool refuses = spec.function == refuseNewJson || spec.function == refuseDump;
+    if (refuses && catchesUnsupported(version)) continue;
     lua_getfield(state, -1, library);
     addMeteredFunction(state, spec);
     lua_pop(state, 1);

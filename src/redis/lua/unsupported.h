@@ -1,5 +1,6 @@
-// What a script can call at Redis 7.2, but not here. From version 4 of the store on, such a call
-// ends the script as a limit does, so that no half of it remains. The lists are stored data.
+// What a script can call at Redis, but not here. Under version 4 of the store, such a call ends
+// the script as a limit does, so that no half of it remains. From version 5 on, it gives an error
+// that the script may catch. Only an error that leaves it undoes it. The lists are stored data.
 #pragma once
 #include <string_view>
 
@@ -7,12 +8,19 @@
 
 namespace raft::redis::lua {
 
-// These return if Redis would refuse the call, too. The command is that of Sandbox::words.
-void stopAtUnsupportedCommand(Sandbox& sandbox);
-void stopAtUnsupportedGlobal(Sandbox& sandbox, std::string_view name);
+// Returns the command's name in the lists, or an empty one.
+std::string_view findUnsupportedCommand(Args words, MachineVersion version);
+
+// These do nothing if Redis would refuse the call, too. The command is that of Sandbox::words.
+void noteRefusedCommand(Sandbox& sandbox, std::string_view error);
+void noteMissingGlobal(Sandbox& sandbox, std::string_view name);
+// Call it after a command, which may have called RequestState::noteUnsupported().
+void makeUnsupportedCatchable(Sandbox& sandbox);
+// Call it when Sandbox::text has the script's reply.
+void stopIfUnsupportedLeaves(Sandbox& sandbox);
 
 // Completes the libraries with the functions that Redis has besides. The globals are on top of the
 // stack.
-void addRemainingFunctions(lua_State* state);
+void addRemainingFunctions(lua_State* state, MachineVersion version);
 
 }  // namespace raft::redis::lua
