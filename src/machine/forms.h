@@ -69,10 +69,35 @@ void saveTo(SnapshotSink& sink, const State& state) {
   }
 }
 
+// Whether a status object says that all is well. Nothing if its type has no known form.
+template <class Status>
+std::optional<bool> verdictOf([[maybe_unused]] Status& status) {
+  if constexpr (requires { bool{status.ok()}; }) {
+    return bool{status.ok()};
+  } else if constexpr (requires { requires std::same_as<decltype(status.ok), bool>; }) {
+    return bool{status.ok};
+  } else if constexpr (requires {
+                         status.error();
+                         status.has_value();
+                       }) {
+    return status.has_value();
+  } else {
+    return std::nullopt;
+  }
+}
+
+// A small int may be an error code that equals the size by chance.
+template <std::integral Count>
+bool isByteCount(Count result, std::uint64_t size) {
+  return result > 0 && static_cast<std::make_unsigned_t<Count>>(result) == size &&
+         (sizeof(Count) > sizeof(int) || size > UINT8_MAX);
+}
+
 // Runs `load`, and returns whether its result means success. A refusal that counted as success
 // would lose data: the next snapshot replaces the good one.
 template <class M, class Load>
-bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr) {
+bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr,
+                  [[maybe_unused]] std::uint64_t size = 0) {
   using Returned = std::remove_cvref_t<decltype(load())>;
   constexpr bool isItself = std::is_reference_v<decltype(load())> && std::derived_from<M, Returned>;
   if constexpr (std::is_void_v<Returned> || isItself) {
@@ -82,36 +107,59 @@ bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr
     return load();
   } else if constexpr (std::integral<Returned>) {
     const Returned result = load();
-    if (isAmbiguous != nullptr) *isAmbiguous = result != 0;
+    if (isAmbiguous != nullptr) *isAmbiguous = result != 0 && !isByteCount(result, size);
     return result == 0 || (result > 0 && result != static_cast<Returned>(-1));
   } else if constexpr (std::same_as<Returned, std::errc> ||
                        std::same_as<Returned, std::error_code>) {
     return load() == Returned();
   } else if constexpr (requires { requires std::is_void_v<decltype(load().value())>; }) {
     return load().has_value();
-  } else {
-    static_assert(std::convertible_to<Returned, bool> && std::is_class_v<Returned>,
-                  "The result of load() could be misread. Load into *this, and return a bool.");
+  } else if constexpr (std::convertible_to<Returned, bool> && std::is_class_v<Returned>) {
     return load();
+  } else {
+    auto&& result = load();
+    const std::optional<bool> isOk = verdictOf(result);
+    // The loaded state may be in the result, and not in the object.
+    constexpr bool hasValue = std::derived_from<M, Returned> || requires { result.value(); };
+    if (isAmbiguous != nullptr) *isAmbiguous = !isOk || hasValue;
+    return isOk.value_or(true);
+  }
+}
+
+// Like loadFrom(). `distanceTo(size)` says how far the size of a save is from that, if it can.
+template <Loads M, class Distance>
+bool loadMeasured(SnapshotSource& source, M& state, [[maybe_unused]] const Distance& distanceTo) {
+  const std::uint64_t size = source.left();
+  const auto succeeds = [&](const auto& load) {
+    if constexpr (std::same_as<decltype(load()), int>) {
+      // A small int is the count if the load has also brought save() nearer to that size.
+      const std::uint64_t before = size > UINT8_MAX ? 0 : distanceTo(size).value_or(0);
+      const int result = load();
+      if (before != 0 && isByteCount(std::int64_t{result}, size) &&
+          distanceTo(size).value_or(before) < before)
+        return true;
+      return loadSucceeds<M>([&] { return result; }, &source.isAmbiguous, size);
+    } else {
+      return loadSucceeds<M>(load, &source.isAmbiguous, size);
+    }
+  };
+  if constexpr (requires { state.load(source); }) {
+    return succeeds([&]() -> decltype(auto) { return state.load(source); });
+  } else {
+    std::string_view bytes = source.read(size);  // load() may consume it
+    if (bytes.size() < size) return false;       // the disk has failed
+    if constexpr (requires { state.load(bytes, source.version); }) {
+      return succeeds([&]() -> decltype(auto) { return state.load(bytes, source.version); });
+    } else {
+      return succeeds([&]() -> decltype(auto) { return state.load(bytes); });
+    }
   }
 }
 
 // Requires a new object. Returns false if it refuses the bytes.
 template <Loads M>
 bool loadFrom(SnapshotSource& source, M& state) {
-  if constexpr (requires { state.load(source); }) {
-    return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(source); },
-                           &source.isAmbiguous);
-  } else {
-    std::string_view bytes = source.read(source.left());  // load() may consume it
-    if constexpr (requires { state.load(bytes, source.version); }) {
-      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes, source.version); },
-                             &source.isAmbiguous);
-    } else {
-      return loadSucceeds<M>([&]() -> decltype(auto) { return state.load(bytes); },
-                             &source.isAmbiguous);
-    }
-  }
+  return loadMeasured(source, state, [](std::uint64_t) { return std::optional<std::uint64_t>(); });
 }
 
 // Nothing unless the class has a digest() that gives a number. It need not be const.

@@ -45,12 +45,17 @@ class Machine {
   virtual bool hasViews() const { return false; }
   // As in near_misses.h.
   virtual std::vector<std::string> nearMisses() const { return {}; }
+  // Whether an exception from the source would terminate the program.
+  virtual bool readsInNoexcept() const { return false; }
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
   // A save has met SnapshotSink::isCorrupt, so the member must stop. Only the loop uses this.
   mutable bool isCorrupt = false;
 };
+
+// How far the size of a save is from `size`. Nothing if save() throws, or must wait for a commit.
+std::optional<std::uint64_t> distanceOfSave(const Machine& machine, std::uint64_t size);
 
 template <StateMachine M>
 class MachineOf final : public Machine {
@@ -72,7 +77,8 @@ class MachineOf final : public Machine {
     state_.reset();  // first, so that two large states never need memory together
     state_.reset(new M(make_()));
     version = source.version;
-    return loadFrom(source, *state_);
+    return loadMeasured(source, *state_,
+                        [this](std::uint64_t size) { return distanceOfSave(*this, size); });
   }
   Frozen freeze() override {
     if constexpr (Freezes<M>) {
@@ -116,6 +122,11 @@ class MachineOf final : public Machine {
   }
   bool hasViews() const override { return state_.use_count() > 1; }
   std::vector<std::string> nearMisses() const override { return nearMissesIn<M>(); }
+  bool readsInNoexcept() const override {
+    return requires(M& state, SnapshotSource& source) {
+      { state.load(source) } noexcept;
+    };
+  }
 
  private:
   std::function<M()> make_;

@@ -58,7 +58,8 @@ concept KeepsState =
 //   void sync(const Mark&)   makes the last commit, which has that mark, survive a power cut. The
 //              log is then compacted without a copy of the store. A failure throws.
 //   bool hasData() const     says whether a store without a mark has data. That of a founder
-//              becomes the cluster's first state. Any other member refuses to start with it.
+//              becomes the cluster's first state. Any other member refuses to start with it, or,
+//              without sync(), stops if the cluster began with other data.
 template <class T>
 concept Syncs = KeepsState<T> && machine::TakesMarkToSync<T> && requires(T& state, Mark mark) {
   { state.sync(mark) } -> std::same_as<void>;

@@ -170,6 +170,45 @@ TEST(MachineOf, EachFormOfARefusedLoadIsAFailure) {
   EXPECT_FALSE(loadsWith(std::expected<void, int>(std::unexpect, 1)));
 }
 
+template <class T>
+bool isAmbiguous(T result, std::size_t size = 13) {
+  Stream stream;
+  stream.bytes.resize(size);
+  EXPECT_TRUE(MachineOf<Returning<T>>([&] { return Returning<T>{result}; }).load(stream));
+  return stream.isAmbiguous;
+}
+
+TEST(MachineOf, AStatusIsReadAndAnyOtherResultIsVerified) {
+  struct WithField {
+    bool ok;
+  };
+  struct WithFunction {
+    bool ok() const { return code == 0; }
+    int code;
+  };
+  enum class Code : std::uint8_t { Some };
+  EXPECT_FALSE(isAmbiguous(WithField{true}) || isAmbiguous(WithFunction{0}));
+  EXPECT_FALSE(loadsWith(WithField{false}) || loadsWith(WithFunction{1}));
+  EXPECT_FALSE(loadsWith(std::expected<int, int>(std::unexpect, 1)));
+  EXPECT_TRUE(isAmbiguous(std::string_view()) && isAmbiguous(Code::Some) && isAmbiguous("text"));
+  EXPECT_TRUE(isAmbiguous(Diary()) && isAmbiguous(std::expected<Diary, int>()));
+}
+
+TEST(MachineOf, AByteCountIsASuccessUnlessItMayBeAnErrorCode) {
+  EXPECT_FALSE(isAmbiguous(std::size_t{13}) || isAmbiguous(300, 300));
+  EXPECT_TRUE(isAmbiguous(std::size_t{12}) && isAmbiguous(13));
+}
+
+TEST(MachineOf, LoadGetsNothingAfterAFailedRead) {
+  struct Broken final : SnapshotSource {
+    std::string_view read(std::uint64_t) override { return "half"; }
+    std::uint64_t left() const override { return 8; }
+  } source;
+  MachineOf<Diary> machine;
+  EXPECT_FALSE(machine.load(source));
+  EXPECT_EQ(machine.state().text, "");
+}
+
 TEST(MachineOf, ADigestThatIsNotConstCounts) {
   EXPECT_EQ(MachineOf<Returning<bool>>().digest(), 7U);
 }

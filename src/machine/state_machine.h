@@ -47,7 +47,7 @@ class SnapshotSource {
   MachineVersion version = 1;  // as the sink had it
   // load() sets this if the state fails a check of its own. The file then counts as damaged.
   bool isCorrupt = false;
-  // The runtime sets this if load() has returned a positive number, which may be an error code.
+  // The runtime sets this if load() has returned something that may or may not mean a failure.
   bool isAmbiguous = false;
 };
 
@@ -64,8 +64,9 @@ concept Saves = requires(const T& state) {
 
 // `load(std::string_view)`, which may take the snapshot's version last, or `load(SnapshotSource&)`.
 // It is called on a new object. It refuses bytes that it does not know by an exception, or by its
-// result: false, a negative integer, a std::error_code or std::errc, or a failed expected<void>.
-// After a positive integer, the member takes snapshots only if save() gives those bytes again.
+// result: false, a negative integer, a std::error_code or std::errc, a failed expected, or a status
+// that is not ok(). It may return its byte count. After a result of unknown meaning, the member
+// takes snapshots only if save() gives those bytes again.
 template <class T>
 concept Loads = requires(T& state, std::string_view bytes) { state.load(bytes); } ||
                 requires(T& state, SnapshotSource& source) { state.load(source); } ||
@@ -94,6 +95,8 @@ concept Replies = requires(T& state, std::string_view command) {
 //              without it. Under each lower Context::version, it must do what that version did.
 //   void onTimeSet(Duration from, Duration to)   learns that Context::time goes on from `to`, so
 //              it can move its deadlines. A restore calls it, too, with the present time as both.
+//
+// Each later hook names a type of ours, since a class may already have a function of its name.
 //
 // A new object must have the state before the first command, unless the class KeepsState (mark.h).
 template <class T>

@@ -83,6 +83,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       history_.receive(from, it);
     } else if constexpr (std::same_as<Kind, FirstStore>) {
       founders_.receive(from, it);
+      if (it.needsSnapshot && server_.log.baseIndex() == Index{0}) applier_.requestSnapshot(1);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!knownCommits_.receive(it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
@@ -104,6 +105,11 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
   closeIfStale();
+  if (isActive() && server_.log.lastIndex() == Index{0}) {
+    const std::string why = founders_.objectionTo(*envelope);
+    if (!why.empty()) close({Error::Code::SnapshotRefused, why});
+    if (!isActive() || founders_.asksForSnapshot(link, *envelope)) return true;
+  }
   if (isActive() && !knownCommits_.accepts(envelope->message)) closeAsAheadOf(from);
   if (!isActive()) return true;
   const bool asksToStand = std::holds_alternative<TimeoutNow::Request>(envelope->message);

@@ -254,7 +254,7 @@ class Trials {
     // Later commands may overwrite what one load has lost.
     for (const std::uint64_t old : interruptionPoints) interruptLoadAt(old, source);
   }
-  void interruptLoadAt(std::uint64_t old, const Subject& source) {
+  void interruptLoadAt(std::uint64_t old, Subject& source) {
     SavedBytes saved = source.save();
     const auto leaves = [&](std::optional<std::uint64_t> last) {
       Subject target(make_);
@@ -263,6 +263,7 @@ class Trials {
       return target.continuesFrom(history_, last.value_or(marked));
     };
     for (const bool isHalfway : {false, true}) {
+      if (isHalfway && source.machine().readsInNoexcept()) continue;
       saved.breaksHalfway = isHalfway;
       if (leaves(std::nullopt) || leaves(source.applied())) continue;
       throw std::runtime_error(words("a load that ends ", isHalfway ? "halfway" : "before commit()",

@@ -145,6 +145,17 @@ TEST(CheckMachine, NamesEachPlantedMistakeAndTheSeed) {
   }
 }
 
+TEST(CheckMachine, PassesALoadThatIsNoexcept) {
+  struct Quiet : Table {
+    using Table::Table;
+    // NOLINTNEXTLINE(bugprone-exception-escape)
+    bool load(SnapshotSource& source) noexcept { return Table::load(source); }
+  };
+  std::map<std::string, Rows> disks;
+  const auto make = [&](const std::string& path) { return Quiet(disks[path], Mistake::None); };
+  EXPECT_TRUE(raft::checkMachine<Quiet>(make, nextCommand, 42));
+}
+
 struct Plain {
   std::string apply(std::string_view) { return {}; }
   std::string save() const { return {}; }

@@ -114,6 +114,25 @@ TEST_F(KeptState, TheDataReachesThemEvenIfTheFirstSaveThrows) {
   EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
 }
 
+TEST_F(KeptState, NewMembersWhoseSaveThrowsServe) {
+  for (Place& place : places) place.isFull = true;
+  for (std::size_t i = 0; i < 3; ++i) start(three.options.at(i), i);
+  EXPECT_EQ(shown(replicas.at(0).propose("a")), "a");
+}
+
+TEST_F(KeptState, AStoreWhoseSaveThrowsIsNotOverwrittenWithoutACopy) {
+  places[0].file.text = "old";
+  start(one.options[0], 0);
+  places[1].file.text = "mine";
+  places[1].isFull = true;
+  one.options[1].join = {one.options[0].address};
+  EXPECT_THAT(shown(start(one.options[1], 1).propose("")), HasSubstr("no copy can be kept"));
+  replicas.erase(1);
+  EXPECT_EQ(places[1].file.text, "mine");
+  places[1].isFull = false;
+  EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
+}
+
 TEST_F(KeptState, AnExceptionFromSaveRaisesAnAlarmAndAnotherTry) {
   Replica<Store>& replica = start(one.options[0], 0);
   ASSERT_TRUE(replica.propose("a"));

@@ -130,6 +130,8 @@ struct RecoverOptions {
   // The old members stop for good when they meet the new cluster, if it has their password. They
   // keep their data. Set it after a disaster, and never for a copy that serves tests.
   bool retireOldCluster = false;
+  // Receives each warning before the directory changes. Without it, they go to standard error.
+  std::function<void(const std::string&)> onWarning = {};
 };
 
 }  // namespace raft

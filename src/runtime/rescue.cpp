@@ -1,5 +1,6 @@
 #include "runtime/rescue.h"
 
+#include <cstdio>
 #include <filesystem>
 #include <utility>
 #include <vector>
@@ -83,13 +84,18 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
       hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
+void warnOfRecovery(const RecoverOptions& options, const std::string& warning) {
+  if (options.onWarning) return options.onWarning(warning);
+  std::fprintf(stderr, "raftlab: warning: %s\n", warning.c_str());
+}
+
 Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
                        const RecoverOptions& options) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
   machine::Machine& made = machine();
   if (const std::string why = InitialState(made).differenceIn(**folder); !why.empty())
-    return notDone(Error::Code::StateNotFresh, why + " Nothing was changed.");
+    warnOfRecovery(options, why);
   Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, options.stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
   const auto cluster =

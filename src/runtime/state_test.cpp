@@ -59,7 +59,9 @@ TEST(NewObject, IsReportedIfItIsNotFresh) {
   cluster[0].stop();
   cluster.options[0].log = nullptr;
   EXPECT_THAT(log, HasSubstr("storedMark()"));
-  EXPECT_THAT(shown(Replica<Leftover>::recover(cluster.options[0].data)), HasSubstr(alarm));
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(shown(Replica<Leftover>::recover(cluster.options[0].data)), "ok");
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr(alarm));
   ASSERT_THAT(alarm, HasSubstr(cluster.options[0].data));
   const std::size_t path = alarm.find(cluster.options[0].data);
   EXPECT_TRUE(std::filesystem::remove(alarm.substr(path, alarm.size() - path - 1)));
@@ -99,6 +101,44 @@ TEST(PositiveLoad, RestoresOnlyIfItIsACount) {
   EXPECT_THAT(shown(restore()), HasSubstr("positive number"));
   Counting::fails = false;
   EXPECT_EQ(shown(restore()), "ok");
+}
+
+struct Stamped : Journal {
+  std::string save() const { return std::to_string(++clock) + " " + *text; }
+  int load(std::string_view bytes) {
+    *text = bytes.substr(bytes.find(' ') + 1);
+    return static_cast<int>(bytes.size());
+  }
+  static inline int clock = 0;
+};
+
+TEST(TimeStamp, PreventsNeitherSnapshotsNorARecovery) {
+  Cluster<Stamped> cluster(1);
+  for (const char* command : {"first", "b"}) {
+    ASSERT_TRUE(cluster.start(0).propose(command));
+    EXPECT_EQ(shown(cluster[0].snapshot()), "ok");
+  }
+  cluster[0].stop();
+  std::string warning;
+  const RecoverOptions options{.onWarning = [&](const std::string& text) { warning = text; }};
+  EXPECT_EQ(shown(Replica<Stamped>::recover(options, cluster.options[0].data)), "ok");
+  EXPECT_THAT(warning, HasSubstr("begins with another state"));
+  EXPECT_EQ(shown(cluster.start(0).propose("c")), "7");
+}
+
+struct Viewing : Journal {
+  std::string_view load(std::string_view bytes) { return fails ? bytes : *text = bytes; }
+  static inline bool fails = false;
+};
+
+TEST(LoadWithAView, GetsSnapshotsAndLosesNothingIfItFails) {
+  Cluster<Viewing> cluster(1);
+  for (const bool fails : {false, true, false}) {
+    Viewing::fails = fails;
+    ASSERT_TRUE(cluster.start(0).propose("a"));
+    EXPECT_EQ(cluster[0].snapshot().has_value(), !fails);
+  }
+  EXPECT_EQ(cluster.textAt(0), "aaa");
 }
 
 struct Stub : Journal {

@@ -226,6 +226,8 @@ struct CommitReport {  // precedes an InstallSnapshot of that term (node/members
 };
 struct FirstStore {  // see node/state/founder_check.h
   std::uint64_t hash = 0;
+  bool isSeed = false;
+  bool needsSnapshot = false;
 };
 struct HealthReport {  // about the sender's log; is sent when it changes, and is repeated
   bool cannotWrite = false;

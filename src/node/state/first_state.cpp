@@ -37,9 +37,30 @@ bool maySaveBytes(const machine::ReplicatedState& state) {
   return !machine::failureOf([&] { hash = hashOfSave(state); }).empty() || hash != 0;
 }
 
+// Whether the store's data may be what all members begin with. hasData() names no type of ours, so
+// only sync() proves that the class was written for that hook.
+bool mayBeSeed(wal::Folder& folder, const Log& log, const machine::Machine& machine) {
+  if (machine.syncs()) return false;
+  if (log.lastIndex() == Index{0}) return true;
+  // The directory of an earlier release has no record at all.
+  return firstStoreIn(folder) ? isFirstStore(folder, machine) : mayHaveUnmarkedLoad(folder);
+}
+
+wal::Result<> adoptUnmarked(wal::Folder& folder, const machine::Machine& machine,
+                            bool isFirstState) {
+  const std::optional<bool> hasData = machine.hasData();
+  if (hasData == false && machine.syncs()) return {};
+  const std::optional<std::uint64_t> hash = hasData == false ? hashOfNoData : hashOfStore(machine);
+  if (!isFirstState && !hash && !hasData) return setRecord(folder, uncopiedRecord, true);
+  wal::Result<> result;
+  if (!isFirstState) result = guardStore(folder, machine, {.isCopyEnough = true});
+  if (result) result = setRecord(folder, seededRecord, !isFirstState && hasData == true);
+  return result && hash ? recordFirstStore(folder, *hash) : result;
+}
+
 }  // namespace
 
-wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& settings,
+wal::Result<bool> bringsFirstState(wal::Folder& folder, const Settings& settings,
                                    const Persistent& stored, const machine::ReplicatedState& state,
                                    Roster& roster) {
   const machine::Machine& machine = state.machine();
@@ -47,6 +68,13 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
   const bool isNew = roster.founders != 0 && stored.currentTerm == Term{0};
   const Mark mark = state.storedMark();
   if (mark != Mark()) return isNew && mark == firstMarkOf(roster);
+  if (stored.log.lastIndex() != Index{0} && hasRecord(folder, seededRecord) &&
+      firstStoreIn(folder) && !isFirstStore(folder, machine)) {
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Refused,
+        words(folder.pathOf(""), ": the state machine's store is not the one that this member ",
+              "began with. Put that back, or replace the member. Its data is untouched.")));
+  }
   // If the class cannot tell, a snapshot of an empty store does no harm to an only founder.
   const std::optional<bool> hasData = machine.hasData();
   if (!hasData) return isNew && roster.founders == 1 && maySaveBytes(state);
@@ -57,6 +85,7 @@ wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& se
     roster.cluster = hashWith(hashOfAddresses(settings.cluster), hashOfSave(state)) | 1;
     return true;
   }
+  if (mayBeSeed(folder, stored.log, machine)) return false;
   return std::unexpected(wal::Error(
       wal::Error::Code::Refused,
       words(folder.pathOf(""), ": the state machine's store has data of its own. To make that the ",
@@ -71,13 +100,10 @@ wal::Result<> adoptStore(wal::Folder& folder, const machine::ReplicatedState& st
   const machine::Machine& machine = state.machine();
   // Once its sync has succeeded, a store never falls back to its first state, so it needs no hash.
   if (!machine.keepsState() || (isFirstState && machine.syncs())) return {};
-  wal::Result<> result = recordNoLoad(folder);
-  if (!result || state.storedMark() != Mark()) return result;
-  if (!isFirstState && machine.hasData() == false) return {};
-  if (!isFirstState) result = guardStore(folder, machine, {});
-  if (!result) return result;
-  const std::optional<std::uint64_t> hash = hashOfStore(machine);
-  return hash ? recordFirstStore(folder, *hash) : result;
+  wal::Result<> result;
+  if (state.storedMark() == Mark()) result = adoptUnmarked(folder, machine, isFirstState);
+  if (result) result = recordNoLoad(folder);
+  return result && !machine.syncs() ? folder.sync() : result;
 }
 
 wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,

@@ -12,9 +12,10 @@
 namespace raft::node {
 
 // Whether this start must call saveFirstState() in place of resume(). Refuses a store whose data
-// the log would be applied to. Several founders get a cluster id that depends on their data, so
-// that those with different stores never meet. It writes nothing.
-wal::Result<bool> bringsFirstState(const wal::Folder& folder, const Settings& settings,
+// the log would be applied to, unless that may be the seed of all members (founder_check.h).
+// Several founders get a cluster id that depends on their data, so that
+// those with different stores never meet. It writes nothing.
+wal::Result<bool> bringsFirstState(wal::Folder& folder, const Settings& settings,
                                    const Persistent& stored, const machine::ReplicatedState& state,
                                    Roster& roster);
 

@@ -1,6 +1,8 @@
-// Raises an alarm if founders began with different stores, and their class has no hasData().
+// Compares the stores that members began with.
 //
-// Such a class may save equal stores as different bytes, so the founders still serve.
+// A class without hasData() may save equal stores as different bytes, so founders that differ only
+// raise an alarm. With hasData(), a new member's data may be a seed that all members have. Such a
+// member stops before it takes an entry or a snapshot from one that began otherwise.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -23,17 +25,20 @@ class FounderCheck {
         roster_(roster),
         links_(links),
         alarms_(alarms),
-        own_(machine.keepsState() ? firstStoreIn(folder) : std::nullopt) {}
+        own_(machine.keepsState() ? firstStoreIn(folder) : std::nullopt),
+        isSeeded_(machine.keepsState() && hasRecord(folder, seededRecord)) {}
 
-  // Tells each new connection.
+  // Tells each new connection. Call it before any RPC is sent.
   void tick() {
-    if (!own_ || roster_.founders == 0) return;
+    if (!own_ || (roster_.founders == 0 && !isSeeded_ && own_ != hashOfNoData)) return;
     for (const ServerId peer : links_.connected() & links_.speaking(firstStoreProtocol)) {
       const LinkId link = links_.to(peer);
-      if (std::exchange(told_[peer], link) != link) links_.send(link, FirstStore{*own_});
+      if (std::exchange(told_[peer], link) != link) links_.send(link, FirstStore{*own_, isSeeded_});
     }
   }
   void receive(ServerId peer, const FirstStore& store) {
+    heard_[peer] = store;
+    if (store.isSeed || store.hash == hashOfNoData || own_ == hashOfNoData) return;
     if (!own_ || roster_.founders == 0 || *own_ == store.hash) return;
     alarms_.set(Error::Code::StateNotFresh,
                 words("This founder and member ", peer, " began with different stores, so their ",
@@ -41,13 +46,46 @@ class FounderCheck {
                       "it was empty. Restore the right one. If the data is equal, delete ",
                       folder_.pathOf("store-first-*"), ", and restart."));
   }
+  // The next two are for a member with an empty log.
+  // Why it must stop and not take this RPC. Empty if it may go on.
+  std::string objectionTo(const Envelope& envelope) const {
+    if (!isSeeded_) return {};
+    const auto refusal = [&](std::string_view why) {
+      return words(folder_.pathOf(""),
+                   ": the state machine's store has data of its own, and member ", envelope.from,
+                   why, " Its data is untouched.");
+    };
+    const auto heard = heard_.find(envelope.from);
+    if (heard != heard_.end() && own_ != heard->second.hash)
+      return refusal(" began otherwise. Give all new members equal stores, or move this one away.");
+    if (beginsLog(envelope) && !links_.speaking(firstStoreProtocol).contains(envelope.from))
+      return refusal(" cannot compare that. Upgrade that member, or call snapshot() there.");
+    return {};
+  }
+  // Whether it must drop these entries, because they may be meant for another store. It then asks
+  // for a snapshot, which fits any store.
+  bool asksForSnapshot(LinkId link, const Envelope& envelope) {
+    const auto heard = heard_.find(envelope.from);
+    const bool mayDiffer =
+        heard == heard_.end() ? isSeeded_ : heard->second.isSeed && own_ != heard->second.hash;
+    if (!mayDiffer || !beginsLog(envelope)) return false;
+    links_.send(link, FirstStore{own_.value_or(hashOfNoData), isSeeded_, true});
+    return true;
+  }
 
  private:
+  static bool beginsLog(const Envelope& envelope) {
+    const auto* append = std::get_if<AppendEntries::Request>(&envelope.message);
+    return append != nullptr && append->prevLogIndex == Index{0};
+  }
+
   wal::Folder& folder_;
   const Roster& roster_;
   Links& links_;
   Alarms& alarms_;
   std::optional<std::uint64_t> own_;
+  bool isSeeded_;
+  std::map<ServerId, FirstStore> heard_ = {};
   std::map<ServerId, LinkId> told_ = {};
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/state/store_files.h"
+#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "wal/format.h"
@@ -75,6 +76,8 @@ wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
     if (!source.result()) return std::unexpected(source.result().error());
     return isLoaded;
   }
+  if (const wal::Result<> kept = keepOwedCopy(folder, state.machine()); !kept)
+    return std::unexpected(kept.error());
   return loadBlocks(reader, [&](SnapshotSource& source) {
     if (!recordLoad(folder, state, [&] { return state.load(source); })) return false;
     // A machine that keeps its state refuses an ambiguous snapshot: its next commit would hide the
@@ -102,8 +105,9 @@ bool savesSameBytes(const machine::Machine::Frozen& save, wal::BlockReader& read
 
 wal::Error doubtfulLoad() {
   return {wal::Error::Code::Refused,
-          "The state machine's load() has returned a positive number, which may be an error code, "
-          "and save() does not give the loaded bytes. So the stored data stays as it is. "
+          "The state machine's load() has returned a positive number or an object, which may "
+          "mean an error, and save() does not give the loaded bytes. So the stored data stays as "
+          "it is. "
           "Let load() return a bool, and try again."};
 }
 

@@ -56,6 +56,16 @@ bool recordLoad(wal::Folder& folder, const machine::ReplicatedState& state,
 
 bool mayHaveUnmarkedLoad(wal::Folder& folder) { return !folder.openToRead(markedFileName); }
 
+wal::Result<> setRecord(wal::Folder& folder, const char* name, bool isSet) {
+  if (!isSet && !hasRecord(folder, name)) return {};
+  const wal::Result<> changed = isSet ? createRecord(folder, name) : folder.remove(name);
+  return changed ? folder.sync() : changed;
+}
+
+bool hasRecord(wal::Folder& folder, const char* name) {
+  return folder.openToRead(name).has_value();
+}
+
 wal::Result<> recordFirstStore(wal::Folder& folder, std::uint64_t hash) {
   const std::string name = wal::numberedName(firstStorePrefix, hash);
   const std::optional<std::uint64_t> before = firstStoreIn(folder);

@@ -27,6 +27,15 @@ bool recordLoad(wal::Folder& folder, const machine::ReplicatedState& state,
 // Whether a crash may leave the store with the data of a load, and without a mark.
 bool mayHaveUnmarkedLoad(wal::Folder& folder);
 
+// The store had data before its first mark, and the log is applied to that: see founder_check.h.
+constexpr const char* seededRecord = "store-seeded";
+// save() has failed at the first start, so the store must be copied before a load.
+constexpr const char* uncopiedRecord = "store-uncopied";
+// Creates or removes one of these two, durably.
+wal::Result<> setRecord(wal::Folder& folder, const char* name, bool isSet);
+bool hasRecord(wal::Folder& folder, const char* name);
+
+constexpr std::uint64_t hashOfNoData = 1;  // stands for each store whose hasData() is false
 // The hash of what the store had before its first mark.
 wal::Result<> recordFirstStore(wal::Folder& folder, std::uint64_t hash);
 std::optional<std::uint64_t> firstStoreIn(wal::Folder& folder);

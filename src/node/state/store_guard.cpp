@@ -92,7 +92,17 @@ wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
   const wal::Result<> kept = keepStoreCopy(folder, machine);
   if (kept) return {};
   return refusal(words("may have data that the cluster lacks, and no copy can be kept. ",
-                       kept.error().message, " Correct that, or move the store away."));
+                       kept.error().message, " Correct that, or move the store away.",
+                       machine.hasData().has_value()
+                           ? ""
+                           : " An empty store needs no copy if its class has hasData()."));
+}
+
+wal::Result<> keepOwedCopy(wal::Folder& folder, const machine::Machine& machine) {
+  if (!machine.keepsState() || !hasRecord(folder, uncopiedRecord)) return {};
+  const auto isEmpty = [&] { return machine.hasData() == false && !hashOfStore(machine); };
+  const wal::Result<> kept = guardStore(folder, machine, {isEmpty, true});
+  return kept ? setRecord(folder, uncopiedRecord, false) : kept;
 }
 
 bool isStoreCopy(const std::string& name) {

@@ -1,7 +1,7 @@
 // Decides whether a store without this member's mark may be overwritten.
 //
 // Each start, recovery and restore asks before it changes such a store. So a running member may
-// load any fetched snapshot.
+// load any fetched snapshot, after keepOwedCopy().
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -26,6 +26,8 @@ struct Overwrite {
 // known, it first keeps a backup in the folder, and refuses if it cannot.
 wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
                          const Overwrite& overwrite);
+// Call it before each load. It keeps the copy for which save() has failed at the first start.
+wal::Result<> keepOwedCopy(wal::Folder& folder, const machine::Machine& machine);
 bool isStoreCopy(const std::string& name);
 // The paths of those backups.
 std::vector<std::string> storeCopiesIn(wal::Folder& folder);
