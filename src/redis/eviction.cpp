@@ -1,23 +1,40 @@
 #include "redis/eviction.h"
 
+#include <algorithm>
 #include <string>
 
 namespace raft::redis {
 namespace {
 
-// Revisions order the writes of one database only. So each database loses keys in proportion to
-// its candidates, which gives the keys of all about the same lifetime. Requires a candidate.
+const ItemTree& candidatesIn(const Dataset& data, DatabaseIndex index) {
+  return data.database(index).items(data.settings.memory.policy().isVolatile);
+}
+
+bool hasCandidates(const Dataset& data, DatabaseIndex index) {
+  return data.settings.memory.lists(index) && candidatesIn(data, index).size() != 0;
+}
+
+// Draws in proportion to the number of candidates. Requires a candidate.
 DatabaseIndex drawDatabase(const Dataset& data, Random& random) {
-  const MemorySettings& memory = data.settings.memory;
   DatabaseIndex drawn = 0;
   std::uint64_t seen = 0;
   for (DatabaseIndex index = 0; index < databaseCount; ++index) {
-    const std::uint64_t count = data.database(index).items(memory.policy().isVolatile).size();
-    if (!memory.lists(index) || count == 0) continue;
+    if (!hasCandidates(data, index)) continue;
+    const std::uint64_t count = candidatesIn(data, index).size();
     seen += count;
     if (random.below(seen) < count) drawn = index;
   }
   return drawn;
+}
+
+std::uint64_t listedBytes(const Dataset& data, bool withDeadline) {
+  std::uint64_t bytes = 0;
+  std::size_t index = 0;
+  for (const Keyspace& keys : data.databasesInUse()) {
+    if (!data.settings.memory.lists(index++)) continue;
+    bytes += withDeadline ? keys.bytesWithDeadline() : keys.bytes();
+  }
+  return bytes;
 }
 
 }  // namespace
@@ -29,14 +46,7 @@ std::uint64_t memoryLimitOf(const Dataset& data, const Limits& limits) {
 
 std::uint64_t evictableBytes(const Dataset& data) {
   const MemorySettings& memory = data.settings.memory;
-  if (!memory.evicts()) return 0;
-  std::uint64_t bytes = 0;
-  for (DatabaseIndex index = 0; index < databaseCount; ++index) {
-    const Keyspace& keys = data.database(index);
-    if (!memory.lists(index)) continue;
-    bytes += memory.policy().isVolatile ? keys.bytesWithDeadline() : keys.bytes();
-  }
-  return bytes;
+  return memory.evicts() ? listedBytes(data, memory.policy().isVolatile) : 0;
 }
 
 bool needsEviction(const Dataset& data, const Limits& limits) {
@@ -45,15 +55,32 @@ bool needsEviction(const Dataset& data, const Limits& limits) {
   return limit != 0 && data.countedBytes(firstEvictingVersion) > limit && evictableBytes(data) != 0;
 }
 
+std::uint64_t chargedBytes(const Dataset& data, const RequestState& request) {
+  const bool isInCache = data.settings.memory.lists(request.database);
+  const std::uint64_t bytes = data.countedBytes(request.version);
+  return bytes - std::min(bytes, request.evictableBytes + (isInCache ? 0 : request.pinnedBytes));
+}
+
 void Evictor::admit() {
+  request_.evictableBytes = request_.pinnedBytes = 0;
   std::uint64_t& limit = request_.limits.memoryBytes;
   limit = memoryLimitOf(data_, ownLimits_);
   bytesBefore_ = UINT64_MAX;
   if (!data_.settings.memory.evicts()) return;
   bytesBefore_ = data_.countedBytes(request_.version);
+  if (discountsCache(request_.version)) return discountCache();
   if (needsEviction(data_, ownLimits_) && bytesBefore_ - evictableBytes(data_) <= limit) {
     limit = bytesBefore_;
   }
+}
+
+// Other databases can pass ever more keys to the cache, as by MOVE. So the discount for pinned keys
+// ends at what the cache's own writes can reach, also under the member's limit before an override.
+void Evictor::discountCache() {
+  const std::uint64_t most = std::max(request_.limits.memoryBytes, ownLimits_.memoryBytes) +
+                             ((memoryOverdraftFactor + 1) * ownLimits_.requestBytes);
+  request_.evictableBytes = evictableBytes(data_);
+  request_.pinnedBytes = std::min(most, listedBytes(data_, false) - request_.evictableBytes);
 }
 
 void Evictor::evict(std::uint64_t extraKeys) {
@@ -73,23 +100,63 @@ void Evictor::freeOneKey() {
   for (Keyspace& keys : data_.databasesInUse()) {
     if (keys.nextDeadline() < keys.now()) return keys.expireFirst();
   }
-  Keyspace& keys = data_.open(drawDatabase(data_, request_.random));
-  const std::string key(chooseVictim(keys.items(data_.settings.memory.policy().isVolatile)).key());
+  const Candidate victim = chooseVictim();
+  Keyspace& keys = data_.open(victim.database);
+  const std::string key(victim.item->key());
   keys.erase(key);
   keys.notify(EventClass::Evicted, "evicted", key);
   if (request_.observer != nullptr) request_.observer->onEvicted();
 }
 
-const Item& Evictor::chooseVictim(const ItemTree& candidates) {
+Evictor::Candidate Evictor::chooseVictim() {
   using Victim = EvictionPolicy::Victim;
   const Victim wanted = data_.settings.memory.policy().victim;
-  if (wanted == Victim::NearestDeadline) return candidates.at(0);
-  const auto draw = [&] { return &candidates.at(request_.random.below(candidates.size())); };
-  const Item* victim = draw();
-  for (int i = 1; wanted == Victim::OldestWrite && i < evictionSamples; ++i) {
-    if (const Item* other = draw(); other->revision() < victim->revision()) victim = other;
+  if (evictsAcrossDatabases(request_.version)) {
+    if (wanted == Victim::OldestWrite) return sampleOldest();
+    if (wanted == Victim::NearestDeadline) return sampleNearestDeadline();
   }
-  return *victim;
+  const DatabaseIndex database = drawDatabase(data_, request_.random);
+  if (wanted == Victim::NearestDeadline) return {database, &candidatesIn(data_, database).at(0)};
+  return wanted == Victim::OldestWrite ? sampleOldestIn(database) : drawFrom(database);
+}
+
+// Each database is sampled, so one that has only fresh keys loses none beside one with older keys.
+Evictor::Candidate Evictor::sampleOldest() {
+  DatabaseIndex index = 0;
+  while (!hasCandidates(data_, index)) ++index;
+  Candidate best = sampleOldestIn(index);
+  while (++index < databaseCount) {
+    if (!hasCandidates(data_, index)) continue;
+    const Candidate other = sampleOldestIn(index);
+    if (other.item->revision() < best.item->revision()) best = other;
+    request_.work += workPerEviction;
+  }
+  return best;
+}
+
+Evictor::Candidate Evictor::sampleOldestIn(DatabaseIndex database) {
+  Candidate best = drawFrom(database);
+  for (int i = 1; i < evictionSamples; ++i) {
+    const Candidate other = drawFrom(database);
+    if (other.item->revision() < best.item->revision()) best = other;
+  }
+  return best;
+}
+
+// Each key is equally likely to be sampled. So a short-lived key, such as a rate limit's counter,
+// usually lasts, even if it is alone in its database.
+Evictor::Candidate Evictor::sampleNearestDeadline() {
+  Candidate best = drawFrom(drawDatabase(data_, request_.random));
+  for (int i = 1; i < evictionSamples; ++i) {
+    const Candidate other = drawFrom(drawDatabase(data_, request_.random));
+    if (other.item->deadline() < best.item->deadline()) best = other;
+  }
+  return best;
+}
+
+Evictor::Candidate Evictor::drawFrom(DatabaseIndex database) {
+  const ItemTree& candidates = candidatesIn(data_, database);
+  return {database, &candidates.at(request_.random.below(candidates.size()))};
 }
 
 }  // namespace raft::redis

@@ -16,6 +16,8 @@ std::uint64_t memoryLimitOf(const Dataset& data, const Limits& limits);
 std::uint64_t evictableBytes(const Dataset& data);
 // Whether the data exceeds the limit, and has such keys.
 bool needsEviction(const Dataset& data, const Limits& limits);
+// The memory that counts against the limit for a command in the request's selected database.
+std::uint64_t chargedBytes(const Dataset& data, const RequestState& request);
 
 // Keeps the data within the limit during one request. The arguments must outlive it.
 class Evictor {
@@ -23,16 +25,26 @@ class Evictor {
   Evictor(Dataset& data, RequestState& request)
       : data_(data), request_(request), ownLimits_(request.limits) {}
 
-  // Call it before a command or a transaction. It sets the request's memory limit. An excess that
-  // eviction will remove holds no command back.
+  // Call it before a command or a transaction. It sets the request's memory limit and the cache's
+  // share of the memory.
   void admit();
   // Evicts for what was added since admit(), and up to `extraKeys` for an older excess. It may
   // leave the rest of a large write to later requests.
   void evict(std::uint64_t extraKeys);
 
  private:
+  struct Candidate {
+    DatabaseIndex database = 0;
+    const Item* item = nullptr;
+  };
+
+  void discountCache();
   void freeOneKey();
-  const Item& chooseVictim(const ItemTree& candidates);
+  Candidate chooseVictim();
+  Candidate sampleOldest();
+  Candidate sampleOldestIn(DatabaseIndex database);
+  Candidate sampleNearestDeadline();
+  Candidate drawFrom(DatabaseIndex database);
 
   Dataset& data_;
   RequestState& request_;

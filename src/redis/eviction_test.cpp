@@ -28,6 +28,10 @@ class Eviction : public eval_support::ScriptTest {
     ++context.seed;
     return say(partsOf(command));
   }
+  void restart(MachineVersion version) {
+    SetUp();
+    context.version = version;
+  }
   void configure(const std::string& pairs) { ASSERT_EQ(in(0, "CONFIG SET " + pairs), "+OK"); }
   void evictBy(const std::string& policy) {
     configure("maxmemory 20000 maxmemory-databases 1,2 maxmemory-policy " + policy);
@@ -112,7 +116,115 @@ TEST_F(Eviction, AVolatilePolicySparesKeysWithoutADeadline) {
   fill(1, 0, 50);
   fill(1, 50, 50, " EX 900");
   fill(1, 100, 300, " EX 100");
-  EXPECT_EQ(countLeft(1, 0, 100), 100);
+  EXPECT_EQ(countLeft(1, 0, 50), 50);
+  EXPECT_GT(countLeft(1, 50, 50), 45);
+}
+
+TEST_F(Eviction, RenewedSessionsOutlastOlderPagesOfAnotherDatabase) {
+  const auto sessionsLeft = [&](MachineVersion version) {
+    restart(version);
+    fill(1, 0, 150);
+    fill(2, 0, 40);
+    evictBy("allkeys-lru");
+    for (int page = 150; page < 450; page += 5) {
+      fill(1, page, 5);
+      for (int i = 0; i < 40; ++i) in(2, "EXPIRE " + to_string(i) + " 100");
+    }
+    return countLeft(2, 0, 40);
+  };
+  EXPECT_LT(sessionsLeft(4), 20);
+  EXPECT_EQ(sessionsLeft(5), 40);
+}
+
+TEST_F(Eviction, TheFirstKeysOfADatabaseAreYoung) {
+  fill(1, 0, 200);
+  eval("redis.call('select', 2) for i = 0, 39 do redis.call('set', i, 1) end");
+  evictBy("allkeys-lru");
+  send({});
+  EXPECT_EQ(countLeft(2, 0, 40), 40);
+}
+
+TEST_F(Eviction, AWriteToAnotherDatabaseDisturbsNoWatch) {
+  fill(1, 0, maxTombstonesPerClear + 1);
+  const Watch watch = {"missing", store.data().database(1).revision(), false, 1};
+  fill(0, 0, 5);
+  in(1, "FLUSHDB");
+  header = {.isTransaction = true, .watches = {watch}};
+  EXPECT_THAT(send({{"PING"}}), ElementsAre("+OK", "+PONG"));
+}
+
+TEST_F(Eviction, ALoadedStoreGivesTheSameAgesWhenTheTimeIsSetBack) {
+  context.time += std::chrono::seconds(2);
+  fill(1, 0, 5, " EX 100");
+  fill(2, 0, 5);
+  Store loaded;
+  ASSERT_TRUE(loadBytes(loaded, savedBytes(store)));
+  for (Store* each : {&store, &loaded})
+    each->onTimeSet(context.time, context.time - std::chrono::seconds(1));
+  EXPECT_EQ(loaded.digest(), store.digest());
+}
+
+TEST_F(Eviction, ARateLimitHoldsUnderVolatileTtl) {
+  const auto triesPassed = [&](MachineVersion version, DatabaseIndex database) {
+    restart(version);
+    evictBy("volatile-ttl");
+    configure("maxmemory 200k");
+    fill(1, 1000, 2000, " EX 900");
+    int passed = 0;
+    for (int i = 0; i < 100; ++i) {
+      passed += std::stoi(in(database, "INCR tries").substr(1)) <= 5 ? 1 : 0;
+      in(database, "EXPIRE tries 60");
+      fill(1, 3000 + i, 1, " EX 900");
+    }
+    return passed;
+  };
+  EXPECT_EQ(triesPassed(4, 1), 100);
+  EXPECT_LE(triesPassed(5, 1), 15);
+  EXPECT_LE(triesPassed(5, 2), 15);
+}
+
+TEST_F(Eviction, CachedKeysWithoutADeadlineHoldOnlyTheCacheBack) {
+  restart(4);
+  evictBy("volatile-lru");
+  in(1, "SETRANGE page 50000 x");
+  EXPECT_THAT(in(0, "SET lock me"), StartsWith("-OOM"));
+  context.version = 5;
+  EXPECT_THAT(in(2, "SET page v"), StartsWith("-OOM"));
+  EXPECT_EQ(in(0, "SET lock me"), "+OK");
+  EXPECT_EQ(eval("#!lua\nreturn redis.call('incr', 'n')"), ":1");
+  header.isTransaction = true;
+  EXPECT_THAT(send({{"INCR", "n"}}), ElementsAre("+OK", ":2"));
+  header.isTransaction = false;
+  EXPECT_EQ(in(0, "SETRANGE jobs 19999 x"), ":20000");
+  EXPECT_THAT(in(0, "SET lock me"), StartsWith("-OOM"));
+}
+
+TEST_F(Eviction, MovesAndScriptsCannotGrowTheCacheWithoutBound) {
+  header.limits = {.requestBytes = 1000, .memoryBytes = 20'000};
+  evictBy("volatile-lru");
+  refuses("redis.call('select', 1) for i = 1, 999 do redis.call('setex', i, 9, 1) end", "OOM");
+  for (int i = 0; i < 1000; ++i) {
+    in(0, "SET " + to_string(i) + " v");
+    in(0, "MOVE " + to_string(i) + " 1");
+  }
+  EXPECT_LE(used(), 45'100U);
+}
+
+TEST_F(Eviction, AUnionGetsTheRoomThatCanBeEvicted) {
+  header.limits.requestBytes = 1000;
+  const auto unite = [&](MachineVersion version, DatabaseIndex database) {
+    restart(version);
+    evictBy("allkeys-lru");
+    fill(1, 0, 300);
+    for (int i = 0; i < 200; ++i) in(database, "ZADD scores 1 " + to_string(i));
+    return in(database, "ZUNIONSTORE all 1 scores");
+  };
+  for (DatabaseIndex database = 0; database < 2; ++database) {
+    EXPECT_THAT(unite(4, database), StartsWith("-OOM"));
+    EXPECT_EQ(unite(5, database), ":200");
+    EXPECT_EQ(in(database, "ZCARD all"), ":200");
+    EXPECT_LE(used(), 20'000U);
+  }
 }
 
 TEST_F(Eviction, ALoweredLimitIsReachedInStepsAndHoldsNoWriteBack) {
@@ -211,6 +323,18 @@ TEST_F(Eviction, AnHourOfNewKeysAndScriptsLeavesEachCountBounded) {
   Store loaded;
   ASSERT_TRUE(loadBytes(loaded, snapshot));
   EXPECT_EQ(loaded.digest(), store.digest());
+}
+
+TEST(SettingsOfMemory, InfoShowsThePolicyOfTheSelectedDatabaseAndConfigTheSetting) {
+  InProcessServer member = {.version = latestVersion};
+  member.service.info = [] {
+    return std::vector<InfoSection>{{"Memory", {{"maxmemory_policy", "allkeys-lru"}}}};
+  };
+  RespSession session(member.service, 1, "127.0.0.1:1");
+  member.talk(session, "CONFIG SET maxmemory-databases 1 maxmemory-policy allkeys-lru\n");
+  EXPECT_THAT(member.talk(session, "INFO Memory\n"), HasSubstr("policy:noeviction"));
+  EXPECT_THAT(member.talk(session, "CONFIG GET maxmemory-policy\n"), HasSubstr("allkeys-lru"));
+  EXPECT_THAT(member.talk(session, "GET k\nSELECT 1\nINFO\n"), HasSubstr("policy:allkeys-lru"));
 }
 
 TEST(SettingsOfMemory, NeedTheAdminTheirVersionAndRoomAtEachMember) {

@@ -33,6 +33,8 @@ constexpr bool undoesUnsupported(MachineVersion version) { return version.value 
 constexpr bool catchesUnsupported(MachineVersion version) { return version.value >= 5; }
 constexpr bool keepsScriptsWhileRoom(MachineVersion version) { return version.value >= 5; }
 constexpr bool undoesByPatches(MachineVersion version) { return version.value >= 4; }
+constexpr bool evictsAcrossDatabases(MachineVersion version) { return version.value >= 5; }
+constexpr bool discountsCache(MachineVersion version) { return version.value >= 5; }
 
 // From version 2 on, no budget, limit or price depends on the words or the length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

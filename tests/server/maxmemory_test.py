@@ -55,8 +55,10 @@ class MaxMemory(WatchedTest, RescueTest):
         self.assertEqual(settings(member), SETTINGS)
         info = member.info("all")
         expected = {"maxmemory": str(LIMIT), "maxmemory_source": "cluster", "expired_keys": "1",
-                    "maxmemory_policy": "allkeys-lru", "evicted_keys": str(PAGES - kept)}
+                    "maxmemory_policy": "noeviction", "evicted_keys": str(PAGES - kept)}
         self.assertEqual({name: info[name] for name in expected}, expected)
+        _, of_cache = pipeline(member.client(), [("SELECT", 1), ("INFO", "memory")])
+        self.assertIn("maxmemory_policy:allkeys-lru", of_cache)
         used = int(info["used_memory"])
         self.assertGreater(used, 0.99 * LIMIT)
         self.shows(member, {

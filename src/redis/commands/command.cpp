@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "redis/commands/groups.h"
+#include "redis/eviction.h"
 
 namespace raft::redis {
 
@@ -53,6 +54,14 @@ void popAsRead(const CommandSpec& command, const ReadCall& call) {
   }
   Dataset empty;
   execute(command, WriteCall{call.args, call.reply, empty, call.request});
+}
+
+// Makes revisions a Lamport clock over all databases. It also runs while eviction is off, so that
+// a policy that is set later finds the true ages.
+void alignRevisions(Dataset& data) {
+  std::uint64_t latest = 0;
+  for (const Keyspace& keys : data.databasesInUse()) latest = std::max(latest, keys.revision());
+  for (Keyspace& keys : data.databasesInUse()) keys.setRevisionFloor(latest);
 }
 
 }  // namespace
@@ -183,15 +192,13 @@ ResolvedCommand resolve(Args args, MachineVersion version) {
 bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool mayOverdraw) {
   const Limits& limits = request.limits;
   const std::uint64_t excess = mayOverdraw ? memoryOverdraftFactor * limits.requestBytes : 0;
-  return limits.memoryBytes != 0 &&
-         data.countedBytes(request.version) > limits.memoryBytes + excess;
+  return limits.memoryBytes != 0 && chargedBytes(data, request) > limits.memoryBytes + excess;
 }
 
 bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
   const Limits& limits = call.request.limits;
   const std::uint64_t available =
-      limits.memoryBytes -
-      std::min(limits.memoryBytes, call.data.countedBytes(call.request.version));
+      limits.memoryBytes - std::min(limits.memoryBytes, chargedBytes(call.data, call.request));
   return limits.memoryBytes == 0 || bytes <= available || bytes - available <= limits.requestBytes;
 }
 
@@ -204,7 +211,7 @@ bool checkRoomForWorker(const WriteCall& call, std::uint64_t bytes) {
   const std::uint64_t most =
       (workerMemoryFactor * limits.memoryBytes) + (memoryOverdraftFactor * limits.requestBytes);
   const bool hasRoom = bytes == 0 || limits.memoryBytes == 0 ||
-                       call.data.countedBytes(call.request.version) + bytes <= most;
+                       chargedBytes(call.data, call.request) + bytes <= most;
   if (!hasRoom) refuseAtMemoryLimit(call);
   return hasRoom;
 }
@@ -244,6 +251,7 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
        isOverMemoryLimit(call.data, call.request, mayOverdraw))) {
     return mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
   }
+  if (evictsAcrossDatabases(call.request.version)) alignRevisions(call.data);
   const Lookups before = call.request.lookups;  // as in Redis, only reads count
   (*write)(call);
   if (command.has(CommandSpec::Write)) call.request.lookups = before;

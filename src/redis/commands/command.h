@@ -57,6 +57,10 @@ struct RequestState {
   // Work that other clients' scripts cause. It counts only against entryWorkBudget, so no reply
   // depends on it.
   std::uint64_t sharedWork = 0;
+  // The cache's memory as the command began, from Evictor::admit(). Evictable keys hold no command
+  // back. Pinned keys, which a volatile policy spares, hold back only those in listed databases.
+  std::uint64_t evictableBytes = 0;
+  std::uint64_t pinnedBytes = 0;
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {

@@ -22,6 +22,12 @@ bool selectsCommandStats(std::string_view word) {
          equalsIgnoreCase(word, "everything");
 }
 
+// Queues and tagged caches check the policy, to learn whether their own keys are safe.
+bool isSafeFromEviction(const RespSession& session) {
+  const Dataset* data = session.server().data();
+  return data != nullptr && !data->settings.memory.lists(session.client.database);
+}
+
 void info(RespSession& session, Args args, Reply& reply) {
   std::vector<InfoSection> sections =
       session.subscriber.isAtSentinelPort ? sentinelInfo(session) : session.server().info();
@@ -38,6 +44,7 @@ void info(RespSession& session, Args args, Reply& reply) {
     if (args.size() > 1 && !std::ranges::any_of(args.subspan(1), selectsSection)) continue;
     text += (text.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
     for (auto [field, value] : section.fields) {
+      if (field == "maxmemory_policy" && isSafeFromEviction(session)) value = "noeviction";
       std::ranges::replace_if(value, [](char c) { return c == '\r' || c == '\n'; }, ' ');
       text.append(field).append(":").append(value).append("\r\n");
     }

@@ -21,7 +21,11 @@ class Dataset {
   const Keyspace& database(DatabaseIndex index) const { return databases_[index]; }
   // Returns a database for a change. It is in use from then on, as are those before it.
   Keyspace& open(DatabaseIndex index) {
-    while (index >= inUse_) databases_[inUse_++].advance(now(), databases_[0].salt() + index);
+    while (index >= inUse_) {
+      Keyspace& keys = databases_[inUse_++];
+      keys.advance(now(), databases_[0].salt() + index);
+      keys.setRevisionFloor(databases_[0].revisionFloor());
+    }
     return databases_[index];
   }
   // The others are empty. Under version 1 of the store, only database 0 is in use.

@@ -1,6 +1,7 @@
 // The keys of one database, and their values. Every result depends only on the state that a
 // snapshot holds.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -123,6 +124,10 @@ class Keyspace {
 
   // A counter that grows with each change.
   std::uint64_t revision() const { return state_.revision; }
+  // Later writes get higher revisions than this. It changes no state, so WATCH sees nothing.
+  // Snapshots leave it out: set it before each command.
+  void setRevisionFloor(std::uint64_t floor) { revisionFloor_ = floor; }
+  std::uint64_t revisionFloor() const { return revisionFloor_; }
   // For WATCH: whether the key was written, was deleted or has expired since that revision. If the
   // key was missing then and is missing now, true may be a false positive (see Tombstones).
   bool hasChanged(std::string_view key, std::uint64_t revision, bool existed) const;
@@ -205,6 +210,9 @@ class Keyspace {
 
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
   bool isLive(const Item& item) const { return item.deadline() >= now(); }
+  std::uint64_t nextRevision() {
+    return state_.revision = std::max(revision(), revisionFloor_) + 1;
+  }
   ItemPointer exchange(ItemTree::SortKey sortKey, const ItemPointer& item);
   void addDerived(std::uint64_t rank, const ItemPointer& item);
   void removeDerived(std::uint64_t rank, const Item& item);
@@ -221,6 +229,7 @@ class Keyspace {
   ItemTree byDeadline_ = {};  // the items that have a deadline
   Bytes bytes_ = {};
 
+  std::uint64_t revisionFloor_ = 0;
   mutable Garbage garbage_ = {};
   std::uint64_t debtBytes_ = 0;  // written, with no garbage freed for them yet
   std::optional<UndoLog> undo_ = {};

@@ -21,6 +21,14 @@ Workloads drawWorkloads(World& world) {
   return workloads;
 }
 
+Workloads drawCacheWorkloads(World& world) {
+  Workloads workloads;
+  workloads.push_back(cacheWorkload(world));
+  workloads.push_back(queueWorkload(world));
+  if (world.timeline.oneIn(2)) workloads.push_back(objectWorkload(world));
+  return workloads;
+}
+
 // Waits until all servers are up, and `whyNot` has no complaint about any.
 void awaitServers(World& world, const std::function<std::string(const SimulatedServer&)>& whyNot) {
   world.await([&]() -> std::string {
@@ -36,7 +44,8 @@ void awaitServers(World& world, const std::function<std::string(const SimulatedS
 
 void awaitNewestVersion(World& world) {
   awaitServers(world, [](const SimulatedServer& server) {
-    return server.member.status().version == redis::latestVersion ? "" : "has an old version";
+    const MachineVersion newest = server.member.settings.maxVersion.value_or(redis::latestVersion);
+    return server.member.status().version == newest ? "" : "has an old version";
   });
 }
 
@@ -79,9 +88,9 @@ void demandCleanStops(World& world) {
   }
 }
 
-void play(World& world) {
+void play(World& world, Workloads (*draw)(World&)) {
   awaitNewestVersion(world);
-  const Workloads workloads = drawWorkloads(world);
+  const Workloads workloads = draw(world);
   const auto forEachWorkload = [&](void (Workload::*step)()) {
     for (const auto& workload : workloads) {
       if (!world.hasFailed()) std::invoke(step, workload);
@@ -103,8 +112,15 @@ void play(World& world) {
 }  // namespace
 
 node::simulator::Outcome runServer(std::uint64_t seed) {
+  if (Random::stream(seed, 5, 0).below(6) == 0) return runCache(seed, redis::latestVersion);
   World world(seed);
-  return node::simulator::outcomeOf(world.timeline, [&] { play(world); });
+  return node::simulator::outcomeOf(world.timeline, [&] { play(world, drawWorkloads); });
+}
+
+node::simulator::Outcome runCache(std::uint64_t seed, MachineVersion version) {
+  World world(seed);
+  for (SimulatedServer& server : world.servers) server.member.settings.maxVersion = version;
+  return node::simulator::outcomeOf(world.timeline, [&] { play(world, drawCacheWorkloads); });
 }
 
 }  // namespace raft::torment::simulator

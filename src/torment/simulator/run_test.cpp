@@ -43,6 +43,10 @@ TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
                                    "pops that excuse no loss",
                                    "messages received",
                                    "replies in pipelines",
+                                   "pages cached",
+                                   "pages refused",
+                                   "locks released",
+                                   "unions stored",
                                    "logs of popsRedelivered",
                                    "logs of subscribersDropped",
                                    "logs of slowClientDropped",
@@ -54,6 +58,17 @@ TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
   EXPECT_GT(all["calls done"], all["calls not done"] + all["calls unknown"]);
+}
+
+TEST(Seeded, RunsWithACacheFindEachFaultOfVersion4) {
+  std::vector<const char*> lacking{"a session is evicted", "a rate limit's counter",
+                                   "SET that does not fit: OOM",
+                                   "ZUNIONSTORE that does not fit: OOM the data would grow"};
+  for (std::uint64_t seed = 1; seed <= 200 && !lacking.empty(); ++seed) {
+    const std::string failure = runCache(seed, 4).failure;
+    std::erase_if(lacking, [&](const char* words) { return failure.contains(words); });
+  }
+  EXPECT_THAT(lacking, testing::IsEmpty());
 }
 
 // The unacknowledged reply to a client that has vanished keeps the member from stopping at once.
