@@ -6,6 +6,8 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include "runtime/trust_store.h"
+
 namespace raft::runtime {
 namespace {
 
@@ -43,14 +45,16 @@ int verifyOwnCertificate(SSL_CTX* context, const Address& own, int purpose) {
 }
 
 Result<> loadTlsFiles(SSL_CTX* context, const Tls& files, const std::string& prefix,
-                      bool needsCertificate = true) {
+                      bool isClient = false) {
   // Otherwise OpenSSL asks the terminal for the password of an encrypted key.
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   const bool verifies = SSL_CTX_get_verify_mode(context) != SSL_VERIFY_NONE;
-  if (verifies && SSL_CTX_load_verify_locations(context, files.ca.c_str(), nullptr) != 1) {
+  if (isClient && files.ca.empty()) {
+    trustSystemCas(context);
+  } else if (verifies && SSL_CTX_load_verify_locations(context, files.ca.c_str(), nullptr) != 1) {
     return badTlsFile(prefix + "ca", files.ca, "the CA's certificate");
   }
-  if (!needsCertificate && files.certificate.empty()) return {};
+  if (isClient && files.certificate.empty()) return {};
   if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) {
     return badTlsFile(prefix + "certificate", files.certificate, "this member's certificate");
   }
@@ -123,7 +127,7 @@ Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix) 
     return notDone(Error::Code::BadTls, "OpenSSL cannot set up TLS: " + takeOpenSslReason() + ".");
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_info_callback(context.get(), sendServerName);
-  if (Result<> loaded = loadTlsFiles(context.get(), files, prefix, false); !loaded) {
+  if (Result<> loaded = loadTlsFiles(context.get(), files, prefix, true); !loaded) {
     return std::unexpected(loaded.error());
   }
   return context;

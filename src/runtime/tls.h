@@ -21,7 +21,8 @@ Result<TlsContext> loadTls(const Tls& files, const Address& own, const std::stri
 // For TLS 1.2 or 1.3 with clients. Only with `ca` must they show a certificate.
 Result<TlsContext> loadTlsForClients(const Tls& files, const std::string& prefix = "tls.");
 
-// For a client of such a server. It shows a certificate only if `files` has one.
+// For a client of such a server. It shows a certificate only if `files` has one. Without `ca`, it
+// trusts the system's CAs.
 Result<TlsContext> loadTlsOfClient(const Tls& files, const std::string& prefix = "tls.");
 
 // Requires the peer's certificate to name this host. Returns false if memory runs out.

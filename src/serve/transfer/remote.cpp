@@ -6,7 +6,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <openssl/x509.h>
 
 #include "redis/protocol/words.h"
 #include "runtime/address.h"
@@ -90,7 +89,6 @@ std::optional<Tls> tlsFor(const Url& url, Tls files) {
     if (files.ca.empty() && files.key.empty()) return std::nullopt;
     refuseInput("the flags for TLS need a URL that begins with rediss://");
   }
-  if (files.ca.empty()) files.ca = X509_get_default_cert_file();
   return files;
 }
 
