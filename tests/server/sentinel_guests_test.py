@@ -42,11 +42,11 @@ class Guests(PortTest):
         self.assertEqual(guest.call("RESET"), "RESET")
         self.assertEqual(guest.call(*ADDRESS), ["127.0.0.1", str(member.port)])
         for line in ("PING", "ROLE", "SENTINEL MASTERS", "SENTINEL MASTER raftlab",
-                     "SENTINEL SLAVES raftlab", "SENTINEL SENTINELS raftlab"):
+                     "SENTINEL SLAVES raftlab", "SENTINEL SENTINELS raftlab", "CLIENT SETNAME a"):
             self.assertNotEqual(guest.typed(*line.split()).kind, "-", line)
         for line in ("SENTINEL FAILOVER raftlab", "GET x", "SET x 1", "MULTI", "PUBLISH a b",
                      "INFO", "CONFIG GET *", "RAFT STATUS", "CLIENT LIST", "CLIENT KILL ID 1",
-                     "CLIENT SETNAME a", "HELLO 2 SETNAME a", "SUBSCRIBE +sdown news",
+                     "SUBSCRIBE +sdown news",
                      "PSUBSCRIBE n*", "PSUBSCRIBE * n*", "SSUBSCRIBE +sdown"):
             self.assertRegex(guest.call(*line.split()), "^-NOAUTH", line)
         self.assertRegex(guest.call("AUTH", "wrong"), "^-WRONGPASS")

@@ -47,6 +47,11 @@ std::string flagsOf(RespSession& session) {
   return flags.empty() ? "N" : flags;
 }
 
+// A guest's name is not listed, since queues count their workers by the names in CLIENT LIST.
+std::string listedName(const ClientInfo& client) {
+  return client.isAuthenticated ? client.name : "";
+}
+
 // The fields of Redis 7.2, in its order. Those for what does not exist here are 0.
 std::string clientListLine(RespSession& session) {
   using std::to_string;
@@ -55,7 +60,7 @@ std::string clientListLine(RespSession& session) {
   const std::optional<Transaction>& multi = session.transaction;
   return "id=" + to_string(client.id) + " addr=" + client.address +
          " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
-         " name=" + client.name + " age=" + to_string(connection.ageSeconds) +
+         " name=" + listedName(client) + " age=" + to_string(connection.ageSeconds) +
          " idle=" + to_string(connection.idleSeconds) + " flags=" + flagsOf(session) +
          " db=" + to_string(client.database) +
          " sub=" + to_string(session.subscriber.names(pubsub::Kind::Channel).size()) +
@@ -275,7 +280,7 @@ void setClientName(RespSession& session, std::string_view name) {
 }
 
 void reportClient(RespSession& session) {
-  if (session.client.name.empty()) return;
+  if (listedName(session.client).empty()) return;
   session.server().census.setClient(session.client.id, clientListLine(session));
 }
 

@@ -108,8 +108,7 @@ std::string applyHelloOptions(RespSession& session, Args options) {
   if (!login.empty() && !authenticate(session, login[0], login[1])) {
     return std::string(wrongPassword);
   }
-  // A guest gets no name, since queues count their workers by the names in CLIENT LIST.
-  if (!session.client.isAuthenticated && (name || !isGuest(session))) {
+  if (!session.client.isAuthenticated && !isGuest(session)) {
     return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
            "<proto> AUTH <user> <pass> option can be used to authenticate the client and select "
            "the RESP protocol version at the same time";

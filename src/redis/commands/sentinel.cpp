@@ -181,12 +181,17 @@ bool isOpenToGuests(const CommandSpec& command, Args args) {
       {"+switch-master", "+sdown", "-sdown", "+odown", "-odown", "+reboot", "+sentinel", "+slave",
        "+slave-reconf-done", "+replica-reconf-done"});
   constexpr auto names = std::to_array<std::string_view>(
-      {"client|setinfo", "ping", "punsubscribe", "role", "sentinel|get-master-addr-by-name",
-       "sentinel|master", "sentinel|masters", "sentinel|replicas", "sentinel|sentinels",
-       "sentinel|slaves", "unsubscribe"});
+      {"client|getname", "client|setinfo", "client|setname", "ping", "punsubscribe", "role",
+       "sentinel|get-master-addr-by-name", "sentinel|master", "sentinel|masters",
+       "sentinel|replicas", "sentinel|sentinels", "sentinel|slaves", "unsubscribe"});
   const auto isEvent = [](std::string_view name) { return std::ranges::count(events, name) != 0; };
+  const auto isPattern = [&](std::string_view name) {
+    if (name == "*" || isEvent(name)) return true;
+    if (name.starts_with("[-+]") || name.starts_with("[+-]")) name.remove_prefix(4);
+    return isEvent(std::string("+").append(name));
+  };
   if (command.name == "subscribe") return std::ranges::all_of(args.subspan(1), isEvent);
-  if (command.name == "psubscribe") return args.size() == 2 && args[1] == "*";
+  if (command.name == "psubscribe") return std::ranges::all_of(args.subspan(1), isPattern);
   return std::ranges::count(names, command.name) != 0;
 }
 

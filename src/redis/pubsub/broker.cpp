@@ -167,7 +167,9 @@ void Broker::announceAtSentinelPort(std::string_view event, std::string_view mes
     const Audience audience = {{id, subscriber}};
     if (subscriber->names(Kind::Channel).contains(event)) deliver(publication, audience, nullptr);
     for (const std::string& pattern : subscriber->names(Kind::Pattern)) {
-      const std::optional<bool> isMatch = matches(pattern, event);
+      // node-redis omits this sign. At Redis it hears of a failover by the replicas' events.
+      const bool lacksSign = event == "+switch-master" && pattern == event.substr(1);
+      const std::optional<bool> isMatch = lacksSign ? true : matches(pattern, event);
       if (!isMatch) cutOff(*subscriber, Loss::Pattern);
       if (isMatch.value_or(false)) deliver(publication, audience, &pattern);
     }
