@@ -36,11 +36,16 @@ constexpr bool undoesByPatches(MachineVersion version) { return version.value >=
 constexpr bool evictsAcrossDatabases(MachineVersion version) { return version.value >= 5; }
 constexpr bool discountsCache(MachineVersion version) { return version.value >= 5; }
 
-// From version 2 on, no budget, limit or price depends on the words or the length of an error. What
+// In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.
 // The errors that Lua and its standard libraries raise are such strings of the script's own, too.
+// From version 5 on, an error counts as its length, but never as more than in version 4.
 constexpr ErrorSize errorSizeIn(MachineVersion version) {
+  if (version.value >= 5) return ErrorSize::Capped;
   return version.value >= 2 ? ErrorSize::Fixed : ErrorSize::Actual;
 }
+
+// Whether each reply of a pipeline has the whole limit, wherever the pipeline is cut.
+constexpr bool limitsRepliesSingly(MachineVersion version) { return version.value >= 5; }
 
 }  // namespace raft::redis

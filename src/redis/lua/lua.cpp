@@ -109,8 +109,8 @@ void writeError(lua_State* state, Reply& reply) {
   if (!isReply) {
     pushAsString(state, -1);
   } else if (pushField(state, -1, "err") != LUA_TSTRING) {
-    sandbox.errorSize == ErrorSize::Fixed ? sandbox.pushAtFixedPrice(state, unknownError)
-                                          : lua_pushstring(state, unknownError);
+    sandbox.errorSize != ErrorSize::Actual ? sandbox.pushAtFixedPrice(state, unknownError)
+                                           : lua_pushstring(state, unknownError);
   }
   const std::string_view text = stringAt(state, -1);
   charge(state, price::scan(2 * countedErrorBytes(text.size(), sandbox.errorSize)));

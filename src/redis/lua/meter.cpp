@@ -221,7 +221,20 @@ void Meter::pushAtFixedPrice(lua_State* state, std::string_view text) {
   const std::string_view kept = text.substr(0, fixedErrorBytes);
   lua_pushlstring(state, kept.data(), kept.size());
   strings.count = count + 1;
-  if (std::exchange(reservedBlock_, nullptr) != nullptr) return;
+  if (std::exchange(reservedBlock_, nullptr) == nullptr) markAsError(block);
+}
+
+void Meter::pushAtCappedPrice(lua_State* state, std::string_view text) {
+  const std::string_view kept = text.substr(0, fixedErrorBytes);
+  charge(1 + price::copy(kept.size()));
+  auto& strings = const_cast<layout::StringTable&>(*layout::threadOf(state).strings);
+  const std::uint32_t count = std::exchange(strings.count, 0);  // so that the table does not grow
+  lua_pushlstring(state, kept.data(), kept.size());
+  if (strings.count != 0) markAsError(std::exchange(lastBlock_, nullptr));
+  strings.count += count;
+}
+
+void Meter::markAsError(void* block) {
   auto* string = static_cast<layout::String*>(block);
   // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): allocate() throws if it has no memory
   string->keyword = fixedPriceMark;

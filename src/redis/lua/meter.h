@@ -81,6 +81,8 @@ class Meter {
   // Pushes an error's text as a string that costs the same work and memory whatever the text is.
   // The text changes no later address or price either. The string keeps up to fixedErrorBytes.
   void pushAtFixedPrice(lua_State* state, std::string_view text);
+  // Pushes the same string, but charges only for its length, and no memory if Lua has it already.
+  void pushAtCappedPrice(lua_State* state, std::string_view text);
 
   // Charges for `#table`.
   void chargeLength(const layout::Table& table);
@@ -138,6 +140,7 @@ class Meter {
     priceMultiplier_ = std::max(priceMultiplier_, 1 + length / 16);
   }
   void chargeNewString();
+  void markAsError(void* block);
   void chargeRehash(std::uint64_t bytes);
 
   lua_State* state_;
@@ -150,8 +153,8 @@ class Meter {
   std::uint64_t priceMultiplier_ = 1;
   std::array<const layout::Table*, maxMetatableChain> growing_ = {};
   std::uint64_t growingCount_ = 0;
-  const void* lastBlock_ = nullptr;  // the last allocated block, if it can be a string
-  void* reservedBlock_ = nullptr;    // is paid for, and serves the next allocation
+  void* lastBlock_ = nullptr;      // the last allocated block, if it can be a string
+  void* reservedBlock_ = nullptr;  // is paid for, and serves the next allocation
   bool mayJump_ = true;
   std::span<char> input_ = {};
   std::string zeroedBytes_ = {};  // what input_ held before it was zeroed

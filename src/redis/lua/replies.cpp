@@ -152,8 +152,11 @@ void pushTagged(lua_State* state, const char* name, std::string_view text) {
 
 void pushError(lua_State* state, std::string_view text) {
   Sandbox& sandbox = Sandbox::of(state);
-  sandbox.errorSize == ErrorSize::Fixed ? sandbox.pushAtFixedPrice(state, text)
-                                        : pushString(state, text);
+  switch (sandbox.errorSize) {
+    case ErrorSize::Actual: pushString(state, text); break;
+    case ErrorSize::Fixed: sandbox.pushAtFixedPrice(state, text); break;
+    case ErrorSize::Capped: sandbox.pushAtCappedPrice(state, text); break;
+  }
   tagTop(state, "err");
 }
 

@@ -6,10 +6,12 @@
 namespace raft::redis {
 
 void Reply::error(std::string_view text, std::uint64_t scriptBytes) {
-  if (errorSize_ == ErrorSize::Actual) return line('-', text);
+  const std::uint64_t fixed = countedErrorBytes(scriptBytes, ErrorSize::Fixed);
+  const bool isBelowCap = errorSize_ == ErrorSize::Capped && text.size() + 3 <= fixed;
+  if (errorSize_ == ErrorSize::Actual || isBelowCap) return line('-', text);
   std::string encoded;
   Reply(encoded, protocol_).line('-', text);
-  raw(encoded, countedErrorBytes(scriptBytes, errorSize_));
+  raw(encoded, fixed);
 }
 
 void Reply::bulk(std::string_view bytes) {

@@ -12,8 +12,9 @@ namespace raft::redis {
 
 enum class Protocol : std::uint8_t { Resp2, Resp3 };
 
-// What an error counts as in limits, budgets and prices: its own length, or fixedErrorBytes.
-enum class ErrorSize : std::uint8_t { Actual, Fixed };
+// What an error counts as in limits, budgets and prices: its own length, fixedErrorBytes, or the
+// smaller of the two.
+enum class ErrorSize : std::uint8_t { Actual, Fixed, Capped };
 
 // The counted size of an error's text that a script may have written, and so may have any length.
 constexpr std::uint64_t countedErrorBytes(std::uint64_t bytes, ErrorSize errorSize) {
