@@ -39,6 +39,11 @@ class Sql : public testing::Test {
   raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1, .version = 2};
 };
 
+TEST_F(Sql, TheAttachedDatabaseStaysAndReservesNoColumnName) {
+  EXPECT_EQ(apply("DETACH raft"), "error: not authorized");
+  EXPECT_EQ(apply("CREATE TABLE u(n, raft); ALTER TABLE u DROP COLUMN raft"), "");
+}
+
 TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
   apply("INSERT INTO t VALUES(2)");
   for (const std::string bad :

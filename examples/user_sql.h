@@ -137,11 +137,12 @@ class UserSql {
                        const char*) {
     UserSql& self = *static_cast<UserSql*>(object);
     if (self.isTrusted_) return SQLITE_OK;
+    if (action == SQLITE_ALTER_TABLE) schema = a;  // DROP COLUMN passes its column there
     if (is(schema, "raft") || (self.isOf14() && !self.isAllowedIn14(action, a, b)))
       return SQLITE_DENY;
     if (action == SQLITE_PRAGMA && is(a, "quick_check")) return SQLITE_OK;  // ALTER TABLE uses it
-    for (int each :
-         {SQLITE_TRANSACTION, SQLITE_SAVEPOINT, SQLITE_PRAGMA, SQLITE_ATTACH, SQLITE_ANALYZE})
+    for (int each : {SQLITE_TRANSACTION, SQLITE_SAVEPOINT, SQLITE_PRAGMA, SQLITE_ATTACH,
+                     SQLITE_DETACH, SQLITE_ANALYZE})
       if (action == each) return SQLITE_DENY;
     if (action == SQLITE_ALTER_TABLE) self.alteredTable_ = b;
     if (action == SQLITE_DROP_TABLE) self.droppedTable_ = a;
