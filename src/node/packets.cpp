@@ -32,7 +32,7 @@ void RunningNode::received(LinkId link, std::string_view bytes) {
   }
 }
 
-// Takes what a peer tells of its clock, its disk and its status, and ignores other packets.
+// Takes what a peer tells of its clock, disk, store and status, and ignores other packets.
 template <class Kind>
 void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] ServerId from,
                                const Kind& it) {
@@ -47,6 +47,11 @@ void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] Se
     health_.onProblem(link, from, reporter_.problemCodeOf(from));
   } else if constexpr (std::same_as<Kind, HealthReport>) {
     health_.onReport(link, from, it);
+  } else if constexpr (std::same_as<Kind, FirstStore>) {
+    founders_.receive(from, it);
+    // The peer asks at each heartbeat. A stop waits for a request, and a failed save must pause.
+    if (it.needsSnapshot && applier_.lastApplied() != Index{0} && applier_.saveProblem().empty())
+      applier_.requestSnapshot(1);
   }
 }
 
@@ -81,9 +86,6 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
       history_.receive(from, it);
-    } else if constexpr (std::same_as<Kind, FirstStore>) {
-      founders_.receive(from, it);
-      if (it.needsSnapshot && server_.log.baseIndex() == Index{0}) applier_.requestSnapshot(1);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!knownCommits_.receive(it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, BlockRequest>) {
