@@ -1,4 +1,5 @@
 // Which scripts the cache keeps.
+#include "redis/keyspace/keyspace_test_support.h"
 #include "redis/lua/eval_test_support.h"
 
 namespace raft::redis::script_room_test {
@@ -59,6 +60,20 @@ TEST_F(ScriptRoom, ThoseOfEvalStayWhileTheirPoolHasBytes) {
   EXPECT_EQ(scripts().size(), 16U);
   header.isTransaction = true;
   EXPECT_TRUE(say({"EVALSHA", sha1Hex(large(0)), "0"}).starts_with("-EXECABORT"));
+}
+
+TEST_F(ScriptRoom, AFullPoolIsTheSameAfterAnUndoAndAfterASnapshot) {
+  for (int i = 0; i < 16; ++i) eval(large(i));
+  Store loaded;
+  ASSERT_TRUE(keyspace_support::loadBytes(loaded, keyspace_support::savedBytes(store)));
+  refuses(large(16) + "\nredis.call('info')", "does not support");
+  EXPECT_EQ(store.digest(), loaded.digest());
+  std::string request = beginRequest({});
+  appendCommand(request, std::vector<std::string_view>{"EVAL", large(17), "0"});
+  ++context.index;
+  EXPECT_EQ(store.apply(context, request), loaded.apply(context, request));
+  EXPECT_TRUE(scripts().hasDropped());
+  EXPECT_EQ(store.digest(), loaded.digest());
 }
 
 }  // namespace

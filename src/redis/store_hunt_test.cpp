@@ -48,6 +48,7 @@ class SimulatedStore : public Store {
 
   std::string apply(Context context, std::string_view text) {
     if (hasOwnChance_) context.seed = chance_.next();
+    context.version = std::min(context.version, maxVersion);
     const bool expires =
         data().database(0).nextLiveDeadline() < context.time / std::chrono::milliseconds(1);
     std::string answer = Store::apply(context, requestOf(text));
@@ -58,7 +59,7 @@ class SimulatedStore : public Store {
   bool load(SnapshotSource& source) {
     isLoaded_ = Store::load(source) && source.left() == 0;
     seen_->snapshots += data().keyCount() > 0 && data().scripts.size() > 0;
-    seen_->fullScriptPools += data().scripts.size() >= maxEvaluatedScripts;
+    seen_->fullScriptPools += data().scripts.hasDropped();
     for (const Keyspace& keys : data().databasesInUse()) {
       seen_->otherDatabases += &keys != &data().database(0) && keys.size() > 0;
       keys.scan(0, UINT64_MAX, [&](const Item& item) {
@@ -76,6 +77,7 @@ class SimulatedStore : public Store {
   }
 
   std::uint64_t memoryBytes = 600;
+  MachineVersion maxVersion = latestVersion;
 
  private:
   std::string requestOf(std::string_view text) const {
@@ -241,6 +243,16 @@ TEST(StoreHunt, FindsNothingAtFullMemoryWithEvictionAndNewScripts) {
   Seen seen;
   const StoreRules rules({seen, false}, patternsOfFullMemory);
   expectNoFinding(rules, 4 + scaled(2));
+  if (!seeds_support::areSeedsUsual()) return;
+  EXPECT_GT(std::min(seen.evictions, seen.refusals), 0U);
+}
+
+// Later versions need megabytes to fill a pool; script_room_test.cpp has that case.
+TEST(StoreHunt, FindsNothingWithTheFullScriptCacheOfVersion4) {
+  Seen seen;
+  SimulatedStore store(seen, false);
+  store.maxVersion = 4;
+  expectNoFinding(StoreRules(store, patternsOfFullMemory), 4 + scaled(2));
   if (!seeds_support::areSeedsUsual()) return;
   EXPECT_GT(std::min({seen.evictions, seen.fullScriptPools, seen.refusals}), 0U);
 }

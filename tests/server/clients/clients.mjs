@@ -63,6 +63,14 @@ async function useIoredis({ io }, other) {
   assert.equal(await io.multi().incr("n").exec(), null);
 }
 
+// ioredis sends a script's text once per connection, even if that transaction is rolled back.
+async function useRefusedScript({ io, port }) {
+  const lua = `return redis.call(ARGV[1], KEYS[1]) -- new to the cache: ${port}`;
+  io.defineCommand("onKey", { numberOfKeys: 1, lua });
+  await assert.rejects(io.multi().onKey("jobs", "sort").exec(), /EXECABORT/);
+  assert.deepEqual(await io.multi().onKey("jobs", "incr").exec(), [[null, 1]]);
+}
+
 async function useHeldLock(lock, rival) {
   await assert.rejects(rival.redlock.acquire(lock.resource, HOUR), Redlock.LockError);
   assert.equal(await rival.io.get(lock.resource), lock.value);
@@ -105,6 +113,7 @@ const members = [await connect(leader), await connect(follower)];
 for (const [member, other] of [members, [...members].reverse()]) {
   await useRedis(member, other);
   await useIoredis(member, other);
+  await useRefusedScript(member);
   await useHeldLock(await member.redlock.acquire("lock", HOUR), other);
 }
 

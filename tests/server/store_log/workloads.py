@@ -238,8 +238,9 @@ def with_little_room(*connections):
     # Only the lengths of the errors decide where these are cut, and which reply passes the limit.
     for length in range(1, 130, 4):
         failing = [["EXPIRE", "a", 1, "x" * length], ["RENAME", "missing", "a"], ["INCR", "n"]]
-        first.pipeline(*failing * 5)
-        first.transaction(*[["EXPIRE", "a", 1, "x" * length]] * 15, ["MGET", *["n"] * 20])
+        first.pipeline(*failing * 20)
+        first.transaction(["EVAL", "return ('x'):rep(6130)", 0],
+                          *[["EXPIRE", "a", 1, "x" * length]] * 15, ["MGET", *["n"] * 20])
     first.pipeline(["FLUSHALL"], ["SCRIPT", "FLUSH"])
     reach_the_errors(first)
     first.write("MSET", *range(200))
