@@ -7,6 +7,7 @@
 #include <string_view>
 #include <system_error>
 #include <type_traits>
+#include <utility>
 
 #include "machine/state_machine.h"
 
@@ -86,18 +87,10 @@ std::optional<bool> verdictOf([[maybe_unused]] Status& status) {
   }
 }
 
-// A small int may be an error code that equals the size by chance.
-template <std::integral Count>
-bool isByteCount(Count result, std::uint64_t size) {
-  return result > 0 && static_cast<std::make_unsigned_t<Count>>(result) == size &&
-         (sizeof(Count) > sizeof(int) || size > UINT8_MAX);
-}
-
 // Runs `load`, and returns whether its result means success. A refusal that counted as success
 // would lose data: the next snapshot replaces the good one.
 template <class M, class Load>
-bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr,
-                  [[maybe_unused]] std::uint64_t size = 0) {
+bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr) {
   using Returned = std::remove_cvref_t<decltype(load())>;
   constexpr bool isItself = std::is_reference_v<decltype(load())> && std::derived_from<M, Returned>;
   if constexpr (std::is_void_v<Returned> || isItself) {
@@ -107,7 +100,7 @@ bool loadSucceeds(const Load& load, [[maybe_unused]] bool* isAmbiguous = nullptr
     return load();
   } else if constexpr (std::integral<Returned>) {
     const Returned result = load();
-    if (isAmbiguous != nullptr) *isAmbiguous = result != 0 && !isByteCount(result, size);
+    if (isAmbiguous != nullptr) *isAmbiguous = result != 0;
     return result == 0 || (result > 0 && result != static_cast<Returned>(-1));
   } else if constexpr (std::same_as<Returned, std::errc> ||
                        std::same_as<Returned, std::error_code>) {
@@ -131,16 +124,18 @@ template <Loads M, class Distance>
 bool loadMeasured(SnapshotSource& source, M& state, [[maybe_unused]] const Distance& distanceTo) {
   const std::uint64_t size = source.left();
   const auto succeeds = [&](const auto& load) {
-    if constexpr (std::same_as<decltype(load()), int>) {
-      // A small int is the count if the load has also brought save() nearer to that size.
-      const std::uint64_t before = size > UINT8_MAX ? 0 : distanceTo(size).value_or(0);
-      const int result = load();
-      if (before != 0 && isByteCount(std::int64_t{result}, size) &&
+    using Returned = std::remove_cvref_t<decltype(load())>;
+    if constexpr (std::integral<Returned> && !std::same_as<Returned, bool>) {
+      // An error code, or the number of unread bytes, may equal the size too. It is the count of
+      // loaded bytes only if the load has brought save() nearer to that size.
+      const std::uint64_t before = distanceTo(size).value_or(0);
+      const Returned result = load();
+      if (before != 0 && std::cmp_equal(+result, size) && result != 0 &&
           distanceTo(size).value_or(before) < before)
         return true;
-      return loadSucceeds<M>([&] { return result; }, &source.isAmbiguous, size);
+      return loadSucceeds<M>([&] { return result; }, &source.isAmbiguous);
     } else {
-      return loadSucceeds<M>(load, &source.isAmbiguous, size);
+      return loadSucceeds<M>(load, &source.isAmbiguous);
     }
   };
   if constexpr (requires { state.load(source); }) {

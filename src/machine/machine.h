@@ -77,6 +77,8 @@ class MachineOf final : public Machine {
     state_.reset();  // first, so that two large states never need memory together
     state_.reset(new M(make_()));
     version = source.version;
+    // A store is not measured: it may be huge, or hold the rest of an interrupted load.
+    if constexpr (KeepsState<M>) return loadFrom(source, *state_);
     return loadMeasured(source, *state_,
                         [this](std::uint64_t size) { return distanceOfSave(*this, size); });
   }

@@ -194,8 +194,18 @@ TEST(MachineOf, AStatusIsReadAndAnyOtherResultIsVerified) {
   EXPECT_TRUE(isAmbiguous(Diary()) && isAmbiguous(std::expected<Diary, int>()));
 }
 
-TEST(MachineOf, AByteCountIsASuccessUnlessItMayBeAnErrorCode) {
-  EXPECT_FALSE(isAmbiguous(std::size_t{13}) || isAmbiguous(300, 300));
+TEST(MachineOf, AByteCountIsASuccessOnlyIfSomethingWasLoaded) {
+  struct Counting {
+    std::string text;
+    std::string apply(std::string_view) { return {}; }
+    std::string save() const { return text + "stamp"; }
+    std::size_t load(std::string_view bytes) { return text.assign(bytes).size(); }
+  };
+  Stream stream;
+  stream.bytes.resize(300);
+  EXPECT_TRUE(MachineOf<Counting>().load(stream));
+  EXPECT_FALSE(stream.isAmbiguous);
+  EXPECT_TRUE(isAmbiguous(std::size_t{300}, 300) && isAmbiguous(300, 300));
   EXPECT_TRUE(isAmbiguous(std::size_t{12}) && isAmbiguous(13));
 }
 

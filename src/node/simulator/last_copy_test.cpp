@@ -12,13 +12,14 @@ using testing::HasSubstr;
 class LastCopy : public Members {
  protected:
   void SetUp() override {}
+  void startAll() { Members::SetUp(); }
   void found(const StoreFile& store) {
     cluster.checks.firstState = store.commits.back().firstState;
     for (SimulatedMember& each : cluster.members) {
       each.keepsState = true;
       each.store = store;
     }
-    Members::SetUp();
+    startAll();
     ASSERT_TRUE(cluster.await(first.snapshot(5s)));
   }
   void failSync() {
@@ -164,7 +165,7 @@ TEST_F(LastCopy, AFailedRestoreKeepsItsCopyAndCanBeRepeated) {
 TEST_F(LastCopy, ARecoveryWithoutASnapshotRefusesOtherData) {
   first.keepsState = true;
   first.settings.snapshotAfterBytes = 1'000'000;
-  Members::SetUp();
+  startAll();
   ASSERT_TRUE(write(first));
   ASSERT_EQ(first.status().snapshotIndex, Index{0});
   first.crash(Crash::Kill);
