@@ -121,15 +121,21 @@ Evictor::Candidate Evictor::chooseVictim() {
 }
 
 // Each database is sampled, so one that has only fresh keys loses none beside one with older keys.
+// Among keys whose ages do not compare, each database loses in proportion to its candidates.
 Evictor::Candidate Evictor::sampleOldest() {
-  DatabaseIndex index = 0;
-  while (!hasCandidates(data_, index)) ++index;
-  Candidate best = sampleOldestIn(index);
-  while (++index < databaseCount) {
+  Candidate best;
+  std::uint64_t seen = 0;
+  for (DatabaseIndex index = 0; index < databaseCount; ++index) {
     if (!hasCandidates(data_, index)) continue;
+    if (best.item != nullptr) request_.work += workPerEviction;
     const Candidate other = sampleOldestIn(index);
-    if (other.item->revision() < best.item->revision()) best = other;
-    request_.work += workPerEviction;
+    if (other.item->revision() < firstSharedRevision) {
+      const std::uint64_t count = candidatesIn(data_, index).size();
+      seen += count;
+      if (request_.random.below(seen) < count) best = other;
+    } else if (best.item == nullptr || other.item->revision() < best.item->revision()) {
+      best = other;
+    }
   }
   return best;
 }

@@ -136,6 +136,16 @@ TEST_F(Eviction, RenewedSessionsOutlastOlderPagesOfAnotherDatabase) {
   EXPECT_EQ(sessionsLeft(5), 40);
 }
 
+TEST_F(Eviction, AnUpgradeDoesNotEmptyTheQuieterDatabase) {
+  restart(4);
+  evictBy("allkeys-lru");
+  fill(1, 0, 1000);
+  fill(2, 0, 40);
+  context.version = 5;
+  fill(1, 1000, 40);
+  EXPECT_GT(countLeft(2, 0, 40), 20);
+}
+
 TEST_F(Eviction, TheFirstKeysOfADatabaseAreYoung) {
   fill(1, 0, 200);
   eval("redis.call('select', 2) for i = 0, 39 do redis.call('set', i, 1) end");

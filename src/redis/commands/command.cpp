@@ -59,7 +59,7 @@ void popAsRead(const CommandSpec& command, const ReadCall& call) {
 // Makes revisions a Lamport clock over all databases. It also runs while eviction is off, so that
 // a policy that is set later finds the true ages.
 void alignRevisions(Dataset& data) {
-  std::uint64_t latest = 0;
+  std::uint64_t latest = firstSharedRevision;
   for (const Keyspace& keys : data.databasesInUse()) latest = std::max(latest, keys.revision());
   for (Keyspace& keys : data.databasesInUse()) keys.setRevisionFloor(latest);
 }
