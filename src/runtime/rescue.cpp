@@ -86,7 +86,7 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
 
 void warnOfRecovery(const RecoverOptions& options, const std::string& warning) {
   if (options.onWarning) return options.onWarning(warning);
-  std::fprintf(stderr, "raftlab: warning: %s\n", warning.c_str());
+  (void)std::fprintf(stderr, "raftlab: warning: %s\n", warning.c_str());
 }
 
 Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
