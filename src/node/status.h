@@ -41,7 +41,7 @@ enum class MemberHealth : std::uint8_t {
   DiskFull,  // it still stores, in its reserve
 };
 
-struct MemberStatus {
+struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a released order
   ServerId id = 0;
   std::string address = {};
   bool isVoter = false;
