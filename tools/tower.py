@@ -110,6 +110,8 @@ ALLOWED = {
     # These add the place to an exception of the user's class. No source of the lab includes them.
     ("src/machine/replicated.h", "<stdexcept>"),
     *(("src/machine/replicated.cpp", word) for word in ("<stdexcept>", "try", "catch", "throw")),
+    # A trial call of the user's save() may throw. No source of the lab includes it.
+    *(("src/machine/machine.h", word) for word in ("try", "catch")),
     # No source of the lab includes it.
     ("src/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and keeps nothing that a script can see.

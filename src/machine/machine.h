@@ -55,7 +55,24 @@ class Machine {
 };
 
 // How far the size of a save is from `size`. Nothing if save() throws, or must wait for a commit.
-std::optional<std::uint64_t> distanceOfSave(const Machine& machine, std::uint64_t size);
+// It is inline, since users of the simulator include this header without linking its library.
+inline std::optional<std::uint64_t> distanceOfSave(const Machine& machine, std::uint64_t size) {
+  if (machine.keepsState()) return std::nullopt;
+  struct Counter final : SnapshotSink {
+    void write(std::string_view bytes) override { count += bytes.size(); }
+    std::uint64_t count = 0;
+  } saved;
+#ifdef __cpp_exceptions
+  try {
+    machine.save(saved);
+  } catch (...) {
+    return std::nullopt;
+  }
+#else
+  machine.save(saved);
+#endif
+  return saved.count < size ? size - saved.count : saved.count - size;
+}
 
 template <StateMachine M>
 class MachineOf final : public Machine {
@@ -77,8 +94,6 @@ class MachineOf final : public Machine {
     state_.reset();  // first, so that two large states never need memory together
     state_.reset(new M(make_()));
     version = source.version;
-    // A store is not measured: it may be huge, or hold the rest of an interrupted load.
-    if constexpr (KeepsState<M>) return loadFrom(source, *state_);
     return loadMeasured(source, *state_,
                         [this](std::uint64_t size) { return distanceOfSave(*this, size); });
   }
