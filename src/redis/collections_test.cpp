@@ -149,7 +149,7 @@ TEST_F(Collections, APopWhoseReplyIsTooLongTakesNothing) {
   fill("RPUSH l", 1000);
   fill("SADD s", 1000);
   say("RPUSH big " + std::string(2000, 'x'));
-  member.service.limits = {.requestBytes = 512, .replyBytes = 1024};
+  member.service.limits = {.requestBytes = 256, .replyBytes = 1024};
   for (const char* pop :
        {"LPOP l 1000", "LMPOP 1 l RIGHT COUNT 1000", "SPOP s 1000", "RPOPLPUSH big l"}) {
     EXPECT_THAT(say(pop), HasSubstr("Nothing has changed")) << pop;

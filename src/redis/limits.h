@@ -4,7 +4,6 @@
 // with another value, a member would replay the same log to other replies or another state. The
 // same holds for the prices of work, which stand beside the commands and in lua/.
 #pragma once
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -23,13 +22,6 @@ struct Limits {
   std::uint64_t scriptInstructions = 50'000'000;         // per script or transaction
   std::uint64_t scriptBytes = std::uint64_t{256} << 20;  // what one script may allocate
 };
-
-// The limits for a client's requests. A value that was accepted must be readable, or it would block
-// its queue. A reply may have it twice, as that of Laravel's pop does.
-constexpr Limits withRoomForValues(Limits limits) {
-  limits.replyBytes = std::max(limits.replyBytes, 2 * limits.requestBytes);
-  return limits;
-}
 
 // 2. Limits of the store. All of these are stored data, and must never change.
 
@@ -280,7 +272,7 @@ static_assert(maxSubscriptions == 100'000 && maxSubscribedNameBytes >> 20 == 8 &
 
 // The defaults.
 static_assert(Limits{}.requestBytes <= maxItemBytes, "Every value of a request fits into an item.");
-static_assert(withRoomForValues({}).replyBytes == Limits{}.replyBytes);
+static_assert(Limits{}.requestBytes < Limits{}.replyBytes, "A client can read every value back.");
 static_assert(Limits{}.requestBytes + scriptOverheadBytes <= maxScriptPoolBytes);
 static_assert(Limits{}.scriptBytes <= lua::maxHeapBytes);
 static_assert(Limits{}.scriptInstructions < lua::maxInstructions);

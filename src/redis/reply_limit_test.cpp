@@ -14,19 +14,34 @@ using testing::StartsWith;
 
 TEST(AnAcceptedValue, CanBeReadInEachWay) {
   const std::string job(15'000 - 50, 'j');
+  const std::string third(4900, 'j');
   const std::string popTwice = "local job = redis.call('lpop', 'q') return {job, job}";
   for (const MachineVersion version : {MachineVersion{4}, latestVersion}) {
     InProcessServer member;
     member.version = version;
     member.service.limits = {.requestBytes = 15'000, .replyBytes = 8000};
     RespSession session(member.service, 1, "a");
+    member.talk(session, inResp({"XADD", "s", "*", "a", third, "b", third, "c", third}));
     for (const std::string& read :
          {inResp({"LINDEX", "q", "0"}), inResp({"BRPOP", "q", "0"}),
-          inResp({"EVAL", popTwice, "0"}), std::string("MULTI\nLPOP q\nEXEC\n")}) {
-      EXPECT_TRUE(member.talk(session, inResp({"RPUSH", "q", job}) + read).contains(job)) << read;
+          inResp({"EVAL", popTwice, "0"}), std::string("MULTI\nLPOP q\nLLEN q\nEXEC\n"),
+          inResp({"XREAD", "STREAMS", "s", "0"}),
+          inResp({"EVAL", "return redis.call('xrange', 's', '-', '+')", "0"})}) {
+      EXPECT_EQ(member.talk(session, inResp({"RPUSH", "q", job}) + read).contains(third),
+                version == latestVersion)
+          << read;
     }
-    member.talk(session, inResp({"SET", "k", job}));
-    EXPECT_THAT(member.talk(session, "MGET k k k\n"), HasSubstr("more than 30000 bytes"));
+  }
+}
+
+TEST(AnAcceptedValue, LeavesTheLimitInForceForTheRest) {
+  InProcessServer member;
+  member.service.limits.replyBytes = 8000;
+  RespSession session(member.service, 1, "a");
+  member.talk(session, "SETRANGE large 9000 x\nSETRANGE small 3000 x\n");
+  for (const char* read : {"MGET large large\n", "GET large\nMGET small small small\n",
+                           "MULTI\nGET large\nGET small\nGET small\nEXEC\n"}) {
+    EXPECT_THAT(member.talk(session, read), HasSubstr("more than 8000 bytes")) << read;
   }
 }
 

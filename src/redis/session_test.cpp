@@ -143,9 +143,9 @@ TEST_F(Sessions, SendARequestAgainThatAnotherHasCrowdedOutOfItsEntry) {
 }
 
 TEST_F(Sessions, ReplaceAReplyBeyondTheLimitWithAnError) {
-  member.service.limits = {.requestBytes = 500, .replyBytes = 1000};
-  talk(inResp({"set", "a", std::string(400, 'v')}));
-  EXPECT_THAT(talk("mget a a a\r\nping\r\n"),
+  member.service.limits.replyBytes = 1000;
+  talk(inResp({"set", "a", std::string(600, 'v')}));
+  EXPECT_THAT(talk("mget a a\r\nping\r\n"),
               EndsWith("--max-reply. Nothing has changed.\r\n+PONG\r\n"));
 }
 

@@ -91,6 +91,23 @@ class KeptState : public testing::Test {
   std::map<std::size_t, Replica<Store>> replicas;
 };
 
+struct Seeded : Store {
+  using Store::Store;
+  bool hasData() const { return !save().empty(); }
+};
+
+TEST_F(KeptState, EqualStoresStartDespiteAHasDataOfTheirOwn) {
+  std::vector<Replica<Seeded>> members;
+  for (std::size_t i = 0; i < 2; ++i) {
+    places.at(i).file.text = "seed";
+    if (i == 1) one.options[i].join = {one.options[0].address};
+    auto opened = Replica<Seeded>::open(one.options.at(i), [&, i] { return Seeded(places.at(i)); });
+    ASSERT_TRUE(opened) << opened.error().message;
+    members.push_back(std::move(*opened));
+  }
+  EXPECT_EQ(shown(members[1].propose("a")), "seeda");
+}
+
 TEST_F(KeptState, AStoredMarkMayBeAReference) {
   ASSERT_TRUE(start(one.options[0], 0).propose("a"));
   EXPECT_EQ(shown(start(one.options[0], 0).propose("b")), "ab");

@@ -155,7 +155,7 @@ TEST_F(SortedSets, AreNotWrittenByACommandThatChangesNothing) {
 
 TEST_F(SortedSets, KeepMembersWhoseReplyIsTooLarge) {
   say({"ZADD", "z", "1", "a", "2", std::string(2000, 'b')});
-  header.limits.replyBytes = 1000;
+  header.limits = {.requestBytes = 250, .replyBytes = 1000};
   for (const std::string_view command : {"ZPOPMIN z 2", "BZPOPMAX z 0", "ZMPOP 1 z MAX"}) {
     EXPECT_TRUE(run(command).starts_with("-ERR the reply would have more")) << command;
   }

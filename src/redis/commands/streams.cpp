@@ -113,12 +113,14 @@ void notifyIfNewConsumer(const WriteCall& call, std::string_view key, const Grou
 }
 
 void replyWithEntry(Reply& reply, Entry entry) {
+  reply.expectValue(entry.fields.size());
   // Only the reply's limit bounds this walk, so an entry that cannot fit is skipped.
   if (!reply.hasRoom(entry.fields.size() / 2)) return;
   reply.array(2);
   reply.bulk(entry.id.text());
   std::uint64_t words = 0;
   for (std::string_view rest = entry.fields; takeField(rest);) ++words;
+  reply.expectValue(entry.fields.size() + (8 * words));  // with each word's header
   reply.array(words);
   while (const std::optional<std::string_view> word = takeField(entry.fields)) reply.bulk(*word);
 }

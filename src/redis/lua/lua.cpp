@@ -133,7 +133,9 @@ int compileAndRun(lua_State* state) {
   const bool hasFailed = lua_pcall(state, 0, 1, -2) != 0;
   sandbox.charge(1);
   sandbox.text.clear();
-  Reply reply(sandbox.text, sandbox.call.reply.protocol(), sandbox.call.request.limits.replyBytes,
+  const Reply& outer = sandbox.call.reply;
+  Reply reply(sandbox.text, outer.protocol(),
+              sandbox.call.request.limits.replyBytes + outer.largest().extraRoom(),
               sandbox.errorSize);
   hasFailed ? writeError(state, reply) : popAsReply(state, reply);
   stopIfUnsupportedLeaves(sandbox);

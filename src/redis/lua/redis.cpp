@@ -71,6 +71,8 @@ void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
+  // A script may return a value twice, as Laravel's pop does.
+  call.reply.expectValue(2 * reply.largest().bytes);
   makeUnsupportedCatchable(sandbox);
   sandbox.stopIfLimitIsPassed();
   if (call.request.heldMessageBytes > call.request.limits.scriptBytes) {

@@ -15,6 +15,7 @@ void Reply::error(std::string_view text, std::uint64_t scriptBytes) {
 }
 
 void Reply::bulk(std::string_view bytes) {
+  expectValue(bytes.size());
   number('$', std::uint64_t{bytes.size()});
   if (!hasRoom(bytes.size())) return;
   const std::size_t needed = out_.size() + bytes.size() + 2;

@@ -25,17 +25,29 @@ constexpr std::uint64_t countedErrorBytes(std::uint64_t bytes, ErrorSize errorSi
 constexpr bool isStatusReply(std::string_view reply) { return reply.starts_with('+'); }
 constexpr bool isErrorReply(std::string_view reply) { return reply.starts_with('-'); }
 
+// A value that was accepted must be readable, or it would block its queue. So the largest value of
+// a reply takes only a share of the limit, and the limit grows by the rest.
+struct LargestValue {
+  std::uint64_t share = 0;
+  std::uint64_t maxBytes = 0;  // a larger value gets the room of this size
+  std::uint64_t bytes = 0;
+
+  std::uint64_t extraRoom() const { return std::max(share, std::min(bytes, maxBytes)) - share; }
+};
+
 // Appends replies to a string. In RESP2, it downgrades the types of RESP3 as Redis does.
 class Reply {
  public:
   // A Reply appends at most `limit` counted bytes and one short line. `out` must outlive it.
+  // The limit includes the extra room that `largest` has so far.
   Reply(std::string& out, Protocol protocol,
         std::uint64_t limit = std::numeric_limits<std::int64_t>::max(),
-        ErrorSize errorSize = ErrorSize::Actual)
+        ErrorSize errorSize = ErrorSize::Actual, LargestValue largest = {})
       : out_(out),
         start_(out.size()),
         origin_(start_),
         limit_(limit),
+        largest_(largest),
         protocol_(protocol),
         errorSize_(errorSize) {}
 
@@ -46,6 +58,15 @@ class Reply {
   std::uint64_t countedBytes() const { return out_.size() - origin_; }
   // What it has appended. That is valid until the next change of the string.
   std::string_view text() const { return std::string_view(out_).substr(start_); }
+
+  const LargestValue& largest() const { return largest_; }
+  // Announces a value that a client cannot ask for in parts. bulk() does that itself.
+  void expectValue(std::uint64_t size) {
+    if (size <= largest_.bytes) return;
+    const std::uint64_t before = largest_.extraRoom();
+    largest_.bytes = size;
+    limit_ += largest_.extraRoom() - before;
+  }
 
   // For bytes that the caller is about to write. Without room for them, the reply is truncated.
   bool hasRoom(std::uint64_t size) {
@@ -95,6 +116,7 @@ class Reply {
   std::uint64_t start_;
   std::uint64_t origin_;  // the size of `out_` less the counted bytes, modulo 2^64
   std::uint64_t limit_;
+  LargestValue largest_;
   Protocol protocol_;
   ErrorSize errorSize_;
   bool isTruncated_ = false;

@@ -218,7 +218,9 @@ void Broker::deliver(Publication& publication, const Audience& audience,
     if (subscriber->loss_) continue;
     auto& frame = subscriber->protocol_ == Protocol::Resp3 ? inResp3 : inResp2;
     if (!frame) frame = frameOf(publication, pattern, subscriber->protocol_);
-    if (subscriber->outbox.bytes() + frame->size() > maxUnreadBytes) {
+    // One message always fits, since it was accepted.
+    const std::uint64_t unread = subscriber->outbox.bytes();
+    if (unread != 0 && unread + frame->size() > maxUnreadBytes) {
       cutOff(*subscriber, Loss::Slow);
       continue;
     }

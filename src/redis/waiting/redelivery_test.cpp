@@ -89,7 +89,7 @@ TEST_F(Parking, APopThatTakesNothingOutOfTheStoreParksNothing) {
   run("SET s v\nRPUSH q " + std::string(2000, 'x'));
   EXPECT_EQ(pop(one.open(), "BRPOP none 0"), "*-1\r\n");
   EXPECT_THAT(pop(one.open(), "BRPOP s 0"), StartsWith("-WRONGTYPE"));
-  EXPECT_THAT(pop(one.open(), "BRPOP q 0", {.limits = {.replyBytes = 1024}}),
+  EXPECT_THAT(pop(one.open(), "BRPOP q 0", {.limits = {.requestBytes = 256, .replyBytes = 1024}}),
               StartsWith("-ERR the reply would have more"));
   EXPECT_THAT(pop(one.open(), "BRPOPLPUSH q r 0"), StartsWith("$2000"));
   EXPECT_THAT(pop(one.open(), "FLUSHALL"), StartsWith("-ERR"));

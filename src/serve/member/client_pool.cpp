@@ -32,7 +32,7 @@ ClientPool::ClientPool(Host& host, ClientConnection::Shared& shared, ServerStats
   statistics.slowLog.wallClock = [&host] { return host.wallClock(); };
   statistics.onReset = [this] { stats_.reset(shared_.service); };
   redis::pubsub::Broker& broker = shared_.service.broker;
-  broker.maxUnreadBytes = redis::withRoomForValues(shared_.service.limits).replyBytes;
+  broker.maxUnreadBytes = shared_.service.limits.replyBytes;
   broker.maxHeldBytes = budget_.limit() / messageBufferDivisor;
   broker.onTurnBegun = [this] { host_.post([this] { serveSubscribers(); }); };
 }

@@ -160,7 +160,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       sizeFlag("max-request", limits.requestBytes, {kib, maxRequestBytes},
                "Maximum size of a command, transaction or value"),
       sizeFlag("max-reply", limits.replyBytes, {kib, gib},
-               "Maximum reply size and output buffer per client; at least twice --max-request"),
+               "Maximum reply size and output buffer per client; one value always fits"),
       sizeFlag("max-memory", limits.memoryBytes, {0, redis::maxMemoryBytes},
                "Maximum data size; 0 means no limit"),
       countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},

@@ -258,9 +258,9 @@ def take_too_long_replies(connection):
                        ("XADD k 1 f", "XGROUP CREATE k g 0 | XREADGROUP GROUP g c STREAMS k > |"
                                       "XCLAIM k g c 0 1 FORCE | XPENDING k g")]:
         connection.write(*add.split(), "x" * 2100)
-        connection.write("SETRANGE", "pad", 999, "x")
+        connection.write("SETRANGE", "pad", 499, "x")
         # A single value always fits into a reply, so an earlier command takes most of the room.
-        connection.transaction(["MGET", *["pad"] * 7], *split(takes))
+        connection.transaction(["MGET", *["pad"] * 3], *split(takes))
         connection.pipeline(*split(takes), ["DEL", "k", "pad"])
 
 

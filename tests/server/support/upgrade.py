@@ -8,8 +8,8 @@ from server.support.rescue import inspected, logged, run
 from server.support.servers import PATIENT, PROGRAM, Cluster, encode
 from support.process import until
 
-# With these limits, the store cuts a pipeline after each 2 KiB of replies.
-FLAGS = ("--max-reply", "16KiB", "--max-request", "8KiB")
+# With this limit, the store cuts a pipeline after each 2 KiB of replies.
+FLAGS = ("--max-reply", "16KiB")
 PAIRS = 120  # per pipeline; a pair is an error and an INCR
 MAX_ROUNDS = 3000
 SCRIPT = "redis.call('SETBIT', KEYS[1], 1, 1) return redis.call('INCR', KEYS[2])"
