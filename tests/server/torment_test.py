@@ -191,8 +191,9 @@ class Ends(TormentTest):
         self.assertRegex(self.output(), r"Failed\. .*the cache's key c\w+ .*ten bytes!")
 
     def test_eviction_beyond_the_cache_is_a_failure(self):
-        self.intrude_until_the_verdict(
-            lambda intruder: intruder.call("CONFIG", "SET", "maxmemory-databases", "0,1"))
+        # LRU would spare the judged keys, which are written all the time.
+        self.intrude_until_the_verdict(lambda intruder: intruder.call(
+            "CONFIG", "SET", "maxmemory-databases", "0,1", "maxmemory-policy", "allkeys-random"))
         self.assertRegex(self.output(), r"Failed\. (The history of|In queue|A lock of)")
 
     def test_a_time_that_is_ahead_is_a_failure(self):
