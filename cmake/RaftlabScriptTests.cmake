@@ -42,7 +42,8 @@ raftlab_script_test(NAME house/readme SLOW NEEDS ${product} ${bank}
 raftlab_script_test(
   NAME house/pages SLOW NEEDS ${product}
   COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md docs/questions.md
-          docs/measure.md docs/demo.md CONTRIBUTING.md)
+          docs/measure.md docs/reference/measure.md tests/measure_examples.md docs/demo.md
+          CONTRIBUTING.md)
 raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
                     COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
 raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
@@ -175,7 +176,7 @@ if(TARGET raftlab)
   endforeach()
   raftlab_script_test(NAME lab/document SLOW NEEDS ${product}
                       COMMAND ${RAFTLAB_PYTHON} tests/lab/run.py ${PROJECT_BINARY_DIR}
-                              $<TARGET_FILE:raftlab> docs/lab.md)
+                              $<TARGET_FILE:raftlab> docs/lab.md docs/reference/lab.md)
 endif()
 
 # The page in a browser. Each file of tests/page/ is a test; npm's packages go into the build.

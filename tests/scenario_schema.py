@@ -35,7 +35,7 @@ def documents():
     """(name, text) of each scenario that must fit."""
     for path in sorted((ROOT / "scenarios").rglob("*.yaml")):
         yield path.relative_to(ROOT), path.read_text(encoding="utf-8")
-    for page in ("docs/scenarios.md", "docs/conditions.md"):
+    for page in ("docs/scenarios.md", "docs/conditions.md", "tests/scenario_examples.md"):
         examples = manual.code_in("yaml", (ROOT / page).read_text("utf-8"))
         for number, example in enumerate(examples, 1):
             yield f"{page}, example {number}", example

@@ -1,6 +1,7 @@
-"""Runs one test of the built lab under node, or the commands of a document.
+"""Runs one test of the built lab under node, or the commands of documents.
 
 usage: run.py BUILD RAFTLAB TEST
+       run.py BUILD RAFTLAB PAGE.md...
 
 BUILD is the folder of the build, RAFTLAB the program in it. Some tests need node alone. All others
 open the lab in a browser, so they run as those of the page do (tests/page/run.py).
@@ -56,13 +57,13 @@ def build_with_codemirror(folder):
     return 0
 
 
-def main(folder, raftlab, test):
+def main(folder, raftlab, test, *more_pages):
     missing = [name for sign, name in NEEDED.items() if not is_there(sign)]
     if missing:
         print(f"not installed: {', '.join(missing)}")
         return SKIPPED
     if test.endswith(".md"):  # its commands build the lab
-        reader = [sys.executable, "tools/readme_test.py", test]
+        reader = [sys.executable, "tools/readme_test.py", test, *more_pages]
         return subprocess.run(reader, check=False).returncode
     folder = pathlib.Path(folder).resolve()
     lab = folder / "share" / "raftlab" / "lab"

@@ -36,7 +36,8 @@ struct Example {
 
 std::vector<Example> examplesOfTheReference() {
   const std::string text = contentsOf(RAFTLAB_SOURCE_DIR "/docs/scenarios.md") +
-                           contentsOf(RAFTLAB_SOURCE_DIR "/docs/conditions.md");
+                           contentsOf(RAFTLAB_SOURCE_DIR "/docs/conditions.md") +
+                           contentsOf(RAFTLAB_SOURCE_DIR "/tests/scenario_examples.md");
   std::vector<Example> out;
   for (std::size_t at = text.find("```yaml"); at != text.npos; at = text.find("```yaml", at)) {
     const std::size_t begin = text.find('\n', at) + 1;
