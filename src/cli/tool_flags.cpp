@@ -148,24 +148,29 @@ void addGrade(CLI::App& grade, Options& options) {
   addChoice(grade, "--new", "LANGUAGE", options.language, languages,
             "Write starter code here: python, javascript, cpp, go or java");
   addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
-            "Run only these tests: a part, such as challenge or paper, or the name of one");
+            "Run one test, or one part: challenge, paper, snapshots or clients");
   const std::string seeds =
       fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());
-  grade.add_flag("--keep-going", options.keepGoing, "Run all tests, even after a failure");
+  grade.add_flag("--keep-going", options.keepGoing,
+                 "Continue after a failure, and print each failed test's error");
   grade.add_flag("--strict", options.strict, "Treat notes (warnings) as failures");
-  grade.add_flag("--fair", options.fair, "For a class: reporting less earns no more points");
-  addTime(grade, "--time", options.time, "Stop after this time, such as 60s, and report");
-  addOption(grade, "--user", "NAME", options.user, "Run the program as this user; needs root");
+  grade.add_flag("--fair", options.fair,
+                 "For a class: a program gains no points by reporting less of its state");
+  addTime(grade, "--time", options.time,
+          "Stop after this time, such as 60s; unfinished tests are `not run`");
+  addOption(grade, "--user", "NAME", options.user,
+            "Run the program as this user, who must be unable to write to the current directory or "
+            "the results; needs root and setpriv");
   addOption(grade, "--replay", "FILE.yaml", options.replay, "Replay the failure in this file");
   addOption<scenario::DurationRange>(
       grade, "--election-timeout", "A..B", options.electionTimeout, parseElectionTimeout,
-      "Your program's own timeouts, such as 2000..4000ms (default: 150..300ms)");
+      "Timeouts of a program that declares none, such as 2000..4000ms (default: 150..300ms)");
   addOption(grade, "--html", "OUT.html", options.html,
             "Write a page to watch the failure or the replay");
   addOption(grade, "--junit", "OUT.xml", options.junit, "Also write the results as JUnit XML");
   addOption(grade, "--gradescope", "OUT.json", options.gradescope,
-            "Also write the results for Gradescope");
+            "Also write Gradescope's results.json");
   grade.add_flag("--json", options.json, "Print the results as one JSON object");
   addPage(grade, options);
 }

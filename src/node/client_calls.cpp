@@ -14,7 +14,8 @@ namespace {
 std::unexpected<Error> refuse(const Reason& why) { return notDone(why.code, why.text); }
 
 std::unexpected<Error> overloaded() {
-  return notDone(Error::Code::Overloaded, "Too many calls wait at this member. Try again later.");
+  return notDone(Error::Code::Overloaded,
+                 "Too many calls are pending at this member. Try again later.");
 }
 
 }  // namespace

@@ -60,21 +60,21 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::CertificateExpiring, "certificateExpiring",
      "No valid certificate expires within a month now."},
     {Error::Code::DiskStalled, "diskStalled", "This member's disk answers again."},
-    {Error::Code::SnapshotFails, "snapshotFails", "This member's snapshots do not fail now."},
+    {Error::Code::SnapshotFails, "snapshotFails", "This member's snapshots no longer fail."},
     {Error::Code::DiskNearlyFull, "diskNearlyFull", "The warning of a nearly full disk has ended."},
     {Error::Code::DiskFull, "diskFull", "This member has disk space again."},
-    {Error::Code::NoRoom, "noRoom", "Full disks are no reason to refuse data now."},
+    {Error::Code::NoRoom, "noRoom", "Writes are no longer refused for lack of disk space."},
     {Error::Code::OtherCluster, "otherCluster", "No other cluster is known to be in reach now."},
     {Error::Code::AddressTaken, "addressTaken", "No other member has this member's address now."},
-    {Error::Code::BootstrapWaits, "bootstrapWaits", "The bootstrap waits for no member now."},
+    {Error::Code::BootstrapWaits, "bootstrapWaits", "The bootstrap no longer waits for a member."},
     {Error::Code::Duplicate, "duplicateMember", "No copy of a running member connects now."},
     {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
     {Error::Code::StateNotFresh, "stateNotFresh", "The state machine begins with a fresh state."},
     {Error::Code::MixedHistories, "mixedHistories", "No undone membership change is known now."},
     {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
-    {Error::Code::FetchFails, "fetchFails", "This member waits for no snapshot now."},
-    {Error::Code::CommitStalled, "commitStalled", "No entry waits long at this member now."},
+    {Error::Code::FetchFails, "fetchFails", "This member no longer waits for a snapshot."},
+    {Error::Code::CommitStalled, "commitStalled", "Commits are no longer stalled at this member."},
 });
 
 AlarmLabel labelOf(Error::Code code) {
@@ -108,7 +108,7 @@ std::string say(const SnapshotSaved& it) {
   return words("Saved a snapshot of ", it.bytes, " bytes, up to entry ", it.index, ".");
 }
 std::string say(const SnapshotFetchStarted& it) {
-  return words("Fetches the snapshot up to entry ", it.index, " from member ", it.from, ".");
+  return words("Fetching the snapshot up to entry ", it.index, " from member ", it.from, ".");
 }
 std::string say(const SnapshotLoaded& it) {
   return words("Loaded the leader's snapshot, up to entry ", it.index, ".");
@@ -121,7 +121,8 @@ std::string say(const DiskFailed& it) {
       return words("This member cannot save a snapshot: ", it.cause);
     case DiskFailed::Operation::StoreSnapshot:
       return words("This member cannot store the leader's snapshot: ", it.cause);
-    case DiskFailed::Operation::RemoveSnapshot: return words("An old snapshot stays: ", it.cause);
+    case DiskFailed::Operation::RemoveSnapshot:
+      return words("This member cannot delete an old snapshot: ", it.cause);
   }
   return it.cause;
 }
@@ -136,7 +137,7 @@ std::string say(const DialFailed& it) {
   return words("No member answers at ", it.address, ": ", it.cause, ".");
 }
 std::string say(const StrangerDisconnected& it) {
-  return words("A connection from a stranger is closed: ", it.cause, ".");
+  return words("A connection from an unknown peer is closed: ", it.cause, ".");
 }
 std::string say(const PeerRefused& it) {
   return words("This member does not talk to ", it.address.empty() ? "a peer" : it.address, ": ",
@@ -166,10 +167,10 @@ std::string say(const StateDiverged& it) {
 std::string say(const StatesAgree&) { return "No connected member differs from this one now."; }
 std::string say(const VersionRaised& it) {
   return words("Version ", it.version, " is in force after entry ", it.index,
-               ". A program that does not know it can no longer be a member.");
+               ". A program that does not support it can no longer be a member.");
 }
 std::string say(const TimeSet& it) {
-  return words("After entry ", it.index, ", the cluster's time is that of a majority's clocks.");
+  return words("After entry ", it.index, ", the cluster's time matches the clocks of a majority.");
 }
 std::string say(const MemberReplaced& it) {
   return words("Member ", it.member, " replaces member ", it.former, " at ", it.address,
@@ -188,7 +189,7 @@ std::string say(const FunctionIgnored& it) {
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }
 std::string say(const EntrySkipped& it) {
-  return words("Entry ", it.index, " is of no known kind, and is skipped.");
+  return words("Entry ", it.index, " is of an unknown kind, and is skipped.");
 }
 
 }  // namespace

@@ -62,9 +62,9 @@ inline std::string howToUseCopy(const OptionNames& names) {
 
 inline std::string needsVersion(std::string_view what, MachineVersion needed,
                                 MachineVersion known) {
-  return words(what, " has version ", needed, ", and this program knows only version ", known,
+  return words(what, " has version ", needed, ", and this program supports only version ", known,
                known == MachineVersion{1} ? "" : " and lower",
-               ". Upgrade to a release that knows version ", needed, ".");
+               ". Upgrade to a release that supports version ", needed, ".");
 }
 
 // `needed` is 0 for an entry of an unknown kind.
@@ -72,7 +72,7 @@ inline std::string cannotApply(Index entry, MachineVersion needed, MachineVersio
   if (needed != MachineVersion{0}) {
     return needsVersion(words("From entry ", entry, " on, the cluster"), needed, known);
   }
-  return words("Entry ", entry, " is of a kind that this release does not know. Upgrade to the ",
+  return words("Entry ", entry, " is of a kind that this release does not support. Upgrade to the ",
                "release of the member that wrote it.");
 }
 

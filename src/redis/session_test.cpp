@@ -272,6 +272,16 @@ TEST_F(Sessions, KeepTextOutOfTheProtocol) {
   EXPECT_THAT(talk("client setname \"a\\nb\"\r\n"), StartsWith("-ERR Client names"));
 }
 
+TEST_F(Sessions, SayThatAClientNameIsTooLong) {
+  const std::string longest(maxClientNameBytes, 'n');
+  const std::string tooLong = " cannot be longer than 1024 bytes.\r\n";
+  EXPECT_EQ(talk("client setname " + longest + "\r\n"), "+OK\r\n");
+  EXPECT_EQ(talk("client setname " + longest + "n\r\n"), "-ERR Client names" + tooLong);
+  EXPECT_EQ(talk("hello 2 setname " + longest + "n\r\n"), "-ERR Client names" + tooLong);
+  EXPECT_EQ(talk("client setinfo lib-name " + longest + "n\r\n"), "-ERR lib-name" + tooLong);
+  EXPECT_EQ(talk("client getname\r\n"), "$1024\r\n" + longest + "\r\n");
+}
+
 TEST_F(Sessions, DescribeCommandsAndSettings) {
   EXPECT_EQ(talk("command getkeys mset a 1 b 2\r\n"), "*2\r\n$1\r\na\r\n$1\r\nb\r\n");
   EXPECT_EQ(talk("command getkeys eval s 1 k v\r\n"), "*1\r\n$1\r\nk\r\n");

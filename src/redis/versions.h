@@ -12,7 +12,7 @@
 //       undoes a script that calls what only Redis has; has the settings for memory, and eviction
 //   5   lets a script catch a call that only Redis has; keeps scripts while there is room; counts
 //       errors by their size; evicts by age across databases, and spares those that are not listed;
-//       gives a reply room for its largest value
+//       gives a reply room for its largest value; rewords some lines of HELP
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -36,6 +36,7 @@ constexpr bool keepsScriptsWhileRoom(MachineVersion version) { return version.va
 constexpr bool undoesByPatches(MachineVersion version) { return version.value >= 4; }
 constexpr bool evictsAcrossDatabases(MachineVersion version) { return version.value >= 5; }
 constexpr bool fitsLargestValue(MachineVersion version) { return version.value >= 5; }
+constexpr bool rewordsHelp(MachineVersion version) { return version.value >= 5; }
 constexpr bool discountsCache(MachineVersion version) { return version.value >= 5; }
 
 // In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What

@@ -44,6 +44,13 @@ TEST_F(StoreVersions, ALaterCommandIsUnknown) {
   EXPECT_EQ(eval("return redis.call('bitcount', 'k')"), ":1");
 }
 
+TEST_F(StoreVersions, HelpKeepsItsWordsUpToVersion4) {
+  context.version = 4;
+  EXPECT_THAT(say({"RAFT", "HELP"}), HasSubstr("Takes the member with that number out."));
+  context.version = 5;
+  EXPECT_THAT(say({"RAFT", "HELP"}), HasSubstr("Removes the member with this ID"));
+}
+
 TEST_F(StoreVersions, AReadGoesByTheVersionInForce) {
   std::string request = beginRequest({});
   appendCommand(request, Words{"GETBIT", "k", "0"});

@@ -19,7 +19,7 @@ wal::Result<BackupPath> BackupPath::of(const std::string& path) {
   }
   const std::filesystem::file_status status = std::filesystem::status(file, error);
   if (!file.has_filename() || (exists(status) && !is_regular_file(status))) {
-    return std::unexpected("'" + path + "' is no plain file. Name the file of the backup.");
+    return std::unexpected("'" + path + "' is not a regular file. Name the file of the backup.");
   }
   auto folder = PosixFolder::openUnlocked(file.parent_path());
   if (!folder) return std::unexpected(folder.error());

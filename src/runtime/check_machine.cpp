@@ -362,7 +362,8 @@ constexpr auto rules = std::to_array<Rule>({
     {&Trials::interruptLoads, "load() is atomic, or a part of the next commit()"},
     {&Trials::findData, "hasData() is true for a store that has data and no mark"},
     {&Trials::saveViews, "The view from freeze() does not see later commands"},
-    {&Trials::checkForm, "A member with the name of an optional function has its form"},
+    {&Trials::checkForm,
+     "A class member named like an optional function has that function's signature"},
 });
 
 }  // namespace

@@ -12,19 +12,23 @@ Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeM
 
 void Member::snapshot(Callback<Index> done, TimeLimit) {
   if (done)
-    std::exchange(done, nullptr)(notDone("This kind of member saves no snapshot on request."));
+    std::exchange(done,
+                  nullptr)(notDone("This kind of member does not support snapshots on request."));
 }
 
 void Member::backup(const std::string&, Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member writes no backup."));
+  if (done) std::exchange(done, nullptr)(notDone("This kind of member does not support backups."));
 }
 
 void Member::setTime(Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member sets no time."));
+  if (done)
+    std::exchange(done, nullptr)(notDone("This kind of member does not support setting the time."));
 }
 
 void Member::reloadTls(Callback<> done, TimeLimit) {
-  if (done) std::exchange(done, nullptr)(notDone("This kind of member reads no files again."));
+  if (done)
+    std::exchange(done,
+                  nullptr)(notDone("This kind of member does not support reloading its files."));
 }
 
 }  // namespace raft::runtime

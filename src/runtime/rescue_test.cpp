@@ -102,7 +102,7 @@ TEST_F(FailedBackup, EndsByItsTimeoutWhileCommandsContinue) {
 }
 
 TEST_F(FailedBackup, NamesAPathThatCannotBeWritten) {
-  EXPECT_THAT(shown(cluster[0].backup(folder)), HasSubstr("is no plain file"));
+  EXPECT_THAT(shown(cluster[0].backup(folder)), HasSubstr("is not a regular file"));
   EXPECT_EQ(codeOf(cluster[0].backup(folder + "/missing/backup")), FolderUnusable);
 }
 

@@ -56,7 +56,7 @@ void define(CLI::App& program, const Subcommand& command) {
 std::string unexpectedArgument(const Subcommand& command, const std::string& word) {
   if (!word.starts_with('-')) {
     return "`" + command.name + "` takes no " + text::quoted(word) +
-           ": expected a flag before it, or commas without blanks in a list";
+           ": expected a flag before it, or commas without spaces in a list";
   }
   Words known;
   for (const Flag& flag : allFlagsOf(command)) known.push_back("--" + flag.name);

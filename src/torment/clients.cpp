@@ -258,7 +258,7 @@ class LoadClient {
     if (outcomeOf(*reply, env_.run, calledAt) == Outcome::NotDone) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
-    env_.run.fail(fmt::format("Client {} got a reply to {} on {} that does not fit: {}", name_,
+    env_.run.fail(fmt::format("Client {} got an unexpected reply to {} on {}: {}", name_,
                               commands.back().front(), key(), text::quoted(reply->text)));
     return {Outcome::Unknown};
   }

@@ -65,7 +65,7 @@ std::vector<std::string> Nemesis::flagsToJoin() const {
 bool Nemesis::transfer(ActiveFault& active) {
   const std::optional<std::size_t> leader = findLeader(testbed_);
   const std::size_t next = leader ? anyMemberBut(*leader, active.random) : active.victims[0];
-  announce(active, fmt::format("{} is to lead", letterOf(next)));
+  announce(active, fmt::format("leadership is transferred to {}", letterOf(next)));
   const serve::RespClient::Words command = {"RAFT", "TRANSFER", numbers_[next]};
   return callServer(testbed_, active.victims[0], command).has_value() && leader.has_value();
 }
@@ -106,7 +106,8 @@ bool Nemesis::removeMember(std::size_t server, Random& random) {
 
 bool Nemesis::changeMembers(ActiveFault& active) {
   const std::size_t vacant = vacantServer();
-  announce(active, fmt::format("{} comes, and then {} goes", letterOf(vacant), active.victimNames));
+  announce(active, fmt::format("{} is added, and then {} is removed", letterOf(vacant),
+                               active.victimNames));
   if (!addMember(vacant, active.random)) return false;
   run_.sleep(active.fault.length);
   return removeMember(active.victims[0], active.random);
@@ -131,8 +132,9 @@ bool Nemesis::flipBit(ActiveFault& active) {
   testbed_.allowExit(server, false);
   const std::optional<std::string> refusal = testbed_.exitOf(server);
   if (run_.isAborted()) return true;
-  run_.log(fmt::format("{:10} {} {}", "", letterOf(server),
-                       refusal ? "refuses to run, and is replaced" : "runs in spite of the bit"));
+  run_.log(
+      fmt::format("{:10} {} {}", "", letterOf(server),
+                  refusal ? "refuses to run, and is replaced" : "runs despite the flipped bit"));
   if (refusal && removeMember(server, active.random)) addMember(server, active.random);
   return true;
 }
@@ -170,8 +172,7 @@ bool Nemesis::wipe(ActiveFault& active) {
 
 bool Nemesis::loseSpare(ActiveFault& active) {
   const std::size_t server = vacantServer();
-  announce(active,
-           fmt::format("{} joins, and vanishes as soon as it has a number", letterOf(server)));
+  announce(active, fmt::format("{} joins, and vanishes as soon as it has an ID", letterOf(server)));
   testbed_.install(server, flagsToJoin());
   std::optional<std::string> number;
   run_.await(letterOf(server) + " is admitted",

@@ -115,7 +115,7 @@ std::vector<std::string> notesOf(const Summary& summary) {
                   text::counted(summary.cache.hits, "hit"),
                   text::counted(summary.cache.evicted, "key"))};
   if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {
-    notes.push_back("Without effect in this time: " + text::andList(namesOf(missed)) + ".");
+    notes.push_back("Faults that never took effect: " + text::andList(namesOf(missed)) + ".");
   }
   notes.insert(notes.end(), summary.leftOut.begin(), summary.leftOut.end());
   return notes;

@@ -216,7 +216,7 @@ void Testbed::handleEnd(Slot& slot) {
   if (signal == SIGKILL && slot.isKilled) return;
   slot.exit = slot.lastLine.message;
   if (signal == 0 && slot.mayExit) return;
-  const std::string what = fmt::format("{} ended unasked, {}. Its last line: {}",
+  const std::string what = fmt::format("{} exited unexpectedly, {}. Its last line: {}",
                                        letterOf(slot.server), how, slot.lastLine.message);
   if (signal == SIGKILL) {
     run_.markInconclusive(what + " Another program killed it, or the machine is out of memory.");

@@ -59,9 +59,9 @@ std::vector<serve::Flag> tormentFlagsOf(TormentFlags& out) {
       serve::countFlag("servers", out.servers, {3, 9}, "Number of members"),
       {"faults", "A,B", "Faults to inject (default: all that this machine supports)", setFaults},
       serve::timeFlag("sync-time", out.slowness.syncTime, {{}, maxSlowness},
-                      "Added to each sync of a member, for the whole run"),
+                      "Latency added to each disk sync, for the whole run"),
       serve::timeFlag("round-trip", out.slowness.roundTrip, {{}, maxSlowness},
-                      "Between the members, for the whole run"),
+                      "Round-trip time between members, for the whole run"),
       serve::pathFlag("html", "FILE", out.html, "Write a chart of throughput, latency and faults"),
       serve::pathFlag("out", "DIR", out.out,
                       "Parent of the working directory (default: the temporary directory)"),
@@ -134,8 +134,8 @@ Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::
   if (flags.json) plan.story = stderr;
   const std::vector<std::string> leftOut = dropUnavailableFaults(plan);
   if (plan.kinds.empty()) return notDone("--faults: none is possible here. " + leftOut.front());
-  printLine(plan.story,
-            commandOf(flags) + "\nIt works in " + text::printable(folder.string()) + ".");
+  printLine(plan.story, commandOf(flags) + "\nThe working directory is " +
+                            text::printable(folder.string()) + ".");
   for (const std::string& sentence : leftOut) printLine(plan.story, sentence);
   Result<RunRecord> record = runPlan(plan);
   if (record) record->summary.leftOut = leftOut;

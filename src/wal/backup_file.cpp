@@ -76,11 +76,12 @@ Result<BackupHeader> decodeBackupHeader(std::string_view bytes, const std::strin
   if (!format) {
     if (bytes.starts_with(backupMagic)) return std::unexpected(format.error());
     return fileError(path, 0,
-                     path + " is no backup, or is damaged at offset 0: it does not begin " +
+                     path + " is not a backup, or is damaged at offset 0: it does not begin " +
                          "with " + std::string(backupMagic) + ".");
   }
   const std::optional<BackupHeader> header = headerIn(bytes, *format);
-  if (!header) return damage(path, preambleBytes, "its header is cut or has a wrong checksum");
+  if (!header)
+    return damage(path, preambleBytes, "its header is truncated or has a wrong checksum");
   if (!isPossible(*header) || formatOf(*header) != *format) {
     return damage(path, preambleBytes, "its header has impossible sizes");
   }

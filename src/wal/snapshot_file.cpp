@@ -91,7 +91,7 @@ Result<BlockLayout> readLayout(File& file, const std::string& path, Index index)
     return std::unexpected(known.error());
   }
   const auto words = checkedWords<3>(*header, preambleBytes, 0);
-  if (!words) return damage(path, preambleBytes, "its header is cut or has a wrong checksum");
+  if (!words) return damage(path, preambleBytes, "its header is truncated or has a wrong checksum");
   const auto [found, blockBytes, size] = *words;
   if (found != index.value) {
     return damage(path, preambleBytes, "it is the snapshot of index " + std::to_string(found));

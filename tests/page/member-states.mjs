@@ -28,7 +28,7 @@ const states = {
       follower(4, 0, []), follower(5, null, null, { httpAddress: null, clientAddress: null })] });
     assert.deepEqual(await logsOf(page), ["1a 1a 2c 2u", "1a _ _ _", "1c 1c 1u _", "_ _ _ _", ""]);
     await page.getByText("last 4 · commit 3 · applied 2 · 1 behind").waitFor();
-    await page.getByText("It has not told its entries.").waitFor();
+    await page.getByText("It has not reported its entries.").waitFor();
     assert.equal(await page.getByRole("link", { name: "Member 5" }).count(), 0);
   },
 

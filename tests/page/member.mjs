@@ -25,7 +25,7 @@ async function showsHealthyCluster(page, [leader, own, other], client) {
   await write(client, "a", 40);
   await rowOf(page, other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ })
     .waitFor();
-  await rowOf(page, other).getByText("knows version 5").waitFor();
+  await rowOf(page, other).getByText("supports version 5").waitFor();
   await page.locator("#version").getByText("Version 5 is in force.").waitFor();
   await page.locator("#ring .leader").waitFor();
   for (const member of [leader, own, other]) {

@@ -110,9 +110,9 @@ class Admin(ServerTest):
         server = self.single()
         self.expect(admin(server), 2, "needs one of: status, add")
         self.expect(admin(server, "staus"), 2, "status")
-        self.expect(admin(server, "remove"), 2, "`remove` takes NUMBER")
+        self.expect(admin(server, "remove"), 2, "`remove` takes ID")
         self.expect(admin(server, "status", "--jsn"), 2, "--json")
-        self.expect(admin(server, "remove", "one"), 1, "Expected the number of one member")
+        self.expect(admin(server, "remove", "one"), 1, "Expected the ID of one member")
         self.expect(admin(server, "add", "db1"), 1, "'db1' has no port")
         self.assertEqual(json.loads(admin(server, "--json", "remove", 9).stdout),
                          {"error": "This member knows no member 9.", "mayHappen": False})

@@ -112,7 +112,7 @@ class Backup(BackupTest):
         until(lambda: "File too large" in run(*self.words(cluster[0].port), **small).stderr,
               "a backup that does not fit")
         self.expect_only(b"older")
-        self.expect(run(*self.words(cluster[0].port)[:-1], self.folder), 2, "no plain file")
+        self.expect(run(*self.words(cluster[0].port)[:-1], self.folder), 2, "not a regular file")
         cluster[1].kill()
         self.expect(run(*self.words(cluster[0].port)), 1, "No backup was saved")
         self.expect_only(b"older")
@@ -234,7 +234,7 @@ class Restore(BackupTest):
         self.expect(run(*member.command[1:], *flags, preexec_fn=limit), -signal.SIGXFSZ)
         for words, code in ((member.command[1:], 2), (["inspect", member.data], 1),
                             (["recover", "--yes", "--data", member.data], 1)):
-            self.expect(run(*words), code, "a restore has begun and not ended")
+            self.expect(run(*words), code, "a restore was interrupted")
         self.assertEqual(member.start(*flags).call("GET", "lease"), "held")
 
     def test_founders_with_its_address_in_their_list_never_mix_with_it(self):

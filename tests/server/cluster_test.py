@@ -55,7 +55,7 @@ class Story(ClusterProgram):
             counted = sum(map(int, re.findall(r"has appended (\d+) more entr", story)))
             return story.count(" appends "), counted
         until(lambda: sum(told()) >= 100, "the count")
-        self.said(run, "Member 1 gets writes too fast to tell of each")
+        self.said(run, "Member 1 gets writes too fast to log each one")
         singly = told()[0]
         self.assertLess(singly, 50)
 
@@ -88,7 +88,7 @@ class Story(ClusterProgram):
         self.type_in(run, "kill leader\nkill boss\nquit")
         story = self.ends(run, 0)
         self.assertIn("No member leads at the moment", story)
-        self.assertIn("`kill` needs `leader` or the number of a member, from 1 to 3", story)
+        self.assertIn("`kill` needs `leader` or the ID of a member, from 1 to 3", story)
         self.assertNotRegex(story, "crashes|elapses")
 
     def test_in_a_terminal_it_wraps_at_words_below_the_start_of_the_sentence(self):
@@ -107,7 +107,7 @@ class Story(ClusterProgram):
             with contextlib.suppress(BlockingIOError):
                 shown.extend(os.read(screen, 4096))
             return " ".join(shown.decode(errors="replace").split())
-        until(lambda: "A program that does not know it can no longer be a member." in words(),
+        until(lambda: "A program that does not support it can no longer be a member." in words(),
               "a long sentence")
         self.assertLessEqual(max(map(len, shown.decode().splitlines())), 50)
         self.assertRegex(shown.decode(), r"\n\d\d:\d\d:\d\d\.\d{3}  Version 5 .*\n {14}\w")

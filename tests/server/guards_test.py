@@ -231,7 +231,7 @@ class Hangup(Guards):
         self.assertEqual(member.call("PING"), "PONG")
 
         password.write_text("new\n", "utf-8")
-        self.reload(member, "has read its certificates")
+        self.reload(member, "has reloaded its certificates")
         member.tls, member.password = tls, "new"
         self.assertRegex(member.call("AUTH", "old"), "^-WRONGPASS")
         self.assertEqual(before.call("SET", "a", 1), "OK")

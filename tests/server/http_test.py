@@ -134,7 +134,7 @@ class Probes(WatchedTest):
         idle = self.enterContext(socket.create_connection(("127.0.0.1", member.http), PATIENCE))
         member.client().send(encode("EVAL", "while true do end", 0))
         until(lambda: get(member, "/livez")[0] == 503, "a failed probe")
-        self.assertRegex(get(member, "/readyz")[1], "loop has not turned for")
+        self.assertRegex(get(member, "/readyz")[1], "event loop has been blocked for")
         self.assertEqual(get(member, "/metrics")[0], 200)
         self.assertEqual(idle.recv(1), b"")
         member.kill()

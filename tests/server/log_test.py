@@ -112,7 +112,7 @@ class Log(WatchedTest):
         saved = told(first, "snapshot")
         self.assertTrue(saved and len(saved) == len(set(saved)), saved)
         self.assertEqual([each.split()[0] for each in told(second, "snapshot")],
-                         ["Fetches", "Loaded"])
+                         ["Fetching", "Loaded"])
         self.assertRegex("\n".join(told(second, "stop")), r"\A.* was removed .*\Z")
         self.check_form(first, 1)
         self.check_form(second, 2)

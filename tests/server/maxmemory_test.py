@@ -102,4 +102,4 @@ class MaxMemory(WatchedTest, RescueTest):
             self.assertEqual(member.call("RPUSH", "jobs", "more"), length)
             self.assertEqual(settings(member), SETTINGS | {"maxmemory": str(FLAG)})
             self.assertEqual(member.info("memory")["maxmemory_source"], "flag")
-            logged(member, f"--max-memory of {FLAG} bytes holds again")
+            logged(member, f"--max-memory of {FLAG} bytes applies again")

@@ -217,7 +217,7 @@ class Clients(Operators):
 
 
 class Passwords(Operators):
-    def reload(self, member, outcome="has read its certificates"):
+    def reload(self, member, outcome="has reloaded its certificates"):
         before = member.run.log.read_text("utf-8").count(outcome)
         member.run.child.send_signal(signal.SIGHUP)
         until(lambda: member.run.log.read_text("utf-8").count(outcome) > before, outcome)

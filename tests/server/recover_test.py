@@ -95,8 +95,8 @@ class Inspect(FolderTest):
     def test_it_creates_nothing_where_there_is_no_data_folder(self):
         self.expect(run("inspect", self.folder / "missing"), 2, "does not exist")
         self.expect(run("recover", "--yes", "--data", self.folder / "missing"), 2, "No such file")
-        self.expect(run("inspect", self.folder), 2, "is no data directory")
-        self.expect(run("recover", "--yes", "--data", self.folder), 2, "is no data directory")
+        self.expect(run("inspect", self.folder), 2, "is not a data directory")
+        self.expect(run("recover", "--yes", "--data", self.folder), 2, "is not a data directory")
         self.expect(run("inspect", __file__), 2, "neither a backup nor a data directory")
         self.expect(run("inspect"), 2, "takes one data directory")
         self.assertEqual(inspected(self.folder)[1]["verdict"], "none")
@@ -147,7 +147,7 @@ class Recover(FolderTest):
         damaged = self.segment.read_bytes()
         words = ("recover", "--data", member.data, "--yes")
         self.expect(run(*member.command[1:]), 2, "raftlab recover", "--stop-before")
-        self.expect(run("inspect", member.data), 1, "--stop-before", "a whole snapshot")
+        self.expect(run("inspect", member.data), 1, "--stop-before", "an intact snapshot")
         self.expect(run(*words), 1, f"set --stop-before to {lost}.")
         self.expect(run(*words, "--stop-before", lost), 0, "Recovered", "damaged-*",
                     f"Entry {lost} and all later ones are lost")

@@ -13,7 +13,7 @@ from support.marks import mark
 from support.process import PATIENCE, until
 
 MARK = mark(threads=True, each_alone=True)
-RELOADED = "has read its certificates"
+RELOADED = "has reloaded its certificates"
 USER, FS_GROUP = 10001, 2000
 
 

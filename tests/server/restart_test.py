@@ -181,7 +181,7 @@ class Versions(WatchedTest, RescueTest):
         joiner.run.asked_to_end = True
         first.client().send(encode("RAFT", "ADD", joiner.peer))
         self.assertEqual(joiner.run.child.wait(PATIENCE), 2)
-        logged(joiner, "Upgrade to a release that knows version 6")
+        logged(joiner, "Upgrade to a release that supports version 6")
         first.kill()
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)

@@ -71,7 +71,7 @@ class Guests(PortTest):
         by_name.call("SUBSCRIBE", "+switch-master")
         by_pattern.call("PSUBSCRIBE", "*")
         with Client(asked.port) as younger:
-            self.assertIn("not logged in in time", younger.read().plain())
+            self.assertIn("did not authenticate in time", younger.read().plain())
         self.assertRaises(ConnectionError, idle.read)
         self.assertEqual(asked.call("PUBLISH", "news", "private"), 0)
         self.assertEqual(asked.call(*FAILOVER), "OK")

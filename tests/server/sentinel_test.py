@@ -129,7 +129,7 @@ class Advertised(ServerTest):
         for flag, value, why in (("--advertise", "0.0.0.0:7001", "0.0.0.0"),
                                  ("--advertise", "[::]:7001", "::"),
                                  ("--advertise", "store.example", "port"),
-                                 ("--sentinel-name", "my store", "is no name")):
+                                 ("--sentinel-name", "my store", "is not a valid name")):
             done = subprocess.run(self.member(flag, value).command, capture_output=True, text=True,
                                   timeout=PATIENCE, check=False)
             self.assertEqual(done.returncode, 2, value)

@@ -144,7 +144,7 @@ class Ends(TormentTest):
         self.wait_for("The cluster works")
         os.kill(min(self.members()), signal.SIGUSR2)
         self.assertEqual(self.end(child), 1)
-        self.assertRegex(self.output(), r"Failed\. [ABC] ended unasked, by signal 12")
+        self.assertRegex(self.output(), r"Failed\. [ABC] exited unexpectedly, by signal 12")
         kept, = self.out.iterdir()
         self.assertIn(f"stay in {kept}", self.output())
         for server in "ABC":

@@ -296,20 +296,20 @@ class Import(TransferTest):
 
     def test_bad_input(self):
         old = self.redis()
-        for words, text in (([url(old)], "expected two words"),
+        for words, text in (([url(old)], "expected two arguments"),
                             ([self.file, url(old)], "in this order"),
                             ([f"127.0.0.1:{old.port}", self.file], "must begin with redis://"),
                             ([url(old) + "/2", self.file], "all databases are copied"),
                             (["redis://127.0.0.1:99999", self.file], "no valid host and port"),
                             ([f"redis://{self.address()}", self.file], "a running Redis"),
-                            ([url(old), self.folder], "no plain file"),
+                            ([url(old), self.folder], "not a regular file"),
                             ([url(self.redis("--cluster-enabled", "yes", "--cluster-port",
                                              self.port())), self.file], "Redis Cluster")):
             with self.subTest(text):
                 self.expect(run("import", *words), 2, text)
         self.expect_only(None)
         self.file.write_bytes(b"REDIS0010")
-        self.expect(run("import", url(old), self.file), 2, "is no backup")
+        self.expect(run("import", url(old), self.file), 2, "is not a backup")
         self.expect_only(b"REDIS0010")
 
 

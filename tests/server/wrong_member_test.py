@@ -74,8 +74,8 @@ class WrongMember(WatchedTest, RescueTest):
         self.check_refuses(wrong.start(*QUICK))
         wrong.stop()
         self.assertIsInstance(inspected(wrong.data)[1]["divergedAt"], int)
-        self.expect(run("inspect", wrong.data), 0, "found wrong")
-        self.expect(run("recover", "--data", wrong.data), 2, "found wrong")
+        self.expect(run("inspect", wrong.data), 0, "This member has diverged")
+        self.expect(run("recover", "--data", wrong.data), 2, "This member has diverged")
 
         self.assertEqual(second.call("RAFT", "REMOVE", 1), "OK")
         shutil.rmtree(wrong.data)

@@ -38,7 +38,7 @@ std::expected<std::optional<std::string_view>, const char*> takeFrame(std::strin
   // The length is trusted only after this check.
   const std::uint64_t expected = checksumOf(bytes.substr(0, checkedBytes)) & UINT32_MAX;
   if (loadLittleEndian<4>(bytes.substr(checkedBytes)) != expected) {
-    return std::unexpected("it sends bytes that no member sends, or only one side has TLS");
+    return std::unexpected("it does not speak the peer protocol, or only one side has TLS");
   }
   const std::uint64_t length = loadLittleEndian<4>(bytes);
   if (length > maxBytes) return std::unexpected("it sends a message that is too large");

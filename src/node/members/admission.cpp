@@ -133,12 +133,12 @@ constexpr auto rules = std::to_array<Rule>({
     // while their passwords differ. Handshake::proof() says when a certificate will do.
     {isUnprovedProbe, WrongPassword},
     {isUnprovedAndOld, WrongPassword,
-     "it is no known member, and its release cannot prove the password. Upgrade it"},
+     "it is not a known member, and its release cannot prove the password. Upgrade it"},
     {isUnprovedStranger, WrongPassword, wrongPassword},
 
     // Both must apply each entry alike.
     {computesOtherwise, Refused,
-     "it computes other results than this member, so their data would diverge. Replace one of "
+     "it computes different results from this member, so their data would diverge. Replace one of "
      "them, so that all members have the same kind of processor and system"},
 
     // A known identity may be a copy. The process that answers comes first, and the known address
@@ -155,7 +155,7 @@ constexpr auto rules = std::to_array<Rule>({
     {hasNoCommonProtocol, Refused,
      "it speaks no version of the protocol that this member speaks. Upgrade the older of the two"},
     {isTooOld, Refused,
-     "its release knows only version 1, and this cluster has left that. Upgrade it"},
+     "its release supports only version 1, and this cluster runs a later one. Upgrade it"},
     {isMalformed, Refused, "its greeting is malformed"},
     {isLaterSelf, Replaced, "it runs from a later copy of this member's data directory"},
     {isSelf, Refused},
@@ -173,7 +173,7 @@ constexpr auto rules = std::to_array<Rule>({
     {isSelfNotListed, Waiting},
 
     // Members that know different identities for one id may have incompatible logs.
-    {hasOwnId, Refused, "it has the number of this member"},
+    {hasOwnId, Refused, "it has the same ID as this member"},
     {wasRemoved, Refused},
     {disputesOther, Refused, "member # has had another data directory. Remove that member"},
 });

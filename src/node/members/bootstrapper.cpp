@@ -67,7 +67,7 @@ std::string Bootstrapper::tryToCreate() {
                    settings_.names.address, ". Give all the same list.");
     }
     if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
-      return words(waits, address, " has a copy of another's data directory. Empty it.");
+      return words(waits, address, " has a copy of another member's data directory. Empty it.");
     }
     founders.push_back(answer->peer);
     if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;

@@ -282,7 +282,7 @@ AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
     return notDone(Error::Code::ChangeRefused, "The leader is the only voter.");
   }
   if (!request.hasBegun && !isToAny && !others.contains(request.id)) {
-    return notDone(Error::Code::ChangeRefused, words("Member ", request.id, " is no voter."));
+    return notDone(Error::Code::ChangeRefused, words("Member ", request.id, " is not a voter."));
   }
   if (!isToAny && view.diverged.contains(request.id)) {
     return notDone(Error::Code::ChangeRefused,
@@ -317,7 +317,7 @@ void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names
     }
     if (request.isTargetSilent) {
       return notDone(Error::Code::Unreachable,
-                     "Nothing has changed: the voter to lead does not answer.");
+                     "Nothing has changed: the target of the transfer does not answer.");
     }
     if (!request.obstacle.empty()) return notDone(Error::Code::ChangeRefused, request.obstacle);
     if (request.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);

@@ -15,7 +15,7 @@ std::string obstacleAt(const MemberStatus& member, MachineVersion wanted, bool h
     // Without a leader, this member may just have started, and not have met the others yet.
     return hasLeader && !member.isConnected ? "is not connected" : "";
   }
-  if (*member.knownVersion < wanted) return words("knows only version ", *member.knownVersion);
+  if (*member.knownVersion < wanted) return words("supports only version ", *member.knownVersion);
   if (*member.allowedVersion < wanted) return words("is held at version ", *member.allowedVersion);
   return {};
 }

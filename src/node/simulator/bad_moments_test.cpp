@@ -153,7 +153,7 @@ TEST_F(BadMoment, AnOldSnapshotIsRemovedWhenItsTransferEnds) {
   const std::string sent = fileOf(leader(), "snapshot");
   ASSERT_TRUE(late.start());
   late.stall(Worker::Transfer, 4s);
-  ASSERT_TRUE(eventually([&] { return late.hasReported("Fetches"); }));
+  ASSERT_TRUE(eventually([&] { return late.hasReported("Fetching"); }));
   takeSnapshot(leader());
   timeline.run(100ms);
   ASSERT_EQ(fileOf(leader(), sent), sent);

@@ -36,7 +36,7 @@ class KeptState : public Members {
     for (int i = 0; i < 5; ++i) ASSERT_TRUE(write(leader()));
     ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
     ASSERT_TRUE(member->start());
-    ASSERT_TRUE(eventually([&] { return member->hasReported("Fetches"); }));
+    ASSERT_TRUE(eventually([&] { return member->hasReported("Fetching"); }));
     member->stall(Worker::Log, 3s);
     timeline.run(1s);
     ASSERT_EQ(timeline.counters["snapshots fetched"], 1U);

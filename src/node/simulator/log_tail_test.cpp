@@ -31,7 +31,7 @@ class LogTail : public Simulated {
     EXPECT_TRUE(late->start());
     EXPECT_TRUE(read(*late));
     EXPECT_EQ(late->contents.values, leader().contents.values);
-    return late->hasReported("Fetches");
+    return late->hasReported("Fetching");
   }
 
   SimulatedMember* late = nullptr;

@@ -130,7 +130,7 @@ void Operator::carryOutRemedies(const std::vector<Volume*>& volumes,
   const bool isMixed = std::ranges::any_of(
       volumes, [](const Volume* it) { return hasAlarm(it, Error::Code::MixedHistories); });
   const bool hasEmptyTwins = std::ranges::any_of(volumes, [](const Volume* it) {
-    return it->member.status().problem.contains("has a copy of another's data directory");
+    return it->member.status().problem.contains("has a copy of another member's data directory");
   });
   // "If a majority has lost its data, or all others are being removed, run recover at a survivor."
   if (kept == volumes.end() || (serving.empty() && lacksQuorum(*kept)) || isMixed ||

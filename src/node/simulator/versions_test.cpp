@@ -56,7 +56,7 @@ TEST_F(Versions, ItRisesWhenTheLastMemberKnowsIt) {
   EXPECT_TRUE(allHave(1));
   EXPECT_EQ(formatOfMemberFile(cluster.members[0]), 1);
   EXPECT_EQ(whyNotRaised(cluster.members[0].status(), 2),
-            "Member 3 at host3:8000 knows only version 1.");
+            "Member 3 at host3:8000 supports only version 1.");
   restartWith(cluster.members[2], 3);
   EXPECT_TRUE(eventually([&] { return allHave(2); }));
   EXPECT_EQ(whyNotRaised(cluster.members[0].status(), 2), "");
@@ -105,7 +105,7 @@ TEST_F(Versions, AnOlderProgramRefusesTheFolderAndChangesNoByte) {
   const Result<> started = member.start();
   ASSERT_FALSE(started);
   EXPECT_EQ(started.error().code, Error::Code::NeedsUpgrade);
-  EXPECT_THAT(started.error().message, HasSubstr("knows version 2"));
+  EXPECT_THAT(started.error().message, HasSubstr("supports version 2"));
   EXPECT_TRUE(member.folder.files() == before);
 }
 
@@ -152,7 +152,7 @@ TEST_F(LateReturn, AReleaseThatWouldSkipTheEntryNeverGetsIt) {
   speakProtocol2(*late);
   ASSERT_TRUE(late->start());
   EXPECT_FALSE(read(*late));
-  EXPECT_TRUE(leader().hasReported("knows only version 1"));
+  EXPECT_TRUE(leader().hasReported("supports only version 1"));
   EXPECT_FALSE(readRosterFile(late->folder).value().value_or(RosterFile()).roster.hasRaise);
 }
 

@@ -57,9 +57,12 @@ class FounderCheck {
     };
     const auto heard = heard_.find(envelope.from);
     if (heard != heard_.end() && own_ != heard->second.hash)
-      return refusal(" began otherwise. Give all new members equal stores, or move this one away.");
+      return refusal(
+          " began with a different store. Give all new members equal stores, or move this one "
+          "away.");
     if (beginsLog(envelope) && !links_.speaking(firstStoreProtocol).contains(envelope.from))
-      return refusal(" cannot compare that. Upgrade that member, or call snapshot() there.");
+      return refusal(
+          " is too old to compare stores. Upgrade that member, or call snapshot() there.");
     return {};
   }
   // Whether it must drop these entries, because they may be meant for another store. It then asks

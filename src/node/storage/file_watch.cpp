@@ -49,7 +49,7 @@ class UncachedFolder final : public wal::Folder {
 };
 
 std::unexpected<wal::Error> lostFile(const wal::Folder& folder, const std::string& name) {
-  return wal::missingFile(folder.pathOf(name), "a start needs it");
+  return wal::missingFile(folder.pathOf(name), "the member needs it to start");
 }
 
 bool lacksFile(wal::Folder& folder, const std::string& name) {

@@ -200,7 +200,7 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Roll
   if (*isLoaded) return {};
   return std::unexpected(
       wal::Error(wal::Error::Code::Refused,
-                 words(restore.backupPath, " is whole, but this program cannot read its ",
+                 words(restore.backupPath, " is intact, but this program cannot read its ",
                        "data. Use the release that wrote it.")));
 }
 

@@ -203,7 +203,7 @@ TEST(Restore, AfterACrashAtAnyPointNoMemberStartsWithoutTheData) {
     if (!folder.files().contains("member") || !refusal.empty()) {
       ASSERT_FALSE(hasEnded);
       if (!refusal.empty()) ++unfinished;
-      EXPECT_THAT(refusal, testing::AnyOf("", HasSubstr("a restore has begun and not ended")));
+      EXPECT_THAT(refusal, testing::AnyOf("", HasSubstr("a restore was interrupted")));
       ASSERT_TRUE(restore(folder, backupOf("0123456789"), run + 1000));
     }
     expectNewCluster(folder, "0123456789");

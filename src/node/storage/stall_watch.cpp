@@ -28,7 +28,7 @@ void StallWatch::tick(std::uint64_t dataBytes) {
   };
   alarms_.set(Error::Code::DiskStalled,
               isLogStalled()                     ? sentence("A write of the log in ", logWaited_)
-              : transferWaited >= maxDiskJobTime ? sentence("A use of a file in ", transferWaited)
+              : transferWaited >= maxDiskJobTime ? sentence("A file operation in ", transferWaited)
               : machineWaited >= snapshotTime    ? sentence("Work on a snapshot in ", machineWaited)
                                                  : "");
 }
@@ -41,7 +41,7 @@ void StallWatch::judgeSyncs() {
       Error::Code::DiskSlow,
       words("A write of the log in ", folder_.pathOf(""), " takes ",
             sync / std::chrono::milliseconds(1),
-            " ms, so commands and elections are slow. Use a faster disk, or one of its own."));
+            " ms, so commands and elections are slow. Use a faster disk, or a dedicated one."));
 }
 
 // Returns for how long the probe has been in the queue.

@@ -68,15 +68,15 @@ std::optional<std::uint64_t> identityWithoutMemberFile(wal::Folder& folder) {
 wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
                               const OptionNames& names) {
   if (!identityWithoutMemberFile(folder)) return error;
-  return error.followedBy(words("If the other members are no quorum, run ", names.recover,
+  return error.followedBy(words("If the other members have no quorum, run ", names.recover,
                                 " on this directory, which keeps its data."));
 }
 
 wal::Error withHintAtSalvage(const wal::Error& error, const OptionNames& names) {
   if (!error.isDamage()) return error;
-  return error.followedBy(words("If the other members are no quorum, ", names.recover,
-                                " says which data is whole, and keeps that with ", names.stopBefore,
-                                "."));
+  return error.followedBy(words("If the other members have no quorum, ", names.recover,
+                                " says which data is intact, and keeps that with ",
+                                names.stopBefore, "."));
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
@@ -91,10 +91,10 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
                        const OptionNames& names) {
   const std::string path = folder.pathOf("");
   if (file.marker == Marker::Recovery) {
-    return words(path, ": a recovery has begun and not ended. Run ", names.recover, " again.");
+    return words(path, ": a recovery was interrupted. Run ", names.recover, " again.");
   }
   if (file.marker == Marker::Restore) {
-    return words(path, ": a restore has begun and not ended. Run ", names.restore, " again.");
+    return words(path, ": a restore was interrupted. Run ", names.restore, " again.");
   }
   if (file.marker == Marker::Stale) {
     return words(path, ": this is a stale copy of the data directory of member ",

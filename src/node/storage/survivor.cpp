@@ -19,7 +19,7 @@ wal::Result<RosterFile> readSurvivorsFile(wal::Folder& folder, const OptionNames
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
-  if (!stored) return std::unexpected(words(folder.pathOf(""), " is no data directory."));
+  if (!stored) return std::unexpected(words(folder.pathOf(""), " is not a data directory."));
   if (stored->marker != Marker::Restore) return *stored;
   return std::unexpected(whyNoStart(folder, *stored, names));
 }
@@ -47,9 +47,8 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, con
   }
   if (damage && end == Index{0}) return std::unexpected(*damage);
   if (damage && (stopBefore == Index{0} || stopBefore > end + 1)) {
-    return std::unexpected(
-        damage->followedBy(words("The data up to entry ", end, " does not depend on that. ",
-                                 howToStopBefore(end + 1, names))));
+    return std::unexpected(damage->followedBy(words(
+        "The data up to entry ", end, " is not affected. ", howToStopBefore(end + 1, names))));
   }
   if (stopBefore == Index{0}) return {};
   if (stopBefore == Index{1} || stopBefore > end + 1) {

@@ -19,7 +19,8 @@ void getName(RespSession& session, Args, Reply& reply) {
 }
 
 void setName(RespSession& session, Args args, Reply& reply) {
-  if (!isValidClientName(args[2])) return reply.error(badClientName);
+  const std::string error = checkClientName(args[2]);
+  if (!error.empty()) return reply.error(error);
   setClientName(session, args[2]);
   reply.ok();
 }
@@ -30,10 +31,8 @@ void setInfo(RespSession& session, Args args, Reply& reply) {
   if (!isName && !equalsIgnoreCase(attribute, "lib-ver")) {
     return reply.error("ERR Unrecognized option '" + attribute + "'");
   }
-  if (!isValidClientName(args[3])) {
-    return reply.error("ERR " + attribute +
-                       " cannot contain spaces, newlines or special characters.");
-  }
+  const std::string error = checkClientName(args[3], attribute);
+  if (!error.empty()) return reply.error(error);
   (isName ? session.client.library : session.client.libraryVersion) = args[3];
   reply.ok();
 }
@@ -218,12 +217,12 @@ void acceptOnOrOff(RespSession&, Args args, Reply& reply) {
 }
 
 constexpr auto clientRows = std::to_array<CommandSpec>({
-    {.name = "client", .arity = -2, .summary = "Tells of this member's connections."},
+    {.name = "client", .arity = -2, .summary = "Inspects and manages client connections."},
     {.name = "client|id",
      .arity = 2,
      .flags = CommandSpec::NoScript,
      .handler = clientId,
-     .summary = "Tells this connection's number."},
+     .summary = "Returns this connection's ID."},
     {.name = "client|getname",
      .arity = 2,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
@@ -264,12 +263,12 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .arity = 3,
      .flags = CommandSpec::NoScript,
      .handler = acceptOnOrOff,
-     .summary = "Has no effect: nothing is evicted."},
+     .summary = "Has no effect; accepted for compatibility."},
     {.name = "client|no-touch",
      .arity = 3,
      .flags = CommandSpec::NoScript,
      .handler = acceptOnOrOff,
-     .summary = "Has no effect: no use is recorded."},
+     .summary = "Has no effect; accepted for compatibility."},
 });
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <utility>
 
 #include "redis/commands/groups.h"
 #include "redis/eviction.h"
@@ -23,9 +24,30 @@ std::size_t bucketOfName(std::string_view name) {
   return ((name.size() * 211) + (letter(name.front()) * 29) + letter(name.back())) % nameBuckets;
 }
 
-// The store answers HELP, so earlier versions keep their words. They saw one member.
+constexpr auto summariesUpToVersion4 =
+    std::to_array<std::pair<std::string_view, std::string_view>>({
+        {"client|id", "Tells this connection's number."},
+        {"client|no-evict", "Has no effect: nothing is evicted."},
+        {"client|no-touch", "Has no effect: no use is recorded."},
+        {"config|get", "Tells the settings that fit patterns."},
+        {"config|resetstat", "Lets the counters of this member's INFO begin again."},
+        {"raft|backup", "Begins a backup; NEXT gives its next piece."},
+        {"raft|remove", "Takes the member with that number out."},
+        {"raft|settime", "Sets the cluster's time back to that of its clocks."},
+        {"raft|status", "Tells of each member; with JSON, as that."},
+        {"raft|transfer", "Lets that member lead, or any other."},
+        {"sentinel|master", "Tells of the leader."},
+        {"sentinel|replicas", "Lists none, since each takes writes."},
+        {"slowlog|get", "Tells the newest 10 entries, or so many; -1 is all."},
+    });
+
+// The store answers HELP, so earlier versions keep their words. Versions 1 and 2 saw one member.
 std::string summaryIn(MachineVersion version, const CommandSpec& row) {
   std::string summary(row.summary);
+  if (rewordsHelp(version)) return summary;
+  for (const auto& [name, earlier] : summariesUpToVersion4) {
+    if (name == row.name) return std::string(earlier);
+  }
   if (version.value >= 3) return summary;
   if (row.name == "client|list") return "Describes this member's connections.";
   if (row.name.starts_with("pubsub|")) summary.insert(summary.size() - 1, " at this member");

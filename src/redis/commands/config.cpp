@@ -199,12 +199,12 @@ void configSet(const WriteCall& call) {
 }
 
 constexpr auto configRows = std::to_array<CommandSpec>({
-    {.name = "config", .arity = -2, .summary = "Tells and changes settings."},
+    {.name = "config", .arity = -2, .summary = "Reads and changes settings."},
     {.name = "config|get",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = configGet,
-     .summary = "Tells the settings that fit patterns."},
+     .summary = "Returns the settings that match the patterns."},
     {.name = "config|set",
      .arity = -4,
      .flags = CommandSpec::NoScript,

@@ -98,7 +98,7 @@ std::string applyHelloOptions(RespSession& session, Args options) {
       options = options.subspan(3);
     } else if (equalsIgnoreCase(options[0], "setname") && options.size() >= 2) {
       name = options[1];
-      if (!isValidClientName(*name)) return std::string(badClientName);
+      if (std::string error = checkClientName(*name); !error.empty()) return error;
       options = options.subspan(2);
     } else {
       return "ERR Syntax error in HELLO option '" +
@@ -151,7 +151,7 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
      .arity = -1,
      .flags = CommandSpec::Fast,
      .handler = ping,
-     .summary = "Answers, with or without a leader."},
+     .summary = "Returns PONG or its argument, even without a leader."},
     {.name = "echo",
      .arity = 2,
      .flags = CommandSpec::Fast,
@@ -171,17 +171,17 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
      .arity = 1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
      .handler = reset,
-     .summary = "Makes this connection as new."},
+     .summary = "Resets this connection's state."},
     {.name = "auth",
      .arity = -2,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
      .handler = auth,
-     .summary = "Gives the password."},
+     .summary = "Authenticates this connection."},
     {.name = "hello",
      .arity = -1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
      .handler = hello,
-     .summary = "Chooses RESP2 or RESP3, and may give the password."},
+     .summary = "Chooses RESP2 or RESP3, and optionally authenticates."},
 });
 
 }  // namespace

@@ -69,7 +69,7 @@ void memoryUsage(const ReadCall& call) {
 constexpr KeyRange keyOfSubcommand = {.first = 2, .last = 2, .step = 1};
 
 constexpr auto objectRows = std::to_array<CommandSpec>({
-    {.name = "object", .arity = -2, .summary = "Tells of a key's value.", .since = 2},
+    {.name = "object", .arity = -2, .summary = "Inspects a key's value.", .since = 2},
     {.name = "object|encoding",
      .arity = 3,
      .flags = CommandSpec::ReadOnly,
@@ -84,7 +84,7 @@ constexpr auto objectRows = std::to_array<CommandSpec>({
      .handler = objectRefcount,
      .summary = "Answers 1 for a key that is there.",
      .since = 2},
-    {.name = "memory", .arity = -2, .summary = "Tells of memory.", .since = 2},
+    {.name = "memory", .arity = -2, .summary = "Reports memory usage.", .since = 2},
     {.name = "memory|usage",
      .arity = -3,
      .flags = CommandSpec::ReadOnly,

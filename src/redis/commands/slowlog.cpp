@@ -52,13 +52,13 @@ void configResetstat(RespSession& session, Args, Reply& reply) {
 constexpr auto slowlogRows = std::to_array<CommandSpec>({
     {.name = "slowlog",
      .arity = -2,
-     .summary = "Tells of the slow requests of this member's clients.",
+     .summary = "Inspects the slow requests of this member's clients.",
      .since = 2},
     {.name = "slowlog|get",
      .arity = -2,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
      .handler = slowlogGet,
-     .summary = "Tells the newest 10 entries, or so many; -1 is all.",
+     .summary = "Returns the newest entries: 10, the given count, or all for -1.",
      .since = 2},
     {.name = "slowlog|len",
      .arity = 2,
@@ -76,7 +76,7 @@ constexpr auto slowlogRows = std::to_array<CommandSpec>({
      .arity = 2,
      .flags = CommandSpec::NoScript,
      .handler = configResetstat,
-     .summary = "Lets the counters of this member's INFO begin again.",
+     .summary = "Resets the counters of this member's INFO.",
      .since = 2},
 });
 

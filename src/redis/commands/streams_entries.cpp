@@ -146,7 +146,7 @@ constexpr auto entryRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::ReadOnly,
      .keys = oneKey,
      .handler = xrange,
-     .summary = "Returns the entries between two ids.",
+     .summary = "Returns the entries between two IDs.",
      .since = 2,
      .visitedBytes = bytesOfIdRange<false>},
     {.name = "xrevrange",
@@ -154,7 +154,7 @@ constexpr auto entryRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::ReadOnly,
      .keys = oneKey,
      .handler = xrevrange,
-     .summary = "Returns the entries between two ids, the newest first.",
+     .summary = "Returns the entries between two IDs, the newest first.",
      .since = 2,
      .visitedBytes = bytesOfIdRange<true>},
     {.name = "xdel",
@@ -169,7 +169,7 @@ constexpr auto entryRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
      .keys = oneKey,
      .handler = xsetid,
-     .summary = "Sets a stream's last id and its counters.",
+     .summary = "Sets a stream's last ID and its counters.",
      .since = 2},
 });
 

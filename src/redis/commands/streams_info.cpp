@@ -213,7 +213,7 @@ std::uint64_t bytesOfConsumersInfo(Args args, const Keyspace& keys) {
 }
 
 constexpr auto infoRows = std::to_array<CommandSpec>({
-    {.name = "xinfo", .arity = -2, .summary = "Tells of a stream.", .since = 2},
+    {.name = "xinfo", .arity = -2, .summary = "Inspects a stream.", .since = 2},
     {.name = "xinfo|stream",
      .arity = -3,
      .flags = CommandSpec::ReadOnly,

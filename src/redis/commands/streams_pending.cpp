@@ -149,7 +149,7 @@ constexpr auto pendingRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::ReadOnly,
      .keys = oneKey,
      .handler = xpending,
-     .summary = "Tells of a group's pending entries.",
+     .summary = "Lists or summarizes a group's pending entries.",
      .since = 2,
      .visitedBytes = bytesOfPending},
 });

@@ -200,7 +200,7 @@ constexpr auto scriptRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, false>,
-     .summary = "Runs a Lua script as one step."},
+     .summary = "Runs a Lua script atomically."},
     {.name = "evalsha",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,

@@ -20,8 +20,8 @@ constexpr const char* adminFooter = R"(
 Verbs:
   status            each member's role, term, lag, disk and version; needs no quorum
   add HOST:PORT     add the member with this peer address, started with --wait-for-add
-  remove NUMBER     remove a member permanently; its peer address HOST:PORT works, too
-  transfer [NUMBER] transfer leadership to that member, or to any follower
+  remove ID         remove a member permanently; its peer address HOST:PORT works, too
+  transfer [ID]     transfer leadership to that member, or to any follower
   backup FILE       save all data, for `raftlab serve --restore FILE`; - is standard output
   snapshot          take a snapshot on this member, so that it restarts faster
   set-time          reset the cluster time to the system clocks; keys keep their remaining TTL
@@ -125,7 +125,7 @@ int snapshotVerb(const AdminContext& admin) {
 int setTimeVerb(const AdminContext& admin) {
   const Result<RespReply> set = admin.call({"RAFT", "SETTIME"});
   if (!set) return admin.fail(set.error());
-  return admin.succeed("The cluster's time is that of a majority's clocks.", {{"timeSet", true}});
+  return admin.succeed("The cluster's time matches the clocks of a majority.", {{"timeSet", true}});
 }
 
 struct Verb {
@@ -137,8 +137,8 @@ struct Verb {
 constexpr auto adminVerbs = std::to_array<Verb>({
     {"status", "", statusVerb},
     {"add", "HOST:PORT", addVerb},
-    {"remove", "NUMBER or HOST:PORT", removeVerb},
-    {"transfer", "[NUMBER]", transferVerb},
+    {"remove", "ID or HOST:PORT", removeVerb},
+    {"transfer", "[ID]", transferVerb},
     {"backup", "FILE", backupVerb},
     {"snapshot", "", snapshotVerb},
     {"set-time", "", setTimeVerb},

@@ -38,7 +38,7 @@ std::string rosterLines(const node::Roster& roster) {
 std::string warningOfWrongMember(const node::Roster& roster) {
   if (roster.divergedAt == Index{0}) return {};
   return fmt::format(
-      "This member was found wrong: after entry {}, its data differed from that of a majority. "
+      "This member has diverged: after entry {}, its data differed from that of a majority. "
       "Replace it (docs/server/operating.md). For a recovery, prefer another survivor or a backup.",
       roster.divergedAt.value);
 }

@@ -36,12 +36,13 @@ Exit codes: 0 intact, 1 corrupt, or `serve` would reject it for another reason, 
 neither a data directory nor a backup.)";
 
 constexpr const char* adviceOnDamage =
-    "Damaged: a start refuses this directory. Do not edit or delete single files. If a quorum "
-    "runs, remove this member with `raftlab admin remove`, and let it join with an empty data "
-    "directory. Otherwise restore a backup, or run `raftlab recover` on an intact data directory. "
-    "It also accepts one that lacks only its member file, or whose log merely ends early, as after "
-    "a power failure on ZFS. With --stop-before, it keeps the entries before a damaged one, "
-    "or a whole snapshot whose log is damaged or missing. Without that flag, it names the index.";
+    "Damaged: a member cannot start from this directory. Do not edit or delete single files. If a "
+    "quorum runs, remove this member with `raftlab admin remove`, and let it join with an empty "
+    "data directory. Otherwise restore a backup, or run `raftlab recover` on an intact data "
+    "directory. It also accepts one that lacks only its member file, or whose log merely ends "
+    "early, as after a power failure on ZFS. With --stop-before, it keeps the entries before a "
+    "damaged one, or an intact snapshot whose log is damaged or missing. Without that flag, it "
+    "names the index.";
 
 // The result, as JSON and as text.
 struct InspectionReport {
@@ -73,7 +74,7 @@ void listDamage(InspectionReport& out, const std::vector<wal::Damage>& all) {
   out.json["damage"] = Json::array();
   if (!all.empty()) out.lines += "\n";
   for (const wal::Damage& each : all) {
-    out.lines += each.sentence + (each.isHarmless ? " A start does not read it.\n" : "\n");
+    out.lines += each.sentence + (each.isHarmless ? " It is not read at startup.\n" : "\n");
     if (each.code == wal::Error::Code::TooNew) continue;  // a newer format is no damage
     out.json["damage"].push_back({{"file", each.file},
                                   {"offset", numberOrNull(each.offset)},
@@ -91,23 +92,24 @@ std::string contentsOfSegment(const SurveyedFile& file) {
 
 std::string contentsOfFile(const SurveyedFile& file) {
   using enum SurveyedFile::Kind;
-  if (file.kind == Member) return "who the member is";
-  if (file.kind == Unfinished) return "unfinished; a start does not read it";
-  if (file.kind == Reserve) return "room for the time when the disk is full";
-  if (file.name.starts_with("initial-")) return "names the state before the first command";
+  if (file.kind == Member) return "the member's identity";
+  if (file.kind == Unfinished) return "unfinished; not read at startup";
+  if (file.kind == Reserve) return "space reserved for a full disk";
+  if (file.name.starts_with("initial-")) return "identifies the initial state";
   if (file.name.starts_with(node::damagedPrefix)) return "set aside by a recovery";
   if (file.name == "lock") return "a running member locks it";
-  if (file.kind == Other) return "no file of a member";
+  if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
                                 : fmt::format("the state up to entry {}", file.last.value);
   if (!file.isNeeded) return description + "; no longer needed";
   if (file.tornAt) {
     description +=
-        fmt::format("; a torn tail at offset {}, which a start leaves out", *file.tornAt);
+        fmt::format("; a torn tail at offset {}, which is ignored at startup", *file.tornAt);
   }
   if (file.repairedAt) {
-    description += fmt::format("; a start repairs the last record, at offset {}", *file.repairedAt);
+    description +=
+        fmt::format("; the next start repairs the last record, at offset {}", *file.repairedAt);
   }
   return description;
 }
@@ -174,25 +176,25 @@ void describeMember(InspectionReport& out, const node::Inspection& found) {
 }
 
 void concludeNewer(InspectionReport& out, std::string_view refusal) {
-  out.conclude(
-      "newer", exitFailure,
-      fmt::format("Newer: a later release has written this, so {}. This is {}, which knows "
-                  "versions up to {}. Use the later release.",
-                  refusal, programVersion(), redis::Store::machineVersion));
+  out.conclude("newer", exitFailure,
+               fmt::format("Newer: a later release has written this, so {}. This is {}, which "
+                           "supports versions up to {}. Use the later release.",
+                           refusal, programVersion(), redis::Store::machineVersion));
 }
 
 void addVerdict(InspectionReport& out, const node::Inspection& found, const wal::Folder& folder) {
   const FolderVerdict verdict = found.verdict();
   if (verdict == FolderVerdict::NeedsUpgrade) {
-    concludeNewer(out, "a start refuses this directory");
+    concludeNewer(out, "a member cannot start from this directory");
   } else if (verdict == FolderVerdict::Damaged || !found.member) {
     out.conclude("damaged", exitFailure, adviceOnDamage);
   } else if (verdict == FolderVerdict::Whole) {
-    out.conclude("whole", exitSuccess, "Whole: a start accepts this directory.");
+    out.conclude("whole", exitSuccess, "Whole: a member can start from this directory.");
   } else {
     const char* word = verdict == FolderVerdict::Removed ? "removed" : "unfinished";
-    out.conclude(verdict == FolderVerdict::Stale ? "stale" : word, exitFailure,
-                 "A start refuses " + node::whyNoStart(folder, *found.member, flagNames()));
+    out.conclude(
+        verdict == FolderVerdict::Stale ? "stale" : word, exitFailure,
+        "A member cannot start from " + node::whyNoStart(folder, *found.member, flagNames()));
   }
 }
 
@@ -227,7 +229,7 @@ InspectionReport inspectFolder(const std::string& path) {
     return unreadable(each.sentence + " Run this as the member's user.");
   }
   if (found->verdict() == FolderVerdict::Empty) {
-    return unreadable(path + " is no data directory: it has no member file, log or snapshot.");
+    return unreadable(path + " is not a data directory: it has no member file, log or snapshot.");
   }
   InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
                           fmt::format("Directory:   {}\n", path)};
@@ -236,9 +238,9 @@ InspectionReport inspectFolder(const std::string& path) {
   listDamage(out, found->survey.damage);
   if (isInUse) out.addNote("The directory is in use, so its files may have changed since.");
   if ((*folder)->isReadOnly())
-    out.addNote("The directory is read-only here. A member must write it.");
+    out.addNote("The directory is read-only here. A member needs write access.");
   if (isForeign) {
-    out.addNote("Its data is that of another program than raftlab-server. Only that can start.");
+    out.addNote("Its data belongs to another program, so raftlab-server cannot start from it.");
   }
   const std::optional<node::RosterFile>& member = found->member;
   const std::string warning = member ? warningOfWrongMember(member->roster) : "";
@@ -296,13 +298,14 @@ InspectionReport inspectBackup(const std::string& path) {
                               : backup.error().code == wal::Error::Code::TooNew;
   if (isForeign && all.empty()) {
     out.conclude("whole", exitSuccess,
-                 "Whole, and of another program than raftlab-server. Only that can restore it.");
+                 "Whole, but it belongs to another program, so raftlab-server cannot restore it.");
   } else if (isNewer) {
-    concludeNewer(out, "a restore refuses this file");
+    concludeNewer(out, "this file cannot be restored");
   } else if (all.empty()) {
     out.conclude("whole", exitSuccess, "Whole: `raftlab serve --restore` accepts this file.");
   } else {
-    out.conclude("damaged", exitFailure, "Damaged: a restore refuses this file. Use another copy.");
+    out.conclude("damaged", exitFailure,
+                 "Damaged: this file cannot be restored. Use another copy.");
   }
   return out;
 }

@@ -28,22 +28,22 @@ Examples:
   raftlab inspect raftlab-data              on each survivor
   raftlab recover --data raftlab-data       on the one with the newest last entry
 
-More: docs/server/operating.md.
+More: docs/server/recovering.md.
 Exit codes: 0 recovered, 1 declined, corrupt or failed, 2 a bad flag, a data directory that is
 missing or in use, or neither a terminal nor --yes.)";
 
 constexpr const char* recoveryWarning = R"(
-This makes the folder a new cluster of one, with a new id. It cannot be undone.
+This makes the data directory a new cluster of one, with a new ID. It cannot be undone.
 - Writes that only the other members had are lost, even if they were acknowledged.
-- If a log file of this folder is cut short, the writes after the cut are lost, too.
+- If a log file of this directory is cut short, the writes after the cut are lost, too.
 - All entries that it keeps take effect, even those that were never acknowledged.
-- The other members can never join with their folders. Stop them first: if a majority of them
+- The other members can never join with their old data. Stop them first: if a majority of them
   returns, it continues as the old cluster, with other data. With --retire-old-cluster, they stop
   when they meet the new one.
 
 If the others can return, start them instead: that loses nothing. If several members survive, run
 `raftlab inspect` on each. The best is the one whose last entry has the highest term and, among
-those, the highest number (§5.4.1).
+those, the highest index (§5.4.1).
 
 )";
 
@@ -75,11 +75,12 @@ std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
   } else if (survivor.last == end) {
     return {};
   }
-  const std::string ofDamage = survivor.damage ? fmt::format(
-                                                     "{}\nSo there may have been more. What is "
-                                                     "left of the log stays in files named {}*.\n",
-                                                     survivor.damage->message, node::damagedPrefix)
-                                               : "";
+  const std::string ofDamage = survivor.damage
+                                   ? fmt::format(
+                                         "{}\nThe log may have had more entries. What is "
+                                         "left of the log stays in files named {}*.\n",
+                                         survivor.damage->message, node::damagedPrefix)
+                                   : "";
   return fmt::format(
       "\nEntry {} and all later ones are lost, even if they were acknowledged.\n"
       "The last entry that can be read is {}.\n{}",
@@ -98,12 +99,13 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
           ? fmt::format("Last entry:  {}, in a snapshot\n", survivor.last.value)
           : logLines(log),
       keys, warningOfLoss(folder, survivor),
-      isRemoved ? "\nThis member was removed, so it has no write since then.\n" : "",
+      isRemoved ? "\nThis member was removed, so it lacks all later writes.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
   if (!flags.yes && ::isatty(STDIN_FILENO) == 0) {
     return reportBadInput(
-        "Nothing was changed: there is no terminal to ask at. Give --yes to continue.");
+        "Nothing was changed: there is no terminal to ask for confirmation. Give --yes to "
+        "continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
   const auto cluster =
@@ -125,7 +127,7 @@ int runRecover(const RecoverFlags& flags) {
   if (!folder) return reportBadInput(folder.error().message);
   if (const auto file = node::readRosterFile(**folder); file && !*file) {
     return reportBadInput(flags.data +
-                          " is no data directory: it has no member file, log or snapshot.");
+                          " is not a data directory: it has no member file, log or snapshot.");
   }
   CheckedStore store;
   auto survivor = runtime::loadSurvivor(**folder, store, flagNames(), flags.stopBefore);
@@ -136,7 +138,8 @@ int runRecover(const RecoverFlags& flags) {
   }
   if (store.isForeign()) {
     return reportBadInput(
-        flags.data + " has the data of another program than raftlab-server. Nothing was changed.");
+        flags.data +
+        " has the data of another program, not of raftlab-server. Nothing was changed.");
   }
   return askAndRecover(flags, **folder, std::move(*survivor), store.keys());
 }
@@ -152,9 +155,9 @@ Subcommand recoverSubcommand() {
       .flags = {pathFlag("data", "DIR", flags->data, "Data directory of a stopped member"),
                 switchFlag("yes", flags->yes, "Do not ask for confirmation"),
                 switchFlag("retire-old-cluster", flags->retires,
-                           "Stop the old members if they return; not for staging"),
+                           "Stop the old members if they return; never use it on a test copy"),
                 countFlag("stop-before", flags->stopBefore, {0, farthest},
-                          "Discard the entry of this index and all later ones; 0 keeps all")},
+                          "Discard the entry at this index and all later ones; 0 keeps all")},
       .run = [flags] { return runtime::callWithFullStack([&] { return runRecover(*flags); }); }};
 }
 

@@ -104,7 +104,7 @@ class AsioRespClient final : public RespClient {
   }
 
   bool refuse() {
-    failure_ = "It does not speak the protocol of Redis";
+    failure_ = "It does not speak the Redis protocol";
     awaitBytes();
     return false;
   }

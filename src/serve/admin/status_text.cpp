@@ -82,7 +82,7 @@ StatusRow statusRowOf(const MemberStatus& member) {
 
 std::string tableOfMembers(const std::vector<MemberStatus>& members) {
   std::vector<StatusRow> rows = {
-      {"member", "address", "role", "term", "lag", "disk", "free", "knows", "clients"}};
+      {"member", "address", "role", "term", "lag", "disk", "free", "supports", "clients"}};
   for (const MemberStatus& member : members) rows.push_back(statusRowOf(member));
   std::array<std::size_t, std::tuple_size_v<StatusRow>> widths = {};
   for (const StatusRow& row : rows) {

@@ -66,7 +66,7 @@ std::vector<Flag> targetFlags(TargetFlags& out) {
           adminPassword,
           pathFlag("tls-ca", "FILE", out.tls.ca, "Use TLS, and verify the server with this CA"),
           pathFlag("tls-certificate", "FILE", out.tls.certificate, "Client certificate for mTLS"),
-          pathFlag("tls-key", "FILE", out.tls.key, "Its private key"),
+          pathFlag("tls-key", "FILE", out.tls.key, "Private key of --tls-certificate"),
           pathFlag("settings", "FILE", out.settingsFile,
                    "Read defaults for these flags from a configuration file of `serve`")};
 }

@@ -25,11 +25,12 @@ constexpr const char* clusterFooter = R"(
 Examples:
   raftlab cluster                           three members on client ports 7001 to 7003
   raftlab cluster --servers 5 --port 9001 --data five
-  raftlab cluster --election-timeout 3s     elections that are slow enough to watch
+  raftlab cluster --election-timeout 3s     wait longer for a leader that hangs
 
 While it runs, type `kill leader`, `kill 2`, `start 2`, `status` or `quit`. Ctrl-C stops all
 members and keeps the data. The next start reuses it, with its --servers, --port and --peer-port.
-`stop` is an alias of `kill`, and `restart` of `start`.
+`stop` is an alias of `kill`, and `restart` of `start`. A killed leader is replaced at once,
+whatever --election-timeout is, because its port refuses connections.
 Without --peer-port, each peer port is the client port + 1000, or - 1000 if that is out of range.
 Members read the environment variables of `serve`. Each serves a status page and metrics on its
 client port + 100, or on a free port if that one is in use. More: docs/server/README.md.
@@ -234,7 +235,7 @@ class LocalCluster {
       if (!member) return show(member.error().message + "\n");
       stops ? kill(**member) : restart(**member);
     } else {
-      show(fmt::format("Type {}. Commands of Redis go to a client, such as redis-cli -p {}.\n",
+      show(fmt::format("Type {}. Send Redis commands with a client, such as redis-cli -p {}.\n",
                        typedCommands, members_[0].planned.port));
     }
   }
@@ -245,11 +246,11 @@ class LocalCluster {
     if (name == "leader") {
       LocalMember& latest = *std::ranges::max_element(members_, {}, &LocalMember::leadsSince);
       if (latest.leadsSince) return &latest;
-      return notDone("No member leads at the moment. Wait for an election, or give a number.");
+      return notDone("No member leads at the moment. Wait for an election, or give a member's ID.");
     }
     const std::uint64_t number = text::parseCount(name).value_or(0);
     if (number != 0 && number <= members_.size()) return &members_[number - 1];
-    return notDone(fmt::format("`{}` needs `leader` or the number of a member, from 1 to {}.", verb,
+    return notDone(fmt::format("`{}` needs `leader` or the ID of a member, from 1 to {}.", verb,
                                members_.size()));
   }
 

@@ -209,8 +209,7 @@ std::vector<Flag> clusterFlags(ClusterOptions& out) {
           optionalFlag(countFlag, "peer-port", out.peerPort, peerPortFor(defaultFirstPort),
                        {1, highestPort}, "Peer port of the first member"),
           optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
-                       {minElectionTimeout, maxElectionTimeout},
-                       "Election timeout, randomized up to twice this"),
+                       {minElectionTimeout, maxElectionTimeout}, "Minimum election timeout"),
           pathFlag("data", "DIR", out.data, "Directory for all members' data")};
 }
 
@@ -232,7 +231,7 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
   auto folder = runtime::PosixFolder::open(options.data);
   if (!folder && folder.error().code == Error::Code::FolderInUse) {
     return notDone("'" + options.data +
-                   "' is in use by a cluster that runs. Stop that one, or name " +
+                   "' is in use by a running cluster. Stop that one, or name " +
                    "another directory with --data.");
   }
   if (!folder) return std::unexpected(folder.error());

@@ -116,8 +116,8 @@ Flag switchFlag(std::string name, bool& out, std::string help) {
 Flag pathFlag(std::string name, std::string type, std::string& out, const std::string& help) {
   const auto set = [&out](const std::string& given) -> Result<> {
     if (given.starts_with("~/")) {
-      return notDone(text::quoted(given) + " begins with ~, which only a shell knows: expected " +
-                     "the whole path");
+      return notDone(text::quoted(given) +
+                     " begins with ~, which only a shell expands: expected the full path");
     }
     out = given;
     return {};
@@ -171,7 +171,7 @@ Flag hostsFlag(std::string name, std::vector<std::string>& out, std::string help
       if (runtime::parseAddress(each + ":80")) continue;
       return notDone(
           text::quoted(each) +
-          " is no host name: expected one such as db.example.com, without a port or '*'");
+          " is not a host name: expected one such as db.example.com, without a port or '*'");
     }
     if (out.empty()) return notDone("the list is empty: expected names such as db.example.com");
     return {};

@@ -110,7 +110,7 @@ void addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
       values.try_emplace(name,
                          FlagValue{std::string(assignment.substr(variable.size() + 1)), variable});
     } else if (near) {  // other programs of Raftlab have variables, too
-      printError(variable + " is no setting, and is ignored; did you mean " + variableOf(*near) +
+      printError(variable + " is not a setting, and is ignored; did you mean " + variableOf(*near) +
                  "?");
     }
   }
@@ -149,7 +149,7 @@ Result<std::vector<std::string>> readTextLines(const std::string& path) {
   const Result<std::string> bytes = readShortFile(path);
   if (!bytes) return std::unexpected(bytes.error());
   if (bytes->contains('\0')) {
-    return notDone("'" + path + "' is in UTF-16, or is no text: save it as UTF-8");
+    return notDone("'" + path + "' is in UTF-16, or is not text: save it as UTF-8");
   }
   constexpr std::string_view byteOrderMark = "\xef\xbb\xbf";
   std::string_view rest = *bytes;
@@ -170,11 +170,12 @@ Result<std::vector<std::string>> readPasswords(const std::string& path) {
   const auto wrong = [&](const char* what) { return notDone("'" + path + "' " + what); };
   if (lines->empty()) return wrong("is empty: expected a password on one line");
   if (lines->size() > 2) {
-    return wrong("has more than two lines: expected a password on one line, or two for a change");
+    return wrong(
+        "has more than two lines: expected a password on one line, or two during a rotation");
   }
   for (const std::string& password : *lines) {
     if (text::trimmed(password) != password) {
-      return wrong("has a blank before or after the password: remove it");
+      return wrong("has whitespace before or after the password: remove it");
     }
     if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
   }

@@ -72,7 +72,7 @@ HttpRequest HttpRequestParser::completedRequest() const {
   if (parser_.http_major != 1) return badRequest();
   if (parser_.method != HTTP_GET && parser_.method != HTTP_HEAD) {
     return {.refusal = HttpReply{HTTP_STATUS_METHOD_NOT_ALLOWED,
-                                 "This port only shows things: use GET or HEAD.\n", "text/plain"}};
+                                 "This port is read-only: use GET or HEAD.\n", "text/plain"}};
   }
   http_parser_url parts = {};
   if (http_parser_parse_url(url_.data(), url_.size(), 0, &parts) != 0) return badRequest();

@@ -99,7 +99,7 @@ HttpReply Monitor::liveness() const {
   const auto silence = std::chrono::floor<std::chrono::seconds>(Clock::now() - publishedAt_);
   if (silence < livenessTimeout) return {HTTP_STATUS_OK, "ok\n"};
   return {HTTP_STATUS_SERVICE_UNAVAILABLE,
-          node::words("This member's loop has not turned for ", silence.count(), " s.\n")};
+          node::words("This member's event loop has been blocked for ", silence.count(), " s.\n")};
 }
 
 void Monitor::checkReadiness(const HttpServer::Respond& respond) const {

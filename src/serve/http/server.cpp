@@ -43,7 +43,7 @@ class RunningHttpServer final : public HttpServer {
   static void reportFailure(std::error_code error) {
     writeLog(
         {"connection", "acceptFailed",
-         "This member cannot accept requests of HTTP: " + error.message() + ". It keeps trying."});
+         "This member cannot accept HTTP connections: " + error.message() + ". It keeps trying."});
   }
 
   void accept(runtime::Socket socket) {

@@ -121,7 +121,7 @@ class BackupStreams::Stream {
   void replyToNextRequest(AdminOperation::Write write) {
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, backupIdleTimeout, [this] { return pending_ || isCancelled_; });
-    if (isCancelled_ || !pending_) throw std::runtime_error("nobody has asked for its next piece");
+    if (isCancelled_ || !pending_) throw std::runtime_error("nobody has asked for its next chunk");
     replyToPending(std::move(write));
   }
 
@@ -184,7 +184,8 @@ void BackupStreams::begin(const AdminOperation& operation) {
       running_.push_back(std::make_shared<Stream>(std::move(*frozen), operation, post_));
       byClient_[operation.client] = running_.back();
     } catch (const std::system_error& error) {
-      operation.finish(backupError(std::string("The backup has no thread: ") + error.what() + "."));
+      operation.finish(
+          backupError(std::string("Cannot start a thread for the backup: ") + error.what() + "."));
     }
   };
   operation.member.readForBackup(freeze, done, {});

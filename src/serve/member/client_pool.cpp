@@ -7,7 +7,8 @@ namespace raft::serve {
 namespace {
 
 constexpr std::string_view tooManyClients = "-ERR max number of clients reached\r\n";
-constexpr std::string_view loginIsLate = "-NOAUTH This connection has not logged in in time.\r\n";
+constexpr std::string_view loginIsLate =
+    "-NOAUTH This connection did not authenticate in time.\r\n";
 
 }  // namespace
 
@@ -159,7 +160,7 @@ void ClientPool::noteMemoryLimit() {
   if (std::exchange(hasLoggedMemoryLimit_, true)) return;
   host_.log({"other", "memoryLimitReached",
              node::words(
-                 "This member has refused a write with OOM: the data may have ",
+                 "This member has refused a write with OOM: the memory limit is ",
                  shared_.service.memoryLimit(),
                  " bytes. Delete keys, or override --max-memory with CONFIG SET maxmemory. Further "
                  "refusals are not logged.")});
@@ -213,8 +214,9 @@ void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
       return note(shared_.dropped.slow,
                   "their unread messages are too large. A higher --max-reply raises that limit.");
     case Pattern:
-      return note(shared_.dropped.patterns,
-                  "their patterns take too long to match. Use fewer, or such as `news.*`.");
+      return note(
+          shared_.dropped.patterns,
+          "their patterns take too long to match. Use fewer, or prefix patterns such as `news.*`.");
     case Snapshot:
       return note(shared_.dropped.snapshots,
                   "it has loaded a snapshot, so they may have missed messages.");

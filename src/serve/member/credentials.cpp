@@ -53,7 +53,7 @@ Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& 
   }
   return notDone(
       "--admin-password-file has a password of --password-file, so each client would be an admin: "
-      "give the admin another");
+      "choose a different admin password");
 }
 
 void setPasswords(redis::ServerContext& service, const PasswordFile& password,

@@ -111,7 +111,7 @@ class ProcessLog {
     if (const std::uint64_t count = std::exchange(dropped_, 0); count != 0) {
       write(time,
             {"other", "linesDropped",
-             "The log lacks " + text::counted(count, "line") + " here: its reader took none."});
+             "The log lacks " + text::counted(count, "line") + " here: its output was blocked."});
     }
     write(time, entry);
   }

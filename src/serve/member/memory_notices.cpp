@@ -28,7 +28,7 @@ void MemoryNotices::update(const redis::Dataset& data, MachineVersion version) {
 void MemoryNotices::logOverride() const {
   const std::string flag = node::words("--max-memory of ", settings_.limits.memoryBytes, " bytes");
   if (!override_) {
-    return host_.log({"other", "memoryLimitChanged", "This member's " + flag + " holds again."});
+    return host_.log({"other", "memoryLimitChanged", "This member's " + flag + " applies again."});
   }
   host_.log(
       {"other", "memoryLimitChanged",

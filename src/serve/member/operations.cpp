@@ -43,7 +43,7 @@ std::optional<ServerId> memberOperand(const AdminOperation& operation) {
   if (operation.words.size() == 3 && number >= 1 && number <= ServerSet::maxServers) {
     return static_cast<std::uint32_t>(number);
   }
-  replyWithError(operation, "ERR Expected the number of one member, as the status shows it.");
+  replyWithError(operation, "ERR Expected the ID of one member, as the status shows it.");
   return std::nullopt;
 }
 
@@ -56,7 +56,7 @@ std::optional<ServerId> addressOperand(const AdminOperation& operation) {
       operation,
       members.empty()
           ? "ERR No member has that peer address. See the column `address` of the status."
-          : "ERR Several members have that address. Give the number of one.");
+          : "ERR Several members have that address. Give the ID of one.");
   return std::nullopt;
 }
 

@@ -99,7 +99,7 @@ void Reloader::install(StoreServer& server, const Result<ClientCredentials>& fre
   settings_.adminPassword = fresh->adminPassword;
   settings_.member.password = fresh->password.line(0);
   writeLog({"other", "reloaded",
-            "This member has read its certificates and its password again, if it has any."});
+            "This member has reloaded its certificates and passwords, if it has any."});
 }
 
 }  // namespace raft::serve

@@ -152,7 +152,7 @@ class ReplicationLogger final : public StepListener {
   static void logSilence(const raft::Server& server) {
     if (!server.isLeader()) return;
     writeLog({replicationKind, "burstBegan",
-              node::words("Member ", server.id.value, " gets writes too fast to tell of each. ",
+              node::words("Member ", server.id.value, " gets writes too fast to log each one. ",
                           "It counts their entries until they pause.")});
   }
 

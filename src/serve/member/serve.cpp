@@ -37,7 +37,13 @@ Examples:
 The same command restarts a member. Each flag is also an environment variable, such as
 RAFTLAB_MAX_MEMORY, and a key of the configuration file. Flags override the environment, which
 overrides the file. A kB is 1000 bytes, a KiB 1024. Changed certificates and passwords are reloaded.
-More: docs/server/configuration.md.
+
+Give at most one of --bootstrap, --cluster, --join and --wait-for-add. With --cluster, a majority
+of the list can start. Only the first start uses --restore. The election timeout is randomized, and
+grows for slow disks, networks and commands. A member without a leader disconnects its clients
+within --timeout. CONFIG SET maxmemory overrides --max-memory. A member lowers --max-clients to fit
+the hard limit on open files. It rounds --idle-timeout up to seconds, and exempts subscribers and
+clients that are blocked or await a reply. More: docs/server/configuration.md.
 Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed, 2 a bad flag, file,
 directory or port, or a release too old for its cluster, 75 temporary failure: the disk is full, or
 the host name or address is not available yet, 130 ended by a second signal.)";
@@ -57,9 +63,10 @@ Flag logFormatFlag(bool& isJson) {
   const auto set = [&isJson](const std::string& format) -> Result<> {
     isJson = format == "json";
     if (isJson || format == "text") return {};
-    return notDone(text::quoted(format) + " is no format of the log: expected text or json");
+    return notDone(text::quoted(format) + " is not a log format: expected text or json");
   };
-  return {"log-format", "FORMAT", "Log format: text or json (default: text)", set};
+  return {"log-format", "FORMAT",
+          "Log format: text, or json for one object per line (default: text)", set};
 }
 
 // Sentinel's events have it as a word, and some clients as the host of a URL.
@@ -70,7 +77,8 @@ Flag sentinelNameFlag(std::string& out) {
       return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_';
     };
     if (std::ranges::all_of(name, fits)) return {};
-    return notDone(text::quoted(name) + " is no name: expected letters, digits, '.', '-' and '_'");
+    return notDone(text::quoted(name) +
+                   " is not a valid name: expected letters, digits, '.', '-' and '_'");
   };
   return {"sentinel-name", "NAME", "Master name for Sentinel clients (default: " + out + ")", set};
 }
@@ -101,15 +109,15 @@ std::vector<Flag> clientFlagsOf(ServerSettings& all) {
 std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
-  return {
-      pathFlag("tls-certificate", "FILE", all.tls.certificate, "Server certificate for client TLS"),
-      pathFlag("tls-key", "FILE", all.tls.key, "Its private key"),
-      pathFlag("tls-ca", "FILE", all.tls.ca, "Require client certificates from this CA (mTLS)"),
-      listenFlag("peer-listen", member.listen, "Listen address for peers (default: --peer)"),
-      pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
-               "This member's certificate for mTLS between peers"),
-      pathFlag("peer-key", "FILE", out.peerTls.key, "Its private key"),
-      pathFlag("peer-ca", "FILE", out.peerTls.ca, "CA that verifies peer certificates")};
+  return {pathFlag("tls-certificate", "FILE", all.tls.certificate,
+                   "Server certificate for client TLS, in PEM"),
+          pathFlag("tls-key", "FILE", all.tls.key, "Private key of --tls-certificate"),
+          pathFlag("tls-ca", "FILE", all.tls.ca, "Require client certificates from this CA (mTLS)"),
+          listenFlag("peer-listen", member.listen, "Listen address for peers (default: --peer)"),
+          pathFlag("peer-certificate", "FILE", out.peerTls.certificate,
+                   "This member's certificate for mTLS between peers"),
+          pathFlag("peer-key", "FILE", out.peerTls.key, "Private key of --peer-certificate"),
+          pathFlag("peer-ca", "FILE", out.peerTls.ca, "CA that verifies peer certificates")};
 }
 
 std::vector<Flag> placeFlagsOf(ServeFlags& out) {
@@ -123,7 +131,7 @@ std::vector<Flag> placeFlagsOf(ServeFlags& out) {
           listenFlag("sentinel-listen", all.sentinelListen,
                      "Listen address for Sentinel commands only"),
           switchFlag("sentinel-no-password", all.sentinelNoPassword,
-                     "Allow discovery and events on that port without a password"),
+                     "Allow discovery and events on --sentinel-listen without a password"),
           memberFlag("peer", member.address,
                      "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
           membersFlag("bootstrap", member.bootstrap,
@@ -134,7 +142,7 @@ std::vector<Flag> placeFlagsOf(ServeFlags& out) {
           switchFlag("wait-for-add", out.waitsForAdd,
                      "Wait until `admin add` adds this member to a cluster"),
           pathFlag("restore", "FILE", all.restore,
-                   "Restore this backup into a new single-member cluster")};
+                   "Create the cluster from this backup, alone or with --bootstrap")};
 }
 
 std::vector<Flag> flagsOf(ServeFlags& out) {
@@ -152,28 +160,31 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                 "Additional Host headers that the status page accepts"),
       logFormatFlag(out.logsJson),
       switchFlag("log-replication", out.logsReplication,
-                 "Log each write's replication while traffic is low"),
+                 "Log each write's replication while traffic is low, and catch-up"),
       switchFlag("insecure", all.insecure,
                  "Allow non-loopback addresses without authentication or peer TLS"),
-      switchFlag("no-scripts", out.noScripts, "Disable Lua scripts"),
-      countFlag("max-clients", all.maxClients, {1, 1'000'000}, "Maximum client connections"),
+      switchFlag("no-scripts", out.noScripts, "Reject Lua scripts from this member's clients"),
+      countFlag("max-clients", all.maxClients, {1, 1'000'000},
+                "Maximum authenticated connections per member"),
       sizeFlag("max-request", limits.requestBytes, {kib, maxRequestBytes},
-               "Maximum size of a command, transaction or value"),
-      sizeFlag("max-reply", limits.replyBytes, {kib, gib},
-               "Maximum reply size and output buffer per client; one value always fits"),
+               "Maximum size of a command, transaction or value, up to 15MiB"),
+      sizeFlag(
+          "max-reply", limits.replyBytes, {kib, gib},
+          "Maximum reply size and output buffer per client, up to 1GiB; one value always fits"),
       sizeFlag("max-memory", limits.memoryBytes, {0, redis::maxMemoryBytes},
-               "Maximum data size; 0 means no limit"),
+               "Maximum size of all keys and values; 0 means no limit"),
       countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},
-                "Instruction limit per script"),
-      sizeFlag("script-memory", limits.scriptBytes, {kib, gib}, "Memory limit per script"),
+                "Instruction limit per script, or per transaction"),
+      sizeFlag("script-memory", limits.scriptBytes, {kib, gib},
+               "Total allocation per script, up to 1GiB"),
       timeFlag("timeout", member.timeout, {milliseconds(1), hours(1)},
                "How long a command waits for a leader and a quorum"),
       timeFlag("election-timeout", member.electionTimeout, {minElectionTimeout, maxElectionTimeout},
-               "Election timeout, randomized up to twice this"),
+               "Minimum election timeout"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
-               "Log size that triggers a snapshot"),
+               "Log size that triggers a snapshot, or a quarter of the last snapshot if larger"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
-                "Cap the cluster version, to allow a rollback")};
+                "Cap the store version, to allow a rollback; never lowers it")};
   std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));
   std::ranges::move(clientFlagsOf(all), std::back_inserter(flags));
   std::ranges::move(tlsFlagsOf(out), std::back_inserter(flags));
@@ -214,11 +225,11 @@ Result<> resolveFirstStart(ServerSettings& settings, bool waitsForAdd) {
         "--bootstrap takes the place of --cluster, --join and --wait-for-add: leave those out");
   }
   if (waitsForAdd && namesMembers) {
-    return notDone("--wait-for-add goes with neither --cluster nor --join");
+    return notDone("--wait-for-add cannot be combined with --cluster or --join");
   }
   if (!settings.restore.empty() && (namesMembers || waitsForAdd)) {
     return notDone(
-        "--restore creates a cluster of one, so it goes with none of --cluster, --join and "
+        "--restore creates a cluster of one, so it cannot be combined with --cluster, --join or "
         "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
   }
   if (!namesMembers && !waitsForAdd) member.cluster = {member.address};
@@ -254,7 +265,8 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   }
   const auto isHttp = [&](const std::string& other) { return other == settings.http; };
   if (isHttp(settings.listen) || isHttp(member.address)) {
-    return notDone("--http is " + settings.http + ", as --listen or --peer: it needs its own port");
+    return notDone("--http is " + settings.http +
+                   ", the same as --listen or --peer: it needs its own port");
   }
   if (Result<> valid = resolveFirstStart(settings, flags.waitsForAdd); !valid)
     return std::unexpected(valid.error());

@@ -106,7 +106,7 @@ void noteDifferences(Remote& remote, const RemoteInfo& info, const RemoteInfo& c
                   "both with CONFIG SET in the new cluster (docs/server/memory.md#eviction).");
   }
   if (unknown.empty()) return;
-  progress.note("Not checked: the source does not tell its " + text::andList(unknown) +
+  progress.note("Not checked: the source does not report its " + text::andList(unknown) +
                 ". Compare them yourself (docs/server/migrating.md).");
 }
 

@@ -112,7 +112,7 @@ int exportBackup(const Arguments& arguments, bool& hasWritten) {
   const runtime::BackupPath place = require(runtime::BackupPath::of(path), exitBadInput);
   const wal::BackupFile backup = require(wal::openBackup(*place.folder, place.name), exitBadInput);
   const std::string unreadable =
-      path + " is whole, but this program cannot read its data. Use the release that wrote it.";
+      path + " is intact, but this program cannot read its data. Use the release that wrote it.";
   if (backup.header.version > redis::latestVersion.value) throw Failure(unreadable, exitBadInput);
   Remote remote(arguments.operands[1], arguments);
   const RemoteInfo before = remote.info();

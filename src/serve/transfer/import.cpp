@@ -61,7 +61,7 @@ bool hasBytes(const std::string& path) {
 runtime::BackupPath placeOfBackup(const std::string& path) {
   runtime::BackupPath place = require(runtime::BackupPath::of(path), exitBadInput);
   if (hasBytes(path) && !require(wal::isBackup(*place.folder, place.name), exitBadInput)) {
-    throw Failure(path + " exists, and is no backup. Name another file.", exitBadInput);
+    throw Failure(path + " exists, and is not a backup. Name another file.", exitBadInput);
   }
   return place;
 }
@@ -187,8 +187,8 @@ class Import {
 
   void leaveOut(const std::string& what, std::string_view reason, std::uint64_t keys) {
     keysLeftOut_ += keys;
-    if (++named_ <= maxNamedKeys) progress_.note(fmt::format("Not taken: {}: {}.", what, reason));
-    if (named_ == maxNamedKeys + 1) progress_.note("Further keys that are not taken are counted.");
+    if (++named_ <= maxNamedKeys) progress_.note(fmt::format("Skipped: {}: {}.", what, reason));
+    if (named_ == maxNamedKeys + 1) progress_.note("Further skipped keys are only counted.");
   }
 
   // Writes what redis::Store::save() would. `saveItems` writes the next so many items.

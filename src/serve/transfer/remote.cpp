@@ -72,7 +72,8 @@ Url parseUrl(std::string_view text, const std::string& passwordOfFile) {
   }
   url.address = takeUntil(text, '/');
   if (!text.empty() || url.address.contains('?')) {
-    refuseInput("the URL must end after its port: all databases are copied, each to its number");
+    refuseInput(
+        "the URL must end after its port: all databases are copied, and keep their numbers");
   }
   if (!url.address.contains(':') || url.address.ends_with(']')) url.address += ":6379";
   if (!runtime::parseAddress(url.address)) {
@@ -140,12 +141,12 @@ std::vector<Flag> Arguments::flags() {
   return {passwordFlag(password, "Authenticate with the password in this file"),
           pathFlag("tls-ca", "FILE", tls.ca, "Trust this CA instead of the system's CAs"),
           pathFlag("tls-certificate", "FILE", tls.certificate, "Client certificate for mTLS"),
-          pathFlag("tls-key", "FILE", tls.key, "Its private key")};
+          pathFlag("tls-key", "FILE", tls.key, "Private key of --tls-certificate")};
 }
 
 void Arguments::checkOperands(std::size_t placeOfUrl, std::string_view usage) const {
   if (operands.size() == 2 && !operands[1 - placeOfUrl].contains("://")) return;
-  refuseInput(fmt::format("expected two words, in this order: {}", usage));
+  refuseInput(fmt::format("expected two arguments, in this order: {}", usage));
 }
 
 std::uint64_t RemoteInfo::keys() const {
@@ -208,7 +209,7 @@ RespReply Remote::call(const Words& command) {
   throw Failure(fmt::format("{} refuses {}: \"{}\".", address_, command[0], reply.text));
 }
 
-void throwUnexpectedReply() { throw Failure("The server has sent a reply that Redis would not."); }
+void throwUnexpectedReply() { throw Failure("The server has sent an unexpected reply."); }
 
 const RespReply& elementAt(const RespReply& array, std::size_t index) {
   if (index >= array.elements.size()) throwUnexpectedReply();

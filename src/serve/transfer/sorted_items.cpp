@@ -57,7 +57,7 @@ class SpillFile final : public SnapshotSink {
   std::string read(std::uint64_t offset, std::uint64_t size) {
     writeThrough(std::exchange(buffer_, {}));
     std::string bytes = require(file_->read(offset, size));
-    if (bytes.empty()) throw Failure("A temporary file has lost its end.");
+    if (bytes.empty()) throw Failure("A temporary file is truncated.");
     return bytes;
   }
 

@@ -72,7 +72,7 @@ class StreamReader final : public ValueReader {
   redis::ItemPointer finish() override {
     metadata_.nextNumber = streams::metadataOf(stream_).nextNumber;
     streams::putMetadata(stream_, metadata_);
-    if (!streams::isWellFormed(stream_)) throw UnfitKey("it is a stream that contradicts itself");
+    if (!streams::isWellFormed(stream_)) throw UnfitKey("it is an inconsistent stream");
     return redis::Item::make(key_, redis::ValueType::Stream, std::move(stream_));
   }
 

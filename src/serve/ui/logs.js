@@ -45,7 +45,7 @@ function cell(member, column, members) {
 
 /** @param {Member} member */
 function indexesOf({ answers, lastIndex, commitIndex, applied, lag }) {
-  if (lastIndex === null || commitIndex === null) return "It has not told its entries.";
+  if (lastIndex === null || commitIndex === null) return "It has not reported its entries.";
   const told = `last ${countOf(lastIndex)} · commit ${countOf(commitIndex)}`;
   if (!answers || applied === null) return `${told}, when it was last heard`;
   // A member's own applied index is newer than the rest.

@@ -24,7 +24,7 @@ function memberRow(member, ownId) {
   return el("tr", {},
     el("th", { scope: "row" }, memberName(member, ownId), id === ownId ? " (this one)" : "",
       small(clientAddress === null ? "" : `clients: ${clientAddress}`), small(`peer: ${address}`),
-      small(knownVersion === null ? "" : `knows version ${knownVersion}${hold}`)),
+      small(knownVersion === null ? "" : `supports version ${knownVersion}${hold}`)),
     el("td", {}, roleLabel(member), small(term === null ? "" : `term ${term}`)),
     el("td", {}, lag === null ? "unknown" : countOf(lag)),
     el("td", {}, diskBytes === null ? "–" : sizeOf(diskBytes),

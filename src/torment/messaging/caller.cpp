@@ -98,7 +98,7 @@ bool Caller::expect(bool fits, const std::string& command, const serve::RespRepl
   std::string words = reply.text;
   for (const serve::RespReply& each : reply.elements)
     words += (words.empty() ? "" : " ") + each.text;
-  env_.run.fail(fmt::format("A client of {} got a reply to {} at {} that does not fit: {}",
+  env_.run.fail(fmt::format("A client of {} got an unexpected reply to {} at {}: {}",
                             letterOf(server_), command, secondsOf(env_.run.now()),
                             text::quoted(words)));
   return false;
