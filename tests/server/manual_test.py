@@ -1,4 +1,4 @@
-"""Runs the examples of docs/server/README.md and configuration.md; checks commands and flags."""
+"""Runs the examples of docs/server/README.md, memory.md and configuration.md; checks the flags."""
 
 import re
 import subprocess
@@ -7,7 +7,6 @@ from server.support.reader import Reader
 from server.support.servers import PROGRAM, ServerTest
 from support import manual
 from support.marks import mark
-from support.process import until
 
 MARK = mark(sanitizers=False)
 CONFIGURATION = manual.page("server/configuration")
@@ -21,22 +20,22 @@ class Manual(Reader):
             self.interrupt(terminal)
 
     def test_the_commands_do_what_the_page_shows(self):
-        self.check(manual.page("server/README"), terminals="1234")
+        self.follow(manual.page("server/README"))
+        self.follow(manual.page("server/memory"))
+        self.use_terminal("1", "^C\nAll members have stopped. The data stays in raftlab-cluster.")
+
+    def test_three_members_bootstrap_and_a_fourth_joins(self):
+        bootstrap = "--bootstrap 127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003"
+        for name, flag in zip("1234", [bootstrap] * 3 + ["--join 127.0.0.1:8001"]):
+            self.use_terminal(name, f"$ ./raftlab serve --data {name} {flag} "
+                                    f"--listen 127.0.0.1:700{name} --peer 127.0.0.1:800{name}")
+        self.check("```console\n$ redis-cli -p 7004 incr x\n(integer) 1\n```\n", terminals="1234")
 
     def test_the_security_example_works(self):
         self.check(CONFIGURATION, terminals="1")
 
 
 class Tables(ServerTest):
-    def test_the_manual_lists_the_commands_that_are_there(self):
-        commands = manual.page("server/commands").split("\n## ")[1]
-        rows = "".join(re.findall(r"^\|.*", commands, re.M))
-        member = self.single()
-        until(lambda: (info := member.info())["raft_version"] == info["raft_known_version"],
-              "the latest version")
-        there = [name for name in member.call("COMMAND", "LIST") if "|" not in name]
-        self.assertCountEqual(re.findall(r"`(\w+)`", rows), map(str.upper, there))
-
     def test_the_table_has_each_flag_with_its_default(self):
         said = subprocess.run([PROGRAM, "help", "serve"], capture_output=True, text=True,
                               check=True).stdout

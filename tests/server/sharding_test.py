@@ -1,4 +1,4 @@
-"""Follows the section "Sharding" of docs/server/clients.md, and checks its claims."""
+"""Follows examples/sharding, and checks the claims of "Sharding" in docs/reference/clients.md."""
 
 import contextlib
 import os
@@ -12,10 +12,11 @@ from server.support.reader import ENVIRONMENT, Reader, Terminal
 from server.support.servers import PROGRAM, Client, listens, needs
 from support import manual
 from support.marks import SLOW, mark
-from support.process import until
+from support.process import ROOT, until
 
 MARK = mark(tier=SLOW, sanitizers=False)
-SECTION = manual.section(manual.page("server/clients"), "Sharding")
+SECTION = manual.section(manual.page("reference/clients"), "Sharding")
+EXAMPLE = "examples/sharding"
 KEYS = [f"user:{number}" for number in range(200)]
 # With arguments that a member takes, so that the proxy has no other reason to refuse.
 REFUSED = ("MULTI", "WATCH x", "BRPOP x 1", "BLMOVE x x LEFT LEFT 1", "XADD x * a 1", "PUBLISH x 1",
@@ -35,6 +36,10 @@ class Sharding(Reader):
         super().setUp()
         self.first_port = self.ports(24)
         self.first, self.second, self.proxy = (self.first_port + each for each in (0, 10, 20))
+        (self.folder / EXAMPLE).mkdir(parents=True)
+        for name in ("haproxy.cfg", "nutcracker.yml"):
+            text = (ROOT / EXAMPLE / name).read_text("utf-8")
+            (self.folder / EXAMPLE / name).write_text(self.with_ports(text))
 
     def with_ports(self, command):
         return re.sub(r"\b7([01]\d\d)\b", lambda port: str(self.first_port + int(port[1])), command)
@@ -53,6 +58,12 @@ class Sharding(Reader):
             until(lambda: serves(self.proxy, "anna") and serves(self.proxy, "otto"), "the proxies")
         return terminal
 
+    def check_a_script_needs_a_hash_tag(self):
+        script = 'return redis.call("set", KEYS[2], 3)'
+        for first, second, seen in (("anna", "otto", "2"), ("{anna}:cart", "{anna}:paid", "3")):
+            self.assertEqual(call(self.proxy, "EVAL", script, 2, first, second), "OK")
+            self.assertEqual(call(self.proxy, "GET", second), seen)
+
     def check_keys_are_spread(self):
         self.assertEqual(call(self.proxy, "MSET", *(each for key in KEYS for each in (key, key))),
                          "OK")
@@ -70,7 +81,7 @@ class Sharding(Reader):
 
     def check_a_third_cluster_hides_keys(self):
         port = self.proxy + 2
-        settings = (self.folder / "nutcracker.yml").read_text("utf-8")
+        settings = (self.folder / EXAMPLE / "nutcracker.yml").read_text("utf-8")
         (self.folder / "three.yml").write_text(settings.replace(f":{self.proxy}", f":{port}") +
                                                f"    - 127.0.0.1:{self.single().port}:1 third\n")
         self.start("/usr/sbin/nutcracker -c three.yml -o three.log -p three.pid "
@@ -100,7 +111,8 @@ class Sharding(Reader):
         self.assertIsNone(call(self.second, "GET", "anna"))
 
     def test_the_page(self):
-        self.follow(SECTION)
+        self.follow((ROOT / EXAMPLE / "README.md").read_text("utf-8"))
+        self.check_a_script_needs_a_hash_tag()
         self.check_keys_are_spread()
         self.check_refused_commands()
         self.check_a_third_cluster_hides_keys()

@@ -17,7 +17,7 @@ from support.process import PATIENCE, terminal, until
 
 BINARY = bytes(range(256))
 LAST_ID = f"{2**64 - 1}-{2**64 - 1}"
-# The user that docs/server/migrating.md makes.
+# The user that docs/reference/migrating.md makes.
 READER = ("--user", "reader", "on", ">p@ss:/%", "~*", "+@read", "+@connection", "+info")
 
 
