@@ -1,5 +1,5 @@
 #!/bin/sh
-# Grades each directory or file in submissions/, and prints a table as CSV (docs/grading.md).
+# Grades each directory or file in submissions/, and prints a table as CSV (docs/teaching.md).
 # usage: sh grade-all.sh [FLAGS OF raftlab grade]
 
 fail() {

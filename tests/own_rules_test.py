@@ -7,6 +7,7 @@ usage: own_rules_test.py PROGRAM
 
 import json
 import pathlib
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -65,11 +66,11 @@ class OwnRules(unittest.TestCase):
         for line in code.splitlines():
             self.assertIn(line, example)
         self.assertLess(len(example.splitlines()), 100)
-        [commands] = [each for each in manual.code_in("", page) if each.startswith("own_rules ")]
-        for command in commands.splitlines():
-            done = subprocess.run([PROGRAM, *command.split()[1:]], cwd=self.folder,
-                                  capture_output=True, text=True, timeout=240, check=False)
-            self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        commands, _ = manual.commands(manual.section(page, "Your own rules"))
+        self.assertEqual(len(commands), 2)
+        for command in commands:
+            command.text = command.text.replace("own_rules", shlex.quote(PROGRAM), 1)
+            self.assertEqual(manual.run(command, self.folder), "")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes the blocks from docs/hunting.md and runs them, as far as one host can.
+"""Takes the blocks from docs/reference/hunting.md and runs them, as far as one host can.
 
 Usage: scale_test.py <path of raftlab>
 
@@ -20,7 +20,7 @@ import unittest
 from support import manual
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PAGE = ROOT / "docs/hunting.md"
+PAGE = ROOT / "docs/reference/hunting.md"
 SBATCH = ROOT / "deploy/slurm/hunt.sbatch"
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 SSHD = shutil.which("sshd", path="/usr/sbin:/usr/local/sbin:" + os.environ["PATH"])

@@ -72,7 +72,8 @@ one of them."""
 
 HEAD_OF_HUNTS = """## Hunts
 
-Each column shows what `raftlab hunt --first` finds with only this [judge](../hunting.md#a-finding),
+Each column shows what `raftlab hunt --first` finds with only this
+[judge](../reference/hunting.md#findings-and-judges),
 and after how many runs. An assertion of the core ends any hunt. The processor time includes the
 shrinking; it depends on the machine, so it is only a guide. A hunt that finds nothing ends after
 the runs of `./dev mutants --seeds N`.

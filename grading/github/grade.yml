@@ -1,5 +1,5 @@
 # Grades each push. Copy this file to .github/workflows/ in the students' template repository.
-# A student can edit it, so its result is feedback and no grade (docs/grading.md).
+# A student can edit it, so its result is feedback and no grade (docs/teaching.md).
 name: Grade
 on: [push, workflow_dispatch]
 permissions:

@@ -2,7 +2,7 @@
 # Gradescope runs this once, as root. Zip it with run_autograder and Raftlab's archive.
 set -euo pipefail
 
-# What the students' language needs (docs/grading.md).
+# What the students' language needs (docs/teaching.md).
 read -ra packages <<<"${GRADE_PACKAGES:-python3}"
 
 cd /autograder/source

@@ -1,6 +1,8 @@
 """Runs `raftlab explore` as people do, wrongly too."""
+import shlex
 import subprocess
 
+from support import manual
 from support.cli import PROGRAM, Cli, run
 
 
@@ -17,6 +19,14 @@ class Explore(Cli):
                          "0 heartbeats.")
         self.assertRegex(counts, r"^\d+,\d{3} states, [\d,]+ transitions, depth \d\d,")
         self.assertRegex(rest, r"^Not modelled: .*--slow-disks.*--duplicates")
+
+    def test_the_guide_shows_what_is_printed(self):
+        for heading in ("Run a hunt", "Model checking"):
+            commands, _ = manual.commands(manual.section(manual.page("hunting"), heading))
+            self.assertTrue(commands)
+            for command in commands:
+                command.text = command.text.replace("raftlab", shlex.quote(str(PROGRAM)), 1)
+                self.assertEqual(manual.run(command, self.folder), "")
 
     def test_each_flag_reaches_the_search_and_the_verdict(self):
         counts = set()

@@ -59,7 +59,8 @@ if [ "$3" = 5..6 ] && mkdir killed; then kill -9 $$; fi
 
 
 def block(note):
-    [found] = [each.code for each in manual.blocks(manual.page("hunting")) if each.note == note]
+    page = manual.page("reference/hunting")
+    [found] = [each.code for each in manual.blocks(page) if each.note == note]
     return found
 
 

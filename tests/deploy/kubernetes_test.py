@@ -223,7 +223,7 @@ class Dependency(ControlPlaneTest):
 class Hunt(ControlPlaneTest):
     def test_the_job_hunts_each_part_and_ends_at_a_bad_flag(self):
         shutil.copy(program("raftlab"), self.folder / "image/raftlab")
-        blocks = {each.note: each.code for each in manual.blocks(manual.page("hunting"))}
+        blocks = {each.note: each.code for each in manual.blocks(manual.page("reference/hunting"))}
         (self.folder / "hunt-part.sh").write_text(blocks["file: hunt-part.sh"])
         self.edit("hunt-part.sh", "size=100000", "size=4")
         self.edit("deploy/kubernetes/hunt.yaml", "completions: 100", "completions: 3")

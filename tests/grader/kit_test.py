@@ -6,8 +6,10 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
+import zipfile
 
 from grader.support import GRADING, PROGRAM, ROOT, grade, outcomes, run
 from support import manual
@@ -15,9 +17,8 @@ from support.marks import SLOW, mark
 
 MARK = mark(tier=SLOW, threads=True, each_alone=True)
 SEEDS = f"1..{max(1, int(os.environ.get('RAFTLAB_EFFORT', 100)) // 100)}"
-PAGE = manual.page("grading")
-BATCH = manual.section(PAGE, "Grade a class")
-STEPS, _ = manual.steps(PAGE.replace(BATCH, ""))
+STEPS, _ = manual.steps(manual.page("grading") + manual.page("reference/grading"))
+TEACHING = manual.sections(manual.page("teaching"))
 NODE = shutil.which("node")
 
 
@@ -78,9 +79,19 @@ class Page(InAFolder):
         (self.folder / "bin" / "python3").symlink_to(sys.executable)
         manual.ENVIRONMENT["PATH"] = f"{self.folder / 'bin'}:{os.environ['PATH']}"
 
+    def follow(self, heading):
+        commands, _ = manual.commands(TEACHING[heading])
+        self.assertTrue(commands)
+        for command in commands:
+            self.assertEqual(manual.run(command, self.folder), "")
+
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
     def test_a_teacher_grades_a_folder_into_one_table(self):
         self.install()
+        archive = "raftlab-1.2.3-linux-x86_64.tar.gz"  # without the program, which is in PATH
+        with tarfile.open(self.folder / archive, "w:gz") as packed:
+            packed.add(GRADING, "raftlab-1.2.3/share/raftlab/grading")
+        self.follow("1. Install the grader")
         correct, skeleton = ((GRADING / "python" / name).read_text("utf-8")
                              for name in ("reference.py", "my_raft.py"))
         files = {"Ada Lovelace/lab 1/raft/my_raft.py": correct, "Ada Lovelace/README": "",
@@ -90,10 +101,17 @@ class Page(InAFolder):
             path = self.folder / "submissions" / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, "utf-8")
-        (command,), _ = manual.steps(BATCH)
-        shutil.copy(GRADING / "grade-all.sh", self.folder)
-        self.assertEqual(manual.run(command, self.folder), "")
-        self.assertTrue((self.folder / "results" / "bob" / "failure.yaml").is_file())
+        self.follow("3. Collect the submissions")
+        # All tests take long for a program that works.
+        shutil.rmtree(self.folder / "submissions" / "Ada Lovelace")
+        (self.folder / "submissions" / "dave.py").unlink()
+        self.follow("4. Grade")
+        self.follow("5. Return feedback")
+        for name in ("failure.yaml", "failure.html"):
+            self.assertTrue((self.folder / "results" / "bob" / name).is_file())
+        self.follow("Use Gradescope instead")
+        with zipfile.ZipFile(self.folder / "autograder.zip") as autograder:
+            self.assertCountEqual(autograder.namelist(), [archive, "setup.sh", "run_autograder"])
 
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
     def test_odd_submissions_and_a_mistyped_flag_lose_no_result(self):

@@ -31,7 +31,7 @@ class Language:
             self.assertIn(f" {package} ", (ROOT / "tools" / "needs.sh").read_text("utf-8"))
         self.program = last[last.index("--") + 1:]
         self.source = self.folder / self.SKELETON
-        for text in (self.source, ROOT / "docs" / "grading.md"):
+        for text in (self.source, ROOT / "docs" / "reference" / "grading.md"):
             for command in (self.build, self.program):
                 self.assertIn(shlex.join(command), text.read_text("utf-8"))
 
