@@ -65,6 +65,7 @@ void writeBriefly(Reply& reply, const Elements& stream) {
   writeCount(reply, "groups", groupsOf(stream).size());
   reply.bulk("first-entry");
   length > 0 ? replyWithEntry(reply, entryOf(stream.at(0))) : reply.null();
+  reply.expectValue(2 * reply.largest().bytes);  // it may be the same entry
   reply.bulk("last-entry");
   length > 0 ? replyWithEntry(reply, entryOf(stream.at(length - 1))) : reply.null();
 }

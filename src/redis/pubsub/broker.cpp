@@ -218,9 +218,11 @@ void Broker::deliver(Publication& publication, const Audience& audience,
     if (subscriber->loss_) continue;
     auto& frame = subscriber->protocol_ == Protocol::Resp3 ? inResp3 : inResp2;
     if (!frame) frame = frameOf(publication, pattern, subscriber->protocol_);
-    // One message always fits, since it was accepted.
-    const std::uint64_t unread = subscriber->outbox.bytes();
-    if (unread != 0 && unread + frame->size() > maxUnreadBytes) {
+    // An accepted message fits twice: for its channel, and for a pattern.
+    const LargestValue largest{
+        maxUnreadBytes / 2, UINT64_MAX,
+        2 * std::max<std::uint64_t>(subscriber->outbox.largest(), frame->size())};
+    if (subscriber->outbox.bytes() + frame->size() > maxUnreadBytes + largest.extraRoom()) {
       cutOff(*subscriber, Loss::Slow);
       continue;
     }

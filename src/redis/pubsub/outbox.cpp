@@ -25,6 +25,7 @@ std::size_t Frame::copy(std::size_t offset, std::size_t count, std::string& out)
 }
 
 void Outbox::add(std::shared_ptr<const Frame> message) {
+  largest_ = std::max<std::uint64_t>(bytes_ == 0 ? 0 : largest_, message->size());
   bytes_ += message->size();
   total_ += deliveryOverheadBytes;
   frames_.push_back(std::move(message));

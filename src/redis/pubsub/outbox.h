@@ -44,6 +44,8 @@ class Outbox {
   void clear();
 
   std::uint64_t bytes() const { return bytes_; }
+  // The size of the largest message since it was last empty.
+  std::uint64_t largest() const { return bytes_ == 0 ? 0 : largest_; }
   // The memory of the replies that wait behind messages. No other client shares it.
   std::uint64_t replyBytes() const { return replyBytes_; }
 
@@ -56,6 +58,7 @@ class Outbox {
   std::ptrdiff_t unreleased_ = 0;  // the last frames
   std::uint64_t takenOfFirst_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t largest_ = 0;
   std::uint64_t replyBytes_ = 0;
 };
 

@@ -154,6 +154,14 @@ TEST_F(PubSub, ASlowSubscriberIsCutOffAtEitherLimit) {
   }
 }
 
+TEST_F(PubSub, AMessageBeyondTheLimitArrivesWithItsNeighbours) {
+  broker.maxUnreadBytes = 1000;
+  say(one, "SUBSCRIBE a\r\n");
+  const std::string large(2000, 'x');
+  for (const std::string& text : {std::string("1"), large, std::string("2")}) publish("a", text);
+  EXPECT_EQ(unread(one), message("a", "1") + message("a", large) + message("a", "2"));
+}
+
 TEST_F(PubSub, ASnapshotCutsOffOnlySubscribers) {
   say(one, "PSUBSCRIBE *\r\n");
   broker.onSnapshotLoaded();
