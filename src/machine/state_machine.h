@@ -9,33 +9,35 @@
 
 namespace raft {
 
-// The log holds commands, so the code that applies them is stored data, and has a version. A
-// cluster begins with version 1. Its leader raises that when all members know a higher one.
+// The version of a state machine's behaviour. Startup replays the log, so the effect of a logged
+// command must never change. A cluster begins with version 1, and its leader raises the version
+// once all members support a higher one.
 using MachineVersion = Number<struct MachineVersionTag, std::uint32_t>;
 
-// What a command may know of the world. It stands in the log, so every member sees the same.
+// The inputs of a command besides its bytes. They come from the log, so all members see the same.
 struct Context {
   Index index = 0;             // the entry's index; several commands may share one
   Duration time = {};          // since 1970, by a majority's clocks; only setTime() lowers it
-  std::uint64_t seed = 0;      // for random choices; another one for each command
-  MachineVersion version = 1;  // in force at that entry, for ever; it never falls
+  std::uint64_t seed = 0;      // for random choices; different for each command
+  MachineVersion version = 1;  // the version active at this entry, also on replay
 };
 
-// Takes the bytes of a snapshot.
+// Receives the bytes of a snapshot or backup from save().
 class SnapshotSink {
  public:
   virtual ~SnapshotSink() = default;
-  // After a failure of the disk, this drops the bytes, and the snapshot is not used.
+  // Appends bytes. After a disk failure it drops them, and the snapshot is discarded.
   virtual void write(std::string_view bytes) = 0;
 
-  // The version in force. A program that knows no higher one must be able to load the bytes.
+  // The active version. Write its format, since a program that supports no higher one may load it.
   MachineVersion version = 1;
-  // save() sets this if the state fails a check of its own, such as a hash that apply() made.
-  // The bytes are then dropped, and the member stops with the code CorruptState.
+  // save() sets this if the state fails its own check, such as a hash that apply() computed. The
+  // snapshot or backup is discarded, and the member stops with CorruptState. A restart loads the
+  // correct state.
   bool isCorrupt = false;
 };
 
-// Gives the bytes that a SnapshotSink took. They have passed their checksums.
+// Supplies load() with the bytes that save() wrote. Their checksums are already verified.
 class SnapshotSource {
  public:
   virtual ~SnapshotSource() = default;
@@ -44,15 +46,15 @@ class SnapshotSource {
   // How many bytes are left.
   virtual std::uint64_t left() const = 0;
 
-  MachineVersion version = 1;  // as the sink had it
-  // load() sets this if the state fails a check of its own. The file then counts as damaged.
+  MachineVersion version = 1;  // the version under which the bytes were saved
+  // load() sets this if the state fails its own check. The file then counts as Damaged.
   bool isCorrupt = false;
   // The runtime sets this if load() has returned something that may or may not mean a failure.
   bool isAmbiguous = false;
 };
 
-// `std::string save() const`, or `void save(SnapshotSink&) const` for a state that is too large to
-// copy. The first form may take the sink's version.
+// A class serializes its state with `std::string save() const`, which may take the active
+// MachineVersion. `void save(SnapshotSink&) const` streams a state that is too large to copy.
 template <class T>
 concept Saves = requires(const T& state) {
   { state.save() } -> std::convertible_to<std::string>;
@@ -62,11 +64,13 @@ concept Saves = requires(const T& state) {
   { state.save(version) } -> std::convertible_to<std::string>;
 };
 
-// `load(std::string_view)`, which may take the snapshot's version last, or `load(SnapshotSource&)`.
-// It is called on a new object. It refuses bytes that it does not know by an exception, or by its
-// result: false, a negative integer, a std::error_code or std::errc, a failed expected, or a status
-// that is not ok(). It may return its byte count. After a result of unknown meaning, the member
-// takes snapshots only if save() gives those bytes again.
+// A class deserializes with `load(std::string_view)`, which may take the snapshot's MachineVersion
+// last, or with `load(SnapshotSource&)`. The runtime calls it on a new object.
+//
+// To reject the bytes, throw, or return `false`, a negative integer, a `std::error_code`, a
+// `std::errc`, a failed `std::expected`, or a status whose `ok` is false. No result, `true`, zero
+// and the byte count mean success. After a result of unknown meaning, the member takes snapshots
+// only if save() reproduces the loaded bytes.
 template <class T>
 concept Loads = requires(T& state, std::string_view bytes) { state.load(bytes); } ||
                 requires(T& state, SnapshotSource& source) { state.load(source); } ||
@@ -74,8 +78,9 @@ concept Loads = requires(T& state, std::string_view bytes) { state.load(bytes); 
                   state.load(bytes, version);
                 };
 
-// `apply(command)` or `apply(context, command)`, which returns the reply. A command can be any
-// bytes.
+// A class executes a command of arbitrary bytes with `apply(command)` or `apply(context, command)`,
+// which returns the reply. For an invalid command, return an error reply: an exception would stop
+// every member, and again at every restart.
 template <class T>
 concept Replies = requires(T& state, std::string_view command) {
   { state.apply(command) } -> std::convertible_to<std::string>;
@@ -83,22 +88,27 @@ concept Replies = requires(T& state, std::string_view command) {
   { state.apply(context, command) } -> std::convertible_to<std::string>;
 };
 
-// A machine's state and replies must follow from the commands and their contexts alone. One thread
-// at a time calls it. A copyable class also runs in the simulator. Four more members are optional:
+// A class that can be replicated. It must be deterministic: its state and replies follow from the
+// commands and their contexts alone. Calls into it are serialized, so it needs no locks. A new
+// object must have the state before the first command, unless the class satisfies KeepsState
+// (mark.h). A copyable class also runs in the simulator.
 //
-//   freeze()   quickly returns an object that Saves the present state. Another thread saves that,
-//              while commands continue. Without it, commands and reads wait for each snapshot.
-//              The view may point into the class's object, which outlives it.
-//   std::uint64_t digest() const   is quick, and equal for equal states, in all programs that know
-//              the version in force. A member whose digest differs from a majority's stops serving.
-//   static constexpr std::uint32_t machineVersion   is the highest version that the class knows; 1
-//              without it. Under each lower Context::version, it must do what that version did.
-//   void onTimeSet(Duration from, Duration to)   learns that Context::time goes on from `to`, so
-//              it can move its deadlines. A restore calls it, too, with the present time as both.
+// These members are optional:
 //
-// Each later hook names a type of ours, since a class may already have a function of its name.
+// - `freeze()` quickly returns a point-in-time view that has a save(). A background thread saves
+//   the view while commands continue. Without it, each snapshot blocks commands and reads. The view
+//   may point into your object, which outlives it.
+// - `std::uint64_t digest() const` enables divergence detection: a member whose digest differs from
+//   a majority's stops serving. It runs on the event loop, so it must be fast. It need not be
+//   `const`. It must be equal for equal states: across save() and load(), machines, and all
+//   programs that support the active version. Avoid pointers, `std::hash` and hash table order.
+// - `static constexpr std::uint32_t machineVersion` is the highest supported version; 1 by default.
+//   Under each lower Context::version, the class must behave as that version did.
+// - `void onTimeSet(Duration from, Duration to)` adjusts your deadlines when Context::time is
+//   reset. A restore passes the current time as both arguments.
 //
-// A new object must have the state before the first command, unless the class KeepsState (mark.h).
+// Any hook that a later release adds has a Raftlab type in its signature, so it cannot match an
+// existing function of your class by accident.
 template <class T>
 concept StateMachine = Replies<T> && Saves<T> && Loads<T>;
 

@@ -14,122 +14,169 @@
 
 namespace raft::node {
 
-// A `cause` is text for people, mostly the system's.
+// The types of events. A field `cause` is text for people, often from the operating system.
 namespace event {
 
 using raft::operator==;  // structs are equal if all their fields are
 
-struct Started {  // as soon as the member has an id
-  ServerId id = 0;
-  std::string address = {};
+// The member has started, and has its ID. A joining member reports this once it is admitted.
+struct Started {
+  ServerId id = 0;           // this member's ID
+  std::string address = {};  // its advertised address
 };
+// The member has stopped. Unless the stop was requested, look up `code` for the remedy.
 struct Stopped {
-  Error::Code code = Error::Code::Stopped;  // why; Stopped: it was asked to
-  std::string cause = {};                   // empty if it was asked to
+  Error::Code code = Error::Code::Stopped;  // the reason; Stopped after a requested stop
+  std::string cause = {};                   // empty after a requested stop
 };
 
+// The member is empty, and waits for a cluster to admit it. If that lasts, check its list of
+// addresses, or add it at a running member.
 struct AwaitingAdmission {};
+// A configuration of members is committed. A new member counts towards the quorum once it is among
+// the voters.
 struct ConfigurationCommitted {
-  ServerSet voters = {};
-  ServerSet learners = {};
+  ServerSet voters = {};    // the members that vote
+  ServerSet learners = {};  // the members that only receive the log
 };
-struct LeaderElected {  // only without a StepListener, which gets the facts of elections
-  ServerId leader = 0;
-  Term term = 0;
+// A member has become leader. If that happens often, check for pauses and network stalls. With a
+// StepListener, this event is omitted, because the listener receives the facts of elections.
+struct LeaderElected {
+  ServerId leader = 0;  // the new leader
+  Term term = 0;        // the term that it leads
 };
 
-// `index` is the last entry that the snapshot includes.
+// The member has saved a snapshot, so it can compact its log.
 struct SnapshotSaved {
-  Index index = 0;
-  std::uint64_t bytes = 0;
+  Index index = 0;          // the last entry in the snapshot
+  std::uint64_t bytes = 0;  // the snapshot's size
 };
+// The member lacks entries that the leader has compacted, so it begins to fetch a snapshot.
+// SnapshotLoaded follows on success.
 struct SnapshotFetchStarted {
-  Index index = 0;
-  ServerId from = 0;
+  Index index = 0;    // the last entry in the snapshot
+  ServerId from = 0;  // the member that sends it
 };
+// The member has replaced its state with the leader's snapshot.
 struct SnapshotLoaded {
-  Index index = 0;
+  Index index = 0;  // the last entry in the snapshot
 };
 
+// A disk operation has failed, and the member will retry it. Free space, or repair the disk.
 struct DiskFailed {
-  enum class Operation : std::uint8_t { WriteLog, SaveSnapshot, StoreSnapshot, RemoveSnapshot };
-  Operation operation = Operation::WriteLog;
-  std::string cause = {};
-  bool isDiskFull = false;
+  // The operations that can fail.
+  enum class Operation : std::uint8_t {
+    WriteLog,        // writing or syncing the log
+    SaveSnapshot,    // saving a snapshot of this member's state
+    StoreSnapshot,   // storing a snapshot from the leader
+    RemoveSnapshot,  // deleting an old snapshot
+  };
+  Operation operation = Operation::WriteLog;  // the operation that failed
+  std::string cause = {};                     // the error's text
+  bool isDiskFull = false;                    // whether the disk has no space left
 };
+// The member can write its log again after a failure, and acknowledges entries again.
 struct LogWritableAgain {};
 
+// The connection to a peer has ended. Members reconnect automatically. If no ConnectionRestored
+// follows, check that peer and the network.
 struct ConnectionLost {
-  ServerId member = 0;
-  std::string cause = {};
+  ServerId member = 0;     // the peer
+  std::string cause = {};  // why the connection ended
 };
+// A lost connection to a peer works again.
 struct ConnectionRestored {
-  ServerId member = 0;
+  ServerId member = 0;  // the peer
 };
+// The member cannot connect to an address, and keeps trying. That is normal while a peer starts.
+// Otherwise check the address and the firewall.
 struct DialFailed {
-  std::string address = {};
-  std::string cause = {};
+  std::string address = {};  // the address that was dialled
+  std::string cause = {};    // why the attempt failed
 };
+// A connection was closed before it had identified itself as a member. Check for a client that uses
+// the peer port, or for different TLS settings.
 struct StrangerDisconnected {
-  std::string cause = {};
+  std::string cause = {};  // why it was closed
 };
+// The member has rejected a peer, such as one of another cluster or with another password. Correct
+// what `cause` names.
 struct PeerRefused {
-  std::string address = {};  // empty if the peer has named none that can be printed
-  std::string cause = {};
+  std::string address = {};  // the peer's; empty if it sent no printable address
+  std::string cause = {};    // why it was rejected
 };
+// The member cannot accept connections, and keeps trying. Check its limit of open files.
 struct AcceptFailed {
-  std::string cause = {};
+  std::string cause = {};  // the error's text
 };
 
-struct StateDiverged {  // the digests of members differ after that entry
+// The digests of members differ. A member that differs from a majority serves no client, and steps
+// down. Fix the cause, such as a nondeterministic state machine, and replace that member.
+struct StateDiverged {
+  // Which side is wrong.
   enum class Verdict : std::uint8_t {
-    NoMajority,   // no majority of the voters has one digest
+    NoMajority,   // no majority of the voters agrees, so all keep serving
     OthersWrong,  // `members` differ from a majority
-    SelfWrong,    // this member does, and `members` are the other voters
+    SelfWrong,    // this member differs from a majority; `members` are the other voters
   };
-  ServerId member = 0;  // the first of `members`
-  Index index = 0;
-  ServerSet members = {};  // the others that differ
-  Verdict verdict = Verdict::NoMajority;
-  bool isOfReplies = false;  // the class has no digest(), so all members continue to serve
-  std::string manual = {};   // as OptionNames::manual
+  ServerId member = 0;                    // the first of `members`
+  Index index = 0;                        // the entry after which the digests were compared
+  ServerSet members = {};                 // the other members that differ
+  Verdict verdict = Verdict::NoMajority;  // which side is wrong
+  bool isOfReplies = false;               // the class has no digest(), so all members keep serving
+  std::string manual = {};                // the page that the message cites
 };
-struct StatesAgree {};  // no connected member differs any longer
-struct EntrySkipped {   // no member reports this: it stops at an entry that it cannot read
-  Index index = 0;
+// A divergence has ended: no connected member differs from this one.
+struct StatesAgree {};
+// This event is never emitted, because a member stops at an entry that it cannot read. The type
+// exists for source compatibility.
+struct EntrySkipped {
+  Index index = 0;  // the entry
 };
-struct VersionRaised {  // by that entry, or by the snapshot up to it
-  MachineVersion version = 1;
-  Index index = 0;
+// The cluster's version has risen. Do not roll back to a program that does not support it.
+struct VersionRaised {
+  MachineVersion version = 1;  // the new version
+  Index index = 0;             // the entry that raised it, or the last one of a loaded snapshot
 };
-struct TimeSet {  // by that entry, because an operator has asked
-  Index index = 0;
+// The cluster's time was reset to a majority's clocks, at an operator's request.
+struct TimeSet {
+  Index index = 0;  // the entry that reset it
 };
 
-struct AlarmRaised {  // see Status::alarms
-  Error::Code code = Error::Code::Other;
-  std::string cause = {};
+// The member keeps running, but needs an operator. Look up `code` for the remedy.
+struct AlarmRaised {
+  Error::Code code = Error::Code::Other;  // the alarm
+  std::string cause = {};                 // its message, as in Status::alarms
 };
+// The cause of an alarm has ended.
 struct AlarmCleared {
-  Error::Code code = Error::Code::Other;
+  Error::Code code = Error::Code::Other;  // the alarm
 };
 
-struct MemberReplaced {  // a new member has the address of a removed one
-  ServerId former = 0;
-  ServerId member = 0;
-  std::string address = {};
+// A new, empty member has taken the address of a removed one. If nobody emptied its data directory
+// on purpose, check its path and volume before you restart another member.
+struct MemberReplaced {
+  ServerId former = 0;       // the removed member
+  ServerId member = 0;       // the new member
+  std::string address = {};  // the address of both
 };
 
-struct FunctionIgnored {  // the state machine has an optional function's name, but not its form
-  std::string expected = {};
+// The state machine has the name of an optional function with another signature, or commit()
+// without storedMark(), so the runtime does not call it. A private function is reported too, unless
+// the class is `final`. If it should be called, declare it public, as in `expected`.
+struct FunctionIgnored {
+  std::string expected = {};  // the declaration that the runtime accepts
 };
-struct StoreCopied {  // at each start, for each backup of a store whose data the cluster may lack
-  std::string path = {};
+// The data directory has a backup of data that the state machine's store held before this member
+// used it. Each start reports it. If the cluster lacks that data, restore the file into a new
+// directory and store. Otherwise delete it.
+struct StoreCopied {
+  std::string path = {};  // the backup file
 };
 
 }  // namespace event
 
-// A later release may add types at the end, so give a visitor a case for all others.
+// Any event. A later release may add types at the end, so give a visitor a default case.
 using Event =
     std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
                  event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,

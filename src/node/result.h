@@ -15,77 +15,163 @@
 
 namespace raft {
 
+// Why a call failed. Branch on `kind` and `code`, and never on `message`.
 struct Error {
+  // Whether the call may have taken effect.
   enum class Kind : std::uint8_t {
-    NotDone,  // the operation has not happened and never will, so it is safe to repeat
-    Unknown,  // the operation may have happened, or may still happen
+    // The call had no effect, and never will. Retry it if the cause is transient.
+    NotDone,
+    // The call may have taken effect, or still may. Retry it only if it is idempotent.
+    Unknown,
   };
-  // The cause. A later release may add codes at the end.
+  // The cause of a failed call, of a member's stop, or of an alarm. A warning is an alarm that does
+  // not set Status::problem. A later release may add codes at the end.
   enum class Code : std::uint8_t {
+    // The cause has no code of its own. Read the message.
     Other,
-    // Errors of calls.
+    // The call did not finish within its timeout. Check `kind` before you retry, or allow more
+    // time.
     Timeout,
+    // The member knows no leader, or is not admitted yet. If that lasts, check that a majority of
+    // the voters runs and is reachable.
     NoLeader,
-    Overloaded,        // too many calls wait at this member
-    TooLarge,          // the command exceeds node::maxCommandBytes
-    ReplyLost,         // the command was applied, but this member has no reply
-    ChangeInProgress,  // add(), remove() or transfer() has begun; repeat it to wait longer
-    ChangeRefused,     // the cluster cannot make that change as it is now
+    // The member has too many pending calls or backups. Retry after some have finished.
+    Overloaded,
+    // The command exceeds node::maxCommandBytes, which is 16 MiB. Split it.
+    TooLarge,
+    // The command was applied, but its reply is lost, because this member lagged and received a
+    // snapshot instead of the entry. Do not repeat the command; read the state.
+    ReplyLost,
+    // A membership change or leadership transfer has begun, and continues after the timeout. Repeat
+    // the call to wait longer, or poll the status.
+    ChangeInProgress,
+    // The cluster cannot make the change in its present state, such as a removal that would leave
+    // no healthy majority. Clear the obstacle that the message names.
+    ChangeRefused,
+    // No member has that ID. Look it up in the status.
     NoSuchMember,
-    Unreachable,    // the member to add, or to lead, does not answer
-    WouldDeadlock,  // a call cannot wait on the member's own thread
+    // The member to add, or to make leader, does not answer. Start it, and check its address.
+    Unreachable,
+    // A blocking call was made on one of the member's own threads, such as in a callback. Use the
+    // form that takes a callback.
+    WouldDeadlock,
+    // The member has stopped, or is stopping. Use another member, or start this one again.
     Stopped,
-    // Errors of the member.
-    CannotWrite,  // writing the log fails
-    Diverged,     // the state differs from that of another member
-    Removed,      // from its cluster
-    Replaced,     // the cluster knows another data folder under its id
-    Exception,    // from the state machine, a callback or a read's function
-    // Mostly of open().
+    // The member cannot write its log, so it acknowledges nothing. Free space or repair the disk;
+    // the member keeps trying.
+    CannotWrite,
+    // The states of members differ. A member that differs from a majority fails commands and reads.
+    // Fix the cause, such as a nondeterministic state machine, and replace that member.
+    Diverged,
+    // The member was removed from its cluster. To rejoin, start it with an empty data directory.
+    Removed,
+    // The cluster knows another data directory under this member's ID, as when an initial member
+    // returns empty. Put the right directory back, or replace the member.
+    Replaced,
+    // The state machine, a callback or the function of a read threw an exception, whose text is in
+    // the message. Fix the cause, and restart the member if it has stopped.
+    Exception,
+    // An option is out of range, or contradicts another. Correct the option that the message names.
     BadOption,
+    // An address is malformed, too long, or names no host that others can reach. Write it as
+    // `HOST:PORT`.
     BadAddress,
+    // A TLS file is unusable, or other members would reject the certificate. Correct the file that
+    // the message names.
     BadTls,
-    Insecure,      // other machines could reach the port, and there is no TLS
-    CannotListen,  // for other members, at `listen` or `address`
+    // Other machines could reach the member's port, and there is no TLS. Configure TLS, or set
+    // `insecure` on a trusted network.
+    Insecure,
+    // The member cannot listen for its peers. Free the port, or correct the address. If
+    // `isAddressUnavailable` is set, a later attempt may succeed.
+    CannotListen,
+    // Another member has locked the data directory. Stop it, or use another directory.
     FolderInUse,
-    FolderUnusable,  // the folder cannot be created, opened or written
+    // The data directory cannot be created, opened or written. Check its path and permissions.
+    FolderUnusable,
+    // The disk is full. As an alarm: the member lacks the space that it needs, or its reserve is
+    // incomplete. Free disk space, or delete data from the state.
     DiskFull,
-    Damaged,          // a file of the data folder
-    SnapshotRefused,  // by the state machine's load()
-    Unfinished,       // a recovery or a restore of the data folder
-    // The member has met a version, an entry or a snapshot that only later programs know.
+    // A file is corrupt or missing; the message says where. For a file of the data directory,
+    // replace the member.
+    Damaged,
+    // The state machine's load() rejected a snapshot or returned an ambiguous result, or loading
+    // would overwrite a store with other data. Check the program and the store.
+    SnapshotRefused,
+    // A recovery or a restore of the data directory was interrupted. Run it again.
+    Unfinished,
+    // The member found a version, an entry or a snapshot that only later programs support. Upgrade
+    // the program, and keep the data directory.
     NeedsUpgrade,
-    // Alarms.
-    WrongClock,           // no majority's clocks agree with this member's
-    TimeAhead,            // the cluster's time is ahead of the members' clocks
-    CertificateInvalid,   // a certificate in use has expired, or is not valid yet
-    CertificateExpiring,  // within a month
-    DiskStalled,          // a write, a sync or a snapshot does not end
-    SnapshotFails,        // a snapshot cannot be saved, stored or removed
-    DiskNearlyFull,       // DiskFull follows once the member uses its reserve
-    NoRoom,               // on the disks of any majority, so add no data
-    OtherCluster,    // `cluster` or `join` leads to one; a member that is alone then refuses calls
-    AddressTaken,    // a new member cannot join, because a present one has its address
-    BootstrapWaits,  // an empty member cannot tell yet whether its cluster exists
-    FilesLost,       // the data folder lacks a file that a start needs
-    // Errors that stop a member for good. Its peers raise them as alarms.
-    Duplicate,  // a second process runs with a copy of a member's data directory
-    Stale,      // a member has lost a term or entries that it had stored
-    // More errors of the member.
-    CorruptState,  // save() has set SnapshotSink::isCorrupt; the data folder is not harmed
-    RestoreDue,    // only in the server, which then restores its backup
-    // More alarms.
-    StateNotFresh,   // a new object of the class has another state than at the first start
-    MixedHistories,  // the members know of membership changes that a restore has undone
-    DiskSlow,        // syncs take so long that elections wait longer
-    FetchFails,      // the transfer of the leader's snapshot is interrupted again and again
-    CommitStalled,   // the member leads, but its entries do not reach a majority
+    // Alarm: no majority's clocks are within 1 s of this member's. Synchronize the clocks with NTP.
+    WrongClock,
+    // Alarm: the cluster's time is over 1 s ahead of the members' clocks. Reset it with setTime(),
+    // or `raftlab admin set-time` for the server.
+    TimeAhead,
+    // Alarm: a certificate in use has expired or is not valid yet, so new connections fail. Rotate
+    // it, or correct the clock.
+    CertificateInvalid,
+    // Warning: a certificate in use expires within 30 days. Rotate it.
+    CertificateExpiring,
+    // Alarm: a write or fsync has taken 5 s, or a snapshot 30 s plus 1 s per 4 MiB. Check the disk,
+    // or replace the member.
+    DiskStalled,
+    // Alarm: a snapshot cannot be saved, stored or deleted, or is corrupt or missing. The member
+    // keeps serving and retries. Fix the cause that the message names.
+    SnapshotFails,
+    // Warning: spare disk space is below half of what the member needs, or below the smaller of 512
+    // MiB and a tenth of the disk. Free space before DiskFull follows.
+    DiskNearlyFull,
+    // Alarm, on all members: every quorum of reachable voters includes a full disk. Add no data,
+    // and free space on the members that report DiskFull.
+    NoRoom,
+    // Alarm: `bootstrap`, `cluster` or `join` reaches a second cluster (split brain). A member that
+    // is alone then refuses calls. Correct the list, or stop one of the clusters.
+    OtherCluster,
+    // Alarm: a new member cannot join, because an existing member has its address. With
+    // `bootstrap`, restore the others' quorum. Otherwise remove that member.
+    AddressTaken,
+    // Alarm: an empty member cannot tell yet whether its cluster exists. Start all listed members
+    // with the same `bootstrap` list.
+    BootstrapWaits,
+    // Alarm: the data directory lacks a file that a restart needs. The member tries to rewrite it.
+    // If the alarm stays, take a backup before any restart, and replace the member.
+    FilesLost,
+    // A second process runs on a copy of a member's data directory. It stops permanently, and its
+    // peers raise this alarm. To use the copy, recover it as a separate cluster.
+    Duplicate,
+    // The data directory is an outdated copy, is ahead of a restored cluster, or belongs to a
+    // retired cluster. The member stops permanently, and its peers raise this alarm. Replace the
+    // member, but keep the directory: it may have the last copy of acknowledged writes.
+    Stale,
+    // The state in memory failed its own check in save(), so the member stopped. The data directory
+    // is intact: restart the member, and check the machine's memory.
+    CorruptState,
+    // All members are empty, so the server now restores its backup. This code is internal to the
+    // server, and needs no action.
+    RestoreDue,
+    // Warning: a new state machine object has another state than at the first start, so commands
+    // may be applied twice. Implement storedMark() and commit() for state on disk. If the change is
+    // intended, delete the file that the message names, and restart.
+    StateNotFresh,
+    // Alarm: members were restored from copies of different times, and disagree on membership
+    // changes or commits. Restore the cluster from one data directory.
+    MixedHistories,
+    // Warning: two of the last three log writes took 150 ms or more, which slows commands and
+    // elections. Use a faster or dedicated disk.
+    DiskSlow,
+    // Alarm: the transfer of the leader's snapshot was interrupted three times. The member keeps
+    // trying. Check the network, and the idle timeouts of proxies.
+    FetchFails,
+    // Alarm: this member leads, but its next entry has not reached a majority in 5 s. Check its
+    // uplink and the followers' disks, or transfer leadership.
+    CommitStalled,
   };
-  Kind kind = Kind::NotDone;
-  std::string message = {};  // a sentence with the cause, for people; any release may reword it
-  Code code = Code::Other;
-  // With CannotListen: the name does not resolve, or the machine lacks that IP address. That may
-  // pass by itself, as while a machine boots.
+  Kind kind = Kind::NotDone;  // whether the call may have taken effect
+  std::string message = {};   // the cause, for people; any release may reword it
+  Code code = Code::Other;    // the cause, for programs
+  // Set with CannotListen if the name does not resolve, or the machine lacks that IP address. This
+  // may be transient, as while a machine boots.
   bool isAddressUnavailable = false;
 };
 
@@ -95,6 +181,7 @@ struct RAFTLAB_NODISCARD Result : std::expected<T, Error> {
   using std::expected<T, Error>::expected;
 };
 
+// These functions make a failed Result of each kind. The default code is Other.
 inline std::unexpected<Error> notDone(std::string why) {
   return std::unexpected(Error{Error::Kind::NotDone, std::move(why)});
 }

@@ -13,10 +13,14 @@
 
 namespace raft::node {
 
+// The largest command. A larger one fails with TooLarge.
 constexpr std::uint64_t maxCommandBytes = std::uint64_t{16} << 20;
+// The longest address. A longer one fails with BadAddress.
 constexpr std::uint64_t maxAddressBytes = 270;
+// The largest Options::metadata.
 constexpr std::uint64_t maxMetadataBytes = 1024;
-// The memory of all calls that wait at one member. Each counts as its command plus 100 bytes.
+// The memory for one member's pending calls, each counted as its command plus 100 bytes. Further
+// calls fail with Overloaded.
 constexpr std::uint64_t maxWaitingBytes = std::uint64_t{128} << 20;
 // The size of the blocks in which a snapshot is stored and sent. A broken connection loses at most
 // one.
@@ -37,7 +41,8 @@ struct OptionNames {
   std::string ownAddress = "address";    // "... does not name this member's address"
   std::string waitForAdd =
       "without `cluster`";  // "... with an empty data directory, and without `cluster`"
-  std::string manual = "docs/runtime.md";  // must have the section "Replace a member"
+  // The page that messages cite, for "Replace a member" and "Cloned and stale volumes".
+  std::string manual = "docs/runtime.md";
   std::string maxVersion = "`maxVersion`";
   std::string recover = "recover()";  // "Run recover() again."
   std::string restore = "restore()";
@@ -47,18 +52,18 @@ struct OptionNames {
   std::string stopBefore = "the argument `stopBefore`";  // for a recovery
 };
 
+// The internal settings of a member, which the runtime derives from Options.
 struct Settings {
-  std::string address = {};  // at which the others reach this member
-  // With an empty folder: the members that found a cluster, this one included. Later, these and
-  // `join` are only addresses at which to look for members that have moved.
+  std::string address = {};  // see Options
+  // See Options. Once the member has an identity, `cluster` and `join` are only addresses at which
+  // it looks for members that have moved.
   std::vector<std::string> cluster = {};
-  // With an empty folder: members of a running cluster. Without both lists, it waits for an add().
+  // See Options.
   std::vector<std::string> join = {};
 
-  // The minimum; the maximum is twice that. Heartbeats and all other times are derived from it.
+  // The lower bound of the election timeout; see Options.
   Duration electionTimeout = std::chrono::milliseconds(300);
-  // A snapshot follows after this many bytes of entries, or a quarter of the last one if that is
-  // more.
+  // The log size that triggers a snapshot; see Options.
   std::uint64_t snapshotAfterBytes = std::uint64_t{64} << 20;
 
   // The simulator makes these small.
@@ -68,13 +73,13 @@ struct Settings {
 
   OptionNames names = {};
 
-  // While a member has this, the cluster's version rises no higher. It never lowers the version.
+  // Caps the cluster's version; see Options.
   std::optional<MachineVersion> maxVersion = {};
-  // A snapshot also follows after applying for so long, or for four times as long as the last one
-  // took to save if that is more. So a restart has little to apply again.
+  // The time spent in apply() that triggers a snapshot, or four times the last save's duration if
+  // that is longer. It bounds the replay at a restart.
   Duration snapshotAfterApplying = std::chrono::seconds(2);
-  // The reserve on the disk has at least this, unless the disk is tiny. With 0, the member keeps no
-  // reserve, and watches neither the room on its disk nor its workers.
+  // The minimum of reserved disk space, unless the disk is tiny. With 0, the member reserves
+  // nothing, and monitors neither its disk space nor its worker threads.
   std::uint64_t reserveBytes = std::uint64_t{4} << 20;
   std::string metadata = {};                               // for MemberDetails
   std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options

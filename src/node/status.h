@@ -18,29 +18,30 @@ struct MemberReport {
   RoleName role = RoleName::Follower;
   Term term = 0;
   Index lastApplied = 0;
-  std::uint64_t diskBytes = 0;  // the size of its data folder
-  std::uint64_t freeBytes = 0;  // on that disk
+  std::uint64_t diskBytes = 0;  // the size of its data directory
+  std::uint64_t freeBytes = 0;  // the free space on that disk
   std::string problem = {};     // as Status::problem
 };
 
-// What a member tells of itself besides its report, as often. Its fields are fixed, too.
+// Further status that a member sends as often as its report. The fields of both structs are fixed.
 struct MemberDetails {
-  std::string metadata = {};  // the member's option of that name
+  std::string metadata = {};  // its Options::metadata
   Index commitIndex = 0;
   Index lastIndex = 0;
   std::vector<Term> newestTerms = {};  // for up to 32 entries that end at `lastIndex`
 };
 
-// Whether a member can store entries and serve, or else the first of these reasons why not.
+// Whether a member can store entries and serve. If several problems apply, the first one counts.
 enum class MemberHealth : std::uint8_t {
-  Healthy,
-  Silent,
+  Healthy,      // it stores entries and serves
+  Silent,       // it does not answer
   CannotWrite,  // the last write of its log has failed
-  DiskStalled,  // a write of its log does not end
-  Diverged,
-  DiskFull,  // it still stores, in its reserve
+  DiskStalled,  // a write of its log hangs
+  Diverged,     // its state differs from a majority's
+  DiskFull,     // it still stores entries, in its reserved space
 };
 
+// One member of the cluster, as the reporting member sees it.
 struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a released order
   ServerId id = 0;
   std::string address = {};
@@ -55,20 +56,21 @@ struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a re
   // How many committed entries it has not applied, as of its last report. Nothing if that is
   // unknown: there is no leader, or the member does not answer.
   std::optional<std::uint64_t> lag = {};
-  // The highest version that its program knows, and the highest that its options allow, which is no
-  // higher. Nothing while it is not connected.
+  // The highest version that its program supports. Empty while it is not connected.
   std::optional<MachineVersion> knownVersion = {};
+  // `knownVersion`, capped by its Options::maxVersion. Empty while it is not connected.
   std::optional<MachineVersion> allowedVersion = {};
   // Whether its digest differs from that of a majority. It then serves nobody, and steps down.
   bool hasDiverged = false;
-  // The last that it has told, also if it is silent now. Null if none have come since this member's
-  // start, or its release sends none.
+  // Its latest details, even if it is silent now. Null if none have arrived since the reporting
+  // member started, or its release sends none.
   std::shared_ptr<const MemberDetails> details = {};
   Error::Code problemCode = Error::Code::Other;  // valid if the report has a problem
-  // From the reporting member: the least of three measurements. Nothing unless it answers.
+  // The round-trip time to it: the least of three measurements. Empty unless it answers.
   std::optional<Duration> roundTrip = {};
   MemberHealth health = MemberHealth::Silent;
-  // Whether it should get clients: it is healthy, or merely full while no majority is healthy.
+  // Whether clients should use it: it is healthy, or has only a full disk while no majority is
+  // healthy.
   bool isUsable = false;
 };
 
@@ -87,12 +89,13 @@ std::string sentenceOf(ServerId member, MemberHealth health);
 
 }  // namespace node
 
-// A trouble that needs an operator, although the member goes on.
+// A condition that needs an operator, although the member keeps running.
 struct Alarm {
   Error::Code code = Error::Code::Other;
   std::string message = {};  // a sentence with the cause and the remedy
 };
 
+// A member's view of itself and its cluster, from Replica::status().
 struct Status {
   ServerId id = 0;  // 0: no cluster has admitted it yet
   RoleName role = RoleName::Follower;
@@ -103,31 +106,31 @@ struct Status {
   Index snapshotIndex = 0;
   std::vector<MemberStatus> members = {};
   bool isStopped = false;
-  // A sentence for an operator: why it has stopped, cannot write, differs from another member, or
-  // has no leader; or else its oldest alarm that is no mere warning. Empty if all is well.
+  // A sentence for an operator: why the member has stopped, cannot write, differs from another
+  // member, or has no leader. Otherwise it is the oldest alarm that is not a warning, or empty.
   std::string problem = {};
   std::uint64_t cluster = 0;                     // the cluster's id; 0: none yet
   Error::Code problemCode = Error::Code::Other;  // valid unless `problem` is empty
   std::optional<node::NoQuorum> noQuorum = {};   // if that is the problem
-  MachineVersion version = 1;                    // in force, as far as this member has learnt
-  MachineVersion knownVersion = 1;               // the highest that this program knows
+  MachineVersion version = 1;                    // the active version, as known to this member
+  MachineVersion knownVersion = 1;               // the highest that this program supports
   std::vector<Alarm> alarms = {};                // the oldest is first
   // How many bytes of entries the full disks can still take, until their next snapshots. During the
   // alarm NoRoom, all members together must propose less.
   std::uint64_t logRoom = UINT64_MAX;
   // How many members have taken the address of a removed one since this member's start.
   std::uint32_t replacements = 0;
-  // The minimum that is in use: the option's, or more if disks or links are slow.
+  // The election timeout in use: Options::electionTimeout, or more if disks or links are slow.
   Duration electionTimeout = {};
-  // How many more voters may fail, so that the healthy ones are still a majority.
+  // How many more voters can fail while the healthy ones remain a majority.
   std::uint32_t failureTolerance = 0;
 };
 
 namespace node {
 
-// Returns a sentence that names the members which keep the cluster from that version. Empty if the
-// version is in force, or if no member is known to be in its way: then it rises before the next
-// command.
+// Returns a sentence that names the members which keep the cluster below version `wanted`. It is
+// empty if that version is active, or if no member is known to block it: the version then rises
+// before the next command.
 std::string whyNotRaised(const Status& status, MachineVersion wanted);
 
 }  // namespace node

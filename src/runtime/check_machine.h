@@ -12,7 +12,7 @@
 
 namespace raft {
 
-// Draws a command. Wrong states show only in replies and digests, so some commands should read.
+// Generates a random command. Only replies and digests are compared, so some commands should read.
 using NextCommand = std::function<std::string(Random&)>;
 
 namespace runtime {
@@ -22,11 +22,15 @@ Result<> checkMachine(const MakeMachineIn& make, const NextCommand& next, std::u
 
 }  // namespace runtime
 
-// Applies a few hundred commands to one object, and then to others that it commits, reopens, saves
-// and loads at other points. The error names the first rule that the class breaks, and the seed.
+// Finds mistakes in a state machine that otherwise show only after a crash or a snapshot. It
+// applies a few hundred commands to one object, and compares others that it commits, reopens, saves
+// and loads at other points. It also tries hasData(), and interrupts loads by an exception from
+// SnapshotSource::read(), unless load() is `noexcept`. The error names the first broken rule, the
+// seed and the command.
 //
-// `make` returns an object. If it takes a std::string, that is a temporary directory for its files.
-// All runs on the caller's thread, and takes over a second, so that a clock shows.
+// `make` returns a new object. If it takes a std::string, that is a temporary directory for its
+// files. The check runs on the caller's thread, and takes over a second, so that it detects a class
+// that reads the clock. It cuts no power, so it misses a crash within commit() or a missing fsync.
 template <StateMachine M, class Make>
 Result<> checkMachine(const Make& make, const NextCommand& nextCommand, std::uint64_t seed) {
   const auto makeIn = [&](const std::string& directory) {

@@ -19,7 +19,7 @@ using Callback = std::function<void(Result<T>)>;
 
 namespace runtime {
 
-// The event loop keeps the member alive until it has stopped.
+// The type-erased member behind a Replica. The event loop keeps it alive until it has stopped.
 class Member {
  public:
   using MakeMachine = std::function<std::unique_ptr<machine::Machine>()>;
@@ -44,7 +44,8 @@ class Member {
   // Whether the calling thread is one of this member's, which must not wait for it.
   virtual bool ownsThisThread() const = 0;
 
-  // The defaults of these are for a program's own subclass. They do nothing.
+  // The following functions have default implementations, so that a program's own subclass need not
+  // define them.
   virtual void snapshot(Callback<Index> done, TimeLimit timeout);
   virtual void backup(const std::string& path, Callback<> done, TimeLimit timeout);
   // Drops the last call that this thread has made, unless the loop has taken it. Returns true if it
@@ -58,8 +59,8 @@ class Member {
   }
   // Replaces Options::password for later connections. Call it only on the loop's thread.
   virtual void setPassword(const std::string& /*password*/) {}
-  // Ends the open proposals and reads, unless they have more time than Options::timeout. Call it
-  // only on the loop's thread, after the start.
+  // Ends the pending proposals and reads, except those with more time than Options::timeout. Call
+  // it only on the event loop, after the start.
   virtual void expireCalls() {}
 };
 

@@ -15,10 +15,11 @@
 
 namespace raft {
 
-// Paths of PEM files for mutual TLS 1.3. Whoever has a certificate of that authority is trusted as
-// a member. A certificate must name the host or the IP address of its member's `address`.
+// Paths of PEM files for mutual TLS 1.3. Any certificate from the CA authenticates a member, so use
+// a dedicated CA. A certificate's `subjectAltName` must match the host of its member's `address`,
+// such as `IP:10.0.0.1` or `DNS:db1`.
 struct Tls {
-  std::string ca = {};           // the authority's certificate
+  std::string ca = {};           // the CA's certificate
   std::string certificate = {};  // this member's, followed by any intermediate ones
   std::string key = {};          // this member's private key, without a password
 };
@@ -26,83 +27,99 @@ struct Tls {
 struct Effects;  // raft/effects.h
 struct Server;   // raft/server.h
 
-// Watches the Raft server of a member. It is called within open() and then on the loop's thread, so
-// it must be quick, and must not throw. The arguments are valid only during a call.
+// Observes each step of a member's Raft server. It is called within open() and then on the event
+// loop, so it must be fast, and must not throw. The arguments are valid only during a call.
 class StepListener {
  public:
   virtual ~StepListener() = default;
+  // The Raft server has started with this state.
   virtual void started(Time now, const Server& server) = 0;
-  // The effects have the facts of the step (raft/fact.h). Its messages are not sent yet.
+  // The server has taken a step. `effects` has its facts (raft/fact.h), and its unsent messages.
   virtual void stepped(Time now, const Input& input, const Effects& effects,
                        const Server& after) = 0;
-  // A write of the log has ended. It took that long with its sync, whether it succeeded or not.
+  // A log write has succeeded or failed. The duration includes its fsync.
   virtual void synced(Duration /*took*/) {}
   // The member has stopped, for whatever cause. This is the last call.
   virtual void stopped(Time /*now*/, const node::event::Stopped& /*why*/) {}
 };
 
-// This member has gained or lost the lead.
+// A change of this member's leadership, for Options::onLeadership.
 struct Leadership {
-  bool leads = false;
-  Term term = 0;  // in which it leads, or has led
+  bool leads = false;  // true for a gain, and false for a loss
+  Term term = 0;       // the term of the leadership that begins or ends
 };
 
+// The configuration of a member. Set `data`, `address` and, usually, `bootstrap`. Designated
+// initializers must follow the order of the fields.
+//
+// `bootstrap`, `cluster` and `join` determine a member's identity only while its data directory is
+// empty, so a restart can use the same options. With none of them, an empty member waits for add().
+// Pre-vote, leader stickiness, check quorum and fsync before acknowledgement are always on.
 struct Options {
-  // This member's folder. It is made if it is missing, and locked while the member runs.
+  // Required: the data directory. It is created if missing, and locked while the member runs.
   std::string data = {};
-  // Where the others reach this member: `db1:8001`, `10.0.0.1:8001` or `[::1]:8001`.
+  // Required: the address at which peers reach this member, such as `db1:8001`, `10.0.0.1:8001` or
+  // `[::1]:8001`.
   std::string address = {};
-  // With an empty folder: the addresses of all who found the cluster, this member included.
+  // The addresses of all initial members of a new cluster, including this one, spelled identically
+  // on each. IDs count from 1 in alphabetical address order. Prefer `bootstrap`.
   std::vector<std::string> cluster = {};
-  // With an empty folder: members of a running cluster. Without both lists, it waits for an add().
+  // The addresses of members of a running cluster, which this member asks to admit it.
   std::vector<std::string> join = {};
-  // Where this member listens, if not at `address`. For example `0.0.0.0:8001`.
+  // The bind address, such as `0.0.0.0:8001`. The default is `address`.
   std::string listen = {};
+  // Enables mutual TLS between members. Either all members use it, or none.
   std::optional<Tls> tls = {};
-  // Allows listening beyond loopback without TLS. Whoever reaches the port can change the state.
+  // Allows listening beyond loopback without TLS. Anyone who reaches the port can change the state.
   bool insecure = false;
-  // The timeout of each call that is given none.
+  // The default timeout of calls.
   Duration timeout = std::chrono::seconds(5);
-  // The minimum; the maximum is twice that. Heartbeats and all other times are derived from it.
+  // The lower bound of the election timeout, from 1 ms to 1 hour; 300 ms by default. Members raise
+  // the timeout for slow disks and links and after failed elections; Status::electionTimeout has
+  // the value in use. A follower waits between one and two times that value, and longer after a
+  // slow command. It does not wait that long if the leader's port refuses connections, as after a
+  // crash. The heartbeat interval is derived from this option.
   Duration electionTimeout = node::Settings().electionTimeout;
-  // A snapshot follows after this many bytes of commands, or a quarter of the last one if that is
-  // more.
+  // The member saves a snapshot after this many bytes of commands, or after a quarter of the last
+  // snapshot's size if that is larger. The default is 64 MiB.
   std::uint64_t snapshotAfterBytes = node::Settings().snapshotAfterBytes;
-  // Receives log messages, within open() and then on the loop's thread.
+  // Receives each event as text, within open() and then on the event loop. It must be fast.
   std::function<void(const std::string&)> log = {};
-  // With a listener, `log` leaves it to the listener to say who leads.
+  // Observes Raft steps, fsync latencies and shutdown. If it is set, LeaderElected is not emitted.
   std::shared_ptr<StepListener> listener = {};
-  // Receives the typed event of each log message, on the same thread.
+  // Receives each event as a value, on the same threads as `log`. It must be fast.
   std::function<void(const node::Event&)> onEvent = {};
-  // How errors and events name these options.
+  // The names that errors and events use for these options, such as your program's flags.
   node::OptionNames names = {};
-  // While a member has this, the cluster's version rises no higher, so that each member can return
-  // to a program of that version. It never lowers the version.
+  // Caps the cluster's version while it is set on any member, so that every member can roll back to
+  // a program of that version. It never lowers the version.
   std::optional<MachineVersion> maxVersion = {};
-  // Learns on the loop's thread when this member gains or loses the lead, perhaps before open()
-  // returns. Gains and losses alternate: leading again in a new term is a loss and a gain, and a
-  // stop of any kind is a loss. It is no lock. A member that is paused or cut off learns of its
-  // loss late, so two may act at once. A new leader may not have applied all commands yet.
+  // Runs on the event loop when this member gains or loses leadership, possibly before open()
+  // returns. Gains and losses alternate: re-election is a loss and a gain, and any shutdown is a
+  // loss. Leadership is not a lock: a paused or partitioned leader learns of its loss late, so two
+  // members may act at once. A new leader may not have applied all earlier commands, so use read().
   std::function<void(Leadership)> onLeadership = {};
-  // A member talks only to those that it knows already, or that prove this password. It encrypts
-  // nothing. With `tls`, a new member that has no password joins by its certificate alone.
-  // Empty: anybody may join.
+  // Authenticates new members: a member accepts only peers that it already knows, or that prove
+  // this password. It encrypts nothing. With `tls`, a new member that has no password joins by its
+  // certificate alone. If it is empty, joining needs no password.
   std::string password = {};
-  // Up to 1,024 bytes that the status of each member shows for this one, such as an address.
+  // Up to 1,024 bytes about this member, such as its address for clients. Every member's status()
+  // shows them in MemberStatus::details.
   std::string metadata = {};
-  // setTime() is refused while `maxVersion` holds a member for a return to an earlier program,
-  // which might stop at that entry. The programs of this version and later ones are known not to.
+  // The first version of your class whose programs all support setTime(). An older program would
+  // stop at that call's log entry. So setTime() fails while `maxVersion` keeps a rollback open,
+  // unless `maxVersion` is at least this version.
   std::optional<MachineVersion> setsTimeFromVersion = {};
-  // In place of `cluster` and `join`: the addresses of all intended members, the same at each and
-  // for every start. A member with an empty folder creates a cluster only when all of them have
-  // answered that they are empty. Otherwise it joins, and replaces a lost member at its address.
+  // The addresses of all intended members, identical on each and for every start. Use it instead of
+  // `cluster` and `join`. An empty member creates a cluster only after all listed members have
+  // answered that they are empty. Otherwise it joins, and replaces any lost member at its address.
   std::vector<std::string> bootstrap = {};
-  // A hash of those results of the class that depend on the platform. Members whose fingerprints
-  // differ refuse each other. 0 matches any.
+  // A hash of your class's platform-dependent results. Members with different nonzero fingerprints
+  // reject each other.
   std::uint64_t fingerprint = 0;
 };
 
-// How long a call may take: any std::chrono::duration. Without one, Options::timeout holds.
+// The timeout of one call: any std::chrono::duration. The default is Options::timeout.
 class TimeLimit {
  public:
   TimeLimit() = default;
@@ -124,11 +141,12 @@ class TimeLimit {
   std::optional<Duration> length_;
 };
 
-// For Replica<M>::recover().
+// The options of Replica::recover().
 struct RecoverOptions {
-  Index stopBefore = 0;  // unless it is 0, this entry and all later ones are lost
-  // The old members stop for good when they meet the new cluster, if it has their password. They
-  // keep their data. Set it after a disaster, and never for a copy that serves tests.
+  // If it is not 0, the entry of this index and all later ones are discarded.
+  Index stopBefore = 0;
+  // Stops the old members permanently, with the code Stale, when they meet the new cluster and it
+  // has their password. They keep their data. Set it after a disaster, and never for staging.
   bool retireOldCluster = false;
   // Receives each warning before the directory changes. Without it, they go to standard error.
   std::function<void(const std::string&)> onWarning = {};

@@ -18,35 +18,47 @@
 
 namespace raft {
 
-// A callback that owns something, such as a unique_ptr. A Callback<T> cannot hold all of these,
-// since it must be copyable.
+// A callback that owns something, such as a unique_ptr. It may be move-only, unlike a Callback.
 template <class Done, class T = void>
 concept OwningCallback = !std::is_trivially_copy_constructible_v<Done> &&
                          !std::same_as<Done, Callback<T>> && std::invocable<Done&, Result<T>>;
 
-// One member of a cluster, with its copy of the state. Any thread may call it, at any member.
+// One member of a cluster, with its copy of the state. It is thread-safe, and every call works on
+// any member, whether it leads or not.
 //
-// Each call has a form that waits and a form with a callback. It ends by its timeout, and an error
-// says whether it was NotDone or its outcome is Unknown. While something holds up the loop, a
-// callback is late, but a call that waits still ends, runtime::timeoutGrace after its timeout.
+// Each call on an open member, except status() and stop(), has a blocking form and a form with a
+// callback, which may be move-only. The optional last argument replaces Options::timeout. An error
+// says whether the call was NotDone, or its outcome is Unknown.
 //
-// One thread, the loop, applies commands, reads, and runs callbacks. All else waits for these, so
-// they must be quick. A callback runs exactly once: on the loop, or within the call if the member
-// has stopped. So a callback that repeats its call must first ask status().isStopped. On the loop,
-// a call that would wait is NotDone.
+// One thread, the event loop, applies commands and runs reads and callbacks, so these must be fast.
+// A blocking call on that thread fails with WouldDeadlock. A stalled event loop delays callbacks,
+// but a blocking call still returns 100 ms (runtime::timeoutGrace) after its timeout.
 //
-// An exception from the machine or a callback stops the member, and status().problem has its text.
+// A callback runs exactly once: on the event loop, or within the call if the member has stopped. So
+// a callback that repeats its call must first check status().isStopped.
+//
+// The effect of an exception depends on where it is thrown:
+//
+// - In the function of a read, or during a backup, it fails only that call.
+// - In save() or freeze() for a snapshot, it raises the alarm SnapshotFails. The member keeps
+//   serving, and retries.
+// - Anywhere else in the state machine of a running member, or in a callback, it stops the member.
+//   status().problem has its text; for apply(), it also names the entry and the command.
 template <StateMachine M>
 class Replica {
  public:
-  // What a read with this function gives: a copy of what the function returns.
+  // The value of a read with this function: a copy of what the function returns.
   template <class Function>
   using ValueOf = std::decay_t<std::invoke_result_t<Function&, const M&>>;
 
-  // Listens, locks and reads the folder, and loads the state. It does not wait for other members.
-  // `make` returns the state before the first command. It is kept, and called again on another
-  // thread before a snapshot is loaded. Wrong options and a port in use found no cluster. The first
-  // `make` and load() run on the caller's thread, with its stack.
+  // Starts a member: listens for peers, locks and reads the data directory, and loads the state. It
+  // does not wait for other members; later calls wait for a leader until their timeout. If the
+  // options are invalid or the port is in use, it fails without creating a cluster.
+  //
+  // `make` returns the state before the first command. It runs after the directory is locked, so
+  // the state machine can keep files there. The first `make` and load() run on the caller's thread
+  // and stack. The member keeps `make`, and calls it again on its own threads before it loads a
+  // snapshot. These have stacks of 32 MiB, or of `ulimit -s` if that is larger.
   static Result<Replica> open(const Options& options, std::function<M()> make) {
     auto member = runtime::Member::open(options, machineFrom(make));
     if (!member) return std::unexpected(std::move(member.error()));
@@ -57,9 +69,10 @@ class Replica {
     return open(options, [] { return M(); });
   }
 
-  // Makes the empty or missing folder `options.data` a new cluster of one, with the state of the
-  // backup at `path`. Then open() it with these options, and let the others join. After an Unknown,
-  // open() may refuse the folder as Unfinished until another restore() has succeeded.
+  // Creates a single-member cluster with a new ID from the backup at `path`, in the empty or
+  // missing directory `options.data`. Then open() it with these options, and let the others join
+  // with empty directories. After NotDone, the directory is as before. After Unknown, or if open()
+  // fails with Unfinished after a crash, repeat the call.
   static Result<> restore(const Options& options, const std::string& path,
                           std::function<M()> make) {
     return runtime::Member::restore(options, path, machineFrom(make));
@@ -68,14 +81,18 @@ class Replica {
     return restore(options, path, [] { return M(); });
   }
 
-  // Makes the folder of a stopped member a new cluster of one, after a majority is lost for good.
-  // It cannot be undone. Commands that only the others had are lost, even acknowledged ones, and
-  // all in this log take effect. Then open() the folder, and let the others join with empty ones.
-  // After an Unknown, call it again. A member that has diverged keeps its wrong state.
+  // Turns the data directory of a stopped member into a single-member cluster with a new ID. Use it
+  // only after a permanent loss of quorum, and stop all survivors first. It cannot be undone:
+  // commands that only other members had are lost, even acknowledged ones, and every command in
+  // this log takes effect. A diverged member keeps its wrong state.
   //
-  // It refuses an entry that is damaged or whose command throws, and says which. If `stopBefore` is
-  // not 0, the entry of that index and all later ones are lost instead. That also accepts a whole
-  // snapshot or store whose log is damaged or missing.
+  // Then open() the directory, and let the others join with empty ones. After NotDone, the member
+  // starts as before. After Unknown, or if open() fails with Unfinished, repeat the call.
+  //
+  // It refuses an entry that is corrupt or whose command throws, and names its index. Pass that as
+  // `stopBefore` to discard the entry and all later ones; first move away any on-disk state that
+  // already includes it. A nonzero `stopBefore` also accepts an intact snapshot or store whose log
+  // is corrupt or missing.
   static Result<> recover(const std::string& folder, std::function<M()> make, Index stopBefore) {
     return runtime::Member::recover(folder, machineFrom(make), stopBefore);
   }
@@ -85,7 +102,7 @@ class Replica {
   static Result<> recover(const std::string& folder) {
     return recover(folder, [] { return M(); });
   }
-  // The same, with options.
+  // Recovers in the same way, with RecoverOptions.
   static Result<> recover(const RecoverOptions& options, const std::string& folder,
                           std::function<M()> make) {
     return runtime::Member::recoverWith(options, folder, machineFrom(make));
@@ -94,7 +111,7 @@ class Replica {
     return recover(options, folder, [] { return M(); });
   }
 
-  // The member runs on. The object that it leaves may only be assigned to or destroyed.
+  // The member keeps running. The moved-from object may only be assigned to or destroyed.
   Replica(Replica&&) noexcept = default;
   // Stops the member that this object had.
   Replica& operator=(Replica&& other) noexcept {
@@ -109,9 +126,10 @@ class Replica {
     if (member_) stop();
   }
 
-  // Has the cluster apply the command once, and gives the reply once a majority has it on disk. A
-  // thread's commands at one member are applied in the order of its calls, if at all. A command
-  // has at most node::maxCommandBytes.
+  // Replicates a command of at most node::maxCommandBytes, and returns its reply once a majority
+  // has it on disk. On success it was applied exactly once, even across leader changes: the member
+  // retries and deduplicates it until the timeout. A second propose() is a new command. One
+  // thread's commands on one member are applied in the order of its calls, if at all.
   Result<std::string> propose(std::string command, TimeLimit timeout = {}) {
     return wait<std::string>(timeout, [&](auto done) {
       member_->propose(std::move(command), std::move(done), timeout);
@@ -121,12 +139,12 @@ class Replica {
     member_->propose(std::move(command), std::move(done), timeout);
   }
 
-  // Calls `function` on the loop, with a state that has every command that was complete at any
-  // member before this call. Its value, which may be void, must not point into the state. If it
-  // throws, the read is NotDone with the exception's text, and the member runs on.
+  // Performs a linearizable read: calls `function` on the event loop, with a state that includes
+  // every command completed on any member before this call. Its value may be void, and must not
+  // point into the state. If it throws, the read is NotDone, and the member keeps running.
   //
-  // After the form that waits has returned, `function` does not run, so it may refer to the
-  // caller's stack. If it has begun by the timeout, the call waits for its end.
+  // `function` never runs after the blocking form has returned, so it may refer to the caller's
+  // stack. If it has started by the timeout, the call waits for it to finish.
   template <std::invocable<const M&> Function>
   Result<ValueOf<Function>> read(Function function, TimeLimit timeout = {}) const {
     Reading<Function> reading(std::move(function));
@@ -151,8 +169,9 @@ class Replica {
                   std::move(finish), timeout);
   }
 
-  // Admits the member that runs at this address with an empty folder, and gives its number once it
-  // has caught up and votes.
+  // Adds the member that runs at this address with an empty data directory, and returns its ID once
+  // it has caught up and votes. Allow a long timeout for a large state. After ChangeInProgress, the
+  // change continues: call again, or poll status().
   Result<ServerId> add(std::string address, TimeLimit timeout = {}) {
     return wait<ServerId>(
         timeout, [&](auto done) { member_->add(std::move(address), std::move(done), timeout); });
@@ -161,7 +180,8 @@ class Replica {
     member_->add(std::move(address), std::move(done), timeout);
   }
 
-  // Takes a member out of the cluster for good. That member stops.
+  // Removes a member permanently, and that member stops. It fails with ChangeRefused unless a
+  // healthy majority remains; see MemberStatus::health and Status::failureTolerance.
   Result<> remove(ServerId id, TimeLimit timeout = {}) {
     return wait<void>(timeout, [&](auto done) { member_->remove(id, std::move(done), timeout); });
   }
@@ -169,7 +189,7 @@ class Replica {
     member_->remove(id, std::move(done), timeout);
   }
 
-  // Has any voter but the present leader lead, and gives its number.
+  // Transfers leadership to any other voter, and returns the new leader's ID.
   Result<ServerId> transfer(TimeLimit timeout = {}) {
     return wait<ServerId>(timeout,
                           [&](auto done) { member_->transfer({}, std::move(done), timeout); });
@@ -177,7 +197,7 @@ class Replica {
   void transfer(Callback<ServerId> done, TimeLimit timeout = {}) {
     member_->transfer({}, std::move(done), timeout);
   }
-  // Has that voter lead.
+  // Transfers leadership to the voter `to`, and returns its ID.
   Result<ServerId> transfer(ServerId to, TimeLimit timeout = {}) {
     return wait<ServerId>(timeout,
                           [&](auto done) { member_->transfer(to, std::move(done), timeout); });
@@ -186,9 +206,9 @@ class Replica {
     member_->transfer(to, std::move(done), timeout);
   }
 
-  // Saves a snapshot at this member, so that its next start applies no earlier command again. Gives
-  // the index of the last entry in it, once that is durable. If save() gives no bytes, the log is
-  // kept, and the index is that of the older snapshot, or 0.
+  // Saves a snapshot on this member, so that its next start replays no earlier command. It needs no
+  // quorum. Returns the index of the last included entry, once the snapshot is durable. If save()
+  // has never returned bytes, the log is kept, and the index is the previous snapshot's, or 0.
   Result<Index> snapshot(TimeLimit timeout = {}) {
     return wait<Index>(timeout, [&](auto done) { member_->snapshot(std::move(done), timeout); });
   }
@@ -196,8 +216,8 @@ class Replica {
     member_->snapshot(std::move(done), timeout);
   }
 
-  // Sets the cluster's time back to that of a majority's clocks, if it is ahead of them. Nothing
-  // else lowers Context::time. Each member needs release 0.13.0 or later from then on.
+  // Resets the cluster's time to a majority's clocks, if it is ahead of them. Nothing else lowers
+  // Context::time. All members then need release 0.13.0 or later; see Options::setsTimeFromVersion.
   Result<> setTime(TimeLimit timeout = {}) {
     return wait<void>(timeout, [&](auto done) { member_->setTime(std::move(done), timeout); });
   }
@@ -205,8 +225,8 @@ class Replica {
     member_->setTime(std::move(done), timeout);
   }
 
-  // Reads the files of Options::tls again, on the caller's thread. New connections use them, and
-  // open ones stay. After NotDone, the member goes on with what it had. Without TLS it succeeds.
+  // Rereads the files of Options::tls, on the caller's thread. New connections use them, and open
+  // ones stay. An invalid file fails the call and changes nothing. Without TLS, the call succeeds.
   Result<> reloadTls(TimeLimit timeout = {}) {
     return wait<void>(timeout, [&](auto done) { member_->reloadTls(std::move(done), timeout); });
   }
@@ -214,10 +234,14 @@ class Replica {
     member_->reloadTls(std::move(done), timeout);
   }
 
-  // Writes a file for restore(), with every command that was complete at any member before this
-  // call. The file gets its name only when it is whole and durable, so a failure leaves an older
-  // one. Another thread writes it. A class without freeze() is first saved into memory, on the
-  // loop. If the class throws, the backup is NotDone, and the member runs on.
+  // Writes a verified file for restore(), with the state and its version. It includes every command
+  // completed on any member before this call. The file gets its name only when it is complete and
+  // durable, so a failure leaves an older backup intact. A crash may leave
+  // `raftlab-backup-NUMBER.tmp`, which you can delete.
+  //
+  // With freeze(), a background thread calls the view's save() twice, first to count the bytes,
+  // possibly while a snapshot saves another view. Otherwise the event loop saves the state into
+  // memory, which blocks commands. If the class throws, only the backup fails.
   Result<> backup(const std::string& path, TimeLimit timeout = {}) const {
     return wait<void>(timeout, [&](auto done) { member_->backup(path, std::move(done), timeout); });
   }
@@ -225,7 +249,7 @@ class Replica {
     member_->backup(path, std::move(done), timeout);
   }
 
-  // Overloads for callbacks that cannot be copied.
+  // This overload and the following ones accept move-only callbacks.
   void propose(std::string command, OwningCallback<std::string> auto done, TimeLimit timeout = {}) {
     propose(std::move(command), shared<std::string>(std::move(done)), timeout);
   }
@@ -248,6 +272,9 @@ class Replica {
   void snapshot(OwningCallback<Index> auto done, TimeLimit timeout = {}) {
     snapshot(shared<Index>(std::move(done)), timeout);
   }
+  void setTime(OwningCallback auto done, TimeLimit timeout = {}) {
+    setTime(shared<void>(std::move(done)), timeout);
+  }
   void reloadTls(OwningCallback auto done, TimeLimit timeout = {}) {
     reloadTls(shared<void>(std::move(done)), timeout);
   }
@@ -255,13 +282,13 @@ class Replica {
     backup(path, shared<void>(std::move(done)), timeout);
   }
 
-  // What this member knows. It never waits, so it also answers in a callback and after a stop. A
-  // stopped member is a follower that names no leader.
+  // Returns this member's view of the cluster. It needs no quorum, so it may be stale. It never
+  // blocks, so it also works in a callback and after a stop. A stopped member reports no leader.
   Status status() const { return member_->status(); }
 
-  // Hands the leadership over, ends all open calls, saves a snapshot if it has applied commands
-  // since the last, and frees the port and the folder. Later calls are NotDone. On the loop it only
-  // begins all that; elsewhere it returns when all is done.
+  // Transfers leadership, ends all pending calls, saves a snapshot if one is due, and releases the
+  // port and the data directory. Later calls are NotDone. It returns when all that is done, except
+  // on the event loop, where it only begins the shutdown.
   void stop() { member_->stop(); }
 
  private:

@@ -13,7 +13,8 @@
 
 namespace raft::runtime {
 
-// The loop ends a late call itself, and knows the cause. A caller waits this much longer for that.
+// How long a blocking call waits beyond its timeout. Within that time, the event loop normally ends
+// the call itself, with a more precise error.
 constexpr Duration timeoutGrace = std::chrono::milliseconds(100);
 
 enum class Effect : std::uint8_t { Reads, Changes };

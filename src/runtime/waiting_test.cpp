@@ -118,11 +118,13 @@ TEST(Callbacks, MayOwnWhatCannotBeCopied) {
   replica.transfer(owning());
   replica.transfer(9, owning());
   replica.snapshot(owning());
+  replica.setTime(owning());
+  replica.reloadTls(owning());
   replica.backup(cluster.scratch / "backup", owning());
   // This one claims to be copyable.
   replica.propose("x", [&, all = std::vector<std::unique_ptr<int>>(1)](const auto&) { ++sum; });
   replica.stop();
-  EXPECT_EQ(sum, 9);
+  EXPECT_EQ(sum, 11);
 }
 
 TEST(Callbacks, MayBeEmpty) {
@@ -133,6 +135,9 @@ TEST(Callbacks, MayBeEmpty) {
   replica.propose("x", Callback<std::string>());
   replica.propose("x", std::function<void(const Result<std::string>&)>());
   replica.propose("x", std::move_only_function<void(Result<std::string>)>());
+  replica.setTime(nullptr);
+  replica.setTime({}, patience);
+  replica.setTime(std::function<void(const Result<>&)>());
   EXPECT_EQ(shown(replica.propose("x")), "6");
   EXPECT_EQ(replica.status().problem, "");
 }
