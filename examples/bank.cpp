@@ -43,12 +43,14 @@ std::string answer(raft::Replica<Bank>& bank, const std::string& line) {
 
 int main(int argc, char** argv) {
   const std::string mode = argc > 4 ? argv[3] : "";
-  if (argc != 3 && mode != "cluster" && mode != "join") {
-    std::cerr << "usage: bank DIR ADDRESS [cluster ADDRESS... | join ADDRESS...]\n";
+  if (argc != 3 && mode != "bootstrap" && mode != "cluster" && mode != "join") {
+    std::cerr << "usage: bank DIR ADDRESS [bootstrap|cluster|join ADDRESS...]\n";
     return 2;
   }
   raft::Options options{.data = argv[1], .address = argv[2], .snapshotAfterBytes = 100'000};
-  if (argc > 4) (mode == "join" ? options.join : options.cluster).assign(argv + 4, argv + argc);
+  if (mode == "bootstrap") options.bootstrap.assign(argv + 4, argv + argc);
+  if (mode == "cluster") options.cluster.assign(argv + 4, argv + argc);
+  if (mode == "join") options.join.assign(argv + 4, argv + argc);
   if (std::filesystem::exists("ca.pem")) options.tls = {"ca.pem", "member.pem", "member.key"};
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };
   auto bank = raft::Replica<Bank>::open(options);

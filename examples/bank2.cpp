@@ -1,4 +1,4 @@
-// The program for the second version of the bank (docs/runtime.md). It continues with a folder of
+// The program for the second version of the bank (docs/versions.md). It continues with a folder of
 // bank.cpp. It answers each line of its input, and stops at the end.
 #include "bank2.h"
 

@@ -1,4 +1,4 @@
-// The second version of the bank (docs/runtime.md). It refuses large deposits, which the first one
+// The second version of the bank (docs/versions.md). It refuses large deposits, which the first one
 // took, and counts them.
 #pragma once
 #include <cstdint>

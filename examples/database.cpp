@@ -1,4 +1,4 @@
-// A replicated SQLite database (docs/runtime.md). It answers each line of its input.
+// A replicated SQLite database (docs/database.md). It answers each line of its input.
 #include "database.h"
 
 #include <algorithm>

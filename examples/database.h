@@ -1,4 +1,4 @@
-// A state machine that keeps its state in SQLite (docs/runtime.md). A command is SQL.
+// A state machine that keeps its state in SQLite (docs/database.md). A command is SQL.
 #pragma once
 #include <filesystem>
 #include <fstream>

@@ -65,7 +65,8 @@ def output_of(*command):
 
 
 def main(replicated_kv, smallest_host):
-    complaints = list(complaints_about(read("docs/embedding.md")))
+    pages = read("docs/embedding.md") + read("docs/reference/embedding.md")
+    complaints = list(complaints_about(pages))
     size = len(read("examples/host.h").splitlines())
     if size >= HOST_LINES:
         complaints.append(f"examples/host.h has {size} lines; expected: less than {HOST_LINES}")

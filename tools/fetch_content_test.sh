@@ -12,7 +12,7 @@ cp -R CMakeLists.txt LICENSE NOTICE cmake src "$place/repository"
 git -C "$place/repository" init --quiet --initial-branch main
 git -C "$place/repository" add .
 git -C "$place/repository" -c user.name=a -c user.email=a@b.invalid commit --quiet --message a
-sed -n '/^include(FetchContent)/,/^FetchContent_MakeAvailable/p' docs/runtime.md |
+sed -n '/^include(FetchContent)/,/^FetchContent_MakeAvailable/p' docs/reference/runtime.md |
   sed "s|/path/to/raftlab|$place/repository|" >"$place/fetch.cmake"
 quietly cmake -G Ninja -S "$consumer" -B "$place/sources" -DCMAKE_CXX_COMPILER="$compiler" \
   -DCMAKE_CXX_FLAGS="${CXXFLAGS:-}" -DFETCH="$place/fetch.cmake" \

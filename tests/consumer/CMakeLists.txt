@@ -15,7 +15,7 @@ endif()
 # A consumer may have a folder `raft` of its own.
 include_directories(.)
 if(FETCH)
-  # The lines of docs/runtime.md, which call add_subdirectory.
+  # The lines of docs/reference/runtime.md, which call add_subdirectory.
   include("${FETCH}")
   add_executable(bank EXCLUDE_FROM_ALL ../../examples/bank.cpp)
   target_link_libraries(bank PRIVATE raftlab::runtime)
