@@ -158,7 +158,7 @@ class Chart(HelmTest):
         program, seconds = pod["containers"][0]["lifecycle"]["preStop"]["exec"]["command"]
         self.assertEqual(program, "sleep")
         self.assertEqual(pod["terminationGracePeriodSeconds"] - int(seconds), 600)
-        self.assertIn(f"for {seconds} more seconds", manual.page("server/kubernetes"))
+        self.assertIn(f"for {seconds} more seconds", manual.page("reference/kubernetes"))
 
     def test_the_backup_job_passes_sigterm_on_and_removes_stale_files(self):
         pod = render(ALL_OPTIONS)["CronJob"]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
@@ -305,7 +305,7 @@ class Dependency(HelmTest):
 
     def test_the_parent_learns_the_name(self):
         app = parent(self.folder / "app", "raftlab", "locks")
-        [call] = re.findall("`(include .*?)`", manual.page("server/kubernetes"))
+        [call] = re.findall("`(include .*?)`", manual.page("reference/kubernetes"))
         (app / "templates").mkdir()
         (app / "templates/own.yaml").write_text("kind: Own\nname: {{ " + call + " }}")
         self.assertEqual(render("", chart=app)["Own"]["name"], "store-raftlab")

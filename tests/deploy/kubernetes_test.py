@@ -28,8 +28,9 @@ class Chart(ControlPlaneTest):
         self.followed, self.tls = [], True
         self.edit("deploy/helm/raftlab/values.yaml", "Seconds: 35", f"Seconds: {PAUSE}")
         self.edit("deploy/helm/raftlab/templates/statefulset.yaml", '"5"', f'"{PAUSE}"')
+        self.follow(manual.section(manual.page("server/security"), "Create certificates"))
         self.section("TLS certificates")
-        self.section("Install")
+        self.install()
         self.password = (self.folder / "password").read_text()
         self.opener.open(f"http://store.{DOMAIN}:7101/").close()  # A foreign name would get 403.
         with self.assertRaisesRegex(redis.ResponseError, "needs the admin's password"):
@@ -51,11 +52,18 @@ class Chart(ControlPlaneTest):
         self.follow(text)
         self.followed += manual.blocks(text)
 
+    def install(self):
+        """Every tag runs the same program, so a pin leaves the upgrade a version to raise."""
+        text = manual.section(manual.page("server/kubernetes"), "Install")
+        self.follow(text.replace("adminPassword=true", "adminPassword=true,maxVersion=4"))
+        self.followed += manual.blocks(text)
+        until(lambda: self.status()["version"] == 4, "version 4")
+
     def client(self, name="store", port=7001, password=None):
         return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,
                            socket_timeout=10, socket_connect_timeout=2, decode_responses=True,
                            ssl=self.tls and name.startswith("store"), ssl_check_hostname=True,
-                           ssl_ca_certs=str(self.folder / "ca.crt"))
+                           ssl_ca_certs=str(self.folder / "ca.pem"))
 
     def leader(self):
         address = self.client(port=26379).sentinel_get_master_addr_by_name("raftlab")
@@ -158,7 +166,7 @@ class Chart(ControlPlaneTest):
             until(lambda: self.accepts(member, new), "the new password")
             self.assertTrue(self.accepts(member, old))
             self.assertEqual(ssl.get_server_certificate((f"{member}.{DOMAIN}", 7001)),
-                             (self.folder / "tls.crt").read_text())
+                             (self.folder / "store.pem").read_text())
         self.password = new
         self.section("Drop the old password")
         self.assertEqual((self.folder / "password").read_text().strip(), new)  # for the next time

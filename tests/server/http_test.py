@@ -167,11 +167,10 @@ class Metrics(WatchedTest):
         self.shows(other, {f'raftlab_member_up{{member="{gone}"}}': 0, "raftlab_keys": 21})
         self.assertNotIn(f'raftlab_member_lag_entries{{member="{gone}"}}', metrics(other))
 
-    def test_the_manual_lists_them_and_its_alerts_use_no_others(self):
-        there = re.findall(r"^# TYPE (\S+) (\w+)$", get(self.single(), "/metrics")[1], re.M)
-        self.assertCountEqual(re.findall(r"^\| `(\w+_\w+)` \| (\w+) \|", MANUAL, re.M), there)
+    def test_the_manual_and_its_alerts_name_only_metrics_that_exist(self):
+        there = re.findall(r"^# TYPE (\S+) \w+$", get(self.single(), "/metrics")[1], re.M)
         named = {name.removesuffix("_bucket") for name in re.findall(r"raftlab_\w+", MANUAL)}
-        self.assertLessEqual(named, {name for name, _ in there})
+        self.assertLessEqual(named, set(there))
 
     @unittest.skipUnless(shutil.which("promtool"), "promtool is missing (Debian: prometheus)")
     def test_promtool_accepts_them_and_the_alerts_of_the_manual(self):

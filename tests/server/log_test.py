@@ -15,7 +15,7 @@ from support import manual
 from support.process import PATIENCE, until
 
 JSON = ("--log-format", "json", *PATIENT)
-MANUAL = manual.page("server/monitoring")
+MANUAL = manual.page("reference/monitoring")
 KINDS = re.findall(r"^\| `(\w+)` \|", MANUAL.split("## Logging")[1], re.M)
 
 

@@ -1,17 +1,79 @@
-"""Does what docs/server/operating.md tells its reader.
+"""Follows the guides deploying.md, security.md, operating.md and recovering.md of docs/server.
 
-upgrade_from_version_1_test.py does its upgrade.
+upgrade_test.py and upgrade_from_version_1_test.py follow the rolling upgrade.
 """
 
-from server.support.operating import HOSTS, SECTIONS, Operator
+from server.support.operating import DEPLOYING, OPERATING, SECURITY, Operator
+from server.support.reader import Reader
+from support import manual
 from support.marks import mark
 
 MARK = mark(sanitizers=False)
+RECOVERING = manual.sections(manual.page("server/recovering"))
+# The numbered steps, after their introduction at index 0.
+STEPS = RECOVERING["Recover from a lost quorum"].split("\n### ")
+SELF_SIGNED = r"""
+```console
+$ openssl rand -hex 24 > password
+$ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 825 -subj /CN=store \
+    -addext subjectAltName=IP:127.0.0.1 -keyout store.key -out store.pem
+```
+<!-- terminal: 1 -->
+```console
+$ ./raftlab serve --data safe --listen 127.0.0.1:7005 --password-file password \
+    --tls-certificate store.pem --tls-key store.key
+```
+```console
+$ redis-cli -p 7005 --tls --cacert store.pem set x 1
+(error) NOAUTH Authentication required.
+$ REDISCLI_AUTH=$(cat password) redis-cli -p 7005 --tls --cacert store.pem set x 1
+OK
+```
+"""
+
+
+def without(sections, heading):
+    return [text for each, text in sections.items() if each != heading]
 
 
 class Manual(Operator):
     def test_an_operator_survives_a_damaged_disk_a_wrong_deletion_and_a_lost_majority(self):
-        for heading, text in SECTIONS.items():
-            if heading != "Rolling upgrade":
-                self.follow(text)
-        self.assertEqual(set(self.units), set(HOSTS[:3]))
+        self.walk(SECURITY["Create certificates"], *DEPLOYING.values())
+        self.drop_one_admin_password()
+        self.walk(*without(SECURITY, "Create certificates"))
+        self.ask("db3", "raft snapshot", "(error) NOPERM ...")
+        self.walk(*without(OPERATING, "Rolling upgrade"))
+        self.type("db2# raftlab admin --settings /etc/raftlab/raftlab.conf snapshot",
+                  "This member has a snapshot up to entry ...")
+        self.restore_a_deleted_key()
+        self.lose_the_quorum_for_a_while()
+        self.type("db2,db3# systemctl stop raftlab")
+        self.walk(*STEPS)
+
+    def walk(self, *sections):
+        for text in sections:
+            self.follow(text)
+        self.check_data()
+
+    def drop_one_admin_password(self):
+        """db3 runs without one, until "Renew certificates" installs the configuration again."""
+        self.type("db3# sed -i '/^admin-password-file/d' /etc/raftlab/raftlab.conf",
+                  "db3# systemctl restart raftlab")
+        self.ask("db3", "raft snapshot", "(integer) ...")
+
+    def restore_a_deleted_key(self):
+        self.ask("db1", "del x", "(integer) 1")
+        verify, restore = RECOVERING["Restore a backup"].split("**2. ")
+        self.walk(verify, STEPS[2], restore, *STEPS[5:])
+
+    def lose_the_quorum_for_a_while(self):
+        self.type("db2,db3# systemctl stop raftlab")
+        self.follow(STEPS[1])
+        self.type("db2,db3# systemctl start raftlab")
+        self.check_data()
+
+
+class SingleMember(Reader):
+    def test_a_self_signed_certificate_and_a_password_suffice(self):
+        self.follow(SELF_SIGNED)
+        self.interrupt(self.terminals["1"])

@@ -2,9 +2,10 @@
 
 It builds that release from git's history.
 """
+import re
 import shutil
 
-from server.support.operating import HOSTS, SECTIONS, Operator
+from server.support.operating import Upgrader
 from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, logged, run
 from server.support.servers import PROGRAM
@@ -83,12 +84,22 @@ class FromVersion1(Upgrade, RescueTest):
         self.check_shut_out(self.member("--join", cluster[0].peer), cluster)
 
 
-class Manual(Operator):
+class Manual(Upgrader):
+    def adapted(self, text):
+        """That release lacks `bootstrap`, the admin password and `max-version`."""
+        for shown, needed in (
+                ("^bootstrap =", "cluster ="),
+                ("^admin-password-file = .*", ""),
+                ("--admin-password-file admin-password", "--password-file password"),
+                (r"(max-version =|held at|Version|GiB) +4\b", r"\1 1"),
+                ("^(?=db3# apt-get install --allow-downgrades)",
+                 "db3# sed -i '/^max-version/d' /etc/raftlab/raftlab.conf\n")):
+            text = re.sub(shown, needed, text, flags=re.M)
+        return text
+
     def test_an_operator_upgrades_goes_back_and_upgrades_for_good(self):
-        old = server_of(FromVersion1.RELEASE)
-        self.packages = {"old": old, "new": PROGRAM}
-        self.installed = dict.fromkeys(HOSTS, old)
-        self.follow(SECTIONS["Three machines with TLS"].replace("bootstrap =", "cluster ="))
-        self.follow(SECTIONS["Status"].split("$ admin status")[0])  # defines `admin`
-        self.follow(SECTIONS["Rolling upgrade"])
-        self.assertEqual([self.installed[host] for host in self.units], [PROGRAM] * 3)
+        self.deploy(server_of(FromVersion1.RELEASE))
+        self.install_pinned()
+        self.ask("db1", "setbit seen 7 1", "(error) ERR ...")
+        self.roll_back_and_finalize()
+        self.ask("db1", "setbit seen 7 1", "(integer) 0")

@@ -1,5 +1,7 @@
 """Upgrades clusters of recent real releases, which it builds from git's history."""
 
+from server.support.operating import Upgrader
+from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, run
 from server.support.servers import PROGRAM
 from server.support.upgrade import Upgrade
@@ -51,6 +53,13 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
     def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
         self.old_version = self.release_version
         self.check_way_back()
+
+
+class Manual(Upgrader):
+    def test_an_operator_upgrades_goes_back_and_upgrades_for_good(self):
+        self.deploy(server_of("0.15.0"))  # It has the store version that the guide pins.
+        self.install_pinned()
+        self.roll_back_and_finalize()
 
 
 @mark(tier=SLOW)

@@ -1,4 +1,4 @@
-"""An operator who follows docs/server/operating.md. Each machine is a folder and two free ports.
+"""An operator who follows the guides in docs/server. Each machine is a folder and two free ports.
 
 `systemctl` is played here: it runs the unit's command, with the unit's credentials. `scp` is `cp`.
 `apt-get install` chooses the program that the machine's unit runs from its next start on.
@@ -16,7 +16,8 @@ from server.support.servers import PROGRAM, Run, ServerTest
 from support import manual
 from support.process import PATIENCE, ROOT, until
 
-SECTIONS = manual.sections(manual.page("server/operating"))
+DEPLOYING, SECURITY, OPERATING = (manual.sections(manual.page(f"server/{name}"))
+                                  for name in ("deploying", "security", "operating"))
 UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 HOSTS = ("db1", "db2", "db3", "db4")
 CREDENTIALS = "/run/credentials/raftlab.service"
@@ -94,7 +95,7 @@ class Operator(ServerTest):
         self.assertEqual(run.child.wait(PATIENCE), 0)
 
     def systemctl(self, verb, host):
-        if verb in ("stop", "disable", "restart"):
+        if verb in ("stop", "disable", "restart") and host in self.units:
             self.end(self.units.pop(host), signal.SIGTERM)
         if verb in ("stop", "disable"):
             return
@@ -148,7 +149,7 @@ class Operator(ServerTest):
             self.installed[host] = self.packages[step.text.split("/")[-2]]
         elif step.text.startswith("raftlab serve "):
             self.serve_until_interrupted(step, host)
-        elif step.text == "admin status":
+        elif step.text.endswith(" status"):
             try:
                 until(lambda: not self.shell(step, host), "the status that the page shows")
             except AssertionError as error:
@@ -168,3 +169,51 @@ class Operator(ServerTest):
             hosts, step.text = re.fullmatch(r"(?:(db[\w,]+)# )?(.*)", step.text, re.S).groups()
             for host in hosts.split(",") if hosts else [None]:
                 self.perform(step, host)
+
+    def type(self, *lines):
+        """Follows commands and outputs that no page shows."""
+        self.follow("\n".join(("```console", *lines, "```")))
+
+    def ask(self, host, command, reply):
+        self.type(f"$ redis-cli -h {host} -p 7001 --tls --cacert ca.pem {command}", reply)
+
+    def check_data(self):
+        """Exactly the first three hosts run, and each has the key of the deployment guide."""
+        self.assertEqual(set(self.units), set(HOSTS[:3]))
+        for host in self.units:
+            self.ask(host, "get x", '"10"')
+
+
+class Upgrader(Operator):
+    """Follows "Rolling upgrade" from an earlier release."""
+
+    def adapted(self, text):
+        """A part of a guide, as it applies to that release."""
+        return text
+
+    def step(self, heading):
+        self.follow(self.adapted(manual.section(OPERATING["Rolling upgrade"], heading)))
+        self.check_data()
+
+    def deploy(self, old):
+        self.packages = {"old": old, "new": PROGRAM}
+        self.installed = dict.fromkeys(HOSTS, old)
+        self.follow(SECURITY["Create certificates"])
+        for heading, text in DEPLOYING.items():
+            if heading != "5. Check the cluster":  # shows the status of this release
+                self.follow(self.adapted(text))
+        definition_of_admin = OPERATING["Check the status"].split("$ admin status")[0]
+        self.follow(self.adapted(definition_of_admin))
+
+    def install_pinned(self):
+        self.step("Install with the version pinned")
+        rows = [self.adapted(f"... {host}:8001 follower 3 0 ... held at 4 {host}:7001")
+                for host in HOSTS[:3]]
+        self.type("$ admin status", "...", *rows, "...")
+
+    def roll_back_and_finalize(self):
+        self.step("Roll back")
+        self.assertEqual(self.installed["db3"], self.packages["old"])
+        self.installed["db3"] = PROGRAM
+        self.step("Finalize the upgrade")
+        self.assertEqual([self.installed[host] for host in self.units], [PROGRAM] * 3)
