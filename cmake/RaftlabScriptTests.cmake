@@ -191,6 +191,11 @@ if(TARGET raftlab_page AND TARGET raftlab)
                         COMMAND ${RAFTLAB_PYTHON} tests/page/run.py ${PROJECT_BINARY_DIR}/page_tests
                                 $<TARGET_FILE:raftlab> $<TARGET_FILE:page_states> ${subject})
   endforeach()
+  if(NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
+    raftlab_script_test(NAME page/manual SLOW
+                        COMMAND ${RAFTLAB_PYTHON} tests/page/run.py ${PROJECT_BINARY_DIR}/page_tests
+                                unused unused tests/page/manual.mjs)
+  endif()
 endif()
 
 # Takes the words of a line of `tests/run.py --list` (tests/support/marks.py).

@@ -72,6 +72,8 @@ dev   parallel            parallel                 GNU parallel
 dev,release dpkg-dev      dpkg-shlibdeps           dpkg-dev
 dev,release file          file                     file
 dev,release patchelf      patchelf                 PatchELF
+dev,docs mkdocs-material  /usr/share/doc/mkdocs-material Material for MkDocs 8
+dev,docs doxygen          doxygen                  Doxygen 1.9
 dev   lintian             lintian                  Lintian
 dev   man-db              man                      man
 dev   mandoc              mandoc                   mandoc

@@ -24,7 +24,8 @@ mv "$place"/package/*.deb "$files"
 say "packing the chart and the site"
 quietly "$place/log" helm package "$root/deploy/helm/raftlab" --destination "$files"
 quietly "$place/log" "$build/raftlab" lab --html "$place/site/index.html"
-tar --create --gzip --owner=0 --group=0 --numeric-owner --directory "$place/site" index.html \
+quietly "$place/log" "$PYTHON" "$root/tools/docs/build_site.py" --lab "$place/site/docs"
+tar --create --gzip --owner=0 --group=0 --numeric-owner --directory "$place/site" index.html docs \
   >"$files/raftlab-$version-site.tar.gz"
 
 (cd "$files" && sha256sum raftlab* >SHA256SUMS)

@@ -1,4 +1,5 @@
-# Publishes the files, the images and the lab for a tag. CONTRIBUTING.md has the settings it needs.
+# Publishes the files, the images and the site (the lab and the manual) for a tag.
+# CONTRIBUTING.md has the settings it needs.
 name: Release
 
 on:

@@ -82,6 +82,7 @@ class Archive(Packing):
 @mark(tier=SLOW)
 class Files(Packing):
     def test_each_is_of_this_version_and_has_its_checksum(self):
+        need(shutil.which("mkdocs") and shutil.which("doxygen"), "mkdocs-material and doxygen")
         files, name = self.folder / "files", f"raftlab-{self.version}"
         output(ROOT / "tools/release.sh", programs.build, files,
                env=with_path(conda.installed("helm")))
@@ -94,6 +95,8 @@ class Files(Packing):
         output(programs.program("raftlab"), "lab", "--html", self.folder / "index.html")
         self.assertTrue(output("tar", "-xOf", files / f"{name}-site.tar.gz", "index.html")
                         == (self.folder / "index.html").read_text("utf-8"))
+        self.assertIn('../index.html">Open the lab',
+                      output("tar", "-xOf", files / f"{name}-site.tar.gz", "docs/index.html"))
 
 
 @mark(needs=())

@@ -51,9 +51,10 @@ export async function write(...scenarios) {
 /**
  * Opens a file in a tab of its own, and waits until it shows something. `look`: the options of
  * Browser.newContext, and `hash`. close() fails if the page has logged an error, or asked for
- * anything that is not in the file. `file` may also be a URL of the test's own server.
+ * anything that is not in the file. `file` may also be a URL of the test's own server, and
+ * the page may then ask for addresses that begin with `within`.
  */
-export async function open(file, { hash = "", ...look } = {}) {
+export async function open(file, { hash = "", within, ...look } = {}) {
   browser ??= await load("playwright-core").chromium.launch({
     executablePath: process.env.CHROMIUM,
     args: ["--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
@@ -75,7 +76,7 @@ export async function open(file, { hash = "", ...look } = {}) {
     void dialog.dismiss();
   });
   page.on("request", (request) => {
-    if (request.url() === href) return;
+    if (request.url() === href || (within && request.url().startsWith(within))) return;
     if (!/^(file|data|blob):/.test(request.url())) errors.push(`asks for ${request.url()}`);
   });
   await page.goto(href + hash);

@@ -56,33 +56,37 @@ class MetricsWriter {
 };
 
 void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts& counts) {
-  out.gauge("raftlab_member_id", status.id.value, "This member's number; 0 before it is added.");
-  out.begin("raftlab_role", "gauge", "1 for this member's role, else 0.");
+  out.gauge("raftlab_member_id", status.id.value, "This member's ID; 0 before it joins.");
+  out.begin(
+      "raftlab_role", "gauge",
+      "1 for this member's `role`, else 0: follower (includes learners), candidate or leader.");
   out.add("{role=\"follower\"}", status.role == RoleName::Follower ? 1 : 0);
   out.add("{role=\"candidate\"}", status.role == RoleName::Candidate ? 1 : 0);
   out.add("{role=\"leader\"}", status.role == RoleName::Leader ? 1 : 0);
   out.gauge("raftlab_term", status.term.value, "This member's term.");
-  out.begin("raftlab_election_timeout_seconds", "gauge", "The minimum that is in use.");
+  out.begin("raftlab_election_timeout_seconds", "gauge",
+            "The minimum election timeout in use, adapted to disks and links.");
   out.add("", secondsOf(status.electionTimeout));
-  out.gauge("raftlab_leader_id", status.leader.value_or(0).value, "The leader's number, or 0.");
+  out.gauge("raftlab_leader_id", status.leader.value_or(0).value, "The leader's ID; 0 if unknown.");
   out.counter("raftlab_leader_changes_total", counts.leaderChanges,
-              "Terms in which this member has known a leader.");
-  out.gauge(
-      "raftlab_problem", status.problem.empty() ? 0 : 1,
-      "1 if this member has no leader or an urgent alarm, cannot write, or if states differ.");
-  out.begin("raftlab_alarm", "gauge", "1 while this member has that alarm, else 0.");
+              "Terms in which this member has known a leader, including the first.");
+  out.gauge("raftlab_problem", status.problem.empty() ? 0 : 1,
+            "1 on leader loss, write failure, divergence, or an alarm other than a warning.");
+  out.begin("raftlab_alarm", "gauge", "1 while the alarm with this `name` is active, else 0.");
   for (const Error::Code code : node::alarmCodes()) {
     out.add(fmt::format("{{name=\"{}\"}}", node::alarmNameOf(code)),
             std::ranges::count(status.alarms, code, &Alarm::code) != 0 ? 1 : 0);
   }
-  out.gauge("raftlab_version_in_force", status.version.value, "As of the last applied entry.");
+  out.gauge("raftlab_version_in_force", status.version.value,
+            "The store version at the last applied entry.");
   out.gauge("raftlab_known_version", status.knownVersion.value,
-            "The highest version that this member knows.");
-  out.gauge("raftlab_commit_index", status.commitIndex.value, "The last committed entry.");
+            "The highest store version that this member supports.");
+  out.gauge("raftlab_commit_index", status.commitIndex.value,
+            "The last entry known to be committed.");
   out.gauge("raftlab_applied_index", status.lastApplied.value, "The last applied entry.");
   out.gauge("raftlab_snapshot_index", status.snapshotIndex.value, "The snapshot's last entry.");
   out.histogram("raftlab_commit_duration_seconds", counts.commits,
-                "From a leader's taking an entry to its commit.");
+                "Latency from appending an entry to its commit, on the leader.");
 }
 
 void writeMemberMetrics(MetricsWriter& out, const Status& status) {
@@ -90,31 +94,38 @@ void writeMemberMetrics(MetricsWriter& out, const Status& status) {
     return fmt::format("{{member=\"{}\"}}", member.id.value);
   };
   out.counter("raftlab_member_replacements_total", status.replacements,
-              "Members that have taken the address of a removed one, since the cluster began.");
-  out.begin("raftlab_member_voter", "gauge", "1 if that member votes, else 0.");
+              "Members that have taken a removed member's address since the cluster began, "
+              "including planned replacements.");
+  out.begin("raftlab_member_voter", "gauge", "Per `member`: 1 if it votes, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
-  out.begin("raftlab_member_up", "gauge", "1 if that member answers this one, else 0.");
+  out.begin("raftlab_member_up", "gauge", "Per `member`: 1 if it is reachable, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
-  out.begin("raftlab_member_healthy", "gauge", "1 if that member can store and serve, else 0.");
+  out.begin("raftlab_member_healthy", "gauge",
+            "Per `member`: 1 if it is healthy (it can store and serve), else 0.");
   for (const MemberStatus& each : status.members)
     out.add(label(each), each.health == MemberHealth::Healthy ? 1 : 0);
   out.gauge("raftlab_failure_tolerance", status.failureTolerance, "How many more voters may fail.");
-  out.begin("raftlab_member_round_trip_seconds", "gauge", "To that member, while it answers.");
+  out.begin("raftlab_member_round_trip_seconds", "gauge",
+            "Per reachable `member`: the shortest of three measured round trips.");
   for (const MemberStatus& each : status.members) {
     if (each.roundTrip) out.add(label(each), secondsOf(*each.roundTrip));
   }
   out.begin("raftlab_member_lag_entries", "gauge",
-            "Committed entries that that member has not applied; absent if unknown.");
+            "Per `member`: committed entries that it has not applied. Absent if unknown, as "
+            "without a leader.");
   for (const MemberStatus& each : status.members) {
     if (each.lag) out.add(label(each), *each.lag);
   }
-  out.begin("raftlab_member_diverged", "gauge", "1 if that member's state is wrong, else 0.");
+  out.begin("raftlab_member_diverged", "gauge",
+            "Per `member`: 1 if its state has diverged, else 0.");
   for (const MemberStatus& each : status.members) out.add(label(each), each.hasDiverged ? 1 : 0);
-  out.begin("raftlab_member_known_version", "gauge", "The highest version that that member knows.");
+  out.begin("raftlab_member_known_version", "gauge",
+            "Per connected `member`: the highest store version that it supports.");
   for (const MemberStatus& each : status.members) {
     if (each.knownVersion) out.add(label(each), each.knownVersion->value);
   }
-  out.begin("raftlab_member_allowed_version", "gauge", "The same, within its --max-version.");
+  out.begin("raftlab_member_allowed_version", "gauge",
+            "Per connected `member`: its highest store version, capped by --max-version.");
   for (const MemberStatus& each : status.members) {
     if (each.allowedVersion) out.add(label(each), each.allowedVersion->value);
   }
@@ -124,50 +135,60 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
   const auto self = std::ranges::find(status.members, status.id, &MemberStatus::id);
   const std::optional<MemberReport> report =
       self != status.members.end() ? self->report : std::nullopt;
-  out.begin("raftlab_disk_used_bytes", "gauge", "The size of the data directory.");
+  out.begin("raftlab_disk_used_bytes", "gauge",
+            "The size of the data directory, including reserved space.");
   if (report) out.add("", report->diskBytes);
-  out.begin("raftlab_disk_free_bytes", "gauge", "The free space on its disk.");
+  out.begin("raftlab_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
   if (report) out.add("", report->freeBytes);
-  out.histogram("raftlab_sync_duration_seconds", counts.syncs, "To write the log and sync it.");
-  out.counter("raftlab_write_failures_total", counts.failedWrites, "Failed writes of the log.");
+  out.histogram("raftlab_sync_duration_seconds", counts.syncs,
+                "Write and fsync latency per WAL batch.");
+  out.counter("raftlab_write_failures_total", counts.failedWrites, "Failed WAL writes.");
   out.begin("raftlab_snapshots_total", "counter",
-            "Snapshots that have replaced a part of the log.");
+            "Log compactions, by the snapshot's `source`: own or leader.");
   out.add("{source=\"own\"}", counts.savedSnapshots);
   out.add("{source=\"leader\"}", counts.receivedSnapshots);
 }
 
 void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
-  out.gauge("raftlab_data_bytes", sample.dataBytes, "The data, as --max-memory counts it.");
+  out.gauge("raftlab_data_bytes", sample.dataBytes, "Data counted towards --max-memory.");
   out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes,
             "The cluster's maxmemory, or else --max-memory; 0 is no limit.");
   out.gauge("raftlab_data_evictable_bytes", sample.evictableBytes,
             "The part of the data that eviction may remove.");
-  out.counter("raftlab_expired_keys_total", sample.expiredKeys, "Keys that have expired.");
-  out.counter("raftlab_evicted_keys_total", sample.evictedKeys, "Keys that were evicted.");
-  out.gauge("raftlab_clients", sample.clients, "Connections of clients.");
+  out.counter("raftlab_expired_keys_total", sample.expiredKeys,
+              "Expired keys (`expired_keys` in INFO). Every member counts each key, so do not sum "
+              "over members.");
+  out.counter("raftlab_evicted_keys_total", sample.evictedKeys,
+              "Evicted keys (`evicted_keys` in INFO). Every member counts each key, so do not sum "
+              "over members.");
+  out.gauge("raftlab_clients", sample.clients, "Client connections.");
   out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
-              "Connections beyond --max-clients.");
+              "Connections refused because of --max-clients.");
   out.counter("raftlab_limit_errors_total", sample.limitErrors,
-              "Commands, scripts and transactions that were undone at a limit.");
-  out.begin("raftlab_dropped_clients_total", "counter", "Connections that the member has closed.");
+              "Commands, scripts and transactions of this member's clients that were rolled back "
+              "at a limit (`limit_errors` in INFO).");
+  out.begin("raftlab_dropped_clients_total", "counter",
+            "Dropped connections, by `reason`: login (unauthenticated), slow, and for subscribers "
+            "pattern and snapshot.");
   out.add("{reason=\"login\"}", sample.dropped.strangers);
   out.add("{reason=\"slow\"}", sample.dropped.slow);
   out.add("{reason=\"pattern\"}", sample.dropped.patterns);
   out.add("{reason=\"snapshot\"}", sample.dropped.snapshots);
   out.gauge("raftlab_unread_message_bytes", sample.unreadMessageBytes,
-            "The memory of the messages that wait for subscribers.");
-  out.counter("raftlab_commands_total", sample.commands, "Commands that have had a reply.");
-  out.begin("raftlab_failed_requests_total", "counter", "Requests that the cluster did not serve.");
+            "The size of the messages buffered for subscribers.");
+  out.counter("raftlab_commands_total", sample.commands, "Commands answered.");
+  out.begin("raftlab_failed_requests_total", "counter",
+            "Failed requests, by `kind`: clusterdown (not applied) or unknown (may be applied).");
   out.add("{kind=\"clusterdown\"}", sample.failed.notDone);
   out.add("{kind=\"unknown\"}", sample.failed.unknown);
 }
 
 void writeProcessMetrics(MetricsWriter& out) {
-  out.begin("raftlab_build_info", "gauge", "1, with the version as a label.");
+  out.begin("raftlab_build_info", "gauge", "Always 1, with the release in the label `version`.");
   out.add("{version=\"" RAFTLAB_VERSION "\"}", 1);
-  out.begin("process_resident_memory_bytes", "gauge", "The memory of the process.");
+  out.begin("process_resident_memory_bytes", "gauge", "Resident memory (RSS).");
   if (const std::optional<std::uint64_t> bytes = residentBytes()) out.add("", *bytes);
 }
 
