@@ -8,6 +8,7 @@ import threading
 import time
 
 from runtime import MIB, Member, reserve
+from tables import Report, Row
 
 COMMAND_BYTES = 16_000
 COMMAND_MEBIBYTES = 240  # per measurement: three times the most that a log may hold
@@ -91,7 +92,7 @@ def overwrite(cluster: Cluster) -> tuple[float, int]:
     return written / sent, largest
 
 
-def restart(cluster: Cluster, title: str, missed: int) -> None:
+def restart(cluster: Cluster, title: str, missed: int) -> Row:
     cluster.snapshot(cluster.members)
     victim = cluster.members.pop()
     victim.process.kill()
@@ -105,11 +106,11 @@ def restart(cluster: Cluster, title: str, missed: int) -> None:
     cluster.await_rows(cluster.members[2])
     read, written = (count / MIB for count in cluster.members[2].bytes_read_and_written())
     share = 100 * max(read, written) / cluster.mebibytes
-    print(f"  {title:34} reads {read:.1f} MiB, writes {written:.1f} MiB:"
-          f" {share:.1f} % of the state", flush=True)
+    return {"Restart": title, "Read": f"{read:.1f} MiB", "Written": f"{written:.1f} MiB",
+            "Share of the store": f"{share:.1f}%"}
 
 
-def join_under_load(cluster: Cluster) -> None:
+def join_under_load(cluster: Cluster) -> Row:
     terms, rows, has_joined = cluster.terms(), cluster.rows, threading.Event()
 
     def write() -> None:
@@ -130,29 +131,27 @@ def join_under_load(cluster: Cluster) -> None:
     joiner.expect("SELECT count(*) FROM bulk", str(256 * cluster.mebibytes))
     if cluster.terms() != terms:
         cluster.first.fail("there has been an election")
-    print(f"  {'a member joins under load':34} in {seconds:.0f} s, beside"
-          f" {(cluster.rows - rows) / seconds:,.0f} commands a second. No election.", flush=True)
+    peak = max(member.peak_bytes() for member in cluster.members) / MIB
+    joiner.wait_until(lambda: cluster.directory_bytes() < 300 * MIB, "the end of the copies")
+    return {"A fourth member joins in": f"{seconds:.0f} s",
+            "Commands/s meanwhile": f"{(cluster.rows - rows) / seconds:,.0f}",
+            "Peak RSS of any member": f"{peak:.0f} MiB",
+            "Data directory afterwards": f"{cluster.directory_bytes() / MIB:.0f} MiB"}
 
 
-def measure(program: pathlib.Path, quick: bool) -> None:
+def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
     if not program.exists():
         print("The example with SQLite is not built, so it is not measured.")
         return
-    print("Replicated SQLite. Written bytes are those of the runtime and of save().", flush=True)
-    with contextlib.ExitStack() as stack:
+    with report.table("Replicated SQLite") as table, contextlib.ExitStack() as stack:
         cluster = Cluster(program, stack)
         for mebibytes in (50, 256) if quick else (200, 2048):
             cluster.fill(mebibytes)
             factor, largest = overwrite(cluster)
-            print(f"  {f'a store of {mebibytes} MiB':34} {factor:.2f} bytes written for each byte"
-                  f" of commands; the data directory has up to"
-                  f" {largest / MIB:.0f} MiB", flush=True)
-        join_under_load(cluster)
-        peak = max(member.peak_bytes() for member in cluster.members) / MIB
-        print(f"  {'peak memory of any member':34} {peak:.0f} MiB")
-        joiner = cluster.members[3]
-        joiner.wait_until(lambda: cluster.directory_bytes() < 300 * MIB, "the end of the copies")
-        print(f"  {'the data directory afterwards':34} {cluster.directory_bytes() / MIB:.0f} MiB")
+            table.add({"Store": f"{mebibytes:,} MiB",
+                       "Bytes written per byte of commands": f"{factor:.2f}",
+                       "Data directory without the store, at most": f"{largest / MIB:.0f} MiB"})
+        table.add(join_under_load(cluster))
         cluster.members.pop()  # the member runs on, and keeps the majority
-        restart(cluster, "restart after a kill", 0)
-        restart(cluster, "catch-up, 1,000 commands", 1000)
+        table.add(restart(cluster, "after a kill", 0))
+        table.add(restart(cluster, "after missing 1,000 commands and a snapshot", 1000))

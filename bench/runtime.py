@@ -12,6 +12,8 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from tables import Report, Row, Table
+
 MIB = 1 << 20
 
 
@@ -122,12 +124,12 @@ def bare_syncs(folder: pathlib.Path, seconds: float) -> float:
         return count / (time.monotonic() - begin)
 
 
-def rates(program: pathlib.Path, seconds: float) -> None:
-    print("Durable commands of 16 bytes; three processes on loopback share one disk.")
+def rates(program: pathlib.Path, seconds: float, table: Table) -> None:
     with running(program, 64 * MIB) as cluster:
         cluster.leader.ask("grow 1")
         syncs = bare_syncs(cluster.folder, seconds)
-        print(f"  {'bare write and fdatasync':48} {syncs:9,.0f} a second", flush=True)
+        table.note = ("Durable commands of 16 bytes. A bare `write` and `fdatasync` runs"
+                      f" {syncs:,.0f} times a second.")
         for title, order, member in (
                 ("1 waiting thread at the leader", "threads 1", 0),
                 ("1 waiting thread at a follower", "threads 1", 1),
@@ -138,12 +140,12 @@ def rates(program: pathlib.Path, seconds: float) -> None:
             time.sleep(seconds)
             load = cluster.finish_load(cluster.members[member])
             rate = load["commands"] / load["seconds"]
-            print(f"  {title:48} {rate:9,.0f} a second, median {load['median'] / 1000:.2f} ms,"
-                  f" 99 % {load['p99'] / 1000:.2f} ms", flush=True)
+            table.add({"Callers": title, "ops/s": f"{rate:,.0f}",
+                       "p50": f"{load['median'] / 1000:.2f} ms",
+                       "p99": f"{load['p99'] / 1000:.2f} ms"})
 
 
-def large_state(program: pathlib.Path, mebibytes: int) -> None:
-    print(f"A state of {mebibytes} MiB, under 256 outstanding callbacks at the leader.", flush=True)
+def large_state(program: pathlib.Path, mebibytes: int, table: Table) -> None:
     with running(program, mebibytes * MIB // 64) as cluster:
         leader, members = cluster.leader, cluster.members
         leader.ask(f"grow {mebibytes}")
@@ -161,24 +163,26 @@ def large_state(program: pathlib.Path, mebibytes: int) -> None:
         load = cluster.finish_load(leader)
         if any(member.ask("status")["term"] != term for member in members):
             leader.fail("there has been an election")
-        print(f"  Each has saved a snapshot, and a new member votes after {seconds:.1f} s."
-              f" No election. {load['commands'] / load['seconds']:,.0f} commands a second.")
-        for name, member in zip(("leader", "follower", "follower", "new member"), members):
-            print_costs(name, member, mebibytes)
+        table.note = (f"Each member saves a snapshot of {mebibytes:,} MiB, and a fourth joins in"
+                      f" {seconds:.1f} s. Meanwhile, 256 callbacks complete"
+                      f" {load['commands'] / load['seconds']:,.0f} commands a second.")
+        for name, member in zip(("leader", "follower 1", "follower 2", "new member"), members):
+            table.add(costs(name, member, mebibytes))
 
 
-def print_costs(name: str, member: Member, mebibytes: int) -> None:
+def costs(name: str, member: Member, mebibytes: int) -> Row:
     status = member.ask("status")
     ratio = member.peak_bytes() / (mebibytes * MIB)
     pause, work = status["pause"] / 1000, status["work"] / 1000
-    print(f"  {name:10} peak memory {ratio:.2f} times the state |"
-          f" longest pause {pause:.1f} ms |"
-          f" longest work {work:.1f} ms", flush=True)
+    return {"Member": name, "Peak RSS / state": f"{ratio:.2f}",
+            "Longest pause": f"{pause:.1f} ms", "Longest CPU time": f"{work:.1f} ms"}
 
 
-def measure(program: pathlib.Path, quick: bool) -> None:
+def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
     if not program.exists():
         print("The runtime is not built, so it is not measured.")
         return
-    rates(program, 1 if quick else 5)
-    large_state(program, 100 if quick else 1024)
+    with report.table("Runtime throughput") as table:
+        rates(program, 1 if quick else 5, table)
+    with report.table("Runtime with a large state") as table:
+        large_state(program, 100 if quick else 1024, table)

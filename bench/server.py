@@ -1,10 +1,12 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
 import concurrent.futures
+import functools
 import pathlib
 import signal
 import statistics
 import time
+from collections.abc import Callable
 
 import server_cache
 import server_distance
@@ -15,28 +17,11 @@ import server_queues
 import server_rates
 import server_system_calls
 import server_types
-from server_bench import PEERS, Bench, Figures, Scale, ratio
+from server_bench import PEERS, Bench, Figures, Scale, add_memory, ratio
 from server_contenders import Contender, Ours, Process, Redis
 from server_rates import KEYS, LOADS
+from tables import Report, Table
 
-FAULT_ROWS = {
-    "failover": server_failover.with_default_timers,
-    "failover-load": server_failover.under_load,
-    "failover-short": server_failover.with_short_timers,
-    "cut-off": server_partition.cut_off,
-}
-QUEUE_ROWS = {
-    "types64": server_types.rates,
-    "sizes": server_types.sizes,
-    "long-commands": server_latency.long_commands,
-    "script-sizes": server_queues.script_sizes,
-    "blocked": server_queues.blocked,
-    "bullmq": server_queues.bullmq,
-    "types-memory": server_types.memory,
-}
-ROUND_TRIPS = {"round-trip1": 0.001, "round-trip60": 0.06}  # in seconds
-ROWS = [*LOADS, *FAULT_ROWS, *ROUND_TRIPS, "memory", "peak-memory", "overwrites", *QUEUE_ROWS,
-        "hit-rate", "system-calls"]
 VALUE_BYTES = 256  # the value size of server_load's SET
 
 
@@ -53,7 +38,8 @@ def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
     store.restart(member)  # or the next start may still read the log from before the snapshot
 
 
-def memory(bench: Bench, keys: int) -> None:
+def memory(bench: Bench, scale: Scale, table: Table) -> None:
+    keys = scale.elements
     filled: Figures = {}
     restarted: Figures = {}
     for kind in (Ours, Redis):
@@ -66,14 +52,12 @@ def memory(bench: Bench, keys: int) -> None:
                     await_snapshot(bench, store, member)
                 store.restart(member)
                 restarted[store.name] = member.resident_bytes()
-    for title, sizes in (("when they are written", filled),
-                         ("after a restart, ours from a snapshot with little log", restarted)):
-        print(f"Resident memory of one server for {keys:,} keys, {title}:")
-        for name, size in sizes.items():
-            print(f"  {name:14} {size / (1 << 20):6.0f} MiB{ratio(name, sizes)}", flush=True)
+    add_memory(table, f"{keys:,} keys, after writing", filled)
+    add_memory(table, f"{keys:,} keys, after a restart", restarted)
 
 
-def peak_memory(bench: Bench, keys: int) -> None:
+def peak_memory(bench: Bench, scale: Scale, table: Table) -> None:
+    keys = scale.elements * 13 // 10
     peaks: Figures = {}
     for kind in (Ours, Redis):
         with bench.running(kind) as stores:
@@ -82,12 +66,11 @@ def peak_memory(bench: Bench, keys: int) -> None:
                            "SET key:# " + 100 * "x", "+OK\r\n")
                 store.leader()  # until the followers have all keys
                 peaks[store.name] = max(member.resident_bytes("VmHWM") for member in store.members)
-    print(f"Peak resident memory of one server while {keys:,} keys of 100 bytes are written:")
-    for name, size in peaks.items():
-        print(f"  {name:14} {size / (1 << 20):6.0f} MiB{ratio(name, peaks)}", flush=True)
+    add_memory(table, f"{keys:,} keys of 100 bytes, at the peak", peaks)
 
 
-def overwrites(bench: Bench, keys: int) -> None:
+def overwrites(bench: Bench, scale: Scale, table: Table) -> None:
+    keys = scale.elements
     written: Figures = {}
     resident: Figures = {}
     for kind in (Ours, Redis):
@@ -104,23 +87,70 @@ def overwrites(bench: Bench, keys: int) -> None:
                 written[store.name] = (member.written_bytes() - before) / (
                     rounds * keys * VALUE_BYTES)
                 resident[store.name] = statistics.median(samples) / (1 << 20)
-    print(f"While {keys:,} keys are overwritten four times, one server:")
+    table.note = f"{keys:,} keys of {VALUE_BYTES} bytes are overwritten four times."
     for name in written:
-        print(f"  {name:14} writes {written[name]:.1f} bytes for each byte of values,"
-              f" and holds a median of {resident[name]:.0f} MiB{ratio(name, resident)}", flush=True)
+        table.add({"Store": name, "Bytes written per byte of values": f"{written[name]:.1f}",
+                   "Median RSS": f"{resident[name]:.0f} MiB", "Ratio": ratio(name, resident)})
+
+
+# By their names in --rows: the title, and the function that measures.
+Tables = dict[str, tuple[str, Callable[[Bench, Scale, Table], None]]]
+FAULT_ROWS: Tables = {
+    "failover": ("Failover with default timers", server_failover.with_default_timers),
+    "failover-load": ("Failover under load", server_failover.under_load),
+    "failover-short": ("Failover with short timers", server_failover.with_short_timers),
+    "cut-off": ("Failover in a partition", server_partition.cut_off),
+}
+QUEUE_ROWS: Tables = {
+    "types64": ("Data types", server_types.rates),
+    "sizes": ("Large values", server_types.sizes),
+    "long-commands": ("Long commands", server_latency.long_commands),
+    "script-sizes": ("Large scripts", server_queues.script_sizes),
+    "blocked": ("Blocked clients", server_queues.blocked),
+    "bullmq": ("BullMQ", server_queues.bullmq),
+    "types-memory": ("Memory for hashes and lists", server_types.memory),
+}
+TABLES: Tables = {
+    **FAULT_ROWS,
+    "round-trip1": ("Across zones", functools.partial(server_distance.apart, round_trip=0.001)),
+    "round-trip60": ("Across regions", functools.partial(server_distance.apart, round_trip=0.06)),
+    "memory": ("Memory for strings", memory),
+    "peak-memory": ("Peak memory", peak_memory),
+    "overwrites": ("Write amplification", overwrites),
+    **QUEUE_ROWS,
+    "hit-rate": ("Cache hit rate", server_cache.hit_rate),
+    # Last, for a machine may forbid ptrace.
+    "system-calls": ("System calls", server_system_calls.system_calls),
+}
+ROWS = [*LOADS, *TABLES]
+GROUPS = {"throughput": list(LOADS), "faults": list(FAULT_ROWS), "queues": list(QUEUE_ROWS)}
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("for the part server")
-    group.add_argument("--rows", nargs="+", choices=[*ROWS, "faults", "queues"], default=ROWS,
-                       help=f"default: all; faults stands for {', '.join(FAULT_ROWS)};"
-                            f" queues for {', '.join(QUEUE_ROWS)}")
+    groups = "; ".join(f"{name} stands for {', '.join(rows)}" for name, rows in GROUPS.items())
+    group.add_argument("--rows", nargs="+", choices=[*ROWS, *GROUPS], default=ROWS,
+                       help=f"default: all; {groups}")
     group.add_argument("--peers", nargs="*", choices=PEERS, default=PEERS, help="default: all")
     group.add_argument("--servers", nargs="+", type=pathlib.Path, metavar="PROGRAM",
                        help="builds of raftlab-server, in place of the one in the folder")
 
 
-def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
+def measure_rows(bench: Bench, scale: Scale, names: list[str], report: Report) -> None:
+    rows = {row for name in names for row in GROUPS.get(name, [name])}
+    if loads := [load for name, load in LOADS.items() if name in rows]:
+        with report.table("Throughput and latency", "--rows throughput") as table:
+            server_rates.rates(bench, loads, scale, table)
+            table.missing |= bench.missing | (LOADS.keys() - rows)
+    for name, (title, fill) in TABLES.items():
+        if name in rows:
+            bench.missing.clear()
+            with report.table(title, "--rows", name) as table:
+                fill(bench, scale, table)
+                table.missing |= bench.missing
+
+
+def measure(folder: pathlib.Path, arguments: argparse.Namespace, report: Report) -> None:
     """`folder` has the benchmarks' programs."""
     servers = arguments.servers or [folder.parent / "raftlab-server"]
     for program in servers:
@@ -132,24 +162,4 @@ def measure(folder: pathlib.Path, arguments: argparse.Namespace) -> None:
     bench = Bench(folder.resolve(), servers, arguments.peers)
     scale = Scale(arguments.rounds,
                   *((0.3, 100_000, 1) if arguments.quick else (1.25, 1_000_000, 7)))
-    if loads := [load for name, load in LOADS.items() if name in arguments.rows]:
-        server_rates.rates(bench, loads, scale)
-    for name, row in FAULT_ROWS.items():
-        if name in arguments.rows or "faults" in arguments.rows:
-            row(bench, scale)
-    for name, seconds in ROUND_TRIPS.items():
-        if name in arguments.rows:
-            server_distance.apart(bench, scale, seconds)
-    if "memory" in arguments.rows:
-        memory(bench, scale.elements)
-    if "peak-memory" in arguments.rows:
-        peak_memory(bench, scale.elements * 13 // 10)
-    if "overwrites" in arguments.rows:
-        overwrites(bench, scale.elements)
-    for name, row in QUEUE_ROWS.items():
-        if name in arguments.rows or "queues" in arguments.rows:
-            row(bench, scale)
-    if "hit-rate" in arguments.rows:
-        server_cache.hit_rate(bench, scale)
-    if "system-calls" in arguments.rows:  # last, for a machine may forbid ptrace
-        server_system_calls.system_calls(bench, scale)
+    measure_rows(bench, scale, arguments.rows, report)

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from server_contenders import Contender, Etcd, Ours, Redis, RedisWithReplicas, RedisWithSentinel
+from tables import Table
 
 PEERS: dict[str, tuple[type[Contender], str, str]] = {
     # name: its kind, its program, and Debian's package
@@ -38,8 +39,10 @@ class Bench:
     def __init__(self, folder: pathlib.Path, servers: list[pathlib.Path], peers: list[str]) -> None:
         self.folder = folder
         self.entries: dict[str, tuple[type[Contender], str]] = {}
+        self.missing: set[str] = set()  # the absent peers that start() was asked for
         for number, server in enumerate(servers, 1):
-            self.enter("ours" if number == 1 else f"ours-{number}", Ours, str(server.resolve()))
+            self.enter("raftlab" if number == 1 else f"raftlab-{number}", Ours,
+                       str(server.resolve()))
         for name in peers:
             kind, command, package = PEERS[name]
             if program := self.find(command):
@@ -66,6 +69,8 @@ class Bench:
 
     def start(self, stack: contextlib.ExitStack, *kinds: type[Contender],
               short_timers: bool = False, round_trip: float = 0) -> list[Contender]:
+        self.missing.update(name for name, (kind, _, _) in PEERS.items()
+                            if kind in kinds and name not in self.entries)
         return [kind(name, program, self.folder, stack, short_timers, round_trip)
                 for name, (kind, program) in self.entries.items() if kind in kinds]
 
@@ -105,9 +110,9 @@ class Bench:
 
 
 def ratio(name: str, figures: Figures, form: str = ".2f") -> str:
-    """Ours is the first."""
+    """The first figure, which is ours, divided by that of `name`."""
     ours = next(iter(figures))
-    return "" if name == ours else f"   {ours}/{name} {figures[ours] / figures[name]:{form}}"
+    return "" if name == ours else f"{figures[ours] / figures[name]:{form}}"
 
 
 def in_turns(cases: list[T], rounds: int, measure: Callable[[T], R]) -> list[list[R]]:
@@ -124,35 +129,42 @@ def median(rounds: list[Figures], figure: str) -> float:
     return statistics.median(each[figure] for each in rounds)
 
 
-def print_load(title: str, results: dict[str, list[Figures]]) -> None:
-    def medians(figure: str) -> Figures:
-        return {name: median(rounds, figure) for name, rounds in results.items()}
+def rate_range(rounds: list[Figures]) -> str:
+    rates = [each["rate"] for each in rounds]
+    return f"{min(rates):,.0f} to {max(rates):,.0f}"
 
-    print(f"{title}:")
+
+def add_load(table: Table, title: str, results: dict[str, list[Figures]]) -> None:
+    rates = {name: median(rounds, "rate") for name, rounds in results.items()}
     for name, rounds in results.items():
-        rates = [each["rate"] for each in rounds]
-        spread = f"({min(rates):,.0f} to {max(rates):,.0f})"
-        print(f"  {name:14} {medians('rate')[name]:9,.0f} a second {spread:24}"
-              f" median {medians('median')[name] * 1e3:5.2f} ms,"
-              f" 99 % {medians('p99')[name] * 1e3:6.2f} ms,"
-              f" processor {medians('processor')[name] * 1e6:5.1f} µs"
-              + (f", writes {medians('writes')[name]:,.0f}" if "writes" in rounds[0] else "") +
-              f"{ratio(name, medians('rate'))}", flush=True)
+        writes = {"SETs/s": f"{median(rounds, 'writes'):,.0f}"} if "writes" in rounds[0] else {}
+        table.add({"Workload": title, "Store": name, "ops/s": f"{rates[name]:,.0f}",
+                   "Ratio": ratio(name, rates), "Range": rate_range(rounds),
+                   "p50": f"{median(rounds, 'median') * 1e3:.2f} ms",
+                   "p99": f"{median(rounds, 'p99') * 1e3:.2f} ms",
+                   "CPU/op": f"{median(rounds, 'processor') * 1e6:.1f} µs", **writes})
 
 
-def print_pauses(title: str, results: dict[str, list[float]]) -> None:
+def add_pauses(table: Table, title: str, results: dict[str, list[float]]) -> None:
     medians = {name: statistics.median(seconds) for name, seconds in results.items()}
-    print(f"{title}:")
     for name, seconds in results.items():
-        print(f"  {name:14} median {medians[name] * 1e3:6,.0f} ms,"
-              f" worst of {len(seconds)} {max(seconds) * 1e3:6,.0f} ms"
-              f"{ratio(name, medians, '#.3g')}", flush=True)
+        table.add({"Fault": title, "Store": name, "Median pause": f"{medians[name] * 1e3:,.0f} ms",
+                   "Ratio": ratio(name, medians, "#.3g"), "Worst": f"{max(seconds) * 1e3:,.0f} ms",
+                   "Trials": str(len(seconds))})
 
 
-def print_sizes(name: str, small: list[Figures], large: list[Figures]) -> None:
+def add_sizes(table: Table, title: str, name: str, small: list[Figures],
+              large: list[Figures]) -> None:
     rate = median(small, "rate"), median(large, "rate")
     time = median(small, "processor"), median(large, "processor")
-    print(f"  {name:14} {rate[0]:9,.0f} and {rate[1]:9,.0f} a second,"
-          f" processor {time[0] * 1e6:5.1f} and {time[1] * 1e6:5.1f} µs"
-          f"   large/small: time {rate[0] / rate[1]:.2f}, processor {time[1] / time[0]:.2f}",
-          flush=True)
+    table.add({"Workload": title, "Store": name,
+               "Small, ops/s": f"{rate[0]:,.0f}", "Large, ops/s": f"{rate[1]:,.0f}",
+               "Time, large/small": f"{rate[0] / rate[1]:.2f}",
+               "CPU/op": f"{time[0] * 1e6:.1f} and {time[1] * 1e6:.1f} µs",
+               "CPU, large/small": f"{time[1] / time[0]:.2f}"})
+
+
+def add_memory(table: Table, title: str, sizes: Figures) -> None:
+    for name, size in sizes.items():
+        table.add({"Data": title, "Store": name, "RSS": f"{size / (1 << 20):,.1f} MiB",
+                   "Ratio": ratio(name, sizes)})

@@ -6,6 +6,7 @@ import time
 from server_bench import Bench, Scale, ratio
 from server_client import Client, encode
 from server_contenders import Contender, Ours, Redis
+from tables import Table
 
 SKEW = 0.99  # as in YCSB
 BATCH = 50
@@ -36,13 +37,13 @@ def look_up(client: Client, keys: list[str]) -> int:
     return len(keys) - len(missing)
 
 
-def hit_rate(bench: Bench, scale: Scale) -> None:
+def hit_rate(bench: Bench, scale: Scale, table: Table) -> None:
     count, size = scale.elements // 10, 4 * scale.elements
     keys = [f"page:{number:08}" for number in range(count)]
     weights = list(itertools.accumulate(rank ** -SKEW for rank in range(1, count + 1)))
     draw = random.Random(1)
     batches = [draw.choices(keys, cum_weights=weights, k=BATCH) for _ in range(2 * count // BATCH)]
-    print(f"Hit rate of allkeys-lru with {size:,} bytes for {count:,} keys, Zipf {SKEW}:")
+    table.note = f"`allkeys-lru` with {size:,} bytes for {count:,} keys, and a Zipf skew of {SKEW}."
     rates = {}
     with bench.running(Ours, Redis) as stores:
         for store in stores:
@@ -50,6 +51,6 @@ def hit_rate(bench: Bench, scale: Scale) -> None:
                 limit_data(store, client, size)
                 hits = [look_up(client, batch) for batch in batches]
                 rates[store.name] = sum(hits[len(hits) // 2:]) / count  # the first half warms up
-                print(f"  {store.name:14} {rates[store.name]:.3f},"
-                      f" holding {int(client.call('DBSIZE')):,} keys{ratio(store.name, rates)}",
-                      flush=True)
+                table.add({"Store": store.name, "Hit rate": f"{rates[store.name]:.1%}",
+                           "Ratio": ratio(store.name, rates),
+                           "Keys held": f"{int(client.call('DBSIZE')):,}"})

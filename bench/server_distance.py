@@ -5,10 +5,11 @@ import statistics
 import tempfile
 import time
 
-from server_bench import Bench, Figures, Scale, in_turns, median, print_load, print_pauses
+from server_bench import Bench, Figures, Scale, add_load, add_pauses, in_turns, median
 from server_contenders import Contender, Etcd, Ours, Process
 from server_failover import idle_pause
 from server_rates import LOADS, Load, measure
+from tables import Table
 from tools.wire import Unavailable  # server_contenders has put it on the path
 
 LEAST_ROUND_TRIPS = 20  # in a round, or it would have too few writes for a median
@@ -28,45 +29,44 @@ def measured_sync(folder: pathlib.Path) -> float:
     return statistics.median(seconds)
 
 
-def print_multiples(title: str, seconds: Figures, unit: float) -> None:
-    print(f"  {title}:", ", ".join(f"{name} {each / unit:.2f}" for name, each in seconds.items()),
-          flush=True)
+def add_multiples(table: Table, title: str, seconds: Figures, unit: float) -> None:
+    table.add({"Median": title} | {name: f"{each / unit:.2f}" for name, each in seconds.items()})
 
 
-def writes(bench: Bench, stores: list[Contender], scale: Scale, round_trip: float) -> None:
+def writes(bench: Bench, stores: list[Contender], scale: Scale, round_trip: float,
+           table: Table) -> None:
     seconds = max(scale.seconds, LEAST_ROUND_TRIPS * round_trip)
 
     def row(load: Load) -> dict[str, list[Figures]]:
         rounds = in_turns(stores, scale.rounds, lambda store: measure(bench, store, load, seconds))
         results = {store.name: each for store, each in zip(stores, rounds)}
-        print_load(load.title, results)
+        add_load(table, load.title, results)
         return results
 
     sync = measured_sync(bench.folder)
-    print(f"A sync takes {sync * 1e3:.2f} ms. Medians of {scale.rounds} rounds of {seconds:.3g} s.")
+    table.note = (f"A round trip takes {round_trip * 1e3:.2f} ms, and a sync {sync * 1e3:.2f} ms."
+                  f" Medians of {scale.rounds} rounds of {seconds:.3g} s.")
     latencies = {name: median(rounds, "median") for name, rounds in row(LOADS["set1"]).items()}
-    print_multiples("as a multiple of a round trip plus a sync", latencies, round_trip + sync)
     row(LOADS["set64"])
     row(LOADS["set64x16"])
+    add_multiples(table, "SET, 1 client, in round trips plus syncs", latencies, round_trip + sync)
 
 
-def failover(stores: list[Contender], scale: Scale, round_trip: float) -> None:
+def failover(stores: list[Contender], scale: Scale, round_trip: float, table: Table) -> None:
     pauses = in_turns(stores, scale.faults, lambda store: idle_pause(store, Process.kill))
     results = {store.name: each for store, each in zip(stores, pauses)}
-    print_pauses("From kill -9 of the leader to the next write, idle, with default timers", results)
-    print_multiples("in round trips",
-                    {name: statistics.median(each) for name, each in results.items()}, round_trip)
+    add_multiples(table, "failover, in round trips",
+                  {name: statistics.median(each) for name, each in results.items()}, round_trip)
+    add_pauses(table, "`kill -9` of the idle leader", results)
 
 
-def apart(bench: Bench, scale: Scale, round_trip: float) -> None:
-    title = f"Members at a round trip of {round_trip * 1e3:g} ms"
+def apart(bench: Bench, scale: Scale, table: Table, round_trip: float) -> None:
     try:
         with bench.running(Ours, Etcd, round_trip=round_trip) as stores:
             assert stores[0].wire
             measured = stores[0].wire.measured_round_trip()
-            print(f"{title}, measured as {measured * 1e3:.2f} ms. Clients are beside their member."
-                  " A router in Python shares this machine, too.", flush=True)
-            writes(bench, stores, scale, measured)
-            failover(stores, scale, measured)
+            writes(bench, stores, scale, measured, table)
+            failover(stores, scale, measured, table)
     except Unavailable as why:
-        print(f"{title} are not measured, since {why}", flush=True)
+        table.note = f"This is not measured, since {why}"
+        table.missing.add("network namespaces")

@@ -9,10 +9,11 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 
-from server_bench import Bench, Scale, in_turns, print_pauses
+from server_bench import Bench, Scale, add_pauses, in_turns
 from server_client import HOST
 from server_contenders import Contender, Etcd, Ours, Process, RedisWithSentinel
 from server_rates import KEYS
+from tables import Table
 
 PATIENCE = 45  # seconds; after a split vote, Sentinel by default tries again in six minutes
 WRITERS = 20  # at each member
@@ -118,27 +119,25 @@ def sentinel_pauses(bench: Bench, count: int,
     return results
 
 
-def idle(bench: Bench, scale: Scale, short_timers: bool) -> None:
+def idle(bench: Bench, scale: Scale, table: Table, short_timers: bool) -> None:
     sentinel = sentinel_pauses(bench, min(scale.faults, 3), short_timers)
     with bench.running(Ours, Etcd, short_timers=short_timers) as stores:
         for name, fault in FAULTS.items():
             results = in_turns(stores, scale.faults, lambda store: idle_pause(store, fault))
-            print_pauses(f"From {name} of the leader to the next write, idle,"
-                         f" with {'short' if short_timers else 'default'} timers",
-                         {store.name: each for store, each in zip(stores, results)}
-                         | sentinel[fault])
+            add_pauses(table, f"`{name}` of the idle leader",
+                       {store.name: each for store, each in zip(stores, results)} | sentinel[fault])
 
 
-def with_default_timers(bench: Bench, scale: Scale) -> None:
-    idle(bench, scale, short_timers=False)
+def with_default_timers(bench: Bench, scale: Scale, table: Table) -> None:
+    idle(bench, scale, table, short_timers=False)
 
 
-def with_short_timers(bench: Bench, scale: Scale) -> None:
-    idle(bench, scale, short_timers=True)
+def with_short_timers(bench: Bench, scale: Scale, table: Table) -> None:
+    idle(bench, scale, table, short_timers=True)
 
 
-def under_load(bench: Bench, scale: Scale) -> None:
+def under_load(bench: Bench, scale: Scale, table: Table) -> None:
     with bench.running(Ours) as stores:
         results = in_turns(stores, scale.faults, lambda store: loaded_pause(bench, store))
-    print_pauses(f"From kill -9 of the leader to the next write, while {WRITERS} clients"
-                 " of each member SET", {store.name: each for store, each in zip(stores, results)})
+    add_pauses(table, f"`kill -9` of the leader, with {WRITERS} writers per member",
+               {store.name: each for store, each in zip(stores, results)})

@@ -8,6 +8,7 @@ from server_bench import Bench, Figures, Scale, in_turns, median
 from server_client import Client, encode, integer
 from server_contenders import Contender, Ours, Redis
 from server_types import element, fill
+from tables import Table
 
 AFTERMATH = 0.5  # seconds in which a server may still free a value
 
@@ -58,7 +59,7 @@ def observe(store: Contender, command: str, expected: bytes) -> Figures:
             f"{command} elections": term(store) - term_before}
 
 
-def long_commands(bench: Bench, scale: Scale) -> None:
+def long_commands(bench: Bench, scale: Scale, table: Table) -> None:
     def measure(store: Contender) -> Figures:
         fill(store, "SADD", "set", scale.elements)
         fill(store, "RPUSH", "list", scale.elements)
@@ -67,16 +68,16 @@ def long_commands(bench: Bench, scale: Scale) -> None:
                 for name, figure in observe(store, command, reply).items()}
 
     count = min(scale.rounds, 3)
-    print(f"A set and a list of {scale.elements:,} elements; {count} rounds. Another client of the"
-          f" same server sends GET after GET, until {AFTERMATH} s after the reply.", flush=True)
+    table.note = (f"A set and a list of {scale.elements:,} elements; medians of {count} rounds."
+                  f" Another client keeps sending GET until {AFTERMATH} s after the reply.")
     with bench.running(Ours, Redis) as stores:
         results = in_turns(stores, count, measure)
     for command in replies(scale.elements):
-        print(f"{command}:")
         for store, rounds in zip(stores, results):
             elections = sum(each[f"{command} elections"] for each in rounds)
-            print(f"  {store.name:14} {median(rounds, f'{command} time') * 1e3:7.1f} ms;"
-                  f" the other's longest wait: median"
-                  f" {median(rounds, f'{command} wait') * 1e3:6.1f} ms,"
-                  f" worst {max(each[f'{command} wait'] for each in rounds) * 1e3:6.1f} ms"
-                  + (f"; {elections} elections" if isinstance(store, Ours) else ""), flush=True)
+            wait = f"{command} wait"
+            table.add({"Command": f"`{command}`", "Store": store.name,
+                       "Duration": f"{median(rounds, f'{command} time') * 1e3:.1f} ms",
+                       "Other client's longest wait": f"{median(rounds, wait) * 1e3:.1f} ms",
+                       "In the worst round": f"{max(each[wait] for each in rounds) * 1e3:.1f} ms",
+                       "Elections": str(elections) if isinstance(store, Ours) else ""})

@@ -6,10 +6,11 @@ import socket
 import threading
 import time
 
-from server_bench import Bench, Scale, in_turns, print_pauses
+from server_bench import Bench, Scale, add_pauses, in_turns
 from server_client import HOST, master_port
 from server_contenders import Ours, Process
 from server_failover import PATIENCE, any_moment
+from tables import Table
 
 
 class Relayed(Ours):
@@ -100,10 +101,10 @@ def client_pause(store: Relayed) -> float:
     return time.monotonic() - begin
 
 
-def cut_off(bench: Bench, scale: Scale) -> None:
+def cut_off(bench: Bench, scale: Scale, table: Table) -> None:
     with contextlib.ExitStack() as stack:
         stores = [Relayed(name, program, bench.folder, stack)
                   for name, (kind, program) in bench.entries.items() if kind is Ours]
         results = in_turns(stores, min(scale.faults, 3), client_pause)
-    print_pauses("A Sentinel client's pause when its member, the leader, is cut off",
-                 {store.name: each for store, each in zip(stores, results)})
+    add_pauses(table, "a Sentinel client's member, the leader, is cut off",
+               {store.name: each for store, each in zip(stores, results)})

@@ -7,9 +7,10 @@ import shutil
 import subprocess
 import time
 
-from server_bench import Bench, Figures, Scale, in_turns, median, print_sizes, ratio
+from server_bench import Bench, Figures, Scale, add_sizes, in_turns, median, rate_range, ratio
 from server_client import Client, encode, integer
 from server_contenders import Contender, Ours, Redis
+from tables import Table
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BLOCKED = 1000
@@ -24,20 +25,20 @@ def long_script() -> str:
     return script
 
 
-def script_sizes(bench: Bench, scale: Scale) -> None:
+def script_sizes(bench: Bench, scale: Scale, table: Table) -> None:
     def measure(case: tuple[Contender, str]) -> Figures:
         store, script = case
         with Client(store.leader().port) as client:
             name = client.call("SCRIPT", "LOAD", script)
         return bench.load(store, "repeat", 8, 16, 1, scale.seconds, f"EVALSHA {name} 0", ":1\r\n")
 
-    print("EVALSHA of one line, and of 30 KB that return at once; 8 clients with 16 in flight each;"
-          f" medians of {scale.rounds} rounds of {scale.seconds:g} s:", flush=True)
+    table.note = ("A script of one line, and one of 30 KB that returns at once. 8 clients with"
+                  f" pipelines of 16; medians of {scale.rounds} rounds of {scale.seconds:g} s.")
     with bench.running(Ours, Redis) as stores:
         cases = [(store, script) for store in stores for script in ("return 1", long_script())]
         results = in_turns(cases, scale.rounds, measure)
     for store, short, long in zip(stores, results[::2], results[1::2]):
-        print_sizes(store.name, short, long)
+        add_sizes(table, "EVALSHA", store.name, short, long)
 
 
 def idle(stores: list[Contender], seconds: float) -> list[Figures]:
@@ -72,10 +73,9 @@ def wake(store: Contender, clients: list[Client]) -> None:
         client.expect(encode(f"queue:{number}", number))
 
 
-def blocked(bench: Bench, scale: Scale) -> None:
+def blocked(bench: Bench, scale: Scale, table: Table) -> None:
     seconds = scale.seconds * 8
-    print(f"Without clients, and with {BLOCKED:,} at the leader in BRPOP of a key each;"
-          f" {seconds:g} s each:", flush=True)
+    table.note = f"Each client waits at the leader in BRPOP of its own key, for {seconds:g} s."
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
     with bench.running(Ours, Redis) as stores, contextlib.ExitStack() as stack:
@@ -85,10 +85,11 @@ def blocked(bench: Bench, scale: Scale) -> None:
         for store, its_clients in zip(stores, clients):
             wake(store, its_clients)
     for store, one, other in zip(stores, without, waiting):
-        more = (f" (all members: {one['all']:.1%} and {other['all']:.1%});"
-                f" {one['entries']} and {other['entries']} entries")
-        print(f"  {store.name:14} {one['leader']:.1%} and {other['leader']:.1%} of a core"
-              + (more if isinstance(store, Ours) else ""), flush=True)
+        for count, figures in ((0, one), (BLOCKED, other)):
+            table.add({"Store": store.name, "Blocked clients": f"{count:,}",
+                       "Leader's share of a core": f"{figures['leader']:.1%}",
+                       "All members' share": f"{figures['all']:.1%}",
+                       "Log entries": str(figures["entries"]) if isinstance(store, Ours) else ""})
 
 
 def install_bullmq(packages: pathlib.Path) -> str | None:
@@ -100,7 +101,7 @@ def install_bullmq(packages: pathlib.Path) -> str | None:
     return wrong
 
 
-def bullmq(bench: Bench, scale: Scale) -> None:
+def bullmq(bench: Bench, scale: Scale, table: Table) -> None:
     def measure(store: Contender) -> Figures:
         command = ["node", ROOT / "bench/server_bullmq.mjs", packages, store.leader().port, jobs]
         done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
@@ -112,12 +113,11 @@ def bullmq(bench: Bench, scale: Scale) -> None:
     if (wrong := install_bullmq(packages)) is not None:
         print(f"BullMQ is left out: {wrong}")
         return
-    print(f"BullMQ adds {jobs:,} empty jobs and completes them, each 64 at a time; medians of"
-          f" {scale.rounds} rounds:", flush=True)
+    table.note = (f"BullMQ adds and completes {jobs:,} empty jobs, 64 at a time; medians of"
+                  f" {scale.rounds} rounds.")
     with bench.running(Ours, Redis) as stores:
         results = in_turns(stores, scale.rounds, measure)
     medians = {store.name: median(rounds, "rate") for store, rounds in zip(stores, results)}
     for (name, rate), rounds in zip(medians.items(), results):
-        rates = [each["rate"] for each in rounds]
-        print(f"  {name:14} {rate:9,.0f} jobs a second ({min(rates):,.0f} to {max(rates):,.0f})"
-              f"{ratio(name, medians)}", flush=True)
+        table.add({"Store": name, "Jobs/s": f"{rate:,.0f}", "Ratio": ratio(name, medians),
+                   "Range": rate_range(rounds)})

@@ -2,9 +2,10 @@
 import concurrent.futures
 import dataclasses
 
-from server_bench import Bench, Figures, Scale, in_turns, print_load
+from server_bench import Bench, Figures, Scale, add_load, in_turns
 from server_client import Client, encode
 from server_contenders import Contender, Etcd, Ours, Redis, RedisWithReplicas
+from tables import Table
 
 KEYS = 10_000
 TOKEN = "0123456789abcdef0123456789abcdef"
@@ -29,16 +30,15 @@ class Load:
 LOADS = {
     "set1": Load("SET, 1 client", "set", 1, 1),
     "set64": Load("SET, 64 clients", "set", 64, 1),
-    "set64x16": Load("SET, 64 clients with 16 in flight each", "set", 64, 16),
+    "set64x16": Load("SET, 64 clients, pipelines of 16", "set", 64, 16),
     "get1": Load("GET, 1 client", "get", 1, 1, READERS),
     "get64": Load("GET, 64 clients", "get", 64, 1, READERS),
-    "get64x16": Load("GET, 64 clients with 16 in flight each", "get", 64, 16, READERS),
-    "lock64x16": Load("A script that extends a lock, 64 clients with 16 in flight each", "lock",
+    "get64x16": Load("GET, 64 clients, pipelines of 16", "get", 64, 16, READERS),
+    "lock64x16": Load("lock script, 64 clients, pipelines of 16", "lock",
                       64, 16, (Ours, Redis, RedisWithReplicas)),
-    "get-beside-set": Load("GET, 64 clients beside 64 that SET (processor: a request of either)",
-                           "get", 64, 1, READERS, writers=64),
     "follower-set64": Load("SET at a follower, 64 clients", "set", 64, 1, (Ours, Etcd), True),
     "follower-get64": Load("GET at a follower, 64 clients", "get", 64, 1, (Ours, Etcd), True),
+    "get-beside-set": Load("GET, 64 clients beside 64 that SET", "get", 64, 1, READERS, writers=64),
 }
 
 
@@ -67,10 +67,9 @@ def measure(bench: Bench, store: Contender, load: Load, seconds: float) -> Figur
             "processor": (store.processor_seconds() - before) / requests}
 
 
-def rates(bench: Bench, loads: list[Load], scale: Scale) -> None:
-    print(f"{KEYS:,} keys, for SET and GET with 256 bytes; medians of {scale.rounds} rounds"
-          f" of {scale.seconds:g} s. Processor time is that of all servers, for one request.",
-          flush=True)
+def rates(bench: Bench, loads: list[Load], scale: Scale, table: Table) -> None:
+    table.note = (f"{KEYS:,} keys with 256-byte values; medians of {scale.rounds} rounds"
+                  f" of {scale.seconds:g} s. CPU time covers all members.")
     with bench.running(*EVERY_KIND) as all_stores:
         for store in all_stores:
             bench.fill(store, KEYS)
@@ -78,4 +77,4 @@ def rates(bench: Bench, loads: list[Load], scale: Scale) -> None:
             stores = [store for store in all_stores if type(store) in load.kinds]
             results = in_turns(stores, scale.rounds,
                                lambda store: measure(bench, store, load, scale.seconds))
-            print_load(load.title, {store.name: each for store, each in zip(stores, results)})
+            add_load(table, load.title, {store.name: each for store, each in zip(stores, results)})

@@ -6,6 +6,7 @@ import subprocess
 
 from server_bench import Bench, Figures, Scale, in_turns, median, ratio
 from server_contenders import Contender, Ours
+from tables import Table
 
 KEYS = 100
 
@@ -30,7 +31,7 @@ def count(bench: Bench, store: Contender, operation: str, seconds: float) -> Fig
             for calls, name in re.findall(r"^ *(\d+) (\w+)$", table.read_text(), re.M)}
 
 
-def system_calls(bench: Bench, scale: Scale) -> None:
+def system_calls(bench: Bench, scale: Scale, table: Table) -> None:
     if not shutil.which("strace"):
         print("System calls are left out: strace is missing (Debian: apt-get install strace)")
         return
@@ -41,9 +42,10 @@ def system_calls(bench: Bench, scale: Scale) -> None:
             results = in_turns(stores, min(scale.rounds, 3),
                                lambda store: count(bench, store, operation, scale.seconds))
             totals = {store.name: median(rounds, "total") for store, rounds in zip(stores, results)}
-            print(f"System calls of all three members for one client's {operation.upper()}:")
             for (name, total), rounds in zip(totals.items(), results):
                 calls = {call: median(rounds, call) for call in sorted(rounds[0])
                          if call != "total" and all(call in each for each in rounds)}
                 parts = ", ".join(f"{n:.1f} {call}" for call, n in calls.items() if n >= 0.1)
-                print(f"  {name:14} {total:5.1f} ({parts}){ratio(name, totals)}", flush=True)
+                table.add({"Request": f"{operation.upper()}, 1 client", "Store": name,
+                           "Calls of all members": f"{total:.1f}", "Ratio": ratio(name, totals),
+                           "By name": parts})

@@ -3,9 +3,10 @@ import concurrent.futures
 import dataclasses
 import functools
 
-from server_bench import Bench, Figures, Scale, in_turns, print_load, print_sizes, ratio
+from server_bench import Bench, Figures, Scale, add_load, add_memory, add_sizes, in_turns
 from server_client import Client, encode, integer
 from server_contenders import Contender, Ours, Redis, RedisWithReplicas
+from tables import Table
 
 # As server_load takes them: a command and its reply. HSET and ZADD change an element that is there.
 LPUSH = "LPUSH {} element:#", ":#\r\n"
@@ -47,13 +48,11 @@ def on_key(key: str, *exchanges: tuple[str, str]) -> list[str]:
     return [text for command, reply in exchanges for text in (command.format(key), reply)]
 
 
-def rates(bench: Bench, scale: Scale) -> None:
+def rates(bench: Bench, scale: Scale, table: Table) -> None:
     count = scale.elements // 100
     to_pop = round(1.2 * scale.seconds * MAX_POPS_PER_SECOND)  # with the time to warm up
-    print(f"Elements of 16 bytes, at one key; medians of {scale.rounds} rounds of"
-          f" {scale.seconds:g} s. A list begins a round with {count:,} elements for LPUSH, and"
-          f" {to_pop:,} for RPOP.\nHSET and ZADD change one of {count:,} elements.",
-          flush=True)
+    table.note = (f"One key with {count:,} elements of 16 bytes, or {to_pop:,} for RPOP; medians of"
+                  f" {scale.rounds} rounds of {scale.seconds:g} s. HSET and ZADD overwrite.")
     with bench.running(Ours, Redis, RedisWithReplicas) as stores:
         for exchange, filler, size in ((LPUSH, "RPUSH", count), (HSET, "HSET", count),
                                        (ZADD, "ZADD", count), (RPOP, "RPUSH", to_pop)):
@@ -64,8 +63,8 @@ def rates(bench: Bench, scale: Scale) -> None:
                                   *on_key("key", exchange))
 
             results = in_turns(stores, scale.rounds, measure)
-            print_load(f"{exchange[0].split()[0]}, 64 clients",
-                       {store.name: each for store, each in zip(stores, results)})
+            add_load(table, f"{exchange[0].split()[0]}, 64 clients",
+                     {store.name: each for store, each in zip(stores, results)})
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,11 +84,11 @@ def load_while_saving(bench: Bench, store: Contender, *work: object) -> Figures:
         return load.result()
 
 
-def sizes(bench: Bench, scale: Scale) -> None:
+def sizes(bench: Bench, scale: Scale, table: Table) -> None:
     seconds = scale.seconds * 0.6
-    print(f"Values of 10 and of {scale.elements:,} elements; 8 clients with 128 in flight each;"
-          f" medians of {scale.rounds} rounds of {seconds:g} s.\n`saving`: the leader saves"
-          " snapshots of both without a pause.", flush=True)
+    table.note = (f"Values of 10 and of {scale.elements:,} elements. 8 clients with pipelines of"
+                  f" 128; medians of {scale.rounds} rounds of {seconds:g} s. While *saving*, the"
+                  " leader takes one snapshot after another.")
     for title, filler, exchanges in (("LPUSH and RPOP, as one request", "RPUSH", [LPUSH, RPOP]),
                                      ("HSET of a random field", "HSET", [HSET]),
                                      ("ZADD of a random member and score", "ZADD", [ZADD])):
@@ -107,9 +106,9 @@ def sizes(bench: Bench, scale: Scale) -> None:
             cases = [Case(store, saves, size) for store in stores for saves in (False, True)
                      for size in (10, scale.elements) if isinstance(store, Ours) or not saves]
             results = in_turns(cases, scale.rounds, measure)
-        print(f"{title}:")
         for case, small, large in zip(cases[::2], results[::2], results[1::2]):
-            print_sizes(case.store.name + (", saving" if case.saves else ""), small, large)
+            name = case.store.name + (", saving" if case.saves else "")
+            add_sizes(table, title, name, small, large)
 
 
 def resident(store: Contender, writes: list[tuple[bytes, bytes]]) -> Figures:
@@ -125,7 +124,7 @@ def resident(store: Contender, writes: list[tuple[bytes, bytes]]) -> Figures:
     return sizes
 
 
-def memory(bench: Bench, scale: Scale) -> None:
+def memory(bench: Bench, scale: Scale, table: Table) -> None:
     fields = [word for number in range(10) for word in (f"field:{number}", element(number))]
     hashes = [(encode("HSET", f"hash:{number}", *fields), integer(10))
               for number in range(scale.elements // 10)]
@@ -134,10 +133,7 @@ def memory(bench: Bench, scale: Scale) -> None:
                            filling("RPUSH", "list", scale.elements))):
         with bench.running(Ours, Redis) as stores:
             results = {store.name: resident(store, writes) for store in stores}
-        for state, words in (("written", "when written"), ("restarted", "after a restart")):
-            print(f"Resident memory of one server for {title}, {words}; values of 16 bytes:")
-            sizes = {name: each[state] for name, each in results.items()}
-            for name, size in sizes.items():
-                print(f"  {name:14} {size / (1 << 20):6.1f} MiB, and empty"
-                      f" {results[name]['empty'] / (1 << 20):4.1f} MiB{ratio(name, sizes)}",
-                      flush=True)
+        for state, words in (("empty", "before writing"), ("written", "after writing"),
+                             ("restarted", "after a restart")):
+            add_memory(table, f"{title}, {words}",
+                       {name: each[state] for name, each in results.items()})

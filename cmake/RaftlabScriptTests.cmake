@@ -37,6 +37,7 @@ raftlab_script_test(NAME house/runtime_mutants_apply
 raftlab_script_test(NAME house/server_mutants_apply
                     COMMAND ${RAFTLAB_PYTHON} tools/server_mutants.py --check)
 raftlab_script_test(NAME house/mutants_page COMMAND ${RAFTLAB_PYTHON} tools/mutants_page_test.py)
+raftlab_script_test(NAME house/bench_tables COMMAND ${RAFTLAB_PYTHON} bench/tables_test.py)
 raftlab_script_test(NAME house/readme SLOW NEEDS ${product} ${bank}
                     COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py)
 raftlab_script_test(
