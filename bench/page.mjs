@@ -2,7 +2,7 @@
 //
 //   ./dev bench --only page
 //
-// docs/performance.md has the figures.
+// docs/generated/benchmarks.md has the figures.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";

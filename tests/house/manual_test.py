@@ -22,7 +22,8 @@ WORDS_OF_A_GUIDE, WORDS_OF_ALL_GUIDES = 1550, 25000
 # The files and sections that the messages of released programs cite. Only add to these.
 CITED_FILES = """checking.md conditions.md grading.md hunting.md installing.md measure.md runtime.md
     scenarios.md specification.md trace.schema.json tutorial.md server/README.md server/commands.md
-    server/configuration.md server/memory.md server/migrating.md server/operating.md""".split()
+    server/configuration.md server/memory.md server/migrating.md server/operating.md
+    data-folder.md moving.md operating.md server.md torment.md""".split()
 CITED_SECTIONS = [("checking", "Another object"), ("runtime", "Replace a member"),
                   ("server/configuration", "Memory"), ("server/memory", "Eviction"),
                   ("server/operating", "Cloned and stale volumes"),
