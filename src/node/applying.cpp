@@ -16,6 +16,7 @@ void RunningNode::applyCommitted() {
   log_.turn(false);
   const Time began = host_.now();
   applier_.turn();
+  if (isActive()) window_.feedApplier();
   liveness_.onApplied(began);
   // A member that has fallen behind does not pause, or it would never catch up.
   const Duration pause = settings_.electionTimeout / applyDeferralDivisor;

@@ -5,6 +5,7 @@
 #include "node/limits.h"
 #include "node/running_node.h"
 #include "raft/assert.h"
+#include "raft/evicted.h"
 
 namespace raft::node {
 
@@ -97,12 +98,16 @@ void LogQueue::assertInvariants(const Server& server) const {
 }
 
 void Applier::assertInvariants(const Server& server) const {
+  std::uint64_t bytes = 0;
   Index last = mark_.index;
-  for (const Apply& range : queue_) {
-    RAFT_ASSERT(range.first <= last + 1, "the queued entries have no gap");
-    last = range.first + range.entries.size() - 1;
+  for (const Entry& entry : queue_) {
+    RAFT_ASSERT(server.log.matches(++last, entry.term), "the queued entries are those of the log");
+    bytes += sizeof(Entry) + entry.command.bytes().size();
   }
-  RAFT_ASSERT(last == server.commitIndex, "each committed entry is applied or queued");
+  RAFT_ASSERT(queuedBytes_ == bytes, "the applier counts exactly its queue");
+  RAFT_ASSERT(last <= server.commitIndex, "only committed entries are queued");
+  RAFT_ASSERT(last == server.commitIndex || bytes != 0 || isEvicted(server.log[last + 1]),
+              "an idle applier waits only for the disk");
   RAFT_ASSERT(server.log.matches(mark_.index, mark_.term), "the mark names an entry of the log");
   RAFT_ASSERT(server.log.baseIndex() <= mark_.index, "only applied entries are compacted");
   RAFT_ASSERT(lastSaved_ <= newestSnapshot_ && newestSnapshot_ <= lastApplied_,
@@ -160,6 +165,7 @@ const char* RunningNode::budgetInUse() const {
   if (!inbox_.empty()) return "requests in its inbox";
   if (log_.hasWork()) return "writes";
   if (!transfers_.isIdle()) return "blocks of a snapshot";
+  if (!window_.isIdle()) return "evicted entries";
   if (compactor_.isRemoving()) return "removals of snapshots";
   return applier_.lastApplied() < server_.log.lastIndex() ? "entries" : nullptr;
 }

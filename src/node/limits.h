@@ -43,10 +43,23 @@ constexpr std::size_t maxIpsPerMember = 4;      // a stale name may lead to an e
 // is too slow ever to catch up. The rest is for the snapshot's age, and for delays.
 constexpr std::uint64_t backlogPerSnapshotByte = 2;
 constexpr std::uint64_t backlogPerSnapshotAfterByte = 4;
+// They are on the disk, so they may always take this much.
+constexpr std::uint64_t minBacklogBytes = std::uint64_t{1} << 30;
 // Each member keeps entries behind its snapshot: this part of that, or of snapshotAfterBytes.
 constexpr std::uint64_t tailDivisor = 4;
 // Messages that wait for a stalled disk. The oldest is dropped, which Raft tolerates.
 constexpr std::uint64_t maxHeldMessages = 4096;
+
+// The newest commands of the log stay in memory: at most this many bytes, and this part of
+// snapshotAfterBytes. Commands that are not applied yet stay up to a higher limit.
+constexpr std::uint64_t maxLogWindowBytes = std::uint64_t{8} << 20;
+constexpr std::uint64_t logWindowDivisor = 4;
+constexpr std::uint64_t maxUnappliedBytes = std::uint64_t{16} << 20;
+constexpr std::uint64_t applyQueueDivisor = 4;  // this part of the latter is read ahead
+// An evicted entry still takes a little memory. So this many bring the next snapshot forward.
+constexpr std::uint64_t manyEntries = std::uint64_t{1} << 18;
+// A snapshot is due when the log is as large as the last one, and at the earliest at this part.
+constexpr std::uint64_t earlySnapshotDivisor = 4;
 
 // Slow disks and links. They lengthen the election timeout up to this.
 constexpr Duration maxAdaptedTimeout = std::chrono::seconds(10);
@@ -145,6 +158,8 @@ constexpr int timeoutsBetweenHandovers = 10;  // of a leader that is not healthy
 constexpr int timeoutsUntilRemeasuring = 10;  // without a write, while a disk seems slow
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
+constexpr int timeoutsOfPausedFetch = 200;  // a leader keeps its snapshot and backlog so long
+constexpr int timeoutsToReadEntry = 10;     // then a member that cannot apply it stops
 constexpr int timeoutsToStop = 4;
 
 // How long one turn applies entries, or serves reads, before the node looks at the network again.
@@ -173,6 +188,9 @@ struct Budgets {
   std::uint64_t strangerLinks = maxStrangerLinks;
   std::uint64_t linksPerPeer = maxLinksPerPeer;
   std::uint64_t keptDigests = maxKeptDigests;
+  std::uint64_t logWindowBytes = maxLogWindowBytes;
+  std::uint64_t unappliedBytes = maxUnappliedBytes;
+  std::uint64_t backlogBytes = minBacklogBytes;
 };
 
 static_assert(maxCommandBytes + callOverheadBytes <= maxWaitingBytes,

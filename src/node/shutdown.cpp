@@ -82,7 +82,8 @@ void RunningNode::continueSaving() {
   if (applier_.lastSaved() > server_.log.baseIndex()) step(Compact{applier_.lastSaved()});
   if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return;
   compactor_.removeOldSnapshots(log_.durableSnapshot());
-  if (!compactor_.isRemoving()) phase_ = Phase::Closing;
+  window_.removeRetiredBefore(0);
+  if (!compactor_.isRemoving() && !window_.isRemoving()) phase_ = Phase::Closing;
 }
 
 }  // namespace raft::node

@@ -7,12 +7,13 @@
 #include <algorithm>
 
 #include "raft/beyond_figure2.h"
+#include "raft/evicted.h"
 
 namespace raft {
 
 namespace {
 
-std::uint64_t weightOf(const Entry& entry) { return sizeof(Entry) + entry.command.bytes().size(); }
+std::uint64_t weightOf(const Entry& entry) { return sizeof(Entry) + commandBytes(entry); }
 
 // Drops the entries up to `unneeded`, and more until the rest is within the limit.
 void trim(Backlog& backlog, Index unneeded, std::uint64_t limit) {

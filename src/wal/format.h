@@ -20,6 +20,8 @@ constexpr const char* movedFileName = "moved";              // empty; see node/m
 constexpr const char* addressesFileName = "addresses";      // see node/links/last_addresses.h
 constexpr const char* lockFileName = "lock";                // empty; see runtime/posix_folder.h
 constexpr std::string_view segmentPrefix = "log-";
+// A segment that a checkpoint has replaced. A follower may still need its entries.
+constexpr std::string_view retiredPrefix = "retired-";
 constexpr std::string_view snapshotPrefix = "snapshot-";
 // Ends the name of a file that is still being written.
 constexpr std::string_view unfinishedSuffix = ".tmp";

@@ -18,6 +18,8 @@ constexpr std::uint64_t maxCommitHistory = 4096;
 
 // A checkpoint is split into records of about this size, so that it is never in memory twice.
 constexpr std::uint64_t checkpointRecordBytes = std::uint64_t{1} << 20;
+// A segment is read in pieces of this size, or of one larger record.
+constexpr std::uint64_t readAheadBytes = std::uint64_t{1} << 20;
 // A snapshot's writer syncs after so many bytes, since a sync of the log may have to wait for all
 // unsynced data on its disk.
 constexpr std::uint64_t maxUnsyncedSnapshotBytes = std::uint64_t{4} << 20;

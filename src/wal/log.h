@@ -9,6 +9,7 @@
 #include "raft/effects.h"
 #include "raft/start.h"
 #include "wal/commit_history.h"
+#include "wal/entry_index.h"
 #include "wal/folder.h"
 
 namespace raft::wal {
@@ -36,10 +37,12 @@ class Log {
   // Reads the log of the member with this identity, and changes nothing. A torn tail is left out.
   // Damage before it, and files of another member or a later format, are refused with file and
   // offset. A folder without a log gives an empty state if `mayBeMissing`, or else is refused.
+  // All but about `windowBytes` of the commands are evicted.
   static Result<Log> read(Folder& folder, std::uint64_t identity, bool mayBeMissing,
                           std::uint64_t segmentBytes,
                           ShortSegments shortSegments = ShortSegments::Refuse,
-                          OnDamage onDamage = OnDamage::Refuse);
+                          OnDamage onDamage = OnDamage::Refuse,
+                          std::uint64_t windowBytes = UINT64_MAX);
   Log(Log&&) noexcept;
   Log& operator=(Log&&) noexcept;
   ~Log();
@@ -72,6 +75,20 @@ class Log {
   std::uint64_t spareBytes() const;
   // The last record of each segment that it has written since its latest checkpoint.
   const std::vector<RecordPlace>& lastRecords() const;
+
+  // Evicts the commands of state() up to that entry (raft/evicted.h).
+  void evictUpTo(Index last);
+  // Where the entries of state() are, and those of retired segments.
+  const EntryIndex& index() const;
+  // The evicted entry that the last append() has failed to copy into a checkpoint, or 0.
+  Index unreadableEntry() const;
+  // From now on, a checkpoint gives older segments the retiredPrefix, and the caller removes them.
+  // Call it before evicting, or a checkpoint that fails halfway may leave nothing to read from.
+  void retireSegments();
+  void forgetSegmentsBelow(std::uint64_t number);
+  // Whether a snapshot's checkpoint may wait until it removes more entries than it copies. Then the
+  // copies take no more bytes than the log itself, however far the snapshots lag.
+  void allowDeferring(bool mayDefer);
 
  private:
   struct State;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/codec.h"
 #include "wal/format.h"
+#include "wal/record_body.h"
 #include "wal/segment.h"
 #include "wal/snapshot_file.h"
 
@@ -130,20 +130,17 @@ class Surveyor {
     }
   }
 
-  // Notes which entries and which snapshot the record writes. log.cpp describes its body.
+  // Notes which entries and which snapshot the record writes.
   void noteWrites(SurveyedFile& file, const SegmentReader::Record& record) {
-    for (std::string_view body = record.body; body.size() >= wordBytes;) {
-      const std::string_view bytes = body.substr(wordBytes, loadLittleEndian(body));
-      body.remove_prefix(wordBytes + bytes.size());
-      const Decoded<Write> write = decodeWrite(bytes);
-      if (!write) return;
-      const bool beginsLog = file.hasCheckpoint && record.offset == SegmentHeader::bytes;
-      if (file.isNeeded && (beginsLog || write->snapshot)) {
-        snapshot_ = write->snapshot ? write->snapshot->lastIncludedIndex : Index{0};
-      }
-      if (write->from == Index{0} || write->entries.empty()) continue;
-      file.first = file.first == Index{0} ? write->from : std::min(file.first, write->from);
-      file.last = write->from + write->entries.size() - 1;
+    const bool beginsLog = file.hasCheckpoint && record.offset == SegmentHeader::bytes;
+    const auto writes = decodeBody(record.body);
+    if (!writes) return;
+    if (file.isNeeded && beginsLog) snapshot_ = 0;
+    for (const Write& write : *writes) {
+      if (file.isNeeded && write.snapshot) snapshot_ = write.snapshot->lastIncludedIndex;
+      if (write.from == Index{0} || write.entries.empty()) continue;
+      file.first = file.first == Index{0} ? write.from : std::min(file.first, write.from);
+      file.last = write.from + write.entries.size() - 1;
     }
   }
 

@@ -99,6 +99,7 @@ std::optional<Duration> ClusterClock::onReport(ServerId from, const ClockReport&
   return isOwnEcho ? std::optional(now - echo) : std::nullopt;
 }
 
+// A SetTime entry is too small to be evicted.
 void ClusterClock::onEntry(Index index, const Entry& entry) {
   const bool sets =
       entry.type == EntryType::Command && machine::holds<machine::SetTime>(entry.command.bytes());

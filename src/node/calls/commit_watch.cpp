@@ -5,6 +5,7 @@
 
 #include "node/limits.h"
 #include "node/words.h"
+#include "raft/evicted.h"
 
 namespace raft::node {
 
@@ -23,7 +24,7 @@ std::string CommitWatch::sentence() const {
   const Index next = commitIndex_ + 1;
   return words("This leader has committed nothing for ", spanText(waited_),
                ": no majority has stored entry ", next, " yet, which has ",
-               server_.log[next].command.bytes().size(),
+               commandBytes(server_.log[next]),
                " bytes. Check this member's network link, and the other members' disks.");
 }
 

@@ -7,6 +7,7 @@
 #include "node/links/frame.h"
 #include "node/links/nested.h"
 #include "raft/assert.h"
+#include "raft/evicted.h"
 #include "raft/wire.h"
 
 namespace raft::node {
@@ -24,7 +25,10 @@ void appendRpc(const Envelope& envelope, std::uint8_t codec, std::string& out) {
   constexpr std::uint64_t fieldBytes = 32;  // an estimate for one message or entry
   std::uint64_t bytes = fieldBytes;
   if (const auto* request = std::get_if<AppendEntries::Request>(&envelope.message)) {
-    for (const Entry& entry : request->entries) bytes += fieldBytes + entry.command.bytes().size();
+    for (const Entry& entry : request->entries) {
+      RAFT_ASSERT(!isEvicted(entry), "an entry is sent with its command");
+      bytes += fieldBytes + entry.command.bytes().size();
+    }
   }
   out.reserve(out.size() + frameHeaderBytes + bytes + (8 * fieldBytes));
   const std::uint64_t begin = beginFrame(out);

@@ -71,8 +71,25 @@ TEST_F(CatchUp, OneSnapshotIsEnoughIfTheFollowerPausesAfterIt) {
   expectToBeCaughtUp();
 }
 
+TEST_F(CatchUp, AFetchResumesAfterAPauseOf13Seconds) {
+  cluster.network.bytesPerSecond = 600'000;
+  ASSERT_TRUE(late->start());
+  while (!late->hasReported("Fetching") && timeline.now() < Time() + 20s) writeFor(10ms);
+  writeFor(300ms);
+  ASSERT_EQ(loads(), 0);
+  late->pause(13s);
+  cluster.network.bytesPerSecond = 0;
+  writeFor(16s);
+  expectToBeCaughtUp();
+  const auto isFetch = [](const Event& it) {
+    return std::holds_alternative<event::SnapshotFetchStarted>(it);
+  };
+  EXPECT_EQ(std::ranges::count_if(late->events(), isFetch), 1);
+}
+
 // The fetch takes as long as writes of three times the snapshot.
 TEST_F(CatchUp, AHopelessFollowerHoldsNeitherEntriesNorFilesWithoutBound) {
+  leader().serviceSettings.budgets.backlogBytes = 1;
   ASSERT_TRUE(late->start());
   const auto slowDown = [&] {
     if (late->hasReported("Fetching")) late->jobTime = 140ms;

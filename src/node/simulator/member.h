@@ -14,6 +14,7 @@
 #include "node/simulator/checks.h"
 #include "node/simulator/disk_store.h"
 #include "node/simulator/network.h"
+#include "node/simulator/whole_entries.h"
 #include "wal/memory_folder_test_support.h"
 
 namespace raft::node::simulator {
@@ -142,6 +143,8 @@ class SimulatedMember final : private Host, private Endpoint {
     std::vector<std::pair<LinkId, std::string>> unsent = {};  // until a flush, or the turn's end
     Time nextTurn = Time::max();
     std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
+    WholeEntries entries = {};
+    bool hasStepped = false;
     bool isStopping = false;
     bool knowsItIsWrong = false;
   };

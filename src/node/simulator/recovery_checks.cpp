@@ -91,7 +91,7 @@ class RecoveryTrial {
     const auto log = readLog(folder_, file.roster, Settings().segmentBytes);
     if (!log) return std::unexpected(log.error());
     machine::ReplicatedState state(newMachine());
-    return resume(folder_, file.roster, log->state().log, state);
+    return resume(folder_, file.roster, log->state().log, log->index(), state);
   }
   void cutPower() {
     folder_.crash();

@@ -67,6 +67,8 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "promises checked",
                                    "long reads",
                                    "stored bits flipped",
+                                   "evicted entries sent",
+                                   "evicted entries applied",
                                    "damaged folders refused",
                                    "starts that cannot read",
                                    "fetches interrupted",

@@ -39,7 +39,10 @@ class Applier {
   Applier(Host& host, wal::Folder& folder, const Settings& settings, machine::ReplicatedState state,
           Index snapshot, const Resumed& resumed, std::uint64_t seed, Callbacks callbacks);
 
-  void add(const Apply& entries) { queue_.push_back(entries); }
+  // Queues the committed entry after lastAdded().
+  void add(const Entry& entry);
+  Index lastAdded() const { return mark_.index + queue_.size(); }
+  std::uint64_t queuedBytes() const { return queuedBytes_; }
   // Drops the queued entries, and loads the snapshot file of that index.
   void restore(Index index, Term term);
   // A machine that keeps its state gets nothing before the log has synced it. So its mark is beyond
@@ -61,6 +64,8 @@ class Applier {
   // Entries after this one wait. Nothing: none waits.
   void setLimit(std::optional<Index> last) { limit_ = last; }
 
+  // The size of the log from which the disk would rather have an early snapshot.
+  void setRoomForLog(std::uint64_t bytes) { roomForLog_ = bytes; }
   // Has a snapshot saved that includes this entry, which is applied. A failure ends the request.
   void requestSnapshot(Index index);
   bool isSnapshotRequested() const {
@@ -103,8 +108,10 @@ class Applier {
   };
 
   void applyNext();
+  void clearQueue();
   bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
   bool hasUnusedCopy() const;
+  bool isLogLong() const;
   bool isSyncDue() const;
   void onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole);
   void onSaveFailed(const wal::Error& error);
@@ -126,7 +133,8 @@ class Applier {
   machine::ReplicatedState state_;
   Callbacks callbacks_;
   Random random_;
-  std::deque<Apply> queue_ = {};
+  std::deque<Entry> queue_ = {};
+  std::uint64_t queuedBytes_ = 0;
   std::vector<std::string> replies_ = {};
   const bool keepsState_ = state_.machine().keepsState();
   Mark mark_;  // marks lastApplied_, or pendingRestore_
@@ -149,7 +157,9 @@ class Applier {
   bool isWholeWanted_ = false;
   std::string saveProblem_ = {};
   Backlog backlog_ = {};
-  Backlog threshold_ = {};  // a snapshot is due when either part is passed
+  Backlog threshold_ = {};        // a snapshot is due when either part is passed
+  std::uint64_t earlyBytes_ = 0;  // in the place of threshold_.bytes, if disk or memory are short
+  std::uint64_t roomForLog_ = UINT64_MAX;
   Duration lastSaveTook_ = {};
   Time saveNotBefore_ = {};
   Time syncNotBefore_ = {};

@@ -6,6 +6,7 @@
 
 #include "node/limits.h"
 #include "raft/assert.h"
+#include "raft/evicted.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -21,8 +22,41 @@ void Compactor::noteSnapshot(Index saved, std::uint64_t bytes) {
 }
 
 std::uint64_t Compactor::maxBacklogBytes() const {
-  return backlogPerSnapshotAfterByte * settings_.snapshotAfterBytes +
-         backlogPerSnapshotByte * largestSnapshotBytes_;
+  const std::uint64_t usual = (backlogPerSnapshotAfterByte * settings_.snapshotAfterBytes) +
+                              (backlogPerSnapshotByte * largestSnapshotBytes_);
+  const Log& log = kept().log;
+  const bool hasManyEntries = log.lastIndex() > log.baseIndex() + manyEntries;
+  return hasManyEntries ? usual : std::max(usual, host_.budgets().backlogBytes);
+}
+
+// After lendTail(), a leader's backlog includes the tail.
+const Backlog& Compactor::kept() const {
+  const Leader* leader = server_.as<Leader>();
+  return leader && leader->beyond.backlog ? *leader->beyond.backlog : tail_;
+}
+
+Index Compactor::firstEvicted() const {
+  const Log& log = kept().log;
+  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
+    if (isEvicted(log[index])) return index;
+  }
+  return 0;
+}
+
+void Compactor::dropEvictedUpTo(Index last) {
+  const Index first = firstEvicted();
+  if (first == Index{0} || first > last) return;
+  tail_ = {};
+  if (Leader* leader = server_.as<Leader>()) leader->beyond.backlog.reset();
+}
+
+void Compactor::onBlockRequest() {
+  patientUntil_ = host_.now() + timeoutsOfPausedFetch * settings_.electionTimeout;
+}
+
+Duration Compactor::patience() const {
+  const int timeouts = host_.now() < patientUntil_ ? timeoutsOfPausedFetch : timeoutsToCatchUp;
+  return timeouts * settings_.electionTimeout;
 }
 
 // At a compaction, the server drops the backlog of a follower that has been silent for two election
@@ -61,7 +95,7 @@ void Compactor::keepTail(Index saved) {
   Backlog kept;
   Index base = saved;
   for (; base > std::max(tail_.log.baseIndex(), Index{1}); base = base - 1) {
-    const std::uint64_t bytes = sizeof(Entry) + logWith(base)[base].command.bytes().size();
+    const std::uint64_t bytes = sizeof(Entry) + commandBytes(logWith(base)[base]);
     if (kept.bytes + bytes > limit) break;
     kept.bytes += bytes;
   }
@@ -71,8 +105,10 @@ void Compactor::keepTail(Index saved) {
 }
 
 void Compactor::lendTail() {
+  if (tail_.bytes == 0) return;
+  if (tail_.log.lastIndex() != server_.log.baseIndex()) tail_ = {};  // a snapshot was fetched
   Leader* leader = server_.as<Leader>();
-  if (!leader || tail_.bytes == 0 || tail_.log.lastIndex() != server_.log.baseIndex()) return;
+  if (!leader || tail_.bytes == 0) return;
   Rare<Backlog>& backlog = leader->beyond.backlog;
   if (!backlog || backlog->log.baseIndex() > tail_.log.baseIndex()) backlog = Backlog(tail_);
 }

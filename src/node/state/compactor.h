@@ -26,6 +26,14 @@ class Compactor {
   // Call it after each step. A leader gets the kept entries as its backlog, so that a member that
   // was down for a moment needs no snapshot.
   void lendTail();
+  // The first evicted entry that it keeps from before the snapshot, or 0.
+  Index firstEvicted() const;
+  // Gives up the kept entries if one up to `last` is evicted. Followers then need the snapshot.
+  void dropEvictedUpTo(Index last);
+  // A follower is fetching a snapshot.
+  void onBlockRequest();
+  // How long a follower that needs a snapshot may be silent, before the backlog is dropped.
+  Duration patience() const;
   // `durable` is the snapshot that the log on the disk names. Removes the older files, except those
   // that a follower is fetching.
   void removeOldSnapshots(Index durable);
@@ -37,12 +45,14 @@ class Compactor {
 
  private:
   bool shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const;
+  const Backlog& kept() const;
   void keepTail(Index saved);
 
   Host& host_;
   wal::Folder& folder_;
   const Settings& settings_;
   Server& server_;
+  Time patientUntil_ = {};
   Time compactAt_ = Time::max();            // even if followers still lag
   std::uint64_t largestSnapshotBytes_ = 0;  // among those from which a follower may be catching up
   std::uint64_t snapshotBytes_ = 0;

@@ -38,7 +38,7 @@ Mark markOf(const Roster& roster, Index index, Term term) {
 }
 
 wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log& log,
-                            machine::ReplicatedState& state) {
+                            const wal::EntryIndex& places, machine::ReplicatedState& state) {
   const Mark stored = state.storedMark();
   Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
   const bool isOwn = stored.directory == resumed.applied.directory;
@@ -74,21 +74,25 @@ wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log
   if (!isKept) return resumed;
   state.skipUpTo(stored.index);
   const wal::Result<std::uint64_t> bytes =
-      replay(folder, log, log.baseIndex(), stored.index, state);
+      replay(folder, log, places, log.baseIndex(), stored.index, state);
   if (!bytes) return std::unexpected(bytes.error());
   resumed.applied = stored;
   resumed.logBytes = *bytes;
   return resumed;
 }
 
-wal::Result<std::uint64_t> replay(const wal::Folder& folder, const Log& log, Index after,
-                                  Index last, machine::ReplicatedState& state) {
+wal::Result<std::uint64_t> replay(wal::Folder& folder, const Log& log,
+                                  const wal::EntryIndex& places, Index after, Index last,
+                                  machine::ReplicatedState& state) {
   std::uint64_t bytes = 0;
   std::vector<std::string> replies;
+  wal::EntryReader reader(folder, places);
   for (Index index = after + 1; index <= last; ++index) {
-    bytes += sizeof(Entry) + log[index].command.bytes().size();
-    if (log[index].type != EntryType::Command) continue;
-    const auto applied = state.apply(index, log[index].command.bytes(), replies);
+    const wal::Result<Entry> entry = reader.read(log, index);
+    if (!entry) return std::unexpected(entry.error());
+    bytes += sizeof(Entry) + entry->command.bytes().size();
+    if (entry->type != EntryType::Command) continue;
+    const auto applied = state.apply(index, entry->command.bytes(), replies);
     if (applied.effect != machine::ReplicatedState::Effect::Unreadable) continue;
     const std::string why = cannotApply(index, applied.needs, state.machine().knownVersion());
     return std::unexpected(

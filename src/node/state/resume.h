@@ -5,6 +5,7 @@
 #include "machine/replicated.h"
 #include "node/members/roster.h"
 #include "raft/log.h"
+#include "wal/entry_index.h"
 #include "wal/folder.h"
 
 namespace raft::node {
@@ -24,10 +25,11 @@ Mark markOf(const Roster& roster, Index index, Term term);
 // the sessions, the time, the version and the members are replayed. Refuses a store that does not
 // fit the log, or that guardStore() refuses. It commits nothing.
 wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log& log,
-                            machine::ReplicatedState& state);
+                            const wal::EntryIndex& places, machine::ReplicatedState& state);
 
 // Applies the entries after `after`, up to `last`. Returns their bytes.
-wal::Result<std::uint64_t> replay(const wal::Folder& folder, const Log& log, Index after,
-                                  Index last, machine::ReplicatedState& state);
+wal::Result<std::uint64_t> replay(wal::Folder& folder, const Log& log,
+                                  const wal::EntryIndex& places, Index after, Index last,
+                                  machine::ReplicatedState& state);
 
 }  // namespace raft::node

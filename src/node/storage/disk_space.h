@@ -46,6 +46,12 @@ class DiskSpace {
   // The members whose disks are full, this one included.
   ServerSet fullMembers() const;
 
+  // Whether the disk can afford files that a start would not need.
+  bool hasSpareRoom() const { return !isFull_ && !isNearlyFull_; }
+  bool hasRoomForRetired() const {
+    return !isFull_ && spareBytes_ > sizes_.retired + sizes_.cushion;
+  }
+
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
 
@@ -54,6 +60,7 @@ class DiskSpace {
     Index snapshotIndex = 0;
     std::uint64_t snapshot = 0;
     std::uint64_t log = 0;
+    std::uint64_t retired = 0;
     std::uint64_t cushion = 0;  // the reserve is this, and room for a copy of the log
     std::uint64_t reserve = 0;
     bool isReserveWhole = true;
@@ -83,6 +90,7 @@ class DiskSpace {
   Time measureAt_ = {};                        // Time::max() while it measures
   std::uint64_t unreservedBytes_ = 0;          // entries for which the reserve has not grown yet
   std::uint64_t bytesUntilFull_ = UINT64_MAX;  // counts down as entries are written
+  std::uint64_t spareBytes_ = UINT64_MAX;      // beyond what the member needs
   Time saveNotBefore_ = {};
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;

@@ -145,7 +145,8 @@ void FileWatch::tick(std::uint64_t identity) {
 void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
   if (checked) {
     isSuspect_ = false;
-    return alarms_.set(Error::Code::FilesLost, "");
+    if (!log_.unreadable()) alarms_.set(Error::Code::FilesLost, "");
+    return;
   }
   const wal::Error& error = checked.error();
   if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;

@@ -29,8 +29,31 @@ class LogQueue {
   const wal::CommitHistory& storedCommits() const { return log_.commits(); }
   // Writes the member file, before the writes that are added later.
   void addMemberFile(RosterFile file) { memberFile_ = std::move(file); }
-  // Writes the whole log again from memory, because a segment is damaged.
+  // Writes the whole log again, because a segment is damaged.
   void rewrite() { isDamaged_ = true; }
+
+  // As in wal::Log. The index is as of the end of the last job.
+  void evictUpTo(Index last) { evictUpTo_ = last; }
+  const wal::EntryIndex& index() const { return index_; }
+  void forgetSegmentsBelow(std::uint64_t number);
+  void allowDeferring(bool mayDefer) { mayDefer_ = mayDefer; }
+  // The segments before this one are retired.
+  std::uint64_t firstSegment() const {
+    return lastRecords_.empty() ? 0 : lastRecords_.front().segment;
+  }
+
+  // An evicted entry that could not be read back.
+  struct Unreadable {
+    Index index;
+    wal::Error error;
+    Time since;
+  };
+  const std::optional<Unreadable>& unreadable() const { return unreadable_; }
+  void onUnreadable(Index index, const wal::Error& error);
+  // That entry was read after all, or is not needed any more.
+  void onReadable(Index index) {
+    if (unreadable_ && unreadable_->index == index) unreadable_.reset();
+  }
 
   // Holds the message back, and returns true, if the write that it depends on is not durable yet.
   // takeReleased() returns it once that write is.
@@ -67,6 +90,7 @@ class LogQueue {
     std::vector<Write> writes;
     wal::CommitHistory commits;
     Time beganAt;
+    std::uint64_t firstSegment;
     wal::Result<> result = {};
   };
   void perform(Job& job);
@@ -85,7 +109,12 @@ class LogQueue {
   WriteId durable_ = 0;
   Index durableSnapshot_;
   std::vector<wal::RecordPlace> lastRecords_ = log_.lastRecords();
+  wal::EntryIndex index_ = log_.index();  // a copy, since a job may be changing the original
+  std::uint64_t forgottenBelow_ = 0;
+  Index evictUpTo_ = 0;
+  std::optional<Unreadable> unreadable_ = {};
   std::uint64_t jobsBegun_ = 0;
+  bool mayDefer_ = true;
   bool isBusy_ = false;
   bool isSealed_ = false;
   bool isDamaged_ = false;

@@ -12,6 +12,7 @@
 #include "node/storage/rollback.h"
 #include "node/storage/salvage.h"
 #include "node/words.h"
+#include "raft/evicted.h"
 #include "raft/random.h"
 #include "wal/format.h"
 
@@ -37,6 +38,7 @@ Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uin
 
 bool hasCommands(const Log& log) {
   return std::ranges::any_of(log.from(log.baseIndex() + 1), [](const Entry& entry) {
+    if (isEvicted(entry)) return true;  // only commands make a log that long
     return entry.type == EntryType::Command &&
            machine::holds<machine::CommandBatch>(entry.command.bytes());
   });

@@ -119,9 +119,10 @@ wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, Mach
 }
 
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::uint64_t segmentBytes,
-                              wal::ShortSegments shortSegments, wal::OnDamage onDamage) {
+                              wal::ShortSegments shortSegments, wal::OnDamage onDamage,
+                              std::uint64_t windowBytes) {
   wal::Result<wal::Log> log = wal::Log::read(folder, roster.self.identity, roster.starts == 0,
-                                             segmentBytes, shortSegments, onDamage);
+                                             segmentBytes, shortSegments, onDamage, windowBytes);
   if (!log) return log;
   const ServerId id = std::max(roster.self.id, ServerId{1});
   const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "node/limits.h"
 #include "node/members/roster.h"
 #include "wal/log.h"
 
@@ -42,6 +43,7 @@ wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, Mach
 // Refuses a log with which the member's server cannot start.
 wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::uint64_t segmentBytes,
                               wal::ShortSegments shortSegments = wal::ShortSegments::Refuse,
-                              wal::OnDamage onDamage = wal::OnDamage::Refuse);
+                              wal::OnDamage onDamage = wal::OnDamage::Refuse,
+                              std::uint64_t windowBytes = maxUnappliedBytes);
 
 }  // namespace raft::node

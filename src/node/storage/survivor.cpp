@@ -81,7 +81,8 @@ wal::Result<> trustStore(wal::Folder& folder, Survivor& survivor, const Log& log
   }
   survivor.state.skipUpTo(survivor.last);
   const Index last = std::min(survivor.last, log.lastIndex());
-  const auto replayed = replay(folder, log, log.baseIndex(), last, survivor.state);
+  const auto replayed =
+      replay(folder, log, survivor.log.index(), log.baseIndex(), last, survivor.state);
   if (!replayed) return std::unexpected(replayed.error());
   machine.version = std::max(machine.version, survivor.roster.version);
   return {};
@@ -105,7 +106,8 @@ wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& l
     if (auto allowed = guardStore(folder, survivor.state.machine(), {isKnown}); !allowed)
       return allowed;
   }
-  const wal::Result<Resumed> resumed = resume(folder, survivor.roster, log, survivor.state);
+  const wal::Result<Resumed> resumed =
+      resume(folder, survivor.roster, log, survivor.log.index(), survivor.state);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
   const bool isReloaded =
@@ -115,7 +117,8 @@ wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& l
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);
   const bool needsRoom = survivor.needsCommit && !survivor.needsNoCopy;
   if (needsRoom) survivor.copyBytes = isKept ? sizeOfSave(survivor.state) : resumed->snapshotBytes;
-  const auto bytes = replay(folder, log, resumed->applied.index, survivor.last, survivor.state);
+  const auto bytes = replay(folder, log, survivor.log.index(), resumed->applied.index,
+                            survivor.last, survivor.state);
   if (!bytes) return std::unexpected(bytes.error());
   if (needsRoom) survivor.copyBytes += *bytes;
   return {};

@@ -1,0 +1,125 @@
+// Members that keep only a few commands in memory, on the simulator.
+#include "node/simulator/fixture.h"
+#include "node/storage/inspection.h"
+#include "raft/wire.h"
+
+namespace raft::node::simulator::log_window_test {
+namespace {
+
+// No snapshot is due by itself.
+class SmallWindow : public Simulated {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) {
+      member.settings.snapshotAfterBytes = 10'000'000;
+      member.settings.segmentBytes = 8000;
+      member.serviceSettings.budgets.logWindowBytes = 2000;
+      member.serviceSettings.budgets.unappliedBytes = 4000;
+      member.onStep = [this](const Effects&, const Server& server) {
+        std::uint64_t bytes = 0;
+        for (const Entry& entry : server.log.from(server.log.baseIndex() + 1))
+          bytes += entry.command.bytes().size();
+        residentBytes[server.id] = bytes;
+      };
+    }
+    Simulated::SetUp();
+    late = &follower();
+  }
+  void writeKilobytes(int count) {
+    for (int i = 0; i < count; ++i) ASSERT_TRUE(write(leader(), std::string(1000, 'x')));
+  }
+  static void damageLog(SimulatedMember& member) {
+    member.folder.flipBit(wal::numberedName(wal::segmentPrefix, 3), 4000);
+  }
+  void expectCurrent(SimulatedMember& member) {
+    EXPECT_TRUE(
+        eventually([&] { return member.status().lastApplied >= leader().status().commitIndex; }));
+    EXPECT_TRUE(read(member));
+    EXPECT_EQ(member.contents.values, leader().contents.values);
+  }
+
+  SimulatedMember* late = nullptr;
+  std::map<ServerId, std::uint64_t> residentBytes;
+};
+
+TEST_F(SmallWindow, AFollowerIsFedFromTheDisk) {
+  late->crash(Crash::Kill);
+  writeKilobytes(100);
+  ASSERT_TRUE(late->start());
+  expectCurrent(*late);
+  EXPECT_FALSE(late->hasReported("Fetching"));
+  writeKilobytes(5);
+  for (const auto& [id, bytes] : residentBytes) EXPECT_LT(bytes, 10'000U);
+}
+
+TEST_F(SmallWindow, AStartReplaysWithoutHoldingTheLog) {
+  writeKilobytes(100);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::PowerCut);
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+  for (SimulatedMember& member : cluster.members) expectCurrent(member);
+  for (const auto& [id, bytes] : residentBytes) EXPECT_LT(bytes, 10'000U);
+}
+
+TEST_F(SmallWindow, AnUnreadableEntryRaisesTheAlarmAndBringsASnapshot) {
+  late->crash(Crash::Kill);
+  writeKilobytes(100);
+  SimulatedMember& first = leader();
+  damageLog(first);
+  ASSERT_TRUE(late->start());
+  expectCurrent(*late);
+  EXPECT_TRUE(first.hasReported("log-0000000003 is damaged"));
+  EXPECT_TRUE(eventually([&] { return first.status().problem.empty(); }));
+  EXPECT_NE(first.status().snapshotIndex, Index{0});
+  first.crash(Crash::PowerCut);
+  EXPECT_TRUE(first.start());
+}
+
+TEST_F(SmallWindow, ADeletedLogIsReplacedByASnapshot) {
+  writeKilobytes(100);
+  late->settings.reserveBytes = 4096;  // lets it watch its files
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
+  expectCurrent(*late);
+  for (const auto& [name, bytes] : late->folder.files()) {
+    if (name.starts_with(wal::segmentPrefix)) late->folder.erase(name);
+  }
+  timeline.run(10s);
+  EXPECT_EQ(late->status().problem, "");
+  late->crash(Crash::PowerCut);
+  ASSERT_TRUE(late->start());
+  expectCurrent(*late);
+}
+
+TEST_F(SmallWindow, ASlowReadCostsNoElection) {
+  SimulatedMember& first = leader();
+  late->crash(Crash::Kill);
+  writeKilobytes(100);
+  const Term term = first.status().term;
+  first.stall(Worker::Transfer, 3s);
+  ASSERT_TRUE(late->start());
+  timeline.run(1s);
+  cluster.members[late->number() % 3].crash(Crash::Kill);
+  expectCurrent(*late);
+  EXPECT_EQ(leader().status().term, term);
+}
+
+TEST_F(SmallWindow, AStopLeavesOnlyFilesThatAStartNeeds) {
+  writeKilobytes(100);
+  late->stop();
+  ASSERT_TRUE(stops(*late));
+  const wal::Survey found = wal::survey(late->folder, std::nullopt).value();
+  for (const wal::SurveyedFile& file : found.files) {
+    EXPECT_FALSE(file.name.starts_with(wal::retiredPrefix));
+    EXPECT_TRUE(file.isNeeded || file.kind != wal::SurveyedFile::Kind::Snapshot) << file.name;
+  }
+}
+
+TEST(Eviction, SparesASetTimeEntry) {
+  const std::string payload =
+      wire::bytesOf(machine::Payload(machine::SetTime{UINT64_MAX, UINT64_MAX}));
+  EXPECT_LE(wire::bytesOf(machine::StampedPayload{UINT64_MAX, UINT64_MAX, payload}).size(),
+            maxResidentCommandBytes);
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::log_window_test
