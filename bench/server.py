@@ -1,10 +1,8 @@
 """The server's part of bench/run: raftlab-server beside Redis and etcd (docs/performance.md)."""
 import argparse
-import concurrent.futures
 import functools
 import pathlib
 import signal
-import statistics
 import time
 from collections.abc import Callable
 
@@ -12,17 +10,17 @@ import server_cache
 import server_distance
 import server_failover
 import server_latency
+import server_leases
 import server_partition
 import server_queues
 import server_rates
+import server_sustained
 import server_system_calls
 import server_types
-from server_bench import PEERS, Bench, Figures, Scale, add_memory, ratio
+from server_bench import PEERS, Bench, Figures, Scale, add_memory
 from server_contenders import Contender, Ours, Process, Redis
 from server_rates import KEYS, LOADS
 from tables import Report, Table
-
-VALUE_BYTES = 256  # the value size of server_load's SET
 
 
 def await_snapshot(bench: Bench, store: Contender, member: Process) -> None:
@@ -69,30 +67,6 @@ def peak_memory(bench: Bench, scale: Scale, table: Table) -> None:
     add_memory(table, f"{keys:,} keys of 100 bytes, at the peak", peaks)
 
 
-def overwrites(bench: Bench, scale: Scale, table: Table) -> None:
-    keys = scale.elements
-    written: Figures = {}
-    resident: Figures = {}
-    for kind in (Ours, Redis):
-        with bench.running(kind) as stores, concurrent.futures.ThreadPoolExecutor(1) as pool:
-            for store in stores:
-                bench.fill(store, keys)
-                member = store.leader()
-                before, samples, rounds = member.written_bytes(), [], 4
-                for _ in range(rounds):
-                    load = pool.submit(bench.fill, store, keys)
-                    while not concurrent.futures.wait([load], 0.1).done:
-                        samples.append(member.resident_bytes())
-                    load.result()
-                written[store.name] = (member.written_bytes() - before) / (
-                    rounds * keys * VALUE_BYTES)
-                resident[store.name] = statistics.median(samples) / (1 << 20)
-    table.note = f"{keys:,} keys of {VALUE_BYTES} bytes are overwritten four times."
-    for name in written:
-        table.add({"Store": name, "Bytes written per byte of values": f"{written[name]:.1f}",
-                   "Median RSS": f"{resident[name]:.0f} MiB", "Ratio": ratio(name, resident)})
-
-
 # By their names in --rows: the title, and the function that measures.
 Tables = dict[str, tuple[str, Callable[[Bench, Scale, Table], None]]]
 FAULT_ROWS: Tables = {
@@ -116,14 +90,17 @@ TABLES: Tables = {
     "round-trip60": ("Across regions", functools.partial(server_distance.apart, round_trip=0.06)),
     "memory": ("Memory for strings", memory),
     "peak-memory": ("Peak memory", peak_memory),
-    "overwrites": ("Write amplification", overwrites),
+    "sustained": ("Sustained writes", server_sustained.sustained),
+    "lease-reads": ("Lease reads", server_leases.on_loopback),
+    "lease-reads60": ("Lease reads across regions", server_leases.across_regions),
     **QUEUE_ROWS,
     "hit-rate": ("Cache hit rate", server_cache.hit_rate),
     # Last, for a machine may forbid ptrace.
     "system-calls": ("System calls", server_system_calls.system_calls),
 }
 ROWS = [*LOADS, *TABLES]
-GROUPS = {"throughput": list(LOADS), "faults": list(FAULT_ROWS), "queues": list(QUEUE_ROWS)}
+GROUPS = {"throughput": list(LOADS), "faults": list(FAULT_ROWS), "queues": list(QUEUE_ROWS),
+          "overwrites": ["sustained"]}
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:

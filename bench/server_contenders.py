@@ -88,6 +88,7 @@ class Contender:
     write = b"SET key value\r\n"
     success = b"+OK"  # how the reply to `write` begins
     short_timers: tuple[str, ...] = ()  # the settings that shorten the timers
+    flags: tuple[str, ...] = ()  # further arguments of each server
 
     def __init__(self, name: str, program: str, parent: pathlib.Path,
                  stack: contextlib.ExitStack, short_timers: bool = False,
@@ -147,10 +148,10 @@ class Contender:
     def start(self, port: int, *arguments: object) -> None:
         host = self.wire.hosts[len(self.members)] if self.wire else None
         self.members.append(
-            Process(self.folder / str(port), port, [self.program, *arguments], host))
+            Process(self.folder / str(port), port, [self.program, *arguments, *self.flags], host))
         self.stack.callback(self.members[-1].kill)
 
-    def until(self, attempt: Callable[[], T | None], what: str) -> T:
+    def until(self, attempt: Callable[[], T | None], what: str, pause: float = 0.05) -> T:
         end = time.monotonic() + 120
         while time.monotonic() < end:
             if any(member.child.poll() is not None for member in self.members):
@@ -158,7 +159,7 @@ class Contender:
             with contextlib.suppress(OSError, http.client.HTTPException):
                 if result := attempt():
                     return result
-            time.sleep(0.05)
+            time.sleep(pause)
         self.fail(f"two minutes have passed without {what}")
 
     def fail(self, why: str) -> NoReturn:
