@@ -180,6 +180,14 @@ if(TARGET raftlab)
                               $<TARGET_FILE:raftlab> docs/lab.md docs/reference/lab.md)
 endif()
 
+# For tests/runtime/growth_test.py, whose figures of memory mean nothing under sanitizers.
+if(TARGET raftlab_runtime AND NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers
+   AND NOT RAFTLAB_THREADED_TESTS)
+  add_executable(gated_member tests/runtime/gated_member.cpp)
+  target_link_libraries(gated_member PRIVATE raftlab::runtime)
+  raftlab_test_code(gated_member -O0)
+endif()
+
 # The page in a browser. Each file of tests/page/ is a test; npm's packages go into the build.
 if(TARGET raftlab_page AND TARGET raftlab)
   add_executable(page_states tests/page/states.cpp)

@@ -13,6 +13,7 @@ PLACES = {
     "raftlab_runtime": "libraftlab_runtime.a",
     "bank": "examples/bank",
     "database": "examples/database",
+    "gated_member": "gated_member",
     "challenge_example": "examples/challenge_example",
     "challenge_example_small": "examples/challenge_example_small",
     "counter": "counter",  # no build has it: tools/install_test.sh makes it from docs/runtime.md
