@@ -136,7 +136,7 @@ void RunningNode::forwardCalls() {
   const std::optional<std::uint64_t> requestId = calls_.reads.nextRequestId(resend);
   if (!requestId) return;
   forwarder_.requestReadIndex(*requestId);
-  // A single voter has confirmed the read already.
+  // A single voter or a lease has confirmed the read already.
   const bool leads = forwarder_.route().link == 0;
   if (leads) serveReads();
 }

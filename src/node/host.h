@@ -83,6 +83,9 @@ class Host {
     dial(link, numeric);
   }
 
+  // Monotonic time that also passes while the machine is suspended. It has its own origin.
+  virtual Time bootTime() { return now(); }
+
   const Budgets& budgets() const { return serviceSettings.budgets; }
 
   // The host sets these before it opens the node.

@@ -75,6 +75,10 @@ constexpr Duration slowSyncTime = std::chrono::milliseconds(150);
 constexpr Duration recoveredSyncTime = std::chrono::milliseconds(75);
 constexpr Duration maxCommitTime = std::chrono::seconds(5);  // more raises an alarm
 
+// Leases. One is shorter than its promise by this part, since the leader's clock may be slower.
+constexpr int leaseMarginDivisor = 10;
+constexpr Duration maxPromise = std::chrono::seconds(10);
+
 // Busy members.
 constexpr std::uint64_t largeFrameBytes = 4096;  // from here on, a frame's bytes are a sign of life
 constexpr int heartbeatsUntilStall = 2;          // intervals between two turns of a member

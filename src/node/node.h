@@ -90,6 +90,8 @@ class Node {
   virtual void assertInvariants() const = 0;
   // Names a queue or a window that is not empty. Null if all are, as at an idle member.
   virtual const char* budgetInUse() const = 0;
+  // For checkers: whether a lease would confirm a read now.
+  virtual bool holdsLease() const { return false; }
 };
 
 }  // namespace raft::node

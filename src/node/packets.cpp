@@ -32,7 +32,7 @@ void RunningNode::received(LinkId link, std::string_view bytes) {
   }
 }
 
-// Takes what a peer tells of its clock, disk, store and status, and ignores other packets.
+// Takes what a peer tells of its clock, disk, store, lease and status, and ignores other packets.
 template <class Kind>
 void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] ServerId from,
                                const Kind& it) {
@@ -45,6 +45,8 @@ void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] Se
   } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
     reporter_.onPeerReport(link, from, it);
     health_.onProblem(link, from, reporter_.problemCodeOf(from));
+  } else if constexpr (requires { lease_.receive(from, it); }) {
+    lease_.receive(from, it);
   } else if constexpr (std::same_as<Kind, HealthReport>) {
     health_.onReport(link, from, it);
   } else if constexpr (std::same_as<Kind, FirstStore>) {
@@ -114,6 +116,7 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   }
   if (isActive() && !knownCommits_.accepts(envelope->message)) closeAsAheadOf(from);
   if (!isActive()) return true;
+  if (lease_.forbids(envelope->message)) return true;
   const bool asksToStand = std::holds_alternative<TimeoutNow::Request>(envelope->message);
   if (asksToStand && detector_.hasDiverged()) return true;
   if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {

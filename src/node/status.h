@@ -124,6 +124,10 @@ struct Status {
   Duration electionTimeout = {};
   // How many more voters can fail while the healthy ones remain a majority.
   std::uint32_t failureTolerance = 0;
+  // The batches of reads that this process has taken as the leader, also from followers: those that
+  // its lease has confirmed (Options::leaseReads), and those that had to wait for a quorum.
+  std::uint64_t readsByLease = 0;
+  std::uint64_t readsByQuorum = 0;
 };
 
 namespace node {

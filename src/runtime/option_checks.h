@@ -39,7 +39,8 @@ inline node::Settings settingsOf(const Options& options) {
           .metadata = options.metadata,
           .setsTimeFromVersion = options.setsTimeFromVersion,
           .bootstrap = options.bootstrap,
-          .fingerprint = options.fingerprint};
+          .fingerprint = options.fingerprint,
+          .leaseReads = options.leaseReads};
 }
 
 }  // namespace raft::runtime

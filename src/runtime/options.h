@@ -117,6 +117,10 @@ struct Options {
   // A hash of your class's platform-dependent results. Members with different nonzero fingerprints
   // reject each other.
   std::uint64_t fingerprint = 0;
+  // Lets the leader confirm reads by a lease, which saves a round trip. Set it on all members.
+  // Reads stay linearizable only if the clocks' rates differ by at most 10 %, and the failover
+  // after a crash takes `electionTimeout` longer. A member with `maxVersion` grants no lease.
+  bool leaseReads = false;
 };
 
 // The timeout of one call: any std::chrono::duration. The default is Options::timeout.

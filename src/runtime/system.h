@@ -2,6 +2,7 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <ctime>
 #include <exception>
 #include <random>
 #include <string>
@@ -14,6 +15,14 @@ namespace raft::runtime {
 template <class Clock>
 Duration sinceEpochOf() {
   return std::chrono::duration_cast<Duration>(Clock::now().time_since_epoch());
+}
+
+// Unlike std::chrono::steady_clock, it includes the time for which the machine was suspended.
+inline Duration sinceBoot() {
+  timespec time{};
+  ::clock_gettime(CLOCK_BOOTTIME, &time);
+  return std::chrono::seconds(time.tv_sec) +
+         std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(time.tv_nsec));
 }
 
 // From the system's source of randomness.

@@ -103,9 +103,10 @@ Result<RunRecord> runPlan(const RunPlan& plan) {
   const bool hasImages = plan.kinds.contains(FaultKind::PowerCut) ||
                          plan.kinds.contains(FaultKind::FullDisk) ||
                          plan.kinds.contains(FaultKind::AllFull);
-  const auto made = Testbed::make(
-      {plan.folder, plan.servers, hasImages, plan.kinds.contains(FaultKind::Clock), plan.slowness},
-      run);
+  const auto made =
+      Testbed::make({plan.folder, plan.servers, hasImages, plan.kinds.contains(FaultKind::Clock),
+                     plan.slowness, plan.leaseReads},
+                    run);
   if (!made) return std::unexpected(made.error());
   Testbed& testbed = **made;
   RunRecord record;

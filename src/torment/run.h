@@ -19,6 +19,7 @@ struct RunPlan {
   bool wantsChart = false;
   std::FILE* story = stdout;  // gets the faults and the progress
   Slowness slowness = {};
+  bool leaseReads = false;
 };
 
 struct RunRecord {

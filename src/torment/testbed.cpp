@@ -178,6 +178,7 @@ void Testbed::start(Slot& slot) {
                                     "--timeout",        fmt::format("{}s", memberTimeout.count()),
                                     "--snapshot-after", "16KiB"};
   flags.insert(flags.end(), slot.flags.begin(), slot.flags.end());
+  if (plan_.leaseReads) flags.emplace_back("--lease-reads");
   auto environment = slot.clock ? slot.clock->environment() : std::vector<std::string>();
   environment.push_back(plan_.slowness.variable());
   auto process = serve::MemberProcess::start(flags, environment);

@@ -39,6 +39,7 @@ class Testbed {
     bool hasImages = false;
     bool hasClocks = false;
     Slowness slowness = {};
+    bool leaseReads = false;
   };
   // Events in a server's logs.
   struct LogCounts {

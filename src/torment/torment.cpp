@@ -41,6 +41,7 @@ struct TormentFlags {
   std::string out = {};
   FaultKinds faults = allFaultKinds();
   Slowness slowness = {};
+  bool leaseReads = false;
   bool json = false;
 };
 
@@ -62,6 +63,7 @@ std::vector<serve::Flag> tormentFlagsOf(TormentFlags& out) {
                       "Latency added to each disk sync, for the whole run"),
       serve::timeFlag("round-trip", out.slowness.roundTrip, {{}, maxSlowness},
                       "Round-trip time between members, for the whole run"),
+      serve::switchFlag("lease-reads", out.leaseReads, "Start the members with --lease-reads"),
       serve::pathFlag("html", "FILE", out.html, "Write a chart of throughput, latency and faults"),
       serve::pathFlag("out", "DIR", out.out,
                       "Parent of the working directory (default: the temporary directory)"),
@@ -79,6 +81,7 @@ std::string commandOf(const TormentFlags& flags) {
       command +=
           fmt::format(" --{} {}ms", name, std::chrono::duration<double, std::milli>(time).count());
   }
+  if (flags.leaseReads) command += " --lease-reads";
   if (flags.faults == allFaultKinds()) return command;
   std::string list;
   for (const std::string& name : namesOf(flags.faults)) list += (list.empty() ? "" : ",") + name;
@@ -131,6 +134,7 @@ std::vector<std::string> dropUnavailableFaults(RunPlan& plan) {
 Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::path& folder) {
   RunPlan plan = {folder, flags.seed, flags.servers, flags.time, flags.faults, !flags.html.empty()};
   plan.slowness = flags.slowness;
+  plan.leaseReads = flags.leaseReads;
   if (flags.json) plan.story = stderr;
   const std::vector<std::string> leftOut = dropUnavailableFaults(plan);
   if (plan.kinds.empty()) return notDone("--faults: none is possible here. " + leftOut.front());

@@ -10,7 +10,7 @@
 namespace raft::wal {
 
 // The formats differ only in the contents. A release refuses a format that it does not know.
-constexpr std::uint64_t latestMemberFormat = 2;
+constexpr std::uint64_t latestMemberFormat = 3;
 
 // Returns the contents, or nothing if the folder has neither this file, nor a log, nor a snapshot.
 // Refuses a damaged file, and a log or snapshot without it.

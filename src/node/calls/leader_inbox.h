@@ -22,6 +22,7 @@ class LeaderInbox {
   struct Callbacks {
     std::function<const Effects&(const Input&)> step;  // steps the Raft server
     std::function<void(std::uint64_t requestId, Index)> ownReadConfirmed;
+    std::function<bool()> confirmByLease = [] { return false; };  // see Lease::confirmRead()
   };
 
   LeaderInbox(const Settings& settings, const Budgets& budgets, const ClusterClock& clock,

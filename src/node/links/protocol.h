@@ -42,6 +42,7 @@ constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
 constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
 constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
 constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
+constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -253,6 +254,14 @@ struct RetireNotice {  // comes from a peer, or before any Hello
   std::uint64_t successorCluster = 0;
   ServerId survivor = 0;
 };
+struct LeaseRequest {  // from the leader of `term` (node/calls/lease.h)
+  Term term = 0;
+  std::uint64_t sentAt = 0;  // in microseconds of its Host::bootTime()
+};
+struct LeaseGrant {  // the sender elects nobody for so long after the request has arrived
+  LeaseRequest request = {};
+  std::uint64_t microseconds = 0;
+};
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -262,6 +271,6 @@ using Packet =
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
                  AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
-                 Predecessors, RetireNotice>;
+                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant>;
 
 }  // namespace raft::node

@@ -27,6 +27,9 @@ struct Roster {
   bool hasRaise = false;       // a RaiseVersion, SetTime or later snapshot has arrived
   MachineVersion version = 1;  // the highest that this member has seen in force
   Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
+
+  // The longest promise that may still last (node/calls/lease.h). Unless it is 0, the format is 3.
+  std::uint64_t promiseMicros = 0;
 };
 
 // Founders compute an odd cluster id from their addresses or identities. A recovery or a restore
@@ -105,4 +108,4 @@ bool isPrintableAddress(std::string_view address);
 }  // namespace raft::node
 
 template <>
-inline constexpr auto raft::addedIn<raft::node::Roster> = std::array{2, 2, 2};
+inline constexpr auto raft::addedIn<raft::node::Roster> = std::array{2, 2, 2, 3};

@@ -12,6 +12,7 @@
 #include "check/safety.h"
 #include "linear/client_history.h"
 #include "node/result.h"
+#include "node/simulator/lease_checks.h"
 #include "node/simulator/store.h"
 #include "node/simulator/time_checks.h"
 #include "node/simulator/timeline.h"
@@ -21,7 +22,7 @@ namespace raft::node::simulator {
 
 class Checks {
  public:
-  explicit Checks(Timeline& timeline) : time(timeline), timeline_(timeline) {}
+  explicit Checks(Timeline& timeline) : time(timeline), leases(timeline), timeline_(timeline) {}
 
   // `allowed` is the highest version that this process of the member knows and allows.
   void started(const Server& server, bool again, MachineVersion allowed);
@@ -42,6 +43,7 @@ class Checks {
   // Runs within the step of a leader that proposes a higher version than any before.
   std::function<void()> onRaise = [] {};
   TimeChecks time;
+  LeaseChecks leases;
   std::uint64_t firstState = 0;  // see Contents
 
  private:

@@ -106,6 +106,9 @@ class SimulatedMember final : private Host, private Endpoint {
   // These see the bytes of its connections. They may change them; `onSend` gets whole frames.
   std::function<void(std::string&)> onSend = [](std::string&) {};
   std::function<void(LinkId, std::string&)> onReceive = [](LinkId, std::string&) {};
+  // If it is set, each start draws `leaseReads` from it, and the rate of the lease's clock.
+  std::optional<Random> leaseDraws = {};
+  Duration suspendedFor = {};  // only bootTime() has seen this time pass
 
   // For a service on the member's loop, such as the Redis server.
   std::function<std::unique_ptr<machine::Machine>()> makeMachine = {};  // in place of a Store
@@ -147,6 +150,8 @@ class SimulatedMember final : private Host, private Endpoint {
     bool hasStepped = false;
     bool isStopping = false;
     bool knowsItIsWrong = false;
+    const Server* server = nullptr;
+    int clockPercent = 100;  // the rate of bootTime()
   };
   struct PlannedCrash {
     std::uint64_t operations;
@@ -154,6 +159,7 @@ class SimulatedMember final : private Host, private Endpoint {
   };
 
   Time now() override;
+  Time bootTime() override;
   Duration wallTime() override;
   void dial(LinkId link, const std::string& address) override;
   std::vector<std::string> lastLookupOf(const std::string& address) override {
@@ -185,6 +191,7 @@ class SimulatedMember final : private Host, private Endpoint {
   std::unique_ptr<machine::Machine> newMachine();
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();
+  void drawLease(Random& random);
   void loseCommits();
   // Runs `work`. If the store's sync fails in it, the member is killed.
   bool survives(const std::function<void()>& work);

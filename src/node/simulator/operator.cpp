@@ -27,6 +27,7 @@ Settings drawOperatorsSettings(Random random) {
 Operator::Operator(std::uint64_t seed)
     : cluster_(seed, 0, drawOperatorsSettings(Random::stream(seed, 2, 0))) {
   timeline_.note(words("seed ", seed));
+  if (Random::stream(seed, 9, 0).below(4) == 0) cluster_.drawLeases();
   while (pool_.size() < addressesInPool) pool_.push_back(cluster_.newAddress());
   constexpr std::array sizes{1, 2, 3, 3, 3, 3, 3, 5};
   configurations_[0].list.assign(pool_.begin(), pool_.begin() + timeline_.oneOf(sizes));

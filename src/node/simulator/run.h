@@ -24,6 +24,8 @@ Outcome runOperator(std::uint64_t seed);
 Outcome runSlowly(std::uint64_t seed);
 // A run with stores that fail to sync, or are exchanged (store_run.cpp).
 Outcome runWithStores(std::uint64_t seed);
+// A run that deposes leaders while they hold leases (lease_run.cpp).
+Outcome runWithLeases(std::uint64_t seed);
 
 // Plays a run on that timeline, for those functions.
 Outcome outcomeOf(const Timeline& timeline, const std::function<void()>& play);

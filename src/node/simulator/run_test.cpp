@@ -20,6 +20,8 @@ TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly); }
 
 TEST(Seeded, NoRunDestroysAStore) { runChosenSeeds(runWithStores); }
 
+TEST(Seeded, NoRunBreaksALease) { runChosenSeeds(runWithLeases); }
+
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));
   EXPECT_EQ(seedsIn("0..18446744073709551615"), Seeds(0, UINT64_MAX));
@@ -62,6 +64,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "calls not done",
                                    "calls unknown",
                                    "locks timed",
+                                   "leases checked",
                                    "calls over budget",
                                    "calls ended early",
                                    "promises checked",

@@ -24,8 +24,10 @@ std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string
 }
 
 // Format 1 as long as it holds all, so that a member can return to a release that knows no other.
-// A member that has diverged cannot: such a release would let it serve.
+// A member that has diverged cannot: such a release would let it serve. Nor can one whose promise
+// of a lease may still last.
 std::uint8_t formatOf(const Roster& roster) {
+  if (roster.promiseMicros != 0) return 3;
   return roster.hasRaise || roster.divergedAt != Index{0} ? 2 : 1;
 }
 
@@ -49,7 +51,7 @@ wal::Result<std::optional<RosterFile>> readRosterFile(wal::Folder& folder) {
     const std::string_view mark = markers.at(std::to_underlying(kind));
     if (!bytes.ends_with(mark)) continue;
     bytes.remove_suffix(mark.size());
-    for (const std::uint8_t format : {1, 2}) {
+    for (const std::uint8_t format : {1, 2, 3}) {
       if (auto roster = rosterIn(bytes, format)) return RosterFile{std::move(*roster), kind};
     }
   }

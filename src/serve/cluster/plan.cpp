@@ -194,6 +194,7 @@ std::vector<PlannedMember> planMembers(const ClusterOptions& options, const Clus
     if (const std::optional<Duration> timeout = options.electionTimeout) {
       flags.insert(flags.end(), {"--election-timeout", node::words(timeout->count(), "us")});
     }
+    if (options.leaseReads) flags.emplace_back("--lease-reads");
     members.push_back({port, std::move(flags)});
   }
   return members;
@@ -210,6 +211,7 @@ std::vector<Flag> clusterFlags(ClusterOptions& out) {
                        {1, highestPort}, "Peer port of the first member"),
           optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
                        {minElectionTimeout, maxElectionTimeout}, "Minimum election timeout"),
+          switchFlag("lease-reads", out.leaseReads, "Start the members with --lease-reads"),
           pathFlag("data", "DIR", out.data, "Directory for all members' data")};
 }
 

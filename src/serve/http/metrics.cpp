@@ -87,6 +87,11 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.gauge("raftlab_snapshot_index", status.snapshotIndex.value, "The snapshot's last entry.");
   out.histogram("raftlab_commit_duration_seconds", counts.commits,
                 "Latency from appending an entry to its commit, on the leader.");
+  out.begin("raftlab_read_batches_total", "counter",
+            "Batches of reads that this member has taken as the leader, by the `kind` of "
+            "confirmation: lease or quorum (ReadIndex).");
+  out.add("{kind=\"lease\"}", status.readsByLease);
+  out.add("{kind=\"quorum\"}", status.readsByQuorum);
 }
 
 void writeMemberMetrics(MetricsWriter& out, const Status& status) {

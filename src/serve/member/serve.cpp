@@ -181,6 +181,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                "How long a command waits for a leader and a quorum"),
       timeFlag("election-timeout", member.electionTimeout, {minElectionTimeout, maxElectionTimeout},
                "Minimum election timeout"),
+      switchFlag("lease-reads", member.leaseReads,
+                 "Save a round trip per read; trusts the clocks' rates, and delays failover"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Log size that triggers a snapshot, or a quarter of the last snapshot if larger"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},

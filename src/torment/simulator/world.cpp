@@ -52,6 +52,7 @@ World::World(std::uint64_t seed)
       path(drawPath(Random::stream(seed, 4, 0))) {
   constexpr std::array latencies{300us, 3000us, 15'000us};
   cluster.network.latency = timeline.oneOf(latencies);
+  if (Random::stream(seed, 9, 0).below(4) == 0) cluster.drawLeases();
   timeline.note(node::words("seed ", seed, ": --timeout ", settings.member.timeout / 1ms,
                             "ms --max-clients ", settings.maxClients, " --max-reply ",
                             settings.limits.replyBytes,
