@@ -29,6 +29,7 @@ struct Server;   // raft/server.h
 
 // Observes each step of a member's Raft server. It is called within open() and then on the event
 // loop, so it must be fast, and must not throw. The arguments are valid only during a call.
+// A write has all its commands. Elsewhere, those of old entries may be evicted (raft/evicted.h).
 class StepListener {
  public:
   virtual ~StepListener() = default;
@@ -80,8 +81,8 @@ struct Options {
   // slow command. It does not wait that long if the leader's port refuses connections, as after a
   // crash. The heartbeat interval is derived from this option.
   Duration electionTimeout = node::Settings().electionTimeout;
-  // The member saves a snapshot after this many bytes of commands, or after a quarter of the last
-  // snapshot's size if that is larger. The default is 64 MiB.
+  // The member saves a snapshot after this many bytes of commands, or after the last snapshot's
+  // size if that is larger and the disk has room. The default is 64 MiB.
   std::uint64_t snapshotAfterBytes = node::Settings().snapshotAfterBytes;
   // Receives each event as text, within open() and then on the event loop. It must be fast.
   std::function<void(const std::string&)> log = {};

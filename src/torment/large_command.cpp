@@ -158,7 +158,7 @@ void LargeCommand::moveOnIfDown() {
   }
 }
 
-// A member waits for a quarter of its last snapshot's size before it saves the next. So a large
+// A member waits for a log of its last snapshot's size before it saves the next. So a large
 // one must not stay the last.
 void LargeCommand::cleanUp() {
   const std::uint64_t keys = shape_ == Shape::Keys ? size() : 1;

@@ -113,7 +113,7 @@ class MixedLoad(ServerTest):
 
     FLAGS = ("--max-memory", "64MiB", "--snapshot-after", "32MiB", "--max-reply", "16MiB",
              "--script-memory", "32MiB")
-    BOUND = 768
+    BOUND = 736
 
     def work(self, member, seed, end):
         """Returns the number of commands that have succeeded."""

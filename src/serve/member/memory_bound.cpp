@@ -59,8 +59,8 @@ std::optional<std::uint64_t> memoryCeiling(const ServerSettings& settings,
   const std::uint64_t limit = cgroupMemoryLimit(root);
   if (limit == noCgroupLimit) return std::nullopt;
   const std::uint64_t fixed =
-      residentBound(settings) - (residentBytesPerDataByte * settings.limits.memoryBytes);
-  return (limit - std::min(limit, fixed)) / residentBytesPerDataByte;
+      residentBound(settings) - (residentBytesPerTwoDataBytes * settings.limits.memoryBytes / 2);
+  return (limit - std::min(limit, fixed)) * 2 / residentBytesPerTwoDataBytes;
 }
 
 std::string whyTooMuchMemory(const Status& status, std::uint64_t present, std::uint64_t wanted) {

@@ -1,5 +1,6 @@
 // The memory that a member needs, and whether its cgroup allows that much.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
@@ -10,16 +11,18 @@
 
 namespace raft::serve {
 
-constexpr std::uint64_t residentBytesPerDataByte = 3;
+constexpr std::uint64_t residentBytesPerTwoDataBytes = 5;
 
 // The resident memory under a --max-memory other than 0. docs/server/configuration.md explains each
 // term, and says what comes on top.
 inline std::uint64_t residentBound(const ServerSettings& settings) {
   constexpr std::uint64_t programBytes = std::uint64_t{64} << 20;
+  constexpr std::uint64_t logBytes = std::uint64_t{96} << 20;
   const redis::Limits& limits = settings.limits;
-  return (residentBytesPerDataByte * limits.memoryBytes) +
-         (3 * settings.member.snapshotAfterBytes) + (2 * BufferBudget(limits, {}).limit()) +
-         limits.scriptBytes + (2 * node::maxWaitingBytes) + programBytes;
+  return (residentBytesPerTwoDataBytes * limits.memoryBytes / 2) +
+         std::min(3 * settings.member.snapshotAfterBytes, logBytes) +
+         (2 * BufferBudget(limits, {}).limit()) + limits.scriptBytes + (2 * node::maxWaitingBytes) +
+         programBytes;
 }
 
 // A warning if this process's cgroup, or one above it, allows less. `root` has proc/ and sys/.

@@ -27,20 +27,20 @@ struct MemoryBound : testing::Test {
 };
 
 TEST_F(MemoryBound, IsThatOfTheManual) {
-  EXPECT_EQ(residentBound(settings) >> 20, 4352U);
+  EXPECT_EQ(residentBound(settings) >> 20, 3744U);
   settings.limits = {.replyBytes = 16U << 20, .memoryBytes = 64U << 20, .scriptBytes = 32U << 20};
   settings.member.snapshotAfterBytes = 32U << 20;
-  EXPECT_EQ(residentBound(settings) >> 20, 768U);
+  EXPECT_EQ(residentBound(settings) >> 20, 736U);
 }
 
 TEST_F(MemoryBound, TheLowestLimitOfVersion2Counts) {
   EXPECT_EQ(warning(), "");
   write("proc/self/cgroup", "0::/pod/a:b");
   write("sys/fs/cgroup/pod/a:b/memory.max", "max");
-  write("sys/fs/cgroup/pod/memory.max", "4563402752");
+  write("sys/fs/cgroup/pod/memory.max", "3925868544");
   EXPECT_EQ(warning(), "");
-  write("sys/fs/cgroup/pod/a:b/memory.max", "4563398656");
-  EXPECT_THAT(warning(), HasSubstr("allows 4351 MiB, and it may need 4352 MiB"));
+  write("sys/fs/cgroup/pod/a:b/memory.max", "3925864448");
+  EXPECT_THAT(warning(), HasSubstr("allows 3743 MiB, and it may need 3744 MiB"));
   write("sys/fs/cgroup/pod/memory.max", "1073741824");
   EXPECT_THAT(warning(), HasSubstr("allows 1024 MiB"));
 }
@@ -54,7 +54,7 @@ TEST_F(MemoryBound, TheClustersLimitRisesOnlyAsFarAsEachCgroupAllows) {
   addMember(1);
   EXPECT_EQ(whyTooMuchMemory(status, 1, 0), "");
   write("proc/self/cgroup", "0::/");
-  write("sys/fs/cgroup/memory.max", "4563402752");
+  write("sys/fs/cgroup/memory.max", "3925868544");
   addMember(2);
   constexpr std::uint64_t gib = 1U << 30;
   EXPECT_EQ(whyTooMuchMemory(status, 1, gib), "");

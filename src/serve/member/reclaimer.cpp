@@ -52,7 +52,7 @@ bool Reclaimer::freeSlice() {
 void Reclaimer::releaseIfShrunk(std::uint64_t bytes) {
   const std::uint64_t quarter = peakBytes_ / 4;
   if (peakBytes_ - bytes < std::max(minReleasedBytes, quarter)) return;
-  // The log in memory may have a quarter of the old size. A snapshot of less than that replaces it.
+  // The next snapshot would wait for a log of the old size. A small one frees the disk now.
   if (quarter > std::max(bytes, snapshotAfterBytes_)) {
     member_.snapshot([](const Result<Index>&) {}, {});
   }

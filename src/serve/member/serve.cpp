@@ -184,7 +184,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       switchFlag("lease-reads", member.leaseReads,
                  "Save a round trip per read; trusts the clocks' rates, and delays failover"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
-               "Log size that triggers a snapshot, or a quarter of the last snapshot if larger"),
+               "Log size that triggers a snapshot, or the last snapshot's size if larger"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
                 "Cap the store version, to allow a rollback; never lowers it")};
   std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));
@@ -371,8 +371,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
     reloader.poll(**server);
     ::poll(nullptr, 0, pollMilliseconds);
   }
-  writeLog(
-      {"stop", stoppingEvent, "This member stops after a signal. A second one ends it at once."});
+  writeLog({"stop", stoppingEvent, "This member stops after a signal. Repeat it to exit at once."});
   return exitSuccess;
 }
 

@@ -1,6 +1,6 @@
 {{/*
 The sum of "Memory" in docs/server/configuration.md, solved for max-memory, with a tenth left for
-what comes on top. A unit of 64 gives the server's defaults.
+what comes on top. It rounds the terms for data and log up. A unit of 64 gives the defaults.
 */}}
 {{- define "raftlab.memorySettings" -}}
 {{- $memory := .Values.memory }}
