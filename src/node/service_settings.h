@@ -20,6 +20,8 @@ struct ServiceSettings {
   // Whether clients without a call wait for this member to apply entries, as subscribers do.
   std::function<bool()> hasWatchers = {};
   Budgets budgets = {};
+  // Whether all commands stay in memory, for a StepListener that needs them.
+  bool keepsWholeLog = false;
 };
 
 }  // namespace raft::node

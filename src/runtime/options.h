@@ -29,7 +29,6 @@ struct Server;   // raft/server.h
 
 // Observes each step of a member's Raft server. It is called within open() and then on the event
 // loop, so it must be fast, and must not throw. The arguments are valid only during a call.
-// A write has all its commands. Elsewhere, those of old entries may be evicted (raft/evicted.h).
 class StepListener {
  public:
   virtual ~StepListener() = default;
@@ -42,6 +41,9 @@ class StepListener {
   virtual void synced(Duration /*took*/) {}
   // The member has stopped, for whatever cause. This is the last call.
   virtual void stopped(Time /*now*/, const node::event::Stopped& /*why*/) {}
+  // Whether it looks at the commands or types of entries outside of `input` and `effects.write`.
+  // The member then keeps all entries since its snapshot in memory. Return false to save that.
+  virtual bool needsWholeLog() const { return true; }
 };
 
 // A change of this member's leadership, for Options::onLeadership.

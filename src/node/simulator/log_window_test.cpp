@@ -60,6 +60,16 @@ TEST_F(SmallWindow, AStartReplaysWithoutHoldingTheLog) {
   for (const auto& [id, bytes] : residentBytes) EXPECT_LT(bytes, 10'000U);
 }
 
+TEST_F(SmallWindow, AListenerMayKeepTheWholeLog) {
+  writeKilobytes(50);
+  late->crash(Crash::Kill);
+  late->serviceSettings.keepsWholeLog = true;
+  ASSERT_TRUE(late->start());
+  writeKilobytes(50);
+  expectCurrent(*late);
+  EXPECT_GT(residentBytes[late->lastId()], 100'000U);
+}
+
 TEST_F(SmallWindow, AnUnreadableEntryRaisesTheAlarmAndBringsASnapshot) {
   late->crash(Crash::Kill);
   writeKilobytes(100);

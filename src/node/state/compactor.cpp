@@ -26,7 +26,8 @@ std::uint64_t Compactor::maxBacklogBytes() const {
                               (backlogPerSnapshotByte * largestSnapshotBytes_);
   const Log& log = kept().log;
   const bool hasManyEntries = log.lastIndex() > log.baseIndex() + manyEntries;
-  return hasManyEntries ? usual : std::max(usual, host_.budgets().backlogBytes);
+  if (hasManyEntries || host_.serviceSettings.keepsWholeLog) return usual;
+  return std::max(usual, host_.budgets().backlogBytes);
 }
 
 // After lendTail(), a leader's backlog includes the tail.
