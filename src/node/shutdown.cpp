@@ -66,8 +66,8 @@ void RunningNode::closeAsAheadOf(ServerId leader) {
 // right one from the log.
 void RunningNode::close(const Reason& why) {
   if (!isActive()) return;
-  const bool saves =
-      why.code == Error::Code::Stopped && log_.problem().empty() && !detector_.hasDiverged();
+  const bool saves = why.code == Error::Code::Stopped &&
+                     (log_.problem().empty() || log_.unreadable()) && !detector_.hasDiverged();
   phase_ = saves ? Phase::Saving : Phase::Closing;
   if (saves && !applier_.keepsState()) applier_.requestSnapshot(applier_.lastCommands());
   reporter_.onStopped(why);

@@ -20,7 +20,7 @@ struct EvictingLog {
     folder.crash();
     log = read();
     ASSERT_TRUE(log && log->append({}));
-    log->retireSegments();
+    log->enableRetiring();
     log->allowDeferring(true);
   }
   void put(Index from, std::uint64_t bytes) {

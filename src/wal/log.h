@@ -26,6 +26,11 @@ struct RecordPlace {
   std::uint64_t offset = 0;
 };
 
+struct UnreadableEntry {
+  Index index;
+  Error error;
+};
+
 // Checks the names and the headers of the segments that a start would read, and that they have
 // these records. While the log is being written, a single failure proves nothing.
 Result<> checkSegments(Folder& folder, std::uint64_t identity,
@@ -67,7 +72,7 @@ class Log {
   // Lets the next append() or seal() write a checkpoint, which replaces all present segments.
   void abandonSegments();
   // A write with a snapshot brings a checkpoint, which copies the entries after it. If the disk has
-  // no room for that, it is appended like any other, and the older segments stay.
+  // no room for that, or one is unreadable, it is appended as usual, and the older segments stay.
   bool keepsOldSegments() const;
   // Lets the next append() or seal() try that checkpoint again.
   void retryCheckpoint();
@@ -80,11 +85,11 @@ class Log {
   void evictUpTo(Index last);
   // Where the entries of state() are, and those of retired segments.
   const EntryIndex& index() const;
-  // The evicted entry that the last append() has failed to copy into a checkpoint, or 0.
-  Index unreadableEntry() const;
+  // The evicted entry that the last append() has failed to copy into a checkpoint.
+  std::optional<UnreadableEntry> takeUnreadable();
   // From now on, a checkpoint gives older segments the retiredPrefix, and the caller removes them.
   // Call it before evicting, or a checkpoint that fails halfway may leave nothing to read from.
-  void retireSegments();
+  void enableRetiring();
   void forgetSegmentsBelow(std::uint64_t number);
   // Whether a snapshot's checkpoint may wait until it removes more entries than it copies. Then the
   // copies take no more bytes than the log itself, however far the snapshots lag.

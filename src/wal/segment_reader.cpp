@@ -26,7 +26,13 @@ Result<SegmentReader> SegmentReader::open(Folder& folder, const RecordRange& rec
   if (!file) {
     name = numberedName(retiredPrefix, records.segment);
     auto retired = folder.openToRead(name);
-    if (!retired) return std::unexpected(file.error().followedBy(retired.error().message));
+    if (!retired) {
+      const auto names = folder.list();
+      if (!names || std::ranges::count(*names, header.name()) != 0)
+        return std::unexpected(file.error());
+      if (std::ranges::count(*names, name) != 0) return std::unexpected(retired.error());
+      return missingFile(folder.pathOf(header.name()), "it has entries of the log");
+    }
     file = std::move(retired);
   }
   SegmentReader reader(folder.pathOf(name), std::move(*file), records.end, header,

@@ -87,6 +87,23 @@ TEST_F(CatchUp, AFetchResumesAfterAPauseOf13Seconds) {
   EXPECT_EQ(std::ranges::count_if(late->events(), isFetch), 1);
 }
 
+// Two snapshots and twice a short log fit, but neither a long log nor the backlog.
+TEST_F(CatchUp, ASmallDiskBringsSnapshotsForwardAndKeepsTheBacklogInMemory) {
+  for (SimulatedMember& member : cluster.members) {
+    if (&member == late) continue;
+    member.crash(Crash::Kill);
+    member.settings.reserveBytes = 4096;
+    member.folder.setCapacity(2'400'000);
+    ASSERT_TRUE(member.start());
+  }
+  writeFor(8s);
+  EXPECT_FALSE(leader().hasReported("is full"));
+  cluster.network.bytesPerSecond = 300'000;
+  ASSERT_TRUE(late->start());
+  writeFor(25s);
+  EXPECT_GE(late->status().lastApplied + 20, leader().status().commitIndex);
+}
+
 // The fetch takes as long as writes of three times the snapshot.
 TEST_F(CatchUp, AHopelessFollowerHoldsNeitherEntriesNorFilesWithoutBound) {
   leader().serviceSettings.budgets.backlogBytes = 1;

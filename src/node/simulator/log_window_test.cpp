@@ -100,6 +100,36 @@ TEST_F(SmallWindow, ADeletedLogIsReplacedByASnapshot) {
   expectCurrent(*late);
 }
 
+TEST_F(SmallWindow, WritesGoOnWhileASnapshotRepairsTheLog) {
+  late->settings.reserveBytes = 4096;
+  late->settings.blockBytes = 10'000;
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
+  writeKilobytes(50);
+  late->stall(Worker::Machine, 20s);
+  damageLog(*late);
+  ASSERT_TRUE(eventually([&] { return late->hasReported("is damaged"); }));
+  cluster.members[late->number() % 3].crash(Crash::Kill);
+  writeKilobytes(5);
+  late->stop();
+  timeline.run(20s);
+  ASSERT_TRUE(stops(*late));
+  ASSERT_TRUE(late->start());
+  expectCurrent(*late);
+}
+
+TEST_F(SmallWindow, AMemberThatCannotApplyALostEntryStops) {
+  writeKilobytes(100);
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
+  late->mayStop = true;
+  for (const auto& [name, bytes] : late->folder.files()) {
+    if (name.starts_with(wal::segmentPrefix)) late->folder.erase(name);
+  }
+  ASSERT_TRUE(stops(*late));
+  EXPECT_EQ(late->status().problemCode, Error::Code::Damaged);
+}
+
 TEST_F(SmallWindow, ASlowReadCostsNoElection) {
   SimulatedMember& first = leader();
   late->crash(Crash::Kill);

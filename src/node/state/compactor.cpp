@@ -21,12 +21,12 @@ void Compactor::noteSnapshot(Index saved, std::uint64_t bytes) {
   largestSnapshotBytes_ = hasOlder ? std::max(largestSnapshotBytes_, bytes) : bytes;
 }
 
-std::uint64_t Compactor::maxBacklogBytes() const {
+std::uint64_t Compactor::maxBacklogBytes(bool isOnDisk) const {
   const std::uint64_t usual = (backlogPerSnapshotAfterByte * settings_.snapshotAfterBytes) +
                               (backlogPerSnapshotByte * largestSnapshotBytes_);
   const Log& log = kept().log;
   const bool hasManyEntries = log.lastIndex() > log.baseIndex() + manyEntries;
-  if (hasManyEntries || host_.serviceSettings.keepsWholeLog) return usual;
+  if (hasManyEntries || !isOnDisk) return usual;
   return std::max(usual, host_.budgets().backlogBytes);
 }
 
@@ -44,11 +44,27 @@ Index Compactor::firstEvicted() const {
   return 0;
 }
 
-void Compactor::dropEvictedUpTo(Index last) {
+void Compactor::dropIfEvictedUpTo(Index last) {
   const Index first = firstEvicted();
   if (first == Index{0} || first > last) return;
   tail_ = {};
   if (Leader* leader = server_.as<Leader>()) leader->beyond.backlog.reset();
+}
+
+bool Compactor::isAnyBehind(const ServerSet& followers) const {
+  const Leader* leader = server_.as<Leader>();
+  const auto isBehind = [&](ServerId peer) {
+    return leader->of(peer).matchIndex < server_.log.baseIndex();
+  };
+  return leader && !those(followers & server_.configuration.members(), isBehind).empty();
+}
+
+void Compactor::dropUnusedBacklog(const ServerSet& connected) {
+  Leader* leader = server_.as<Leader>();
+  if (!leader || kept().bytes <= tail_.bytes || isAnyBehind(connected | leader->beyond.catchingUp))
+    return;
+  leader->beyond.backlog.reset();
+  lendTail();
 }
 
 void Compactor::onBlockRequest() {

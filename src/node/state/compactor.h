@@ -18,7 +18,7 @@ class Compactor {
   // Call it before shouldCompact(). `bytes` is the size of the newest snapshot, saved or loaded.
   void noteSnapshot(Index saved, std::uint64_t bytes);
   // For the setting of that name (raft/backlog.cpp). It grows with the snapshots that are sent.
-  std::uint64_t maxBacklogBytes() const;
+  std::uint64_t maxBacklogBytes(bool isOnDisk) const;
   // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected
   // followers that lag a little, because they would need the whole snapshot.
   // If it returns true, it has kept the last of those entries, and the caller must compact.
@@ -29,7 +29,11 @@ class Compactor {
   // The first evicted entry that it keeps from before the snapshot, or 0.
   Index firstEvicted() const;
   // Gives up the kept entries if one up to `last` is evicted. Followers then need the snapshot.
-  void dropEvictedUpTo(Index last);
+  void dropIfEvictedUpTo(Index last);
+  // Whether this member leads, and one of these followers lacks a compacted entry.
+  bool isAnyBehind(const ServerSet& followers) const;
+  // The server itself shortens its backlog only at the next compaction.
+  void dropUnusedBacklog(const ServerSet& connected);
   // A follower is fetching a snapshot.
   void onBlockRequest();
   // How long a follower that needs a snapshot may be silent, before the backlog is dropped.

@@ -106,7 +106,17 @@ wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look
 
 }  // namespace
 
+void FileWatch::setAlarm(std::string sentence) {
+  found_ = sentence;
+  if (const auto& lost = log_.unreadable(); lost && sentence.empty()) {
+    sentence = words(lost->error.message, " This member cannot read entry ", lost->index,
+                     ". A snapshot replaces it if it is applied. Check the disk.");
+  }
+  alarms_.set(Error::Code::FilesLost, std::move(sentence));
+}
+
 void FileWatch::tick(std::uint64_t identity) {
+  setAlarm(found_);
   if (settings_.reserveBytes == 0 || lookAt_ == Time::max()) return;
   // If the log has lost its file, the other files should be back before it tries again.
   const bool hadLogFailed = std::exchange(hasLogFailed_, !log_.problem().empty());
@@ -135,7 +145,7 @@ void FileWatch::tick(std::uint64_t identity) {
     if (found->lacksMemberFile) callbacks_.filesDeleted();
     if (reportIfDamaged(found->memberFile) || found->lacksMemberFile)
       callbacks_.memberFileDamaged();
-    if (reportIfDamaged(found->records)) log_.rewrite();
+    if (reportIfDamaged(found->records)) log_.repair();
     if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
@@ -145,27 +155,23 @@ void FileWatch::tick(std::uint64_t identity) {
 void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
   if (checked) {
     isSuspect_ = false;
-    if (!log_.unreadable()) alarms_.set(Error::Code::FilesLost, "");
-    return;
+    return setAlarm("");
   }
   const wal::Error& error = checked.error();
   if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;
   if (mayRepair) {
     log_.rewrite();
-    return alarms_.set(Error::Code::FilesLost,
-                       words(error.message, " This member would lose its data at a restart, until ",
-                             "it has written its files again. If its directory is gone, create ",
-                             "an empty one there, with the same owner."));
+    return setAlarm(words(error.message, " This member would lose its data at a restart, until ",
+                          "it has written its files again. If its directory is gone, create ",
+                          "an empty one there, with the same owner."));
   }
-  alarms_.set(Error::Code::FilesLost,
-              words(error.message, " This member would lose its data at a restart. Take a backup ",
-                    "now, while it runs. ", howToReplace(settings_.names)));
+  setAlarm(words(error.message, " This member would lose its data at a restart. Take a backup ",
+                 "now, while it runs. ", howToReplace(settings_.names)));
 }
 
 bool FileWatch::reportIfDamaged(const wal::Result<>& scrubbed) {
   if (scrubbed || !scrubbed.error().isDamage()) return false;
-  alarms_.set(Error::Code::FilesLost,
-              scrubbed.error().message + " This member writes the file again. Check its disk.");
+  setAlarm(scrubbed.error().message + " This member writes the file again. Check its disk.");
   return true;
 }
 

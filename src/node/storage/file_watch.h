@@ -37,6 +37,7 @@ class FileWatch {
   void tick(std::uint64_t identity);
 
  private:
+  void setAlarm(std::string sentence);
   void judgeLog(const wal::Result<>& checked, bool mayRepair);
   bool reportIfDamaged(const wal::Result<>& scrubbed);
 
@@ -50,6 +51,7 @@ class FileWatch {
   Time lookAt_ = {};             // Time::max() while it looks
   std::uint64_t looks_ = 0;
   bool hasLogFailed_ = false;
+  std::string found_ = {};  // by the last look, for the alarm
   bool isSuspect_ = false;
 };
 

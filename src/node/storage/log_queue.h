@@ -31,6 +31,8 @@ class LogQueue {
   void addMemberFile(RosterFile file) { memberFile_ = std::move(file); }
   // Writes the whole log again, because a segment is damaged.
   void rewrite() { isDamaged_ = true; }
+  // The same for a damaged record. If that has the only copy of an entry, writes go on meanwhile.
+  void repair() { needsRepair_ = true; }
 
   // As in wal::Log. The index is as of the end of the last job.
   void evictUpTo(Index last) { evictUpTo_ = last; }
@@ -46,7 +48,8 @@ class LogQueue {
   struct Unreadable {
     Index index;
     wal::Error error;
-    Time since;
+    Time firstAt;  // of the failures
+    Time lastAt;
   };
   const std::optional<Unreadable>& unreadable() const { return unreadable_; }
   void onUnreadable(Index index, const wal::Error& error);
@@ -91,6 +94,8 @@ class LogQueue {
     wal::CommitHistory commits;
     Time beganAt;
     std::uint64_t firstSegment;
+    Index evictUpTo;
+    bool keptOldSegments;
     wal::Result<> result = {};
   };
   void perform(Job& job);
@@ -118,6 +123,7 @@ class LogQueue {
   bool isBusy_ = false;
   bool isSealed_ = false;
   bool isDamaged_ = false;
+  bool needsRepair_ = false;
   Time lastJobEndedAt_ = {};
   Time checkpointAt_ = Time::max();
   RecentTimes jobTimes_;

@@ -39,7 +39,7 @@ void LogWindow::turn() {
 
 void LogWindow::evictUpTo(Index last) {
   last = std::min({last, server_.commitIndex, server_.durableIndex});
-  if (last <= evicted_ || host_.serviceSettings.keepsWholeLog) return;
+  if (last <= evicted_ || !evicts()) return;
   evicted_ = last;
   evict(server_.log, last);
   log_.evictUpTo(last);

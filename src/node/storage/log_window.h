@@ -25,6 +25,8 @@ class LogWindow {
   void turn();
   // Evicts the commands up to `last` that are committed and durable.
   void evictUpTo(Index last);
+  void setPaused(bool isPaused) { isPaused_ = isPaused; }
+  bool evicts() const { return !isPaused_ && !host_.serviceSettings.keepsWholeLog; }
   // Gives the applier the next committed entries, as far as they are in memory.
   void feedApplier();
   // Returns true if the message has to wait for the disk. It is then sent later, or lost.
@@ -68,6 +70,7 @@ class LogWindow {
   std::uint64_t removedBelow_ = log_.firstSegment();
   Time removeAt_ = {};
   bool isRemoving_ = false;
+  bool isPaused_ = false;
 };
 
 }  // namespace raft::node

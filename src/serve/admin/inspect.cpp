@@ -97,7 +97,8 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Reserve) return "space reserved for a full disk";
   if (file.name.starts_with("initial-")) return "identifies the initial state";
   if (file.name.starts_with(node::damagedPrefix)) return "set aside by a recovery";
-  if (file.name.starts_with("retired-")) return "entries for followers; not read at startup";
+  if (file.name.starts_with(wal::retiredPrefix))
+    return "entries for followers; not read at startup";
   if (file.name == "lock") return "a running member locks it";
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
