@@ -19,7 +19,7 @@ struct EvictingLog {
   void restart() {
     folder.crash();
     log = read();
-    ASSERT_TRUE(log && log->append({}));
+    ASSERT_TRUE(log && log->reopen());
     log->enableRetiring();
     log->allowDeferring(true);
   }
@@ -80,6 +80,28 @@ TEST(EvictedEntries, SnapshotsThatLagCopyLessThanTheLog) {
     disk.flushAndCompare();
   }
   EXPECT_LT(disk.folder.syncedBytes() - before, 2 * 500'000U);  // with the preallocated zeros
+}
+
+TEST(EvictedEntries, AStartCopiesOneSegmentAndOutlivesEachFailure) {
+  for (std::uint64_t step = 0; step < 120; ++step) {
+    EvictingLog disk(4000);
+    for (int i = 0; i < 20; ++i) {
+      disk.put(disk.model.log.lastIndex() + 1, 1000);
+      disk.flushAndCompare();
+    }
+    disk.put(disk.model.log.lastIndex() + 1, 10);
+    disk.folder.failNextSync();  // leaves a record that only the cache may have
+    ASSERT_FALSE(disk.log->append(disk.writes));
+    disk.log = disk.read();
+    const Index found = disk.log->state().log.lastIndex();
+    const std::uint64_t before = disk.folder.syncedBytes();
+    step % 2 == 0 ? disk.folder.cutPowerAfter(step / 2) : disk.folder.failNextSync(step / 2);
+    const bool isOpen = disk.log->reopen().has_value();
+    EXPECT_LT(disk.folder.syncedBytes() - before, 5000U);
+    disk.folder.cancelFailures();
+    disk.restart();
+    EXPECT_GE(disk.log->state().log.lastIndex(), isOpen ? found : Index{40}) << step;
+  }
 }
 
 TEST(EvictedEntries, NoFailedReadOfALargeSegmentPassesForItsEnd) {

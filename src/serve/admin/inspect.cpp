@@ -19,6 +19,7 @@
 #include "serve/json.h"
 #include "serve/member/checked_store.h"
 #include "text/text.h"
+#include "wal/format.h"
 
 namespace raft::serve {
 namespace {
