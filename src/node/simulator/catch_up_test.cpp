@@ -93,14 +93,14 @@ TEST_F(CatchUp, ASmallDiskBringsSnapshotsForwardAndKeepsTheBacklogInMemory) {
     if (&member == late) continue;
     member.crash(Crash::Kill);
     member.settings.reserveBytes = 4096;
-    member.folder.setCapacity(2'400'000);
+    member.folder.setCapacity(2'600'000);
     ASSERT_TRUE(member.start());
   }
   writeFor(8s);
-  EXPECT_FALSE(leader().hasReported("is full"));
-  cluster.network.bytesPerSecond = 300'000;
+  cluster.network.bytesPerSecond = 500'000;
   ASSERT_TRUE(late->start());
-  writeFor(25s);
+  writeFor(20s);
+  for (const SimulatedMember& member : cluster.members) EXPECT_FALSE(member.hasReported("is full"));
   EXPECT_GE(late->status().lastApplied + 20, leader().status().commitIndex);
 }
 

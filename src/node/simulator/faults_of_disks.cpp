@@ -78,6 +78,8 @@ void Faults::flipBitIn(SimulatedMember& member, std::string_view prefix) {
   ++timeline_.counters["stored bits flipped"];
   member.folder.flipBit(name, bit);
   excuses_.onDamage(member.folder.pathOf(name));
+  if (const auto number = wal::numberInName(wal::segmentPrefix, name))  // its next name
+    excuses_.onDamage(member.folder.pathOf(wal::numberedName(wal::retiredPrefix, *number)));
 }
 
 // A start reads the most, and no memory can replace what it finds damaged.

@@ -48,9 +48,7 @@ class DiskSpace {
 
   // Whether the disk can afford files that a start would not need.
   bool hasSpareRoom() const { return !isFull_ && !isNearlyFull_; }
-  bool hasRoomForRetired() const {
-    return !isFull_ && spareBytes_ > sizes_.retired + sizes_.cushion;
-  }
+  bool hasRoomForRetired() const;
 
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
