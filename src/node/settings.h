@@ -84,7 +84,7 @@ struct Settings {
   std::string metadata = {};                               // for MemberDetails
   std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
   std::vector<std::string> bootstrap = {};                 // see Options
-  // Among the fields below, a node reads only `fingerprint` and `leaseReads` (see Options). The others stay because this header is installed; what only the server needs belongs in ServiceSettings, which is not.
+  // A node reads only `fingerprint` and `leaseReads` of these. The others stay for compatibility.
   bool bootstrapsFromBackup = false;
   std::uint64_t reservedEntryBytes = 0;
   std::uint64_t fingerprint = 0;

@@ -66,7 +66,7 @@ class Log {
   // succeed before anybody relies on state(), which may have been read from a cache; it may have no
   // writes. `commits` are added to commits(), in the same record.
   Result<> append(std::span<const Write> writes, std::span<const EntryId> commits = {});
-  // In the place of a first append() without writes. Of a long log, it copies only the last segment.
+  // In place of a first append() without writes. Of a long log, it copies only the last segment.
   Result<> reopen();
   // Appends an empty record if the last one holds writes. Damage to that one is then detected, and
   // not mistaken for a torn tail. Call it when the log has been idle for a moment, and at shutdown.

@@ -275,7 +275,8 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   resolveAdvertised(settings);
   member.insecure = settings.insecure;
   member.password = settings.password.line(0);
-  member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
+  if (flags.maxVersion < redis::Store::machineVersion)  // a held member grants no leases
+    member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.setsTimeFromVersion = MachineVersion{2};
   member.fingerprint = redis::luaFingerprint();
   member.listener = makeElectionLogger();
