@@ -79,10 +79,13 @@ def restart(store: Contender, how: str) -> Figures:
 
 def one_round(bench: Bench, name: str, keys: int) -> Figures:
     kind, program = bench.entries[name]
+    if kind is Redis:
+        kind = UncompressedRedis
     with contextlib.ExitStack() as stack:
-        store = (UncompressedRedis if kind is Redis else kind)(name, program, bench.folder, stack)
+        store = kind(name, program, bench.folder, stack)
         write_all(bench, store, store.leader().port, keys, 1)
-        return overwrite(bench, store, keys) | restart(store, "kill") | restart(store, "stop")
+        figures = overwrite(bench, store, keys) | restart(store, "kill") | restart(store, "stop")
+    return figures
 
 
 def add_writes(table: Table, results: dict[str, list[Figures]]) -> None:

@@ -76,7 +76,8 @@ class Mistakes(Program):
 
     def test_a_password_file_has_one_line_or_two(self):
         for text, message in ((b"\xef\xbb\xbf\r\n", "is empty"), (b"a\nb\nc", "has more than two"),
-                              (b"a \r\n", "whitespace"), ("a".encode("utf-16"), "is in UTF-16")):
+                              (b"a \r\n", "has whitespace"),
+                              ("a".encode("utf-16"), "is in UTF-16")):
             (self.folder / "p").write_bytes(text)
             self.refused(["serve", "--password-file", "p"], f"--password-file: 'p' {message}")
 
