@@ -15,7 +15,8 @@ void performWithin(const EntryRun& run, const Write& write, raft::Log& log) {
   if (write.from == Index{0}) return;
   Index index = write.from - 1;
   for (const Entry& entry : write.entries) {
-    if (++index < run.first || index > std::min(run.last, log.lastIndex() + 1)) continue;
+    ++index;
+    if (index < run.first || index > std::min(run.last, log.lastIndex() + 1)) continue;
     log.truncateFrom(index);
     log.append(entry);
   }
