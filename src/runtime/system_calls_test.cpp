@@ -241,7 +241,7 @@ TEST_F(MemberCalls, AMemberSyncsItsFilesBeforeItAnswers) {
   ASSERT_TRUE(cluster[0].snapshot());
   EXPECT_THAT(calls.take(), HasInOrder(joined({publishing("snapshot-N.saved", "snapshot-N"),
                                                publishing("log", "log-N"),
-                                               {"remove data/log-N", "fsync data"}})));
+                                               {"rename to data/retired-N", "fsync data"}})));
 }
 
 TEST_F(MemberCalls, NoCommandSucceedsWhileSyncsFail) {
