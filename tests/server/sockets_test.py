@@ -42,7 +42,8 @@ class WithoutAMajority(ServerTest):
 
 class Expiry(ServerTest):
     def test_keys_are_freed_at_all_members_while_no_client_writes(self):
-        cluster = self.cluster(*PATIENT)
+        # Under a sanitizer, this entry can keep a leader silent for seconds.
+        cluster = self.cluster(*PATIENT, "--election-timeout", "2s")
         follower = cluster.followers()[0]
         client = follower.client()
         client.send(b"".join(encode("SET", key, "v", "PX", 200) for key in range(3000)))
