@@ -3,7 +3,7 @@
 //   0   8   n
 //   8   n   raft::encode(write)
 //
-// Commits are the command of an entry in a last write, whose `from` is 0. Every release can read
+// Commits are the command of an entry in an extra write, whose `from` is 0. Every release can read
 // such a write, and performs none of its entries.
 #pragma once
 #include <optional>
