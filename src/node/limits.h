@@ -163,7 +163,7 @@ constexpr int timeoutsUntilRemeasuring = 10;  // without a write, while a disk s
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;
 constexpr int timeoutsOfPausedFetch = 200;  // a leader keeps its snapshot and backlog so long
-constexpr int timeoutsToReadEntry = 10;     // then a member that cannot apply it stops
+constexpr int timeoutsToReadEntry = 10;     // then a member that gets no help stops
 constexpr int timeoutsToStop = 4;
 
 // How long one turn applies entries, or serves reads, before the node looks at the network again.

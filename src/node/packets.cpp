@@ -84,6 +84,8 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
     } else if constexpr (std::same_as<Kind, PromoteRequest>) {
       if (inbox_.leads(it.term)) requestPromotion(it.learner);
+    } else if constexpr (std::same_as<Kind, SnapshotRequest>) {
+      if (inbox_.leads(it.term)) onSnapshotRequest(from, it.index);
     } else if constexpr (std::same_as<Kind, ReadIndexResponse>) {
       calls_.reads.onResponse(it.requestId, std::max(it.index, history_.lowestReadIndex()));
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
@@ -125,7 +127,8 @@ bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
     const bool hasEntries =
         index <= server_.commitIndex || server_.log.matches(index, install->lastIncludedTerm);
     const bool isRefused = server_.contradictsCommit(index, install->lastIncludedTerm);
-    if (!hasEntries && !isRefused && install->term >= server_.currentTerm) {
+    if ((!hasEntries || wantsSnapshot(index)) && !isRefused &&
+        install->term >= server_.currentTerm) {
       if (transfers_.awaitsSave()) liveness_.onLargeFrame(from);  // as a block would
       transfers_.fetch(link, *envelope);
       return true;

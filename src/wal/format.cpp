@@ -26,6 +26,17 @@ std::optional<std::uint64_t> numberInName(std::string_view prefix, std::string_v
   return number;
 }
 
+Result<std::vector<std::uint64_t>> numbersIn(Folder& folder, std::string_view prefix) {
+  const auto names = folder.list();
+  if (!names) return std::unexpected(names.error());
+  std::vector<std::uint64_t> numbers;
+  for (const std::string& name : *names) {
+    if (const auto number = numberInName(prefix, name)) numbers.push_back(*number);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
 Result<> removeNumbersBelow(Folder& folder, std::string_view prefix, std::uint64_t number) {
   const auto names = folder.list();
   if (!names) return std::unexpected(names.error());

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "raft/little_endian.h"
 #include "wal/folder.h"
@@ -30,6 +31,8 @@ constexpr std::string_view unfinishedSuffix = ".tmp";
 std::string numberedName(std::string_view prefix, std::uint64_t number);
 // Returns the number, below 2^63, from which numberedName() makes this name.
 std::optional<std::uint64_t> numberInName(std::string_view prefix, std::string_view name);
+// Returns the numbers of the files whose name has this prefix, in ascending order.
+Result<std::vector<std::uint64_t>> numbersIn(Folder& folder, std::string_view prefix);
 // Removes the files whose name has this prefix and a lower number.
 Result<> removeNumbersBelow(Folder& folder, std::string_view prefix, std::uint64_t number);
 

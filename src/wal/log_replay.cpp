@@ -106,15 +106,10 @@ Result<> replay(Folder& folder, std::span<const SegmentHeader> headers, ShortSeg
 }
 
 Result<std::vector<SegmentHeader>> readHeaders(Folder& folder, std::uint64_t identity) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  std::vector<std::uint64_t> numbers;
-  for (const std::string& name : *names) {
-    if (const auto number = numberInName(segmentPrefix, name)) numbers.push_back(*number);
-  }
-  std::ranges::sort(numbers);
+  const auto numbers = numbersIn(folder, segmentPrefix);
+  if (!numbers) return std::unexpected(numbers.error());
   std::vector<SegmentHeader> headers;
-  for (const std::uint64_t number : numbers) {
+  for (const std::uint64_t number : *numbers) {
     const auto header = readSegmentHeader(folder, identity, number);
     if (!header) return std::unexpected(header.error());
     if (header->checkpointEnd != 0) headers.clear();

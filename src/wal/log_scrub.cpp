@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #define XXH_STATIC_LINKING_ONLY  // for the definition of XXH3_state_t
 #include <xxhash.h>
@@ -73,6 +74,37 @@ bool LogScrub::checkRecords(std::string_view piece, const SegmentHeader& segment
     record_ += RecordHeader::bytes + body_->bytes;
     body_.reset();
   }
+  return true;
+}
+
+std::optional<RetiredScrub::Flaw> RetiredScrub::step(Folder& folder, std::uint64_t identity,
+                                                     std::uint64_t bytes) {
+  const auto numbers = numbersIn(folder, retiredPrefix);
+  if (!numbers || numbers->empty()) return std::nullopt;
+  const auto found = std::ranges::lower_bound(*numbers, segment_);
+  const std::uint64_t segment = found == numbers->end() ? numbers->front() : *found;
+  if (std::exchange(segment_, segment) != segment) offset_ = SegmentHeader::bytes;
+  const Result<bool> isWhole = checkPiece(folder, identity, bytes);
+  if (offset_ == SegmentHeader::bytes) ++segment_;
+  if (!isWhole && isWhole.error().isDamage()) return Flaw{segment, isWhole.error()};
+  return isWhole.value_or(true) ? std::nullopt : std::optional(Flaw{segment});
+}
+
+// Returns false if the last record needs a repair. It resets the offset unless there is more to read.
+Result<bool> RetiredScrub::checkPiece(Folder& folder, std::uint64_t identity, std::uint64_t bytes) {
+  const std::uint64_t from = std::exchange(offset_, SegmentHeader::bytes);
+  const auto header = readSegmentHeader(folder, identity, segment_, retiredPrefix);
+  if (!header) return std::unexpected(header.error());
+  auto reader = SegmentReader::open(folder, *header, chain_);
+  if (!reader) return std::unexpected(reader.error());
+  from == SegmentHeader::bytes ? reader->forgetChain() : reader->seek(from);
+  while (reader->offset() < from + bytes) {
+    const auto record = reader->next();
+    if (!record) return std::unexpected(record.error());
+    if (!*record || reader->hasRepaired()) return !*record;
+  }
+  offset_ = reader->offset();
+  chain_ = reader->chain();
   return true;
 }
 

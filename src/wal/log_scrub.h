@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -28,6 +29,25 @@ class LogScrub {
   std::uint64_t record_ = SegmentHeader::bytes;  // the record's offset
   std::uint64_t chain_ = 0;                      // from the record before
   std::shared_ptr<Body> body_ = {};              // null until the record's header is read
+};
+
+// The same for retired segments, which nobody writes any more.
+class RetiredScrub {
+ public:
+  struct Flaw {
+    std::uint64_t segment;
+    std::optional<Error> damage = {};  // nothing if a failed write explains the flaw
+  };
+
+  // Reads about the next `bytes`, or one larger record.
+  std::optional<Flaw> step(Folder& folder, std::uint64_t identity, std::uint64_t bytes);
+
+ private:
+  Result<bool> checkPiece(Folder& folder, std::uint64_t identity, std::uint64_t bytes);
+
+  std::uint64_t segment_ = 0;
+  std::uint64_t offset_ = SegmentHeader::bytes;
+  std::uint64_t chain_ = 0;  // unknown for a segment's first record
 };
 
 }  // namespace raft::wal

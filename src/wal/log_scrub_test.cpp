@@ -60,6 +60,29 @@ TEST_F(Scrub, ItFindsEachFlipAndEachCutUpToTheLastRecord) {
   }
 }
 
+TEST_F(Scrub, ItFindsEachFlipInARetiredSegment) {
+  const std::vector<RecordPlace> retired = log.lastRecords();
+  log.enableRetiring();
+  log.abandonSegments();
+  add(1);
+  const auto findDamage = [&] {
+    RetiredScrub retiredScrub;
+    std::optional<RetiredScrub::Flaw> found;
+    for (int i = 0; i < 50 && !found; ++i) found = retiredScrub.step(folder, identity, pieceBytes);
+    return found ? found->segment : 0;
+  };
+  EXPECT_EQ(findDamage(), 0U);
+  for (const auto [segment, last] : retired) {
+    const std::string name = numberedName(retiredPrefix, segment);
+    const std::string bytes = folder.files().at(name);
+    for (std::uint64_t at = 0; at <= bytes.find_last_not_of('\0'); at += 7) {
+      folder.flipBit(name, 8 * at);
+      EXPECT_EQ(findDamage(), segment) << name << " at " << at;
+      folder.put(name, bytes);
+    }
+  }
+}
+
 TEST_F(Scrub, AStepReadsOnlyAPieceOfALargeRecord) {
   for (const auto& [name, bytes] : folder.files()) {
     const std::uint64_t at = bytes.rfind(std::string(1500, 'x'));

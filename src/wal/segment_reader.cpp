@@ -163,7 +163,8 @@ std::string_view SegmentReader::bodyOf(const RecordHeader& header) {
 }
 
 bool SegmentReader::hasWholeBody(const RecordHeader& header) {
-  return !knowsChain_ || checksum(bodyOf(header), chain_) == header.chain;
+  if (!knowsChain_) return ZeroSummary::of(bodyOf(header)) == header.summary;
+  return checksum(bodyOf(header), chain_) == header.chain;
 }
 
 SegmentReader::Record SegmentReader::take(const RecordHeader& header) {

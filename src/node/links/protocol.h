@@ -43,6 +43,7 @@ constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
 constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
 constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
 constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
+constexpr std::uint32_t repairProtocol = 8;       // adds SnapshotRequest
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -262,6 +263,10 @@ struct LeaseGrant {  // the sender elects nobody for so long after the request h
   LeaseRequest request = {};
   std::uint64_t microseconds = 0;
 };
+struct SnapshotRequest {  // to the leader of `term`: the sender cannot read that entry back
+  Term term = 0;
+  Index index = 0;
+};
 
 using Packet =
     std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
@@ -271,6 +276,6 @@ using Packet =
                  AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
                  UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
                  AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
-                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant>;
+                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest>;
 
 }  // namespace raft::node

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/words.h"
+#include "wal/format.h"
 
 namespace raft::node::simulator {
 
@@ -161,6 +162,9 @@ void Faults::start(SimulatedMember& member) {
   excuses_.afterStart(member, started);
   if (!started) return onRefusal(member, started.error());
   state.hasOpened = true;
+  // It has yet to apply the entries that it has evicted.
+  if (has(&Faults::flipStoredBit) && !isOver() && timeline_.oneIn(5))
+    flipBitIn(member, wal::segmentPrefix);
 }
 
 // The next start shows whether a refusal has harmed anything.

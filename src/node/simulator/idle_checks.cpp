@@ -12,7 +12,6 @@ bool overlooksDamage(const SimulatedMember& member) {
   // Without a reserve, FileWatch is off.
   if (!member.isUp() || member.settings.reserveBytes == 0) return false;
   return std::ranges::any_of(member.folder.flippedFiles(), [&](const std::string& name) {
-    if (name.starts_with(wal::retiredPrefix)) return false;  // no start reads it
     const Status status = member.status();
     if (const auto index = wal::numberInName(wal::snapshotPrefix, name))
       return *index == status.snapshotIndex.value;

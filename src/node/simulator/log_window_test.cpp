@@ -37,6 +37,21 @@ class SmallWindow : public Simulated {
     EXPECT_TRUE(read(member));
     EXPECT_EQ(member.contents.values, leader().contents.values);
   }
+  void expectRepaired(SimulatedMember& member) {
+    expectCurrent(member);
+    EXPECT_TRUE(member.hasReported("Fetching"));
+    EXPECT_TRUE(eventually([&] { return member.status().problem.empty(); }));
+    member.crash(Crash::PowerCut);
+    ASSERT_TRUE(member.start());
+    expectCurrent(member);
+  }
+  void restartWithoutReading() {
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+    for (SimulatedMember& member : cluster.members) {
+      ASSERT_TRUE(member.start());
+      member.stall(Worker::Transfer, 3s);
+    }
+  }
 
   SimulatedMember* late = nullptr;
   std::map<ServerId, std::uint64_t> residentBytes;
@@ -118,16 +133,61 @@ TEST_F(SmallWindow, WritesGoOnWhileASnapshotRepairsTheLog) {
   expectCurrent(*late);
 }
 
-TEST_F(SmallWindow, AMemberThatCannotApplyALostEntryStops) {
+TEST_F(SmallWindow, TheLeadersSnapshotReplacesAnEntryThatIsNotApplied) {
   writeKilobytes(100);
   late->crash(Crash::Kill);
   ASSERT_TRUE(late->start());
-  late->mayStop = true;
+  damageLog(*late);
+  writeKilobytes(5);
+  expectRepaired(*late);
+}
+
+TEST_F(SmallWindow, TheLeadersSnapshotReplacesALogThatIsNotApplied) {
+  writeKilobytes(100);
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
   for (const auto& [name, bytes] : late->folder.files()) {
     if (name.starts_with(wal::segmentPrefix)) late->folder.erase(name);
   }
-  ASSERT_TRUE(stops(*late));
-  EXPECT_EQ(late->status().problemCode, Error::Code::Damaged);
+  expectRepaired(*late);
+}
+
+TEST_F(SmallWindow, ARepairOutlastsTheLeadersLaterSnapshots) {
+  writeKilobytes(100);
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
+  damageLog(*late);
+  ASSERT_TRUE(eventually([&] { return late->hasReported("Fetching"); }));
+  late->stall(Worker::Transfer, 2s);
+  const Index offered = leader().status().snapshotIndex;
+  writeKilobytes(5);
+  leader().useNode([](Node& node) { node.snapshot(Time::max(), [](const auto&) {}); });
+  expectCurrent(*late);
+  EXPECT_GT(leader().status().snapshotIndex, offered);
+  EXPECT_EQ(late->status().snapshotIndex, offered);
+}
+
+TEST_F(SmallWindow, ALeaderThatCannotApplyHandsOverAndIsRepaired) {
+  writeKilobytes(100);
+  restartWithoutReading();
+  SimulatedMember& first = leader();
+  damageLog(first);
+  timeline.run(10s);
+  expectRepaired(first);
+}
+
+TEST_F(SmallWindow, ALeaderStopsIfNobodyHasTheEntry) {
+  writeKilobytes(100);
+  restartWithoutReading();
+  for (SimulatedMember& member : cluster.members) {
+    member.mayStop = true;
+    damageLog(member);
+  }
+  EXPECT_TRUE(eventually([&] {
+    return std::ranges::any_of(cluster.members, [](const SimulatedMember& it) {
+      return it.status().problemCode == Error::Code::Damaged;
+    });
+  }));
 }
 
 TEST_F(SmallWindow, ASlowReadCostsNoElection) {

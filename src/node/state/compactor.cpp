@@ -133,13 +133,9 @@ void Compactor::lendTail() {
 // The machine's worker removes the files, so that a removal cannot overtake a load.
 void Compactor::removeOldSnapshots(Index durable) {
   RAFT_ASSERT(durable >= removedBefore_, "the log on the disk names no removed snapshot");
-  std::vector<Index> spared;
-  if (const Leader* leader = server_.as<Leader>()) {
-    for (const SnapshotTransfer& transfer : leader->beyond.transfers) {
-      const Index sent = transfer.snapshot.lastIncludedIndex;
-      if (sent < durable) spared.push_back(sent);
-    }
-  }
+  std::erase_if(offers_, [&](const auto& it) { return host_.now() > it.second.until; });
+  std::vector<Index> spared = snapshotsBeingSent();
+  std::erase_if(spared, [&](Index sent) { return sent >= durable; });
   if (durable <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
   retryAt_ = Time::max();
   removedBefore_ = durable;
@@ -159,11 +155,30 @@ void Compactor::removeOldSnapshots(Index durable) {
   host_.run(Worker::Machine, work, then);
 }
 
+const Snapshot& Compactor::offerTo(ServerId follower, Index entry) {
+  Offer& offer = offers_[follower];
+  if (offer.snapshot.lastIncludedIndex < entry) offer.snapshot = server_.snapshot;
+  offer.until = host_.now() + timeoutsToCatchUp * settings_.electionTimeout;
+  return offer.snapshot;
+}
+
+void Compactor::forgetOffersOf(Index snapshot) {
+  std::erase_if(offers_,
+                [&](const auto& it) { return it.second.snapshot.lastIncludedIndex == snapshot; });
+}
+
+std::vector<Index> Compactor::snapshotsBeingSent() const {
+  std::vector<Index> sent;
+  if (const Leader* leader = server_.as<Leader>()) {
+    for (const SnapshotTransfer& transfer : leader->beyond.transfers)
+      sent.push_back(transfer.snapshot.lastIncludedIndex);
+  }
+  for (const auto& [follower, offer] : offers_) sent.push_back(offer.snapshot.lastIncludedIndex);
+  return sent;
+}
+
 bool Compactor::isBeingSent(Index snapshot) const {
-  const Leader* leader = server_.as<Leader>();
-  return leader && std::ranges::any_of(leader->beyond.transfers, [&](const SnapshotTransfer& each) {
-           return each.snapshot.lastIncludedIndex == snapshot;
-         });
+  return std::ranges::count(snapshotsBeingSent(), snapshot) != 0;
 }
 
 }  // namespace raft::node

@@ -1,6 +1,7 @@
 // Decides when the log is compacted, and removes the snapshot files that nobody needs.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,10 @@ class Compactor {
   bool isAnyBehind(const ServerSet& followers) const;
   // The server itself shortens its backlog only at the next compaction.
   void dropUnusedBacklog(const ServerSet& connected);
+  // The snapshot for a follower that cannot read this compacted entry. It stays the same, and its
+  // file stays, for as long as the follower asks.
+  const Snapshot& offerTo(ServerId follower, Index entry);
+  void forgetOffersOf(Index snapshot);
   // A follower is fetching a snapshot.
   void onBlockRequest();
   // How long a follower that needs a snapshot may be silent, before the backlog is dropped.
@@ -48,6 +53,12 @@ class Compactor {
   bool isBeingSent(Index snapshot) const;
 
  private:
+  struct Offer {
+    Snapshot snapshot = {};
+    Time until = {};
+  };
+
+  std::vector<Index> snapshotsBeingSent() const;
   bool shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const;
   const Backlog& kept() const;
   void keepTail(Index saved);
@@ -61,6 +72,7 @@ class Compactor {
   std::uint64_t largestSnapshotBytes_ = 0;  // among those from which a follower may be catching up
   std::uint64_t snapshotBytes_ = 0;
   Backlog tail_ = {};  // in each role, since any voter may lead next
+  std::map<ServerId, Offer> offers_ = {};
   Index removedBefore_ = 0;
   std::vector<Index> spared_ = {};  // by the last removal
   std::uint32_t pendingRemovals_ = 0;

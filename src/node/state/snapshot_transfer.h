@@ -44,7 +44,8 @@ class SnapshotTransfers {
   // More bytes of a large frame have arrived. The next block is that one, or waits behind it.
   void onLargeFrame(LinkId link);
   // Asks again for blocks that do not come, and abandons a fetch that is of no use any more.
-  void tick();
+  // The member needs no snapshot up to `available`.
+  void tick(Index available);
   // Why the last snapshot could not be stored. Empty if it could, or is not needed any more.
   std::string storeProblem(Index lastApplied) const {
     return hasFailedToStore_ && lastApplied < failedIndex_ ? storeProblem_ : "";

@@ -21,6 +21,7 @@ struct FoundFiles {
   wal::Result<> memberFile = {};
   wal::Result<> records = {};
   wal::Result<> snapshot = {};
+  std::optional<wal::RetiredScrub::Flaw> retired = {};
   bool mayRepair = false;  // set if the log is not whole
   bool lacksMemberFile = false;
 };
@@ -110,7 +111,7 @@ void FileWatch::setAlarm(std::string sentence) {
   found_ = sentence;
   if (const auto& lost = log_.unreadable(); lost && sentence.empty()) {
     sentence = words(lost->error.message, " This member cannot read entry ", lost->index,
-                     ". A snapshot replaces it if it is applied. Check the disk.");
+                     ". A snapshot will replace it. Check the disk.");
   }
   alarms_.set(Error::Code::FilesLost, std::move(sentence));
 }
@@ -137,8 +138,9 @@ void FileWatch::tick(std::uint64_t identity) {
     }
     found->memberFile = checkMemberFile(disk, identity);
     found->lacksMemberFile = !found->memberFile && lacksFile(disk, wal::memberFileName);
-    found->records =
-        logScrub_.step(disk, identity, records, blocksPerFileCheck * settings_.blockBytes);
+    const std::uint64_t bytes = blocksPerFileCheck * settings_.blockBytes;
+    found->records = logScrub_.step(disk, identity, records, bytes);
+    found->retired = retiredScrub_.step(disk, identity, bytes);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
@@ -147,8 +149,15 @@ void FileWatch::tick(std::uint64_t identity) {
       callbacks_.memberFileDamaged();
     if (reportIfDamaged(found->records)) log_.repair();
     if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
+    if (const auto& flaw = found->retired) onRetiredFlaw(*flaw);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
+}
+
+void FileWatch::onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw) {
+  if (flaw.damage && found_.empty())
+    setAlarm(flaw.damage->message + " This member removes the file. Check its disk.");
+  callbacks_.retiredDamaged();
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.

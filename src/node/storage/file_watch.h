@@ -22,6 +22,7 @@ class FileWatch {
     std::function<void(Index, const wal::Error&)> snapshotUnreadable;
     std::function<void()> memberFileDamaged;
     std::function<void()> filesDeleted;  // the member file, and so perhaps all
+    std::function<void()> retiredDamaged;
   };
 
   FileWatch(Host& host, const Settings& settings, wal::Folder& folder, LogQueue& log,
@@ -39,6 +40,7 @@ class FileWatch {
  private:
   void setAlarm(std::string sentence);
   void judgeLog(const wal::Result<>& checked, bool mayRepair);
+  void onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw);
   bool reportIfDamaged(const wal::Result<>& scrubbed);
 
   Host& host_;
@@ -47,8 +49,9 @@ class FileWatch {
   LogQueue& log_;
   Alarms& alarms_;
   Callbacks callbacks_;
-  wal::LogScrub logScrub_ = {};  // only the worker touches it
-  Time lookAt_ = {};             // Time::max() while it looks
+  wal::LogScrub logScrub_ = {};  // only the worker touches these two
+  wal::RetiredScrub retiredScrub_ = {};
+  Time lookAt_ = {};  // Time::max() while it looks
   std::uint64_t looks_ = 0;
   bool hasLogFailed_ = false;
   std::string found_ = {};  // by the last look, for the alarm

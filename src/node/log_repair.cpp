@@ -1,0 +1,89 @@
+// Replaces an evicted entry that cannot be read back by a snapshot: the member's own if it has
+// applied that entry, or else the leader's.
+#include "node/running_node.h"
+
+namespace raft::node {
+
+// Whether the state machine still needs an unreadable entry. One failed read may mean nothing.
+bool RunningNode::lacksEntry() const {
+  const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
+  return lost && lost->index > applier_.lastAdded() &&
+         (lost->error.isDamage() || lost->lastAt > lost->firstAt);
+}
+
+void RunningNode::watchUnreadable() {
+  const std::optional<LogQueue::Unreadable> lost = log_.unreadable();
+  if (!lost) return;
+  compactor_.dropIfEvictedUpTo(lost->index);
+  if (lost->index <= log_.durableSnapshot()) {
+    const wal::EntryRun* run = log_.index().find(lost->index);
+    if (run != nullptr && run->records.segment >= log_.firstSegment()) log_.repair();
+    return log_.onReadable(lost->index);
+  }
+  if (lacksEntry())
+    server_.isLeader() ? handOverForRepair(lost->index) : askForSnapshot(lost->index);
+  if (!applier_.isMachineAvailable() || !applier_.saveProblem().empty()) return;
+  const bool isStuck = lost->index > applier_.lastApplied();
+  if (isStuck && applier_.hasWork()) return;
+  applier_.requestSnapshot(std::min(lost->index, applier_.lastApplied()));
+  // If nobody can help, it has saved what it has, and stops as a start on that log would.
+  const Duration helpless = lost->lastAt - std::max(lost->firstAt, awaitedRepairAt_);
+  if (isStuck && lost->error.isDamage() && !applier_.isSnapshotRequested() &&
+      helpless > timeoutsToReadEntry * settings_.electionTimeout) {
+    close(
+        withRemedy({.message = lost->error.message, .code = codeOf(lost->error)}, settings_.names));
+  }
+}
+
+// Only a leader sends snapshots.
+void RunningNode::handOverForRepair(Index entry) {
+  ServerId best = 0;
+  for (const ServerId voter : health_.substitutesFor(server_.id)) {
+    const Index match = server_.as<Leader>()->of(voter).matchIndex;
+    if (match < entry || reporter_.problemCodeOf(voter) == Error::Code::FilesLost) continue;
+    best = voter;
+    entry = match;
+  }
+  if (best != ServerId{0}) inbox_.transferLeadership(best);
+}
+
+void RunningNode::askForSnapshot(Index entry) {
+  const ServerId leader = server_.leader().value_or(0);
+  if (const LinkId link = links_.to(leader); link != 0) {
+    if (!links_.speaks(leader, repairProtocol)) return;
+    links_.send(link, SnapshotRequest{server_.currentTerm, entry});
+  }
+  awaitedRepairAt_ = host_.now();
+}
+
+// The core offers no snapshot to a follower that has acknowledged its entries.
+void RunningNode::onSnapshotRequest(ServerId from, Index index) {
+  if (server_.log.baseIndex() < index) {
+    if (index <= applier_.lastApplied() && applier_.saveProblem().empty())
+      applier_.requestSnapshot(index);
+    return;
+  }
+  if (std::ranges::count(server_.as<Leader>()->beyond.transfers, from, &SnapshotTransfer::to) != 0)
+    return;
+  const Snapshot& offer = compactor_.offerTo(from, index);
+  send({server_.id, from,
+        InstallSnapshot::Request{.term = server_.currentTerm,
+                                 .leaderId = server_.id,
+                                 .lastIncludedIndex = offer.lastIncludedIndex,
+                                 .lastIncludedTerm = offer.lastIncludedTerm,
+                                 .configuration = offer.configuration,
+                                 .done = true}});
+}
+
+// The core installs only a snapshot that its log lacks. Any other is a compaction to it.
+void RunningNode::onFetched(const Envelope& install) {
+  if (!isActive()) return;
+  step(install);
+  const Index index = std::get<InstallSnapshot::Request>(install.message).lastIncludedIndex;
+  if (!wantsSnapshot(index) || index > server_.commitIndex) return;
+  applier_.restore(index, server_.log.term(index));
+  clock_.maySetTimeAt(index);
+  step(Compact{index});
+}
+
+}  // namespace raft::node
