@@ -112,6 +112,7 @@ class Applier {
   bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
   bool hasUnusedCopy() const;
   bool isLogLong() const;
+  bool isCatchingUp() const;
   bool isSyncDue() const;
   void onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole);
   void onSaveFailed(const wal::Error& error);
@@ -164,6 +165,8 @@ class Applier {
   Time saveNotBefore_ = {};
   Time syncNotBefore_ = {};
   Time copyNeededUntil_ = {};
+  Index catchUpTo_ = 0;
+  Time catchUpUntil_ = {};
 };
 
 }  // namespace raft::node
