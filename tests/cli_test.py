@@ -304,7 +304,7 @@ class Flags(Cli):
         self.refused(run("frobnicate"),
                      "expected one of: demo, play, lab, list, show, run, why, grade, hunt, report, "
                      "explore, check, measure, torment, cluster, serve, admin, inspect, recover, "
-                     "import, export or help")
+                     "rewind, import, export or help")
 
     def test_help_and_version(self):
         for arguments in ((), ("--help",), ("help",)):

@@ -176,6 +176,11 @@ inline constexpr const char* recoverExamples = R"(
 
 It runs the program raftlab-server. More: docs/server/operating.md.)";
 
+inline constexpr const char* rewindExamples = R"(
+  raftlab rewind --data raftlab-data --index 4710 good.backup
+
+It runs the program raftlab-server. More: docs/server/undoing.md.)";
+
 inline constexpr const char* importExamples = R"(
   raftlab import redis://old:6379 store.backup      for `raftlab serve --restore`
   raftlab import --help                             its flags, for a password and TLS

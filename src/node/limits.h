@@ -122,6 +122,8 @@ constexpr std::uint64_t reserveStepDivisor = 256;  // divides Settings::reserveB
 // A disk is nearly full if it cannot spare the less of these, or half of what the member needs.
 constexpr std::uint64_t lowDiskDivisor = 10;
 constexpr std::uint64_t lowDiskBytes = std::uint64_t{512} << 20;
+// The history leaves this part of the disk's spare room free.
+constexpr std::uint64_t historyMarginDivisor = 4;
 
 // A commit is stored with the next write, or at the latest so long after the last one.
 constexpr Duration maxCommitDelay = std::chrono::milliseconds(500);

@@ -22,6 +22,10 @@ struct ServiceSettings {
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.
   bool keepsWholeLog = false;
+  // How long the log, and the snapshot before it, stay for a rewind. 0: only as long as needed.
+  Duration history = {};
+  // If there is a history, the node tells at each heartbeat how far back it reaches.
+  std::function<void(Duration)> onHistory = [](Duration) {};
 };
 
 }  // namespace raft::node

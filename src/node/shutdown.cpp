@@ -79,10 +79,10 @@ void RunningNode::close(const Reason& why) {
 void RunningNode::continueSaving() {
   applier_.saveIfDue();
   if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return;
-  if (applier_.lastSaved() > server_.log.baseIndex()) step(Compact{applier_.lastSaved()});
+  if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex())
+    step(Compact{applier_.lastSaved()});
   if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return;
-  compactor_.removeOldSnapshots(log_.durableSnapshot());
-  window_.removeRetiredBefore(0);
+  removeOldFiles(0);
   if (!compactor_.isRemoving() && !window_.isRemoving()) phase_ = Phase::Closing;
 }
 

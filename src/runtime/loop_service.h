@@ -33,7 +33,7 @@ class LoopService {
   // handlers may run on another thread. GetMachine then returns null, and calls wait.
   virtual Result<> prepareFolder() const = 0;
   // Adds the settings that raft::Options lacks.
-  virtual void adjust(node::ServiceSettings& settings) const = 0;
+  virtual void adjust(node::ServiceSettings& settings) = 0;
   // Runs when Member::status() has another leader, or none.
   virtual void onLeaderChanged() = 0;
   // Runs in each turn after Member::stop(). The member takes calls until it returns true.

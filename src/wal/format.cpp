@@ -109,6 +109,13 @@ std::unexpected<Error> missingFile(const std::string& path, const std::string& w
   return fileError(path, {}, path + " is missing: " + why + ".", Error::Code::Damaged);
 }
 
+std::optional<std::uint64_t> sizeOfFile(Folder& folder, const std::string& name) {
+  const auto file = folder.openToRead(name);
+  if (!file) return std::nullopt;
+  const Result<std::uint64_t> size = (*file)->size();
+  return size ? std::optional(*size) : std::nullopt;
+}
+
 Result<std::string> readFile(Folder& folder, const std::string& name, std::uint64_t maxBytes) {
   const auto file = folder.openToRead(name);
   if (!file) return std::unexpected(file.error());

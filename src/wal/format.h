@@ -21,7 +21,7 @@ constexpr const char* movedFileName = "moved";              // empty; see node/m
 constexpr const char* addressesFileName = "addresses";      // see node/links/last_addresses.h
 constexpr const char* lockFileName = "lock";                // empty; see runtime/posix_folder.h
 constexpr std::string_view segmentPrefix = "log-";
-// A segment that a checkpoint has replaced. A follower may still need its entries.
+// A segment that a checkpoint has replaced. A follower, or the history, may need its entries.
 constexpr std::string_view retiredPrefix = "retired-";
 constexpr std::string_view snapshotPrefix = "snapshot-";
 // Ends the name of a file that is still being written.
@@ -76,6 +76,8 @@ std::unexpected<Error> damage(const std::string& path, std::uint64_t offset,
 // Returns the error for a missing file. `why` says which other file needs it.
 std::unexpected<Error> missingFile(const std::string& path, const std::string& why);
 
+// Nothing if the file cannot be opened.
+std::optional<std::uint64_t> sizeOfFile(Folder& folder, const std::string& name);
 // Returns the first `maxBytes` of a file, or all if it has fewer.
 Result<std::string> readFile(Folder& folder, const std::string& name,
                              std::uint64_t maxBytes = UINT64_MAX);

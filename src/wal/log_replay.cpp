@@ -24,9 +24,14 @@ bool canPerform(const Write& write, const Persistent& state) {
 
 // Returns false if append() cannot have written the record in this state.
 bool performRecord(const SegmentReader::Record& record, Replayed& log) {
-  const auto writes = decodeBody(record.body);
+  auto writes = decodeBody(record.body);
   if (!writes) return false;
-  for (const Write& write : *writes) {
+  for (Write& write : *writes) {
+    if (log.keepsCompacted && write.snapshot) {
+      const EntryId last = {write.snapshot->lastIncludedIndex, write.snapshot->lastIncludedTerm};
+      log.commits.add(last);
+      if (log.state.log.matches(last.index, last.term)) write.snapshot.reset();
+    }
     if (!canPerform(write, log.state)) return false;
     log.hasCompacted |= write.snapshot && log.state.log.lastIndex() != Index{0};
     perform(write, log.state);

@@ -17,6 +17,7 @@ struct Replayed {
   RecordRange tail = {};                      // all records of the last one
   bool hasCompacted = false;                  // a snapshot follows the checkpoint
   std::uint64_t addedBytes = 0;               // since the last eviction
+  bool keepsCompacted = false;                // such a snapshot only counts as a commit
 };
 
 // Returns the headers of the segments from the newest checkpoint on, in order. There may be none.

@@ -158,10 +158,16 @@ Result<> removeUnfinishedSnapshots(Folder& folder) {
 }
 
 Result<> keepOnlySnapshot(Folder& folder, Index index) {
+  const Result<> removed = removeSnapshotsAfter(folder, index);
+  return removed ? removeSnapshotsBefore(folder, index) : removed;
+}
+
+Result<> removeSnapshotsAfter(Folder& folder, Index index) {
   const auto names = folder.list();
   if (!names) return std::unexpected(names.error());
   for (const std::string& name : *names) {
-    if (!isSnapshotName(name) || name == numberedName(snapshotPrefix, index.value)) continue;
+    const std::uint64_t its = numberInName(snapshotPrefix, name).value_or(UINT64_MAX);
+    if (!isSnapshotName(name) || its <= index.value) continue;
     if (Result<> removed = folder.remove(name); !removed) return removed;
   }
   return {};

@@ -38,5 +38,7 @@ Result<> removeUnfinishedSnapshots(Folder& folder);
 // Removes all other snapshots, finished or not. Call it when a member starts, after the first
 // Log::append(): until then, a crash may bring back a log that needs an older snapshot.
 Result<> keepOnlySnapshot(Folder& folder, Index index);
+// The same, but keeps the older finished ones.
+Result<> removeSnapshotsAfter(Folder& folder, Index index);
 
 }  // namespace raft::wal

@@ -26,7 +26,7 @@ SurveyedFile describeFile(Folder& folder, const std::string& name) {
   SurveyedFile file{.name = name, .kind = kindOfFile(name)};
   file.isNeeded = file.kind == FileKind::Member;
   if (file.kind == FileKind::Other) return file;
-  if (const auto opened = folder.openToRead(name)) file.bytes = (*opened)->size().value_or(0);
+  file.bytes = sizeOfFile(folder, name).value_or(0);
   return file;
 }
 
@@ -186,6 +186,14 @@ Result<Survey> survey(Folder& folder, std::optional<std::uint64_t> identity) {
   surveyor.surveyLog();
   surveyor.surveySnapshots();
   return found;
+}
+
+Result<> verifySnapshot(Folder& folder, Index index) {
+  const auto reader = openSnapshot(folder, index);
+  if (!reader) return std::unexpected(reader.error());
+  const std::vector<Error> errors = damagedBlocks(**reader);
+  if (!errors.empty()) return std::unexpected(errors.front());
+  return {};
 }
 
 std::vector<Error> damagedBlocks(BlockReader& reader) {

@@ -52,5 +52,7 @@ Result<Survey> survey(Folder& folder, std::optional<std::uint64_t> identity);
 
 // Returns an error for each damaged block.
 std::vector<Error> damagedBlocks(BlockReader& reader);
+// Reads all blocks of a snapshot, and returns the first error.
+Result<> verifySnapshot(Folder& folder, Index index);
 
 }  // namespace raft::wal

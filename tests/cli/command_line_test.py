@@ -8,7 +8,8 @@ from support.cli import ELECTION, PROGRAM, ROOT, Cli, run
 from support.marks import mark
 
 MARK = mark(threads=True)
-OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "import", "export", "torment")
+OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "rewind", "import", "export",
+                 "torment")
 
 
 class Quantities(Cli):

@@ -54,6 +54,7 @@ nav:
           - server/monitoring.md
           - server/operating.md
           - server/recovering.md
+          - server/undoing.md
   - Reference:
       - General:
           - generated/flags.md

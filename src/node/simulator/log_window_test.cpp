@@ -190,6 +190,19 @@ TEST_F(SmallWindow, ALeaderStopsIfNobodyHasTheEntry) {
   }));
 }
 
+TEST_F(SmallWindow, AMemberThatIsBehindDoesNotSaveAfterEachFewEntries) {
+  late->crash(Crash::Kill);
+  writeKilobytes(100);
+  late->settings.snapshotAfterBytes = 1000;
+  late->keepsState = true;
+  ASSERT_TRUE(late->start());
+  late->onEvent = [this](const Event& event) {
+    if (std::holds_alternative<event::SnapshotSaved>(event)) late->stall(Worker::Machine, 1s);
+  };
+  const Index end = leader().status().commitIndex;
+  EXPECT_TRUE(timeline.runUntil([&] { return late->status().lastApplied >= end; }, 5s));
+}
+
 TEST_F(SmallWindow, ASlowReadCostsNoElection) {
   SimulatedMember& first = leader();
   late->crash(Crash::Kill);

@@ -131,14 +131,14 @@ void Compactor::lendTail() {
 }
 
 // The machine's worker removes the files, so that a removal cannot overtake a load.
-void Compactor::removeOldSnapshots(Index durable) {
-  RAFT_ASSERT(durable >= removedBefore_, "the log on the disk names no removed snapshot");
+void Compactor::removeOldSnapshots(Index oldest) {
+  RAFT_ASSERT(oldest >= removedBefore_, "no removed snapshot is needed again");
   std::erase_if(offers_, [&](const auto& it) { return host_.now() > it.second.until; });
   std::vector<Index> spared = snapshotsBeingSent();
-  std::erase_if(spared, [&](Index sent) { return sent >= durable; });
-  if (durable <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
+  std::erase_if(spared, [&](Index sent) { return sent >= oldest; });
+  if (oldest <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
   retryAt_ = Time::max();
-  removedBefore_ = durable;
+  removedBefore_ = oldest;
   spared_ = spared;
   ++pendingRemovals_;
   const auto result = std::make_shared<wal::Result<>>();
@@ -149,8 +149,8 @@ void Compactor::removeOldSnapshots(Index durable) {
     if (!std::exchange(problem_, result->error().message).empty()) return;
     reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
   };
-  const auto work = [this, result, durable, spared] {
-    *result = wal::removeSnapshotsBefore(folder_, durable, spared);
+  const auto work = [this, result, oldest, spared] {
+    *result = wal::removeSnapshotsBefore(folder_, oldest, spared);
   };
   host_.run(Worker::Machine, work, then);
 }

@@ -43,9 +43,9 @@ class Compactor {
   void onBlockRequest();
   // How long a follower that needs a snapshot may be silent, before the backlog is dropped.
   Duration patience() const;
-  // `durable` is the snapshot that the log on the disk names. Removes the older files, except those
-  // that a follower is fetching.
-  void removeOldSnapshots(Index durable);
+  // Removes the files before `oldest`, except those that a follower is fetching. Requires that the
+  // log on the disk names none of them.
+  void removeOldSnapshots(Index oldest);
   bool isRemoving() const { return pendingRemovals_ != 0; }
   // Why the last removal failed. Empty if it did not. A failed one is repeated after a while.
   const std::string& problem() const { return problem_; }

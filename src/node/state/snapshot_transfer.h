@@ -24,6 +24,7 @@ class SnapshotTransfers {
     std::function<void(const Envelope&)> fetched;  // the InstallSnapshot that was held back
     std::function<void(Index, const wal::Error&)> unreadable;
     std::function<void(Index)> bareHeader;  // a follower has asked for one
+    std::function<void()> diskFull;
   };
 
   SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, const Server& server,

@@ -48,7 +48,8 @@ class DiskSpace {
 
   // Whether the disk can afford files that a start would not need.
   bool hasSpareRoom() const { return !isFull_ && !isNearlyFull_; }
-  bool hasRoomForRetired() const;
+  bool hasRoomForRetired() const { return roomForRetired() > sizes_.retired; }
+  std::uint64_t roomForHistory() const;
 
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
@@ -58,7 +59,7 @@ class DiskSpace {
     Index snapshotIndex = 0;
     std::uint64_t snapshot = 0;
     std::uint64_t log = 0;
-    std::uint64_t retired = 0;
+    std::uint64_t retired = 0;  // with the history's snapshots
     std::uint64_t cushion = 0;  // the reserve is this, and room for a copy of the log
     std::uint64_t reserve = 0;
     bool isReserveWhole = true;
@@ -71,6 +72,7 @@ class DiskSpace {
   void judgeCluster();
   void saveEarly();
   std::uint64_t ownRoom() const;
+  std::uint64_t roomForRetired() const;
   std::uint64_t neededBytes() const {
     return (2 * (dataBytes() + unreservedBytes_)) + sizes_.cushion;
   }

@@ -157,7 +157,7 @@ void FileWatch::tick(std::uint64_t identity) {
 void FileWatch::onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw) {
   if (flaw.damage && found_.empty())
     setAlarm(flaw.damage->message + " This member removes the file. Check its disk.");
-  callbacks_.retiredDamaged();
+  callbacks_.retiredDamaged(flaw.segment);
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.

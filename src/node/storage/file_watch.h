@@ -22,7 +22,7 @@ class FileWatch {
     std::function<void(Index, const wal::Error&)> snapshotUnreadable;
     std::function<void()> memberFileDamaged;
     std::function<void()> filesDeleted;  // the member file, and so perhaps all
-    std::function<void()> retiredDamaged;
+    std::function<void(std::uint64_t segment)> retiredDamaged;
   };
 
   FileWatch(Host& host, const Settings& settings, wal::Folder& folder, LogQueue& log,

@@ -132,13 +132,14 @@ void LogWindow::sendReady(Feed& feed) {
 }
 
 // The worker that reads also removes, so a removal cannot overtake a read.
-void LogWindow::removeRetiredBefore(Index needed) {
+void LogWindow::removeRetiredBefore(Index needed, std::uint64_t keptSegment) {
   const wal::EntryRun* run = log_.index().find(needed);
-  const std::uint64_t below =
+  const std::uint64_t unread =
       std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
+  log_.forgetSegmentsBelow(unread);
+  const std::uint64_t below = std::min(unread, keptSegment);
   if (isRemoving_ || below <= removedBelow_ || host_.now() < removeAt_) return;
   isRemoving_ = true;
-  log_.forgetSegmentsBelow(below);
   const auto result = std::make_shared<wal::Result<>>();
   const auto work = [this, result, below] {
     *result = wal::removeNumbersBelow(folder_, wal::retiredPrefix, below);

@@ -143,7 +143,9 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   if (!result) return std::unexpected(result.error());
   rollback.dismiss();
   room->reset();
-  result = writeRosterFile(folder, {roster});
+  // The old cluster's history does not lead to the new one, whose segments may get its numbers.
+  result = wal::removeNumbersBelow(folder, wal::retiredPrefix, UINT64_MAX);
+  if (result) result = writeRosterFile(folder, {roster});
   if (!result) return std::unexpected(result.error());
   std::ignore = wal::keepOnlySnapshot(folder, mark.index);  // a start does it again
   if (!commitsFirst) survivor.state.commit(mark);

@@ -42,14 +42,6 @@ class FilteredFolder final : public wal::Folder {
   wal::Folder& folder_;
 };
 
-wal::Result<> verifySnapshot(wal::Folder& folder, Index index) {
-  const auto reader = wal::openSnapshot(folder, index);
-  if (!reader) return std::unexpected(reader.error());
-  const std::vector<wal::Error> errors = wal::damagedBlocks(**reader);
-  if (!errors.empty()) return std::unexpected(errors.front());
-  return {};
-}
-
 }  // namespace
 
 // Hides the segment that an error names, or else all, until the rest can be read.
@@ -84,7 +76,7 @@ wal::Result<> skipToNewestSnapshot(wal::Folder& folder, Log& log) {
   for (const Index index : snapshots) {
     if (index <= log.baseIndex()) break;
     if (index < log.lastIndex() && snapshots.contains(log.baseIndex())) break;
-    const wal::Result<> whole = verifySnapshot(folder, index);
+    const wal::Result<> whole = wal::verifySnapshot(folder, index);
     if (!whole && !whole.error().isDamage()) return std::unexpected(whole.error());
     if (whole) log.restore(index, std::max(log.term(std::min(index, log.lastIndex())), Term{1}));
   }

@@ -99,12 +99,13 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.name.starts_with("initial-")) return "identifies the initial state";
   if (file.name.starts_with(node::damagedPrefix)) return "set aside by a recovery";
   if (file.name.starts_with(wal::retiredPrefix))
-    return "entries for followers; not read at startup";
+    return "entries for followers or a rewind; not read at startup";
   if (file.name == "lock") return "a running member locks it";
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
                                 : fmt::format("the state up to entry {}", file.last.value);
+  if (!file.isNeeded && file.kind != Segment) return description + "; not read at startup";
   if (!file.isNeeded) return description + "; no longer needed";
   if (file.tornAt) {
     description +=

@@ -7,7 +7,10 @@
 
 #include <unistd.h>
 
+#include "node/words.h"
+#include "runtime/callback_sink.h"
 #include "serve/flags/subcommand.h"
+#include "wal/format.h"
 
 namespace raft::serve {
 namespace {
@@ -28,6 +31,24 @@ void removeOnSignal(const std::string& path) {
     if (std::signal(stop, removeBackupAndExit) == SIG_IGN) std::ignore = std::signal(stop, SIG_IGN);
   }
   std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
+}
+
+wal::Result<> writeBackupFile(const runtime::BackupPath& place, const wal::BackupHeader& header,
+                              const std::function<void(SnapshotSink&)>& save) {
+  const std::string stem = runtime::unfinishedBackupStem();
+  removeOnSignal(place.folder->pathOf(stem + std::string(wal::unfinishedSuffix)));
+  const auto file = wal::NewFile::create(*place.folder, stem);
+  if (!file) return std::unexpected(file.error());
+  wal::Result<> written;
+  std::uint64_t offset = 0;
+  wal::BackupEncoder encoder(header, [&](const std::string& piece) {
+    if (written) written = (*file)->file().write(offset, piece);
+    offset += piece.size();
+  });
+  runtime::CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
+  save(sink);
+  if (sink.isCorrupt) return std::unexpected(node::corruptState());
+  return written ? (*file)->publish(place.name) : written;
 }
 
 }  // namespace raft::serve

@@ -155,6 +155,9 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
 }
 
 void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
+  out.begin("raftlab_history_seconds", "gauge",
+            "The age of the oldest state that `rewind` can reach here. Absent without --history.");
+  if (sample.history) out.add("", secondsOf(*sample.history));
   out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
   out.gauge("raftlab_data_bytes", sample.dataBytes, "Data counted towards --max-memory.");
   out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes,

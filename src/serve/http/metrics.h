@@ -54,6 +54,7 @@ struct DroppedClients {
 struct MetricsSample {
   StepCounts steps = {};
   FailedRequests failed = {};
+  std::optional<Duration> history = {};
   std::uint64_t keys = 0;
   std::uint64_t dataBytes = 0;
   std::uint64_t maxDataBytes = 0;  // 0: no limit

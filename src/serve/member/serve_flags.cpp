@@ -139,6 +139,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                  "Save a round trip per read; trusts the clocks' rates, and delays failover"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Log size that triggers a snapshot, or the last snapshot's size if larger"),
+      timeFlag("history", all.history, {Duration(), hours(8760)},
+               "Keep the log and snapshots this long for `rewind`, while the disk has room"),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
                 "Cap the store version, to allow a rollback; never lowers it")};
   std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));

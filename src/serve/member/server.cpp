@@ -106,7 +106,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     return {};
   }
 
-  void adjust(node::ServiceSettings& settings) const override { service_.adjust(settings); }
+  void adjust(node::ServiceSettings& settings) override { service_.adjust(settings); }
   void onLeaderChanged() override { service_.onLeaderChanged(); }
   bool prepareStop() override { return service_.prepareStop(); }
 

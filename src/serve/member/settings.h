@@ -38,6 +38,7 @@ struct ServerSettings {
   Tls tls = {};
   bool scripts = true;
   std::uint64_t maxClients = 10'000;
+  Duration history = {};      // 0: none
   Duration idleTimeout = {};  // 0: none
   Duration slowLogThreshold = std::chrono::milliseconds(100);
   redis::Limits limits = {};

@@ -106,9 +106,11 @@ void StoreService::prepareThreads() {
   shared_.longReads = longReads_.get();
 }
 
-void StoreService::adjust(node::ServiceSettings& settings) const {
+void StoreService::adjust(node::ServiceSettings& settings) {
   settings.bootstrapsFromBackup = !settings_.restore.empty();
   settings.reservedEntryBytes = node::maxCommandBytes;
+  settings.history = settings_.history;
+  settings.onHistory = [this](Duration reach) { sample_.history = reach; };
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
     return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0;

@@ -33,7 +33,7 @@ class StoreService {
   // thread must have stopped.
   Result<> attach(Host& host, runtime::Member& member,
                   std::function<const machine::Machine*()> peek, std::function<Duration()> time);
-  void adjust(node::ServiceSettings& settings) const;
+  void adjust(node::ServiceSettings& settings);
   void onLeaderChanged() { failover_->announce(); }
   bool prepareStop() { return blocked_->prepareStop(); }
   void detach();

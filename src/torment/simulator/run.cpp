@@ -101,6 +101,7 @@ void play(World& world, Workloads (*draw)(World&)) {
   startFaults(world);
   world.timeline.run(loadTime);
   world.timeline.note("no further fault begins");
+  world.rewinds.check(world.timeline.oneOf(world.servers).member);
   demandProgress(world);
   forEachWorkload(&Workload::finish);
   demandWholeBudgets(world);

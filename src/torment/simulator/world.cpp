@@ -30,6 +30,7 @@ serve::ServerSettings drawServerSettings(Random random) {
   if (random.below(4) == 0) settings.idleTimeout = 1s;
   if (random.below(2) == 0)
     settings.budgets.maxOpenWriteBytes = std::uint64_t{256} << random.below(4);
+  if (random.below(2) == 0) settings.history = 500ms * (1 << random.below(7));
   if (random.below(3) == 0) return settings;
   settings.limits.requestBytes = settings.limits.replyBytes = std::uint64_t{4096}
                                                               << random.below(2);
@@ -77,6 +78,11 @@ void World::start(SimulatedServer& server) {
   own.advertised.clients = server.member.name() + ":7001";
   server.member.settings.metadata = serve::toMetadata(own.advertised, std::nullopt);
   server.process = std::make_unique<Process>(cluster, server.member, std::move(own));
+  server.member.afterTurn = [this, &server, finish = server.member.afterTurn] {
+    finish();
+    if (const redis::Store* store = server.process->store())
+      rewinds.observe(server.member, server.member.status().lastApplied, *store);
+  };
   const Result<> started = server.member.start();
   if (started) server.process->onStarted();
   if (!started && started.error().code != Error::Code::Stopped)
@@ -87,6 +93,7 @@ void World::onDown(SimulatedServer& server) {
   if (!isOver() && server.member.status().isStopped) ++timeline.counters["clean stops under load"];
   server.process->end(std::exchange(server.nextCrash, Crash::Kill) == Crash::PowerCut);
   server.process.reset();
+  if (end != Time::max()) rewinds.check(server.member);
   const Duration longest = timeline.oneIn(2) ? 50ms : 1500ms;
   timeline.after(timeline.upTo(longest), [this, &server] { start(server); });
 }

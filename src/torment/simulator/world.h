@@ -8,6 +8,7 @@
 
 #include "torment/simulator/client.h"
 #include "torment/simulator/process.h"
+#include "torment/simulator/rewind_judge.h"
 
 namespace raft::torment::simulator {
 
@@ -54,6 +55,7 @@ class World {
   Timeline& timeline = cluster.timeline;
   const serve::ServerSettings settings;
   const Socket::Path path;
+  RewindJudge rewinds{cluster, settings.history};
   std::deque<SimulatedServer> servers = {};
   std::deque<Client> clients = {};
   Time end = Time::max();  // of the faults and the load

@@ -1,0 +1,175 @@
+// Members that keep a history, and rewinds of their folders, on the simulator.
+#include "node/simulator/fixture.h"
+#include "node/storage/rescue.h"
+#include "node/storage/rewind.h"
+
+namespace raft::node::simulator::retention_test {
+namespace {
+
+using testing::HasSubstr;
+
+// Remembers the last command after the snapshot.
+class Recorder final : public machine::Machine {
+ public:
+  std::string apply(const Context&, std::string_view command) override { return last = command; }
+  bool load(SnapshotSource&) override { return true; }
+  void save(SnapshotSink& sink) const override { sink.write("state"); }
+  Frozen freeze() override { return nullptr; }
+  std::optional<std::uint64_t> digest() const override { return std::nullopt; }
+
+  std::string last = {};
+};
+
+class KeptHistory : public Simulated {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) {
+      member.settings.snapshotAfterBytes = 10'000'000;
+      member.settings.segmentBytes = 8000;
+      member.settings.blockBytes = 10'000;
+      member.settings.reserveBytes = 4096;
+      member.serviceSettings.history = 60s;
+    }
+    Simulated::SetUp();
+    keeper = &follower();
+    keeper->serviceSettings.onHistory = [this](Duration it) { reach = it; };
+  }
+  // Returns the entry of the value, behind which the keeper then has a snapshot.
+  Index writeAndCompact(const std::string& value) {
+    EXPECT_TRUE(write(*keeper, value));
+    const Index index = keeper->status().lastApplied;
+    for (int i = 0; i < 10; ++i) EXPECT_TRUE(write(*keeper, std::string(1000, 'x')));
+    EXPECT_TRUE(cluster.await(keeper->snapshot(5s)));
+    timeline.run(1s);
+    return index;
+  }
+  // The last command up to that entry, or the error.
+  std::string commandAt(std::optional<Index> index) {
+    const auto before = keeper->folder.files();
+    Recorder recorder;
+    const auto found = rewind(keeper->folder, recorder, {index});
+    EXPECT_TRUE(keeper->folder.files() == before);
+    return found ? recorder.last : found.error().message;
+  }
+  std::vector<std::uint64_t> numbers(std::string_view prefix) {
+    return wal::numbersIn(keeper->folder, prefix).value();
+  }
+
+  SimulatedMember* keeper = nullptr;
+  Duration reach = {};
+};
+
+TEST_F(KeptHistory, OutlivesSnapshotsAndStopsUntilItsTimeIsOver) {
+  const Index first = writeAndCompact("first");
+  timeline.run(40s);
+  const Index second = writeAndCompact("second");
+  ASSERT_TRUE(write(*keeper));
+  keeper->stop();
+  ASSERT_TRUE(stops(*keeper));
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+  ASSERT_TRUE(keeper->start());
+  timeline.run(10s);
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+  EXPECT_GT(reach, 50s);
+  EXPECT_LT(reach, 60s);
+  timeline.run(20s);
+  EXPECT_THAT(commandAt(first), HasSubstr("does not reach back"));
+  EXPECT_THAT(commandAt(second), HasSubstr("second"));
+  timeline.run(60s);
+  EXPECT_THAT(numbers(wal::retiredPrefix), testing::IsEmpty());
+  EXPECT_EQ(numbers(wal::snapshotPrefix).size(), 1U);
+}
+
+TEST_F(KeptHistory, GivesWayBeforeTheDiskFills) {
+  keeper->folder.setCapacity(400'000);
+  std::vector<Index> entries(40);
+  for (Index& entry : entries) entry = writeAndCompact("value");
+  EXPECT_FALSE(keeper->hasReported("full"));
+  EXPECT_THAT(commandAt(entries[0]), HasSubstr("does not reach back"));
+  EXPECT_THAT(commandAt(entries[35]), HasSubstr("value"));
+  EXPECT_GT(reach, 5s);
+  EXPECT_LT(reach, 30s);
+}
+
+TEST_F(KeptHistory, GivesWayToASnapshotThatHasGrown) {
+  keeper->folder.setCapacity(1'000'000);
+  for (int i = 0; i < 40; ++i) writeAndCompact("value");
+  keeper->contents.ballastBytes = 1'050'000 - keeper->folder.usedBytes();
+  ASSERT_TRUE(write(*keeper));
+  std::ignore = cluster.await(keeper->snapshot(5s));
+  timeline.run(1s);
+  EXPECT_TRUE(cluster.await(keeper->snapshot(5s)));
+}
+
+TEST_F(KeptHistory, GivesWayToAStart) {
+  for (int i = 0; i < 10; ++i) writeAndCompact("value");
+  keeper->crash(Crash::Kill);
+  keeper->folder.erase(wal::reserveFileName);
+  keeper->folder.setCapacity(keeper->folder.usedBytes());
+  EXPECT_TRUE(keeper->start());
+}
+
+TEST_F(KeptHistory, DoesNotGrowByRestarts) {
+  const Index first = writeAndCompact("first");
+  const auto before = numbers(wal::retiredPrefix);
+  for (int i = 0; i < 5; ++i) {
+    keeper->crash(Crash::PowerCut);
+    ASSERT_TRUE(keeper->start());
+    ASSERT_TRUE(write(*keeper));
+  }
+  timeline.run(1s);
+  EXPECT_EQ(numbers(wal::retiredPrefix), before);
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
+TEST_F(KeptHistory, LosesOnlyWhatIsDamaged) {
+  const Index first = writeAndCompact("first");
+  const std::string segment = wal::numberedName(wal::retiredPrefix, numbers(wal::segmentPrefix)[0]);
+  const Index second = writeAndCompact("second");
+  writeAndCompact("third");
+  const Index snapshot = keeper->status().snapshotIndex;
+  const Index fourth = writeAndCompact("fourth");
+  keeper->folder.flipBit(segment, 1600);
+  keeper->folder.flipBit(wal::numberedName(wal::snapshotPrefix, snapshot.value), 1600);
+  ASSERT_TRUE(eventually([&] { return !keeper->folder.files().contains(segment); }));
+  EXPECT_TRUE(keeper->hasReported(segment + " is damaged"));
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+  EXPECT_THAT(commandAt(second), HasSubstr("lacks entry"));
+  EXPECT_THAT(commandAt(fourth), HasSubstr("fourth"));
+}
+
+TEST_F(KeptHistory, NeverPassesForTheLatestState) {
+  const Index first = writeAndCompact("first");
+  keeper->crash(Crash::Kill);
+  const std::string log = wal::numberedName(wal::segmentPrefix, numbers(wal::segmentPrefix)[0]);
+  keeper->folder.flipBit(log, 1500);
+  EXPECT_THAT(commandAt({}), HasSubstr(log + " is damaged"));
+  keeper->folder.erase(log);
+  EXPECT_THAT(commandAt({}), HasSubstr("The log is missing"));
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
+TEST_F(KeptHistory, ARewindNamesTheEntriesWithoutAQuorum) {
+  SimulatedMember& last = leader();
+  const Index committed = last.status().commitIndex;
+  for (SimulatedMember& member : cluster.members) {
+    if (&member != &last) member.crash(Crash::PowerCut);
+  }
+  EXPECT_FALSE(write(last, "unknown"));
+  Recorder recorder;
+  const Rewound found = rewind(last.folder, recorder, {}).value();
+  EXPECT_THAT(recorder.last, HasSubstr("unknown"));
+  EXPECT_EQ(found.committed, committed);
+  EXPECT_GT(found.last, committed);
+}
+
+TEST_F(KeptHistory, EndsWithARecovery) {
+  writeAndCompact("first");
+  keeper->crash(Crash::Kill);
+  Recorder recorder;
+  ASSERT_TRUE(recoverAlone(keeper->folder, readSurvivor(keeper->folder, recorder).value(), 1));
+  EXPECT_THAT(numbers(wal::retiredPrefix), testing::IsEmpty());
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::retention_test

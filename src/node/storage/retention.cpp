@@ -1,0 +1,83 @@
+#include "node/storage/retention.h"
+
+#include <memory>
+#include <ranges>
+#include <tuple>
+
+namespace raft::node {
+
+void Retention::tick(Duration now, std::uint64_t roomBytes) {
+  if (!isOn()) return;
+  if (roomBytes == 0) giveWay();
+  while (!kept_.empty() && kept_[0].point.snapshot < first_.snapshot) kept_.pop_front();
+  const Duration oldest = now - host_.serviceSettings.history;
+  while (kept_.size() > 1 && (kept_[1].point.time <= oldest || kept_[0].bytes > roomBytes))
+    kept_.pop_front();
+  if (!kept_.empty()) first_ = kept_[0].point;
+  const Duration reach = first_.time == Duration() ? Duration() : now - first_.time;
+  host_.serviceSettings.onHistory(std::max(reach, Duration()));
+  scanIfDue();
+}
+
+void Retention::onDamaged(std::uint64_t segment) {
+  if (!isOn() || segment >= log_.firstSegment()) return;
+  // After a failure, the scrub finds the file again.
+  const auto work = [this, segment] {
+    std::ignore = folder_.remove(wal::numberedName(wal::retiredPrefix, segment));
+  };
+  host_.run(Worker::Transfer, work, [this] { scanned_ = {}; });
+}
+
+void Retention::scanIfDue() {
+  const RestorePoint log = present();
+  if (host_.now() < scanAt_) return;
+  if (log.snapshot == scanned_.snapshot && log.segment == scanned_.segment) return;
+  scanAt_ = Time::max();
+  const auto found = std::make_shared<wal::Result<std::deque<Kept>>>();
+  const auto then = [this, found, log] {
+    if (*found) kept_ = std::move(**found);
+    const bool isComplete = *found && !kept_.empty() && kept_.back().point.time != Duration();
+    if (isComplete) scanned_ = log;
+    scanAt_ = host_.now() + (isComplete ? Duration() : fileCheckInterval);
+  };
+  host_.run(Worker::Transfer, [this, found, log] { *found = scan(log); }, then);
+}
+
+// Runs on the worker.
+wal::Result<std::deque<Retention::Kept>> Retention::scan(const RestorePoint& log) {
+  auto generations = wal::listGenerations(folder_, identity_, generations_);
+  if (!generations) return std::unexpected(generations.error());
+  generations_ = std::move(*generations);
+  removeRepeated(log.segment);
+  auto points = findRestorePoints(folder_, generations_, points_);
+  if (!points) return std::unexpected(points.error());
+  points_ = std::move(*points);
+  auto retired = wal::numbersIn(folder_, wal::retiredPrefix);
+  if (!retired) return std::unexpected(retired.error());
+
+  const auto sizeOf = [&](std::string_view prefix, std::uint64_t number) {
+    return wal::sizeOfFile(folder_, wal::numberedName(prefix, number)).value_or(0);
+  };
+  std::deque<Kept> kept;
+  std::uint64_t bytes = 0;
+  for (const RestorePoint& point : points_ | std::views::reverse) {
+    if (point.snapshot > log.snapshot) continue;
+    if (point.snapshot < log.snapshot) bytes += sizeOf(wal::snapshotPrefix, point.snapshot.value);
+    for (; !retired->empty() && retired->back() >= point.segment; retired->pop_back())
+      bytes += sizeOf(wal::retiredPrefix, retired->back());
+    kept.push_front({point, bytes});
+  }
+  return kept;
+}
+
+// A start copies the log. Many starts must not push the history off the disk.
+void Retention::removeRepeated(std::uint64_t logSegment) {
+  for (std::size_t i = 1; i < generations_.size(); ++i) {
+    const wal::Generation& copy = generations_[i];
+    if (copy.firstSegment() > logSegment || copy.base != generations_[i - 1].base) continue;
+    for (const wal::SegmentHeader& segment : generations_[i - 1].segments)
+      std::ignore = folder_.remove(wal::numberedName(wal::retiredPrefix, segment.number));
+  }
+}
+
+}  // namespace raft::node

@@ -1,0 +1,116 @@
+"""`rewind` on the folders of real members, and the guide docs/server/undoing.md."""
+
+import concurrent.futures
+import datetime
+import re
+import time
+import urllib.request
+
+from server.support.operating import DEPLOYING, SECURITY, Operator
+from server.support.rescue import RescueTest, contents, files_of, fill, run
+from server.support.servers import PATIENT
+from support import manual
+from support.marks import mark
+from support.process import until
+
+
+@mark(sanitizers=False)
+class Manual(Operator):
+    def test_the_steps_undo_a_flush_after_later_writes_a_snapshot_and_a_clean_stop(self):
+        guide = manual.sections(manual.page("server/undoing"))
+        for text in (SECURITY["Create certificates"], *DEPLOYING.values(), guide["Keep a history"]):
+            self.follow(text)
+        self.check_data()
+        self.ask("db2", "flushall", "OK")
+        self.ask("db1", "set later 1", "OK")
+        index = int(re.search(r"ran FLUSHALL \(entry (\d+)", self.units["db1"].log.read_text())[1])
+        steps = re.sub(r"471([01])", lambda found: str(index - 1 + int(found[1])),
+                       guide["Undo a write"]).split("\n### ")
+        self.follow(steps[1])
+        self.type("db1# raftlab admin --settings /etc/raftlab/raftlab.conf snapshot", "...")
+        self.ask("db1", "set later 2", "OK")
+        self.type("db1,db2,db3# systemctl restart raftlab")
+        self.follow(steps[2] + steps[3])
+        self.follow(guide["Recover only some keys"].replace("--listen 127.0.0.1:7009", ""))
+
+        recovering = manual.sections(manual.page("server/recovering"))
+        numbered = recovering["Recover from a lost quorum"].split("\n### ")
+        restore = recovering["Restore a backup"].split("**2. ")[1].replace("monday", "before")
+        for text in (numbered[2], restore, *numbered[5:]):
+            self.follow(text)
+        self.check_data()
+        self.ask("db3", "get later", "(nil)")
+
+
+class Rewind(RescueTest):
+    def setUp(self):
+        super().setUp()
+        self.backup = self.folder / "old.backup"
+
+    def rewind(self, member, *flags):
+        return run("rewind", "--data", member.data, *flags, self.backup)
+
+    def restored(self):
+        return contents(self.single("--restore", self.backup, *PATIENT))
+
+    def test_a_time_gives_the_state_then_and_the_folder_stays_as_it_is(self):
+        http = self.address()
+        member = self.single("--history", "1h", "--snapshot-after", "4KiB", "--http", http,
+                             *PATIENT)
+        fill(member, 30, size=1000)
+        expected = contents(member)
+        seconds, micros = map(int, member.call("TIME"))
+        then = datetime.datetime.fromtimestamp(seconds + micros / 1e6 + 0.002,
+                                               datetime.timezone(datetime.timedelta(hours=2)))
+        time.sleep(0.01)
+        member.call("FLUSHALL")
+        fill(member, 20, size=900)
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        until(lambda: re.search(rb"\nraftlab_history_seconds [\d.]*[1-9]",
+                                opener.open(f"http://{http}/metrics").read()), "the metric")
+        member.stop()
+        before = files_of(member.data)
+        self.expect(self.rewind(member, "--time", then.isoformat()), 0, "31 keys", "are committed")
+        self.assertEqual(self.restored(), expected)
+        self.expect(self.rewind(member), 0, "21 keys")
+        self.expect(run("inspect", member.data), 0, "Whole")
+        self.assertEqual(files_of(member.data), before)
+
+    def test_it_reads_a_member_that_is_writing(self):
+        member = self.single("--history", "1h", *PATIENT)
+        fill(member, 30)
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            rewinds = threads.submit(lambda: [self.rewind(member) for _ in range(3)])
+            for _ in range(300):
+                if not rewinds.done():
+                    fill(member, 30, size=1000)
+        for done in rewinds.result():
+            self.expect(done, 0, "31 keys")
+
+    def test_it_needs_no_quorum_and_names_what_may_be_uncommitted(self):
+        cluster = self.cluster("--timeout", "1s", "--election-timeout", "2s")
+        leader = cluster.leader()
+        until(lambda: leader.call("SET", "kept", 1) == "OK", "a write")
+        for each in cluster.followers():
+            each.kill()
+        leader.client().typed("SET", "doubtful", 1)
+        done = self.rewind(leader)
+        self.expect(done, 0, "2 keys", "may be uncommitted")
+        self.expect(self.rewind(leader, *re.search(r"(--index) (\d+)", done.stdout).groups()), 0,
+                    "1 key", "are committed")
+
+    def test_a_refusal_leaves_the_file_as_it_is(self):
+        member = self.single(*PATIENT)
+        fill(member, 3)
+        member.stop()
+        self.backup.write_text("earlier")
+        for flags, code, text in ((("--index", 1), 1, "does not reach back"),
+                                  (("--time", "2001-01-01T00:00Z"), 1, "does not reach back"),
+                                  (("--index", 9999), 1, "ends at entry"),
+                                  (("--time", "2030-01-01 12:00"), 2, "with a zone"),
+                                  (("--index", 0), 2, "too small"),
+                                  (("--index", 2, "--time", "2030-01-01T12:00Z"), 2, "combined")):
+            self.expect(self.rewind(member, *flags), code, text)
+        self.expect(run("rewind", "--data", member.data, member.data / "member"), 2, "elsewhere")
+        self.expect(run("rewind", "--data", self.folder / "none", self.backup), 2, "none")
+        self.assertEqual(self.backup.read_text(), "earlier")
