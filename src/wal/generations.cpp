@@ -63,7 +63,7 @@ Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t id
     const auto header = readSegmentHeader(folder, identity, number, prefix);
     const Result<> added =
         header ? addSegment(folder, *header, known, all) : std::unexpected(header.error());
-    if (!added && added.error().code != Error::Code::Damaged) return std::unexpected(added.error());
+    if (!added && !added.error().isDamage()) return std::unexpected(added.error());
   }
   return all;
 }

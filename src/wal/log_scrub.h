@@ -47,7 +47,8 @@ class RetiredScrub {
 
   std::uint64_t segment_ = 0;
   std::uint64_t offset_ = SegmentHeader::bytes;
-  std::uint64_t chain_ = 0;  // unknown for a segment's first record
+  std::uint64_t chain_ = 0;    // unknown for a segment's first record
+  std::uint64_t suspect_ = 0;  // the segment of the last failed read
 };
 
 }  // namespace raft::wal

@@ -163,6 +163,37 @@ TEST_F(KeptHistory, ARewindNamesTheEntriesWithoutAQuorum) {
   EXPECT_GT(found.last, committed);
 }
 
+TEST_F(KeptHistory, ATimeIsThatOfTheCorrectedClocks) {
+  for (SimulatedMember& member : cluster.members) member.wallOffset = 30s;
+  timeline.run(2s);
+  writeAndCompact("ahead");
+  for (SimulatedMember& member : cluster.members) member.wallOffset = 0s;
+  timeline.run(2s);
+  ASSERT_TRUE(cluster.await(keeper->setTime(5s)));
+  ASSERT_TRUE(write(*keeper, "wanted"));
+  const Duration then = cluster.checks.time.trueTime() + 500ms;
+  timeline.run(1s);
+  for (int snapshots = 0; snapshots < 2; ++snapshots) {
+    Recorder recorder;
+    EXPECT_TRUE(rewind(keeper->folder, recorder, {.time = then}));
+    EXPECT_THAT(recorder.last, HasSubstr("wanted"));
+    writeAndCompact("later");
+  }
+}
+
+TEST_F(KeptHistory, OutlivesAFailedRead) {
+  const Index first = writeAndCompact("first");
+  for (std::uint64_t skipped = 0; skipped < 30; ++skipped) {
+    keeper->crash(Crash::Kill);
+    keeper->folder.cancelFailures();
+    ASSERT_TRUE(keeper->start());
+    keeper->folder.failNextRead(skipped);
+    timeline.run(500ms);
+  }
+  keeper->folder.cancelFailures();
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
 TEST_F(KeptHistory, EndsWithARecovery) {
   writeAndCompact("first");
   keeper->crash(Crash::Kill);

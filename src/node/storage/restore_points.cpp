@@ -81,7 +81,7 @@ wal::Result<std::vector<RestorePoint>> findRestorePoints(
         isKnown ? wal::Result<Duration>(same->time) : timeOfPoint(folder, snapshot, *generation);
     if (time) {
       points.push_back({snapshot, generation->firstSegment(), *time});
-    } else if (time.error().code != wal::Error::Code::Damaged) {
+    } else if (!time.error().isDamage()) {
       return std::unexpected(time.error());
     }
   }

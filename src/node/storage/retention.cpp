@@ -1,5 +1,6 @@
 #include "node/storage/retention.h"
 
+#include <algorithm>
 #include <memory>
 #include <ranges>
 #include <tuple>
@@ -11,7 +12,9 @@ void Retention::tick(Duration now, std::uint64_t roomBytes) {
   if (roomBytes == 0) giveWay();
   while (!kept_.empty() && kept_[0].point.snapshot < first_.snapshot) kept_.pop_front();
   const Duration oldest = now - host_.serviceSettings.history;
-  while (kept_.size() > 1 && (kept_[1].point.time <= oldest || kept_[0].bytes > roomBytes))
+  const auto isOldEnough = [&](const Kept& each) { return each.point.time <= oldest; };
+  while (kept_.size() > 1 &&
+         (kept_[0].bytes > roomBytes || std::any_of(kept_.begin() + 1, kept_.end(), isOldEnough)))
     kept_.pop_front();
   if (!kept_.empty()) first_ = kept_[0].point;
   const Duration reach = first_.time == Duration() ? Duration() : now - first_.time;
@@ -35,12 +38,20 @@ void Retention::scanIfDue() {
   scanAt_ = Time::max();
   const auto found = std::make_shared<wal::Result<std::deque<Kept>>>();
   const auto then = [this, found, log] {
-    if (*found) kept_ = std::move(**found);
-    const bool isComplete = *found && !kept_.empty() && kept_.back().point.time != Duration();
+    isBlind_ = !*found || (*found)->empty();
+    const bool isComplete = !isBlind_ && accept(std::move(**found));
     if (isComplete) scanned_ = log;
     scanAt_ = host_.now() + (isComplete ? Duration() : fileCheckInterval);
   };
   host_.run(Worker::Transfer, [this, found, log] { *found = scan(log); }, then);
+}
+
+// Returns false if it needs another scan. One failed read must not shorten the history.
+bool Retention::accept(std::deque<Kept> found) {
+  isSuspect_ = !isSuspect_ && found.front().point.snapshot > first_.snapshot;
+  if (isSuspect_) return false;
+  kept_ = std::move(found);
+  return kept_.back().point.time != Duration();
 }
 
 // Runs on the worker.
@@ -72,10 +83,11 @@ wal::Result<std::deque<Retention::Kept>> Retention::scan(const RestorePoint& log
 
 // A start copies the log. Many starts must not push the history off the disk.
 void Retention::removeRepeated(std::uint64_t logSegment) {
-  for (std::size_t i = 1; i < generations_.size(); ++i) {
-    const wal::Generation& copy = generations_[i];
-    if (copy.firstSegment() > logSegment || copy.base != generations_[i - 1].base) continue;
-    for (const wal::SegmentHeader& segment : generations_[i - 1].segments)
+  const auto log = std::ranges::find(generations_, logSegment, &wal::Generation::firstSegment);
+  if (log == generations_.end()) return;
+  for (const wal::Generation& earlier : std::span(generations_.begin(), log)) {
+    if (earlier.base != log->base) continue;
+    for (const wal::SegmentHeader& segment : earlier.segments)
       std::ignore = folder_.remove(wal::numberedName(wal::retiredPrefix, segment.number));
   }
 }

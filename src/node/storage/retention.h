@@ -19,6 +19,8 @@ class Retention {
   void tick(Duration now, std::uint64_t roomBytes);
   // Gives up all history.
   void giveWay() { first_ = present(); }
+  // Whether the last scan has failed, so that it cannot tell the old files apart.
+  bool isBlind() const { return isBlind_; }
   // Removes that retired segment, and keeps the history around it.
   void onDamaged(std::uint64_t segment);
   // Older files may be removed. Its snapshot never falls.
@@ -32,6 +34,7 @@ class Retention {
 
   RestorePoint present() const { return {log_.durableSnapshot(), log_.firstSegment()}; }
   void scanIfDue();
+  bool accept(std::deque<Kept> found);
   wal::Result<std::deque<Kept>> scan(const RestorePoint& log);
   void removeRepeated(std::uint64_t logSegment);
 
@@ -43,6 +46,8 @@ class Retention {
   std::deque<Kept> kept_ = {};
   RestorePoint scanned_ = {};  // present() at the last scan that has found all
   Time scanAt_ = {};           // not before; Time::max() while it scans
+  bool isBlind_ = false;
+  bool isSuspect_ = false;
   // Only the worker touches these two.
   std::vector<wal::Generation> generations_ = {};
   std::vector<RestorePoint> points_ = {};

@@ -6,8 +6,8 @@
 
 #include "node/state/snapshot_stream.h"
 #include "node/storage/restore_points.h"
-#include "node/storage/stored.h"
 #include "node/words.h"
+#include "raft/wire.h"
 #include "wal/log_replay.h"
 #include "wal/survey.h"
 
@@ -15,28 +15,46 @@ namespace raft::node {
 
 namespace {
 
+std::optional<Duration> timeSetBy(const Entry& entry) {
+  if (entry.type != EntryType::Command) return std::nullopt;
+  const auto stamp = wire::valueOf<machine::StampedPayload>(entry.command.bytes());
+  const auto payload = stamp ? wire::valueOf<machine::Payload>(stamp->payload) : std::nullopt;
+  const auto* set = payload ? std::get_if<machine::SetTime>(&*payload) : nullptr;
+  return set ? std::optional(Duration(static_cast<Duration::rep>(set->time))) : std::nullopt;
+}
+
 class Rewinder {
  public:
   Rewinder(wal::Folder& folder, machine::Machine& machine, const RewindTarget& target,
            const std::function<void(Index)>& onApplied)
       : folder_(folder), state_(machine), target_(target), onApplied_(onApplied) {}
 
-  wal::Result<Rewound> run(const Roster& roster) {
-    const auto present = readPresentLog(roster.self.identity);
+  wal::Result<Rewound> run(const RosterFile& member) {
+    const auto present = readPresentLog(member.roster.self.identity);
     if (!present) return std::unexpected(present.error());
     const Index end = present->log.lastIndex();
     if (target_.index > end && !present->stoppedAt) return refusal(" ends at entry ", end, ".");
+    findTimeSet(present->log);
     wal::Result<> result = loadSnapshot(present->committed);
     while (result && !isDone() && last_ < generations_.back().base.index) result = applyRetired();
     if (result) result = apply(*present, end);
     if (!result) return std::unexpected(result.error());
     if (!isDone() && (present->stoppedAt || last_ < end)) return gapIn(*present);
     if (last_ == Index{0}) return refusal(" has no entries.");
-    return Rewound{roster, last_, state_.time(), present->committed, end};
+    return Rewound{member, last_, state_.time(), present->committed, end};
   }
 
  private:
   bool isDone() const { return isAtTime_ || target_.index == last_; }
+  bool isTooLate(Index index, Duration time) const {
+    return index > timeSet_ && time > target_.time;
+  }
+
+  const wal::Generation& generationAfter(Index index) const {
+    const wal::Generation* generation = wal::generationAfter(generations_, index);
+    RAFT_ASSERT(generation != nullptr, "a log leads on from each restore point");
+    return *generation;
+  }
 
   std::unexpected<wal::Error> refusal(const auto&... parts) const {
     return std::unexpected(
@@ -45,7 +63,8 @@ class Rewinder {
 
   std::unexpected<wal::Error> gapIn(const wal::GenerationLog& read) const {
     const std::string advice =
-        words("Choose an entry up to ", last_, ", or use another member's directory.");
+        words("Use another member's directory",
+              last_ == Index{0} ? "" : words(", or choose an entry up to ", last_), ".");
     if (read.stoppedAt) return std::unexpected(read.stoppedAt->followedBy(advice));
     return refusal(" lacks entry ", last_ + 1, ", which a later snapshot includes. ", advice);
   }
@@ -87,15 +106,33 @@ class Rewinder {
            (!second->stoppedAt || second->log.lastIndex() > first.log.lastIndex());
   }
 
+  // The times before a SetTime may be far ahead. Such an entry is never evicted.
+  void findTimeSet(const Log& log) {
+    for (Index index = std::max(log.baseIndex(), timeSet_) + 1; index <= log.lastIndex(); ++index) {
+      if (const auto time = timeSetBy(log[index]); time && *time <= target_.time) timeSet_ = index;
+    }
+  }
+
+  wal::Result<> findTimeSet(std::span<const RestorePoint> points) {
+    for (std::size_t i = 1; i < points.size(); ++i) {
+      if (points[i - 1].time <= std::max(points[i].time, target_.time)) continue;
+      const auto read = wal::readGeneration(folder_, generationAfter(points[i - 1].snapshot), {});
+      if (!read) return std::unexpected(read.error());
+      findTimeSet(read->log);
+    }
+    return {};
+  }
+
   // The log may not continue a snapshot beyond `committed`: a fetched one replaces it.
   wal::Result<> loadSnapshot(Index committed) {
     const auto points = findRestorePoints(folder_, generations_);
     if (!points) return std::unexpected(points.error());
+    if (wal::Result<> found = findTimeSet(*points); !found) return found;
     std::optional<wal::Error> damage;
     for (const RestorePoint& point : *points | std::views::reverse) {
       last_ = point.snapshot;
       if (last_ > std::min(committed, target_.index.value_or(committed))) continue;
-      if (point.time > target_.time) continue;
+      if (isTooLate(last_ + 1, point.time)) continue;
       if (last_ == Index{0}) return {};
       if (const wal::Result<> whole = wal::verifySnapshot(folder_, last_); !whole) {
         damage = whole.error();
@@ -111,11 +148,11 @@ class Rewinder {
   }
 
   wal::Result<> applyRetired() {
-    const wal::Generation* generation = wal::generationAfter(generations_, last_);
-    RAFT_ASSERT(generation != nullptr, "a log leads on from each restore point");
-    const wal::EntryId next = std::next(generation)->base;
-    const auto read = wal::readGeneration(folder_, *generation, next);
+    const wal::Generation& generation = generationAfter(last_);
+    const wal::EntryId next = std::next(&generation)->base;
+    const auto read = wal::readGeneration(folder_, generation, next);
     if (!read) return std::unexpected(read.error());
+    findTimeSet(read->log);
     if (wal::Result<> applied = apply(*read, read->committed); !applied) return applied;
     return isDone() || last_ >= next.index ? wal::Result<>() : gapIn(*read);
   }
@@ -126,7 +163,7 @@ class Rewinder {
     while (!isDone() && read.log.baseIndex() <= last_ && last_ < end) {
       const wal::Result<Entry> entry = reader.read(read.log, last_ + 1);
       if (!entry) return std::unexpected(entry.error());
-      isAtTime_ = timeOfEntry(*entry) > target_.time;
+      isAtTime_ = isTooLate(last_ + 1, timeOfEntry(*entry));
       if (isAtTime_) break;
       ++last_;
       if (entry->type != EntryType::Command) continue;
@@ -143,7 +180,8 @@ class Rewinder {
   const RewindTarget& target_;
   const std::function<void(Index)>& onApplied_;
   std::vector<wal::Generation> generations_ = {};
-  Index last_ = 0;  // that the state includes
+  Index last_ = 0;     // that the state includes
+  Index timeSet_ = 0;  // the last SetTime before the target
   bool isAtTime_ = false;
 };
 
@@ -156,7 +194,10 @@ wal::Result<Rewound> rewind(wal::Folder& folder, machine::Machine& machine,
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& member = *file;
   if (!member) return std::unexpected(words(folder.pathOf(""), " is not a data directory."));
-  return Rewinder(folder, machine, target, onApplied).run(member->roster);
+  if (member->marker == Marker::Recovery || member->marker == Marker::Restore)
+    return std::unexpected(
+        words(folder.pathOf(""), " has an unfinished recovery or restore. Finish that first."));
+  return Rewinder(folder, machine, target, onApplied).run(*member);
 }
 
 }  // namespace raft::node

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "machine/machine.h"
-#include "node/members/roster.h"
+#include "node/storage/stored.h"
 #include "wal/folder.h"
 
 namespace raft::node {
@@ -16,7 +16,7 @@ struct RewindTarget {
 };
 
 struct Rewound {
-  Roster roster;
+  RosterFile member;
   Index last = 0;       // that the state includes
   Duration time = {};   // of that entry
   Index committed = 0;  // later entries may be uncommitted

@@ -81,12 +81,19 @@ std::string describeRewound(const node::Rewound& state) {
                   state.last.value, state.logEnd.value);
   if (state.last <= state.committed) {
     lines += "All of its entries are committed.\n";
+  } else if (state.committed == Index{0}) {
+    lines += "All of its entries may be uncommitted.\n";
   } else {
     lines += fmt::format(
         "Its entries from {} on may be uncommitted. To leave them out, give --index {}.\n",
         state.committed.value + 1, state.committed.value);
   }
-  const std::string warning = warningOfWrongMember(state.roster);
+  if (state.member.marker == node::Marker::Stale) {
+    lines += "This directory is stale: its cluster has gone on without it.\n";
+  } else if (state.last == state.logEnd) {
+    lines += "If this member was behind or cut off, another one has later entries.\n";
+  }
+  const std::string warning = warningOfWrongMember(state.member.roster);
   return warning.empty() ? lines : lines + text::wrapped(warning, 100);
 }
 
@@ -98,7 +105,7 @@ int failToRewind(const wal::Error& error) {
 int saveRewound(const std::string& path, const runtime::BackupPath& place,
                 const CheckedStore& store, const node::Rewound& state) {
   const auto time = std::chrono::floor<std::chrono::milliseconds>(state.time);
-  wal::BackupHeader header = {.cluster = state.roster.cluster,
+  wal::BackupHeader header = {.cluster = state.member.roster.cluster,
                               .milliseconds = static_cast<std::uint64_t>(time.count()),
                               .keys = store.keys(),
                               .blockBytes = backupBlockBytes,
