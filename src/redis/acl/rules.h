@@ -1,0 +1,104 @@
+// What one user may do, in the language of Redis's ACL SETUSER. Nothing here knows of sessions or
+// of other users. The store calls these functions, so their results are stored data.
+#pragma once
+#include <bitset>
+#include <cstdint>
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "redis/acl/limits.h"
+#include "redis/limits.h"
+#include "redis/protocol/words.h"
+
+namespace raft::redis {
+struct CommandSpec;
+}
+
+namespace raft::redis::acl {
+
+// What a command does with a key's value, or what a pattern grants. EXISTS needs None.
+enum class Access : std::uint8_t { None = 0, Read = 1, Write = 2, ReadWrite = 3 };
+
+struct Pattern {
+  std::string text = {};
+  Access access = Access::ReadWrite;
+  bool isPrefix = false;  // its only special byte is a final star
+
+  bool operator==(const Pattern&) const = default;
+};
+
+using CommandSet = std::bitset<maxCommandRules>;  // by the index in catalog.h
+using DatabaseSet = std::bitset<databaseCount>;
+
+// The default value is a new user. Change it only through applyRules().
+struct Rules {
+  bool isEnabled = false;                        // `on`; only a login depends on it
+  bool takesAnyPassword = false;                 // `nopass`
+  std::vector<std::string> passwordHashes = {};  // SHA-256, in lower-case hexadecimal digits
+  std::vector<Pattern> keys = {};
+  std::vector<Pattern> channels = {};
+  DatabaseSet databases = DatabaseSet().set();
+  bool beginsWithAllCommands = false;          // `+@all` comes before `commandRules`
+  std::vector<std::string> commandRules = {};  // such as `-@dangerous`, in order
+  CommandSet commands = {};                    // the result of those two
+
+  bool operator==(const Rules&) const = default;
+};
+
+// Applies the words of an ACL SETUSER that follow the name, or returns the error reply. An error
+// quotes no password or hash, and no word that may be a mistyped one.
+std::expected<Rules, std::string> applyRules(Rules rules, Args words);
+
+// Turns `>password` into `#hash` and `<password` into `!hash`, so that the words may go to the log.
+// Returns the error reply if a word is no valid rule, since it may be a password without its `>`.
+std::expected<std::vector<std::string>, std::string> hashPasswords(Args words);
+std::string hashOfPassword(std::string_view password);
+// Whether the user is on, and has `nopass` or this password. Hashes are compared in constant time.
+bool acceptsPassword(const Rules& rules, std::string_view password);
+bool acceptsHash(const Rules& rules, std::string_view hash);
+
+// The words of ACL LIST and of snapshots. applyRules({}, those) succeeds, and gives equal rules.
+// No word is empty or holds a space.
+std::vector<std::string> canonicalWords(const Rules& rules);
+
+// The parts of ACL GETUSER, besides Rules::passwordHashes.
+struct Description {
+  std::vector<std::string_view> flags = {};
+  std::string commands = {};
+  std::string keys = {};
+  std::string channels = {};
+  std::string databases = {};
+};
+Description describe(const Rules& rules);
+
+struct Denial {
+  enum class Reason : std::uint8_t { Command, Key, Channel, Database, TooManySteps };
+  Reason reason = Reason::Command;
+  std::string_view command = {};  // its name in the table, which outlives the words
+
+  // The error reply, which begins with "NOPERM ".
+  std::string text(std::string_view user) const;
+};
+
+// Returns nothing if the user may run this resolved command while `database` is selected. It adds
+// the matching to `work`, on whose value the result does not depend, and allocates nothing.
+// It does not know the admin's powers: the caller refuses those.
+std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
+                            std::size_t database, std::uint64_t& work);
+
+// Whether the rules for channels and databases allow this subscription.
+bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern);
+// Whether a message that matches an allowed subscription may be delivered. It may not if it is a
+// keyspace notification of a forbidden database.
+bool mayDeliver(const Rules& rules, std::string_view channel);
+
+// The names of categories have no `@`.
+std::vector<std::string_view> categoryNames();
+std::vector<std::string_view> categoriesOf(const CommandSpec& command);
+// The names of our commands in a category, ignoring case. Returns nothing if it is unknown.
+std::optional<std::vector<std::string_view>> commandsInCategory(std::string_view category);
+
+}  // namespace raft::redis::acl
