@@ -13,9 +13,10 @@ constexpr std::size_t maxPatternBytes = 256;
 // A user has at most one rule for each name of a command or a category. There are fewer names.
 constexpr std::size_t maxCommandRules = 512;
 
-// The steps to match the keys or channels of one command. Trying a pattern takes one, and so does
-// each byte of it that is read. A command that needs more is denied.
+// The steps to match the keys or channels of one command. Trying a pattern takes one. Unless it is
+// a prefix, so does each byte of it that is read. A command that needs more is denied.
 constexpr std::uint64_t maxMatchSteps = 30'000'000;
+constexpr std::uint64_t maxCheapMatchSteps = 4096;  // once a request has passed maxWork
 constexpr std::uint64_t workPerMatchStep = 8;
 
 static_assert(maxPasswords + (2 * maxPatterns) + maxCommandRules + 8 <= maxRuleWords,

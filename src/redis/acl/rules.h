@@ -49,7 +49,7 @@ struct Rules {
 };
 
 // Applies the words of an ACL SETUSER that follow the name, or returns the error reply. An error
-// quotes no password or hash, and no word that may be a mistyped one.
+// quotes only a rule for commands, keys, channels or databases. It gives the number of any other.
 std::expected<Rules, std::string> applyRules(Rules rules, Args words);
 
 // Turns `>password` into `#hash` and `<password` into `!hash`, so that the words may go to the log.
@@ -84,7 +84,7 @@ struct Denial {
 };
 
 // Returns nothing if the user may run this resolved command while `database` is selected. It adds
-// the matching to `work`, on whose value the result does not depend, and allocates nothing.
+// the matching to the request's `work`, and allocates nothing.
 // It does not know the admin's powers: the caller refuses those.
 std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
                             std::size_t database, std::uint64_t& work);

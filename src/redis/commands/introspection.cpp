@@ -1,6 +1,7 @@
 // COMMAND: the table of commands, as clients read it. It leaves out those that are not in force.
 #include <array>
 
+#include "redis/acl/rules.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
 #include "redis/commands/streams_read.h"
@@ -59,7 +60,10 @@ void writeInfo(ServerContext& server, const CommandSpec& row, Reply& reply) {
   reply.integer(row.arity);
   writeFlags(row, reply);
   for (const int index : {row.keys.first, row.keys.last, row.keys.step}) reply.integer(index);
-  for (int i = 0; i < 3; ++i) reply.set(0);  // no ACL categories, tips or key specifications
+  const std::vector<std::string_view> categories = acl::categoriesOf(row);
+  reply.set(categories.size());
+  for (const std::string_view name : categories) reply.status(std::string("@").append(name));
+  for (int i = 0; i < 2; ++i) reply.set(0);  // no tips or key specifications
   const Rows subcommands = offeredSubcommands(server, row);
   reply.array(subcommands.size());
   for (const CommandSpec* subcommand : subcommands) writeInfo(server, *subcommand, reply);

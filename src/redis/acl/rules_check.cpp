@@ -1,0 +1,168 @@
+// Decides whether rules allow a command. Where its words do not say which keys or database they
+// mean, the command passes, and its handler refuses it.
+#include <algorithm>
+#include <utility>
+
+#include "redis/acl/catalog.h"
+#include "redis/acl/rules.h"
+#include "redis/commands/command.h"
+#include "redis/commands/glob.h"
+#include "redis/commands/streams_read.h"
+
+namespace raft::redis::acl {
+namespace {
+
+// Returns false, and leaves no step, if the steps run out.
+bool matchesAny(const std::vector<Pattern>& patterns, std::string_view name, Access needed,
+                std::uint64_t& steps) {
+  for (const Pattern& pattern : patterns) {
+    if (steps == 0) return false;
+    --steps;
+    if (needed != Access::None && pattern.access != Access::ReadWrite && pattern.access != needed) {
+      continue;
+    }
+    const std::string_view text = pattern.text;
+    const std::optional<bool> isMatch = pattern.isPrefix
+                                            ? name.starts_with(text.substr(0, text.size() - 1))
+                                            : globMatchesInSteps(text, name, steps);
+    if (!isMatch) steps = 0;
+    if (isMatch.value_or(false)) return true;
+  }
+  return false;
+}
+
+bool onlyGetsFields(Args words) {
+  while (!words.empty()) {
+    const bool isGet = equalsIgnoreCase(words[0], "get");
+    const std::size_t size = isGet ? 3 : 2;
+    if (words.size() < size || !(isGet || equalsIgnoreCase(words[0], "overflow"))) return false;
+    words = words.subspan(size);
+  }
+  return true;
+}
+
+Access accessToFirstKey(const CatalogEntry& entry, Args args) {
+  const auto isGet = [](std::string_view word) { return equalsIgnoreCase(word, "get"); };
+  if (entry.shape == Shape::Set && std::ranges::any_of(args.subspan(3), isGet)) {
+    return Access::ReadWrite;
+  }
+  if (entry.shape == Shape::Bitfield && onlyGetsFields(args.subspan(2))) return Access::Read;
+  return entry.firstKey;
+}
+
+Args movableKeysOf(Shape shape, const KeyRange& range, Args args) {
+  if (shape == Shape::StreamRead) return streams::keysOfRead(args);
+  if (range.countAt == 0) return {};
+  const Args rest = args.subspan(range.countAt + 1);
+  const std::int64_t count = parseInteger(args[range.countAt]).value_or(0);
+  return count < 0 || count > std::ssize(rest) ? Args() : rest.first(count);
+}
+
+bool allowsKeys(const Rules& rules, const CatalogEntry& entry, const KeyRange& range, Args args,
+                std::uint64_t& steps) {
+  Access needed = accessToFirstKey(entry, args);
+  const auto allowsNext = [&](std::string_view key) {
+    return matchesAny(rules.keys, key, std::exchange(needed, entry.otherKeys), steps);
+  };
+  const std::int64_t last = range.last < 0 ? std::ssize(args) + range.last : range.last;
+  for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
+    if (!allowsNext(args[index])) return false;
+  }
+  return std::ranges::all_of(movableKeysOf(entry.shape, range, args), allowsNext);
+}
+
+Args channelsAmong(Shape shape, Args args) {
+  if (shape == Shape::OneChannel) return args.subspan(1, 1);
+  return shape == Shape::Channels || shape == Shape::ChannelPatterns ? args.subspan(1) : Args();
+}
+
+// As in Redis, a subscribed pattern must equal one of the user's.
+bool allowsChannel(const Rules& rules, std::string_view name, bool isPattern,
+                   std::uint64_t& steps) {
+  if (!isPattern) return matchesAny(rules.channels, name, Access::None, steps);
+  steps -= std::min<std::uint64_t>(steps, rules.channels.size());
+  return steps > 0 && std::ranges::any_of(rules.channels, [&](const Pattern& pattern) {
+           return pattern.text == "*" || pattern.text == name;
+         });
+}
+
+bool allowsDatabase(const Rules& rules, std::string_view number) {
+  const auto index = parseDatabase(number, latestVersion);
+  return !index || rules.databases[*index];
+}
+
+bool allowsDatabases(const Rules& rules, Shape shape, const CommandSpec& command, Args args,
+                     std::size_t selected) {
+  if (rules.databases.all()) return true;
+  const bool hasKeys = command.keys.first != 0 || command.has(CommandSpec::MovableKeys);
+  if ((hasKeys || shape == Shape::WholeDatabase) && !rules.databases[selected]) return false;
+  const auto allows = [&](std::string_view number) { return allowsDatabase(rules, number); };
+  switch (shape) {
+    case Shape::AllDatabases: return false;
+    case Shape::Databases: return std::ranges::all_of(args.subspan(1), allows);
+    case Shape::Move: return allows(args[2]);
+    case Shape::Copy: return std::ranges::all_of(args.subspan(3), allows);  // only DB has a number
+    default:
+      return std::ranges::all_of(channelsAmong(shape, args),
+                                 [&](std::string_view name) { return mayDeliver(rules, name); });
+  }
+}
+
+}  // namespace
+
+std::string Denial::text(std::string_view user) const {
+  switch (reason) {
+    case Reason::Key: return "NOPERM No permissions to access a key";
+    case Reason::Channel: return "NOPERM No permissions to access a channel";
+    case Reason::Database: return "NOPERM No permissions to access database";
+    case Reason::TooManySteps:
+      return "NOPERM Matching the user's patterns takes too many steps: use fewer or shorter keys "
+             "and channels";
+    case Reason::Command: break;
+  }
+  return std::string("NOPERM User ")
+      .append(user)
+      .append(" has no permissions to run the '")
+      .append(command)
+      .append("' command");
+}
+
+std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
+                            std::size_t database, std::uint64_t& work) {
+  using Reason = Denial::Reason;
+  if (command.has(CommandSpec::NoAuth)) return std::nullopt;
+  const CatalogEntry* entry = entryOf(command, args);
+  if (entry == nullptr) return Denial{Reason::Command, command.name};
+  if (!allowsDatabases(rules, entry->shape, command, args, database)) {
+    return Denial{Reason::Database, entry->name};
+  }
+  if (!rules.commands[entry->index]) return Denial{Reason::Command, entry->name};
+
+  const std::uint64_t budget = work < maxWork ? maxMatchSteps : maxCheapMatchSteps;
+  std::uint64_t steps = budget;
+  const Args channels = channelsAmong(entry->shape, args);
+  const bool isAllowed =
+      allowsKeys(rules, *entry, command.keys, args, steps) &&
+      std::ranges::all_of(channels, [&](std::string_view name) {
+        return allowsChannel(rules, name, entry->shape == Shape::ChannelPatterns, steps);
+      });
+  work += (budget - steps) * workPerMatchStep;
+  if (isAllowed) return std::nullopt;
+  if (steps == 0) return Denial{Reason::TooManySteps, entry->name};
+  return Denial{channels.empty() ? Reason::Key : Reason::Channel, entry->name};
+}
+
+bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern) {
+  std::uint64_t steps = maxMatchSteps;
+  return mayDeliver(rules, name) && allowsChannel(rules, name, isPattern, steps);
+}
+
+bool mayDeliver(const Rules& rules, std::string_view channel) {
+  if (!channel.starts_with("__keyspace@") && !channel.starts_with("__keyevent@")) return true;
+  const std::string_view rest =
+      channel.substr(channel.find('@') + 1, std::string_view("15__:").size());
+  const std::size_t end = rest.find("__:");
+  return end == std::string_view::npos || allowsDatabase(rules, rest.substr(0, end));
+}
+
+}  // namespace raft::redis::acl
