@@ -130,6 +130,10 @@ constexpr std::uint64_t maxRefusedScriptBytes = std::uint64_t{1} << 20;
 constexpr std::uint64_t maxCopiedStringBytes = 256;
 constexpr std::uint64_t patchOverheadBytes = 64;
 
+// The named users. acl/limits.h has the limits of their rules.
+constexpr std::size_t maxUsers = 1024;
+constexpr std::size_t maxUserNameBytes = 128;
+
 // The keys that one connection watches.
 constexpr std::size_t maxWatches = 4096;
 // The size of the table in which WATCH finds deleted keys.
@@ -219,6 +223,11 @@ constexpr std::size_t maxClientNameBytes = 1024;
 constexpr std::size_t maxCommandNameBytes = 32;          // in the table, such as `client|no-evict`
 constexpr std::size_t maxDescribedCommands = 1000;       // in one COMMAND INFO or COMMAND DOCS
 constexpr std::uint64_t nameGlobStepBudget = 1'000'000;  // for CONFIG GET and COMMAND LIST
+
+// The actions of one entry that get a line of the audit log each, and the size of their text. The
+// others get one line for each request.
+constexpr std::uint64_t maxAuditedActions = 100;
+constexpr std::size_t maxAuditedBytes = 1024;
 
 // The slow log, as in Redis by default. The words are those of one entry.
 constexpr std::size_t maxSlowLogEntries = 128;

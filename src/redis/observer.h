@@ -4,9 +4,14 @@
 #include <functional>
 #include <string_view>
 
+#include "redis/acl/audit.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
+
+namespace acl {
+class Users;
+}
 
 // How often reads have found their key.
 struct Lookups {
@@ -35,6 +40,10 @@ struct Observer {
   // For each key that has expired and is freed or replaced, and for each that is evicted.
   std::function<void()> onExpired = [] {};
   std::function<void()> onEvicted = [] {};
+  // Comes before any message that is published after the change.
+  std::function<void(const acl::Users&)> onUsersChanged = [](const acl::Users&) {};
+  // After a request, for each of its audited actions that was not undone.
+  std::function<void(const AuditRecord&)> onAudit = [](const AuditRecord&) {};
 };
 
 }  // namespace raft::redis

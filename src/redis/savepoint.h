@@ -33,12 +33,14 @@ class Savepoint {
   const Dataset::Undo undo_;
   const Random random_;
   const Observer* const observer_;
+  const std::uint64_t auditCount_;
 
   // This observer takes the place of `observer_`, and fills the members below.
   Observer holder_;
   std::set<std::string, std::less<>> distinctKeys_ = {};
   std::vector<std::string_view> changedKeys_ = {};  // distinctKeys_, in order of first change
   bool haveAllKeysChanged_ = false;
+  bool haveUsersChanged_ = false;
   std::vector<Message> messages_ = {};
   std::uint64_t expiredKeys_ = 0;
 };

@@ -25,6 +25,9 @@ namespace raft::redis {
 
 class Waiters;
 
+// Some clients match these words.
+constexpr std::string_view loadingError = "LOADING Redis is loading the dataset in memory";
+
 // Names and values, as INFO and CONFIG GET list them.
 using Fields = std::vector<std::pair<std::string, std::string>>;
 struct InfoSection {
@@ -64,6 +67,11 @@ struct ServerContext {
   std::function<bool()> isLoading = [] { return false; };
   // The data as far as this member has applied the log. Null while it loads.
   std::function<const Dataset*()> data = [] { return nullptr; };
+  // The version of that data; 1 while it loads.
+  std::function<MachineVersion()> version = [] { return MachineVersion(1); };
+  // An audited command of a client has run, and its request could not carry the client's address.
+  std::function<void(std::string_view command, std::string_view address)> logSender = [](auto,
+                                                                                         auto) {};
   // Empty if all members can take this `maxmemory`. Otherwise the reason.
   std::function<std::string(std::uint64_t)> whyTooMuchMemory = [](std::uint64_t) { return ""; };
   std::function<ConnectionInfo(std::uint64_t id)> describe = [](auto) { return ConnectionInfo(); };
@@ -85,6 +93,9 @@ struct ServerContext {
   bool offers(const CommandSpec& command) { return !checkInForce(command); }
   // The cluster's `maxmemory` as far as this member knows it, or else its own limit.
   std::uint64_t memoryLimit() const;
+  // Ends the sessions, subscriptions and waits that have lost their right. The store may call it in
+  // the middle of a command. Call it after a snapshot is loaded, too.
+  void onUsersChanged(const acl::Users& users);
 };
 
 // The commands that a client has queued between MULTI and EXEC.
@@ -97,6 +108,7 @@ struct Transaction {
   std::uint64_t bytes = 0;                    // counted against Limits::requestBytes
   bool hasFailed = false;                     // a command was rejected, so EXEC aborts
   bool writes = false;
+  bool isAudited = false;                       // a command is CommandSpec::Audited
   bool visitsData = false;                      // a command has CommandSpec::visitedBytes
   std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
   PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
@@ -164,6 +176,15 @@ class RespSession {
   bool isClosed() const { return isClosed_; }
   void close() { isClosed_ = true; }
 
+  // The named user, as far as this member has applied the log. Null for `default`.
+  const acl::UserPointer& user() const { return subscriber.user; }
+  acl::UserId userId() const { return user() ? user()->id : acl::defaultUserId; }
+  std::string_view userName() const { return user() ? user()->name : acl::defaultUserName; }
+  // Calls revoke() if the session has a subscription that this user may not have.
+  void setUser(acl::UserPointer next);
+  // Closes the session, which gets no further message. Broker::endTurn() tells the server.
+  void revoke();
+
   // The state that command handlers use.
   ServerContext& server() const { return server_; }
   ClientInfo client;
@@ -180,8 +201,10 @@ class RespSession {
     std::vector<std::string> kept = {};  // pubsub::wordsToKeep()
   };
 
-  // The state of makeCatchUpRequest().
+  // The state of makeCatchUpRequest() and makeUsersRequest().
   enum class CatchUp : std::uint8_t { NotTried, Pending, Done };
+  // Whether the pending request has the client's address. Earlier versions have no place for it.
+  enum class Address : std::uint8_t { NotNeeded, Sent, Missing };
 
   bool fitsBatch(const CommandSpec& command) const;
   bool mayBeRead(const CommandSpec& command) const;
@@ -209,10 +232,20 @@ class RespSession {
   const std::string* prepareScript(const CommandSpec& command);
   void appendParsed(std::string& request, const std::string* script);
 
+  // session_users.cpp
+  void reviewSubscriptions();
+  bool dependsOnUsers(const CommandSpec& command) const;
+  std::optional<PendingRequest> makeUsersRequest(const CommandSpec& command);
+  std::optional<Rejection> checkUser(const CommandSpec& command) const;
+  bool mayResendScript(const CommandSpec& command) const;
+  std::string encodeHeader(bool isAudited);
+  void addAddress(std::string& request);
+
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void countAnswer(std::string_view answer, Duration time);
   void countFailure(Duration time);
   void countLocally(const ResolvedCommand& command, bool isRejected, std::string_view reply);
+  void logSenders(std::string_view answer);
   void logIfSlow(std::uint64_t commands, Duration time);
 
   ServerContext& server_;
@@ -222,6 +255,8 @@ class RespSession {
   std::vector<PendingCommand> pending_ = {};
   CatchUp catchUp_ = CatchUp::NotTried;  // for the first unanswered command
   RefusedScripts refusedScripts_ = {};
+  std::uint64_t unconfirmedBytes_ = 0;  // received since makeUsersRequest() last made one
+  Address address_ = Address::NotNeeded;
   bool batchHasScriptText_ = false;
   bool needsInput_ = true;
   bool isClosed_ = false;
@@ -233,8 +268,6 @@ void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
 void setClientName(RespSession& session, std::string_view name);
 // Tells the other members the fields of the connection anew, if it has a name.
 void reportClient(RespSession& session);
-// Whether the command needs the admin's password at a member that has one.
-bool isOnlyForAdmin(const CommandSpec& command);
 // The limit that the session's own commands in this transaction would reach. They run after those
 // of the store, when it is too late to undo anything.
 PassedLimit findSessionLimit(RespSession& session, const Transaction& multi);

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "redis/commands/groups.h"
 #include "redis/lua/unsupported.h"
 #include "redis/session.h"
 
@@ -98,7 +99,7 @@ const std::string* RespSession::prepareScript(const CommandSpec& command) {
   if (const auto sent = scriptTextOf(parser_.words()); sent && transaction) {
     if (!transaction->hasFailed) transaction->sentScripts.insert(sha1Hex(*sent));
   }
-  if (!callsBySha(command)) return nullptr;
+  if (!callsBySha(command) || !mayResendScript(command)) return nullptr;
   const std::string sha = lowerCase(parser_.words()[1]);
   if (hasScript(server_, sha)) {
     refusedScripts_.erase(sha);
@@ -121,6 +122,9 @@ const std::string* RespSession::prepareScript(const CommandSpec& command) {
 // Appends the command that was just parsed. With the text of a script, an EVALSHA becomes an EVAL.
 void RespSession::appendParsed(std::string& request, const std::string* script) {
   const Args args = parser_.words();
+  if (equalsIgnoreCase(args[0], "acl") && equalsIgnoreCase(args[1], "setuser")) {
+    return appendSetUser(request, args);
+  }
   if (!transaction && (script != nullptr || scriptTextOf(args))) batchHasScriptText_ = true;
   if (script == nullptr) return appendCommand(request, args);
   std::vector<std::string_view> words(args.begin(), args.end());

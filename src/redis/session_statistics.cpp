@@ -1,6 +1,7 @@
 // How a session adds its commands to the member's statistics.
 #include <array>
 
+#include "redis/acl/permission.h"
 #include "redis/session.h"
 
 namespace raft::redis {
@@ -13,6 +14,17 @@ std::int64_t countReplies(std::string_view answer) {
   return count;
 }
 
+// Only the client's own member counts, and it has nothing but the reply.
+void countIfDenied(Statistics& statistics, std::string_view error) {
+  if (!error.starts_with("NOPERM ") && !error.starts_with(acl::deniedInScript) &&
+      !(error.starts_with("EXECABORT ") && error.contains(": NOPERM "))) {
+    return;
+  }
+  if (error.contains("access a key")) return statistics.addDenied(Denied::Key);
+  if (error.contains("access a channel")) return statistics.addDenied(Denied::Channel);
+  statistics.addDenied(error.contains("access database") ? Denied::Database : Denied::Command);
+}
+
 void countReply(Statistics& statistics, const CommandSpec& command, std::string_view reply,
                 std::chrono::nanoseconds time) {
   const bool hasFailed = isErrorReply(reply);
@@ -22,6 +34,7 @@ void countReply(Statistics& statistics, const CommandSpec& command, std::string_
   if (text.starts_with("OOM ") || (text.starts_with("EXECABORT ") && text.contains(" OOM "))) {
     statistics.hasRefusedForMemory |= !text.contains(disksAreFull);
   }
+  countIfDenied(statistics, text);
   if (text.ends_with(nothingHasChanged)) statistics.addLimitError(text);
 }
 
@@ -70,6 +83,7 @@ std::vector<std::string> slowWordsOf(std::string_view input, std::uint64_t comma
 void RespSession::countAnswer(std::string_view answer, Duration time) {
   if (answer.empty() || pending_.empty()) return;
   Statistics& statistics = server_.statistics;
+  if (std::exchange(address_, Address::NotNeeded) == Address::Missing) logSenders(answer);
   if (transaction) {
     countTransaction(statistics, *pending_[0].command, *transaction, answer, time);
     return logIfSlow(1, time);
@@ -80,6 +94,24 @@ void RespSession::countAnswer(std::string_view answer, Duration time) {
     countReply(statistics, *pending.command, takeReply(answer), share);
   }
   logIfSlow(done, time);
+}
+
+// A script's reply does not tell what it has done.
+void RespSession::logSenders(std::string_view answer) {
+  std::set<std::string_view> names;
+  const auto note = [&](const CommandSpec& command) {
+    if (isStatusReply(takeReply(answer)) && command.has(CommandSpec::Audited) &&
+        groupOf(command) != scriptingGroup) {
+      names.insert(command.name);
+    }
+  };
+  for (const PendingCommand& pending : pending_) note(*pending.command);
+  if (transaction) {
+    for (const CommandSpec* row : transaction->rows) {
+      if (!std::holds_alternative<CommandSpec::SessionHandler>(row->handler)) note(*row);
+    }
+  }
+  for (const std::string_view name : names) server_.logSender(name, client.address);
 }
 
 void RespSession::countFailure(Duration time) {
@@ -95,6 +127,7 @@ void RespSession::countLocally(const ResolvedCommand& command, bool isRejected,
                                std::string_view reply) {
   CommandStats& stats = server_.statistics.commands;
   if (!isRejected) return countReply(server_.statistics, **command, reply, {});
+  countIfDenied(server_.statistics, reply.substr(1));
   const CommandSpec* row = command ? *command : findCommand(command.error().command, latestVersion);
   if (row != nullptr) stats.addRejection(*row);
 }
@@ -106,7 +139,8 @@ void RespSession::logIfSlow(std::uint64_t commands, Duration time) {
   log.add({.time = time,
            .words = transaction ? slowWordsOf(*transaction) : slowWordsOf(input, commands),
            .address = client.address,
-           .clientName = client.name});
+           .clientName = client.name,
+           .user = userId()});
 }
 
 }  // namespace raft::redis

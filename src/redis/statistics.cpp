@@ -59,9 +59,10 @@ void SlowWords::add(Args command) {
   if (commands_++ != 0) words_.emplace_back(";");
   const std::size_t room = maxSlowLogWords - words_.size();
   const std::size_t shown = command.size() <= room ? command.size() : room - 1;
-  const bool isConfig = equalsIgnoreCase(command[0], "config");
+  const bool hasSecrets =
+      equalsIgnoreCase(command[0], "config") || equalsIgnoreCase(command[0], "acl");
   for (std::size_t i = 0; i < shown; ++i) {
-    words_.push_back(isConfig && i > 2 ? "(redacted)" : shortenedWord(command[i]));
+    words_.push_back(hasSecrets && i > 2 ? "(redacted)" : shortenedWord(command[i]));
   }
   if (shown < command.size()) words_.push_back(moreOf(command.size() - shown, "arguments"));
 }

@@ -1,6 +1,7 @@
 // What a member counts of its own clients' commands, for INFO commandstats and SLOWLOG. None of it
 // is replicated. The server measures the times.
 #pragma once
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -66,6 +67,7 @@ class SlowLog {
     std::vector<std::string> words = {};
     std::string address = {};
     std::string clientName = {};
+    acl::UserId user = acl::defaultUserId;
   };
 
   bool isSlow(Duration time) const { return threshold && time >= *threshold; }
@@ -83,6 +85,11 @@ class SlowLog {
   std::int64_t nextId_ = 0;
 };
 
+// Failed logins and denied commands, by the ends of INFO's names `acl_access_denied_*`.
+enum class Denied : std::uint8_t { Auth, Command, Key, Channel, Database };
+constexpr std::array deniedNames = {"auth", "cmd", "key", "channel", "db"};
+using DeniedCounts = std::array<std::uint64_t, deniedNames.size()>;
+
 struct Statistics {
   CommandStats commands = {};
   SlowLog slowLog = {};
@@ -92,8 +99,10 @@ struct Statistics {
   // The replies of limitErrorText(), and requests that are too large.
   std::uint64_t limitErrors = 0;
   std::string lastLimitError = {};
+  DeniedCounts denied = {};
   std::function<void()> onReset = [] {};  // for the server's own counters, at CONFIG RESETSTAT
 
+  void addDenied(Denied reason) { ++denied.at(std::to_underlying(reason)); }
   void addLimitError(std::string_view text) {
     ++limitErrors;
     lastLimitError = text;

@@ -51,11 +51,14 @@ class Store {
   std::uint64_t digest() const { return data_.digest(); }
 
  private:
+  void tellAudit(const Context& context, std::string_view address, const RequestState& request);
+
   Dataset data_ = {};
   const Observer* observer_ = nullptr;
   // For entryWorkBudget. Snapshots leave these out, since they are taken between entries.
   Index currentEntry_ = 0;
   std::uint64_t entryWork_ = 0;
+  std::uint64_t entryActions_ = 0;  // for maxAuditedActions
 };
 
 }  // namespace raft::redis

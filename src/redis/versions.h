@@ -12,7 +12,8 @@
 //       undoes a script that calls what only Redis has; has the settings for memory, and eviction
 //   5   lets a script catch a call that only Redis has; keeps scripts while there is room; counts
 //       errors by their size; evicts by age across databases, and spares those that are not listed;
-//       gives a reply room for its largest value; rewords some lines of HELP
+//       gives a reply room for its largest value; rewords some lines of HELP; has named users, and
+//       requests that carry a user and an address
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -25,6 +26,7 @@ namespace raft::redis {
 // The highest version that this program knows.
 constexpr MachineVersion latestVersion = 5;
 constexpr MachineVersion firstEvictingVersion = 4;
+constexpr MachineVersion firstVersionWithUsers = 5;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }

@@ -71,8 +71,8 @@ std::string clientListLine(RespSession& session) {
          " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
          " tot-mem=" + to_string(connection.bufferBytes) +
          " events=" + (connection.unsentBytes != 0 ? "rw" : "r") +
-         " cmd=" + std::string(client.lastCommand) +
-         " user=default redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
+         " cmd=" + std::string(client.lastCommand) + " user=" + std::string(session.userName()) +
+         " redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
          " lib-name=" + client.library + " lib-ver=" + client.libraryVersion + "\n";
 }
 
@@ -86,7 +86,7 @@ bool matchesFilter(RespSession& session, std::string_view filter, std::string_vi
   if (filter == "id") return value == std::to_string(client.id);
   if (filter == "addr") return value == client.address;
   if (filter == "laddr") return value == session.server().describe(client.id).localAddress;
-  if (filter == "user") return true;
+  if (filter == "user") return value == session.userName();
   return equalsIgnoreCase(value, session.subscriber.count() != 0 ? "pubsub" : "normal");
 }
 
@@ -103,10 +103,15 @@ std::string checkFilter(std::string_view filter, std::string_view value) {
     const bool isType = isOneOf({"normal", "pubsub", "master", "replica", "slave"});
     return isType ? "" : "ERR Unknown client type " + quoted;
   }
-  if (filter == "user") return value == "default" ? "" : "ERR No such user " + quoted;
   const bool isValid =
       filter == "addr" || filter == "laddr" || (filter == "skipme" && isOneOf({"yes", "no"}));
   return isValid ? "" : std::string(syntaxError);
+}
+
+std::string checkUserFilter(const ServerContext& server, std::string_view name) {
+  const Dataset* data = server.data();
+  if (name == acl::defaultUserName || (data != nullptr && data->users.find(name))) return {};
+  return "ERR No such user '" + std::string(name.substr(0, maxQuotedBytes)) + "'";
 }
 
 // Checks the words after CLIENT LIST.
@@ -182,7 +187,8 @@ void clientKill(RespSession& session, Args args, Reply& reply) {
   KillFilters filters = {{"skipme", "yes"}};
   for (Args pair = args.subspan(2); !pair.empty(); pair = pair.subspan(2)) {
     const std::string filter = lowerCase(pair[0]);
-    const std::string error = checkFilter(filter, pair[1]);
+    const std::string error = filter == "user" ? checkUserFilter(session.server(), pair[1])
+                                               : checkFilter(filter, pair[1]);
     if (!error.empty()) return reply.error(error);
     filters[filter] = pair[1];
   }

@@ -145,6 +145,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"sentinel", sentinelCommands()},
                                     CommandGroup{"server", slowlogCommands()},
                                     CommandGroup{"server", serverCommands()},
+                                    CommandGroup{"server", aclCommands()},
                                     CommandGroup{"server", configCommands()},
                                     CommandGroup{"server", introspectionCommands()}};
   return groups;

@@ -61,6 +61,10 @@ struct RequestState {
   // back. Pinned keys, which a volatile policy spares, hold back only those in listed databases.
   std::uint64_t evictableBytes = 0;
   std::uint64_t pinnedBytes = 0;
+  // A named user cannot change users, so `user` lasts for the request.
+  bool hasNamedUser = false;
+  const acl::User* user = nullptr;  // null for `default`, and for one that is deleted or off
+  AuditTrail audit = {};
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {
@@ -185,6 +189,7 @@ struct CommandSpec {
     Undoable = 512,  // may write and then reach a limit, so it runs within a Savepoint
     Report = 1024,   // the SessionHandler changes nothing, and may write a long reply
     Pop = 2048,      // changes nothing if its first key, or each of its counted keys, is missing
+    Audited = 4096,  // may add to the AuditTrail, so its request carries the client's address
   };
 
   std::string_view name = {};  // in lower case; a subcommand is `script|load`

@@ -44,7 +44,7 @@ std::string_view setRedelivery(ClusterSettings& settings, std::string_view value
 }
 
 std::string getMaxMemory(const ClusterSettings& settings) {
-  return std::to_string(settings.memory.limit.value_or(0));
+  return settings.memory.limit ? std::to_string(*settings.memory.limit) : "default";
 }
 
 // Takes Redis's units, and the binary ones of the flags.
@@ -195,6 +195,11 @@ void configSet(const WriteCall& call) {
   }
   call.data.settings = settings;
   call.data.updateEventSources();
+  std::string action = "CONFIG SET";
+  for (const ClusterParameter* one : seen) {
+    action.append(" ").append(one->name).append(" '").append(one->get(settings)).append("'");
+  }
+  call.request.audit.add(std::move(action));
   call.reply.ok();
 }
 
@@ -207,7 +212,7 @@ constexpr auto configRows = std::to_array<CommandSpec>({
      .summary = "Returns the settings that match the patterns."},
     {.name = "config|set",
      .arity = -4,
-     .flags = CommandSpec::NoScript,
+     .flags = CommandSpec::NoScript | CommandSpec::Audited,
      .handler = configSet,
      .summary = "Changes settings of the whole cluster.",
      .since = 2},

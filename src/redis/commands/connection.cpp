@@ -44,6 +44,7 @@ void reset(RespSession& session, Args, Reply& reply) {
   session.client.protocol = Protocol::Resp2;
   session.client.isAuthenticated = session.server().password.empty();
   session.client.isAdmin = false;
+  session.setUser(nullptr);
   reply.status("RESET");
 }
 
@@ -62,30 +63,51 @@ bool isAdminPassword(const ServerContext& server, std::string_view guess) {
                              [&](const std::string& one) { return passwordMatches(guess, one); });
 }
 
-// There is one user, `default`. Its password decides whether the client is an admin.
-bool authenticate(RespSession& session, std::string_view user, std::string_view guess) {
-  const ServerContext& server = session.server();
-  const bool isAdmin = isAdminPassword(server, guess);
-  const bool isRight = isAdmin || server.password.empty() ||
-                       passwordMatches(guess, server.password) ||
-                       passwordMatches(guess, server.secondPassword);
-  if (user != "default" || !isRight) return false;
+std::string_view refuseLogin(RespSession& session) {
+  session.server().statistics.addDenied(Denied::Auth);
+  return wrongPassword;
+}
+
+std::string_view acceptLogin(RespSession& session, acl::UserPointer user, bool isAdmin) {
+  const bool isOtherUser = user != session.user();
   session.client.isAuthenticated = true;
   session.client.isAdmin = isAdmin;
-  return true;
+  session.setUser(std::move(user));
+  if (isOtherUser) reportClient(session);
+  return {};
+}
+
+// Returns the error reply, or an empty one. The password of `default` decides whether the client is
+// an admin.
+std::string_view authenticate(RespSession& session, std::string_view name, std::string_view guess) {
+  const ServerContext& server = session.server();
+  if (name == acl::defaultUserName) {
+    const bool isAdmin = isAdminPassword(server, guess);
+    const bool isRight = isAdmin || server.password.empty() ||
+                         passwordMatches(guess, server.password) ||
+                         passwordMatches(guess, server.secondPassword);
+    return isRight ? acceptLogin(session, nullptr, isAdmin) : refuseLogin(session);
+  }
+  const Dataset* data = server.data();
+  if (data == nullptr) return loadingError;
+  const std::string hash = acl::hashOfPassword(guess);  // an unknown name takes that time, too
+  const acl::UserPointer& user = data->users.find(name);
+  const bool isRight = user && acl::acceptsHash(user->rules, hash);
+  return isRight ? acceptLogin(session, user, false) : refuseLogin(session);
 }
 
 void auth(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) return reply.error(syntaxError);
   const ServerContext& server = session.server();
   if (args.size() == 2 && server.password.empty() && !isAdminPassword(server, args[1])) {
-    if (!server.adminPasswords.empty()) return reply.error(wrongPassword);
+    if (!server.adminPasswords.empty()) return reply.error(refuseLogin(session));
     return reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
   }
   const std::string_view user = args.size() == 3 ? args[1] : "default";
-  authenticate(session, user, args.back()) ? reply.ok() : reply.error(wrongPassword);
+  const std::string_view error = authenticate(session, user, args.back());
+  error.empty() ? reply.ok() : reply.error(error);
 }
 
 // Applies the options after HELLO's version. Returns the error reply, or an empty string.
@@ -105,8 +127,9 @@ std::string applyHelloOptions(RespSession& session, Args options) {
              std::string(options[0].substr(0, maxQuotedBytes)) + "'";
     }
   }
-  if (!login.empty() && !authenticate(session, login[0], login[1])) {
-    return std::string(wrongPassword);
+  if (!login.empty()) {
+    const std::string_view error = authenticate(session, login[0], login[1]);
+    if (!error.empty()) return std::string(error);
   }
   if (!session.client.isAuthenticated && !isGuest(session)) {
     return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
@@ -185,11 +208,6 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
 });
 
 }  // namespace
-
-bool isOnlyForAdmin(const CommandSpec& command) {
-  if (command.name == "sentinel|failover") return true;
-  return command.name.starts_with("raft|") && command.name != "raft|status";
-}
 
 std::span<const CommandSpec> connectionCommands() { return connectionRows; }
 

@@ -116,10 +116,11 @@ void swapdbCommand(const WriteCall& call) {
     if (!notifyAllExpired(call, call.data.open(index))) return;
   }
   Keyspace::swap(call.data.open(*one), call.data.open(*other));
+  call.request.audit.add("SWAPDB " + std::to_string(*one) + " " + std::to_string(*other));
   call.reply.ok();
 }
 
-void flush(const WriteCall& call, std::span<Keyspace> databases) {
+void flush(const WriteCall& call, std::span<Keyspace> databases, std::string action) {
   const Args args = call.args;
   if (args.size() > 2 || (args.size() == 2 && !equalsIgnoreCase(args[1], "sync") &&
                           !equalsIgnoreCase(args[1], "async"))) {
@@ -129,11 +130,14 @@ void flush(const WriteCall& call, std::span<Keyspace> databases) {
     if (!notifyAllExpired(call, keys)) return;
   }
   for (Keyspace& keys : databases) keys.clear();
+  call.request.audit.add(std::move(action));
   call.reply.ok();
 }
 
-void flushdbCommand(const WriteCall& call) { flush(call, {&call.keys(), 1}); }
-void flushallCommand(const WriteCall& call) { flush(call, call.data.databasesInUse()); }
+void flushdbCommand(const WriteCall& call) {
+  flush(call, {&call.keys(), 1}, "FLUSHDB in database " + std::to_string(call.request.database));
+}
+void flushallCommand(const WriteCall& call) { flush(call, call.data.databasesInUse(), "FLUSHALL"); }
 
 constexpr auto databaseRows = std::to_array<CommandSpec>({
     {.name = "rename",
@@ -156,12 +160,12 @@ constexpr auto databaseRows = std::to_array<CommandSpec>({
      .summary = "Copies a value and its TTL to another key."},
     {.name = "flushdb",
      .arity = -1,
-     .flags = CommandSpec::Write,
+     .flags = CommandSpec::Write | CommandSpec::Audited,
      .handler = flushdbCommand,
      .summary = "Deletes every key of the selected database."},
     {.name = "flushall",
      .arity = -1,
-     .flags = CommandSpec::Write,
+     .flags = CommandSpec::Write | CommandSpec::Audited,
      .handler = flushallCommand,
      .summary = "Deletes every key of all databases."},
     {.name = "move",
@@ -173,7 +177,7 @@ constexpr auto databaseRows = std::to_array<CommandSpec>({
      .since = 2},
     {.name = "swapdb",
      .arity = 3,
-     .flags = CommandSpec::Write | CommandSpec::Fast,
+     .flags = CommandSpec::Write | CommandSpec::Fast | CommandSpec::Audited,
      .handler = swapdbCommand,
      .summary = "Exchanges all keys of two databases.",
      .since = 2},

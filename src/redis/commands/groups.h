@@ -1,6 +1,6 @@
 // The parts of the command table. A new data type is a new file with such a function. Each stands
 // beside its handlers: scriptCommands() in lua/eval.cpp, pubSubCommands() in pubsub/commands.cpp,
-// and the others in this folder.
+// aclCommands() in acl/commands.cpp, and the others in this folder.
 #pragma once
 #include <span>
 
@@ -39,6 +39,7 @@ std::span<const CommandSpec> clientCommands();
 std::span<const CommandSpec> sentinelCommands();
 std::span<const CommandSpec> serverCommands();
 std::span<const CommandSpec> configCommands();
+std::span<const CommandSpec> aclCommands();
 std::span<const CommandSpec> introspectionCommands();
 std::span<const CommandSpec> slowlogCommands();
 
@@ -46,5 +47,9 @@ struct ServerContext;
 // Rejects a CONFIG SET for the reasons that only a member knows. It also rejects an unknown name,
 // whose value may be a password, which no log may get.
 std::optional<Rejection> checkConfigSet(Args args, ServerContext& server, bool isAdmin);
+// Rejects an ACL SETUSER with an invalid word, which may be a password, too.
+std::optional<Rejection> checkSetUser(Args args);
+// Appends one that has passed that check to a request, with hashes in place of its passwords.
+void appendSetUser(std::string& request, Args args);
 
 }  // namespace raft::redis

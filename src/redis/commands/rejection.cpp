@@ -49,6 +49,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
       return "scripts are turned off at this member (--no-scripts), or its ulimit -v is too low";
     case OutOfMemory: return "command not allowed when used memory > 'maxmemory'.";
     case NoRoom: return std::string(disksAreFull) + rejection.reason;
+    case Denied:
     case RefusedSetting:
     case SentinelRule: return rejection.reason;
     case NotInForce:
@@ -62,7 +63,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
 // Returns nothing for the codes that have the generic prefix ERR.
 std::optional<std::string> specificPrefixOf(RejectionCode code) {
   if (code == RejectionCode::NotAuthenticated) return "NOAUTH ";
-  if (code == RejectionCode::NeedsAdmin) return "NOPERM ";
+  if (code == RejectionCode::NeedsAdmin || code == RejectionCode::Denied) return "NOPERM ";
   if (code == RejectionCode::OutOfMemory || code == RejectionCode::NoRoom) return "OOM ";
   return std::nullopt;
 }

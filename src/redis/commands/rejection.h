@@ -23,6 +23,7 @@ enum class RejectionCode : std::uint8_t {
   NoRoom,      // the command may add data, and the disks are full
   RefusedSetting,
   SentinelRule,
+  Denied,  // a named user may not run the command
 };
 
 // The words of NoRoom.
@@ -33,7 +34,7 @@ struct Rejection {
   std::string_view command = {};  // if the text has it: the name in the command table
   std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
   std::string reason =
-      {};  // and a sentence that says why it is not in force; also for the last three
+      {};  // and a sentence that says why it is not in force; also for the last four
 };
 
 // Returns the error reply. The two Unknown codes require the command's `args`, which they quote.

@@ -19,6 +19,15 @@ void writeSlowEntry(const SlowLog::Entry& entry, Reply& reply) {
   reply.bulk(entry.clientName);
 }
 
+// Entries hold keys and values, so a named user sees only its own.
+std::vector<const SlowLog::Entry*> slowEntriesFor(const RespSession& session) {
+  std::vector<const SlowLog::Entry*> entries;
+  for (const SlowLog::Entry& entry : session.server().statistics.slowLog.entries()) {
+    if (!session.user() || entry.user == session.userId()) entries.push_back(&entry);
+  }
+  return entries;
+}
+
 void slowlogGet(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) {
     return reply.error("ERR unknown subcommand or wrong number of arguments for '" +
@@ -26,15 +35,15 @@ void slowlogGet(RespSession& session, Args args, Reply& reply) {
   }
   const std::int64_t wanted = args.size() == 3 ? parseInteger(args[2]).value_or(-2) : 10;
   if (wanted < -1) return reply.error("ERR count should be greater than or equal to -1");
-  const auto& entries = session.server().statistics.slowLog.entries();
+  const auto entries = slowEntriesFor(session);
   const std::size_t count =
       wanted == -1 ? entries.size() : std::min(entries.size(), static_cast<std::size_t>(wanted));
   reply.array(count);
-  for (std::size_t i = 0; i < count; ++i) writeSlowEntry(entries[i], reply);
+  for (std::size_t i = 0; i < count; ++i) writeSlowEntry(*entries[i], reply);
 }
 
 void slowlogLen(RespSession& session, Args, Reply& reply) {
-  reply.integer(std::ssize(session.server().statistics.slowLog.entries()));
+  reply.integer(std::ssize(slowEntriesFor(session)));
 }
 
 void slowlogReset(RespSession& session, Args, Reply& reply) {

@@ -34,7 +34,7 @@ bool loadMemorySettings(SnapshotSource& source, MemorySettings& memory) {
 
 Dataset::Undo Dataset::beginUndo(bool patchesStrings) {
   for (Keyspace& keys : databasesInUse()) keys.beginUndoLog(patchesStrings);
-  return {inUse_, scripts, settings, parked};
+  return {inUse_, scripts, settings, parked, users};
 }
 
 void Dataset::undo(const Undo& before) {
@@ -43,6 +43,7 @@ void Dataset::undo(const Undo& before) {
   scripts = before.scripts;
   settings = before.settings;
   parked = before.parked;
+  users = before.users;
   updateEventSources();
 }
 
@@ -66,7 +67,7 @@ std::uint64_t Dataset::digest() const {
   }
   if (settings.memory != MemorySettings())
     digest = xxh3(encodeMemorySettings(settings.memory), digest);
-  return digest ^ scripts.digest() ^ parked.digest();
+  return digest ^ scripts.digest() ^ parked.digest() ^ users.digest();
 }
 
 std::uint64_t Dataset::bytes() const {
@@ -96,7 +97,7 @@ std::uint64_t Dataset::takePeakBytes() const {
 }
 
 Dataset::Frozen Dataset::freeze() const {
-  Frozen frozen = {.scripts = scripts, .settings = settings, .parked = parked};
+  Frozen frozen = {.scripts = scripts, .settings = settings, .parked = parked, .users = users};
   for (const Keyspace& keys : databasesInUse()) frozen.databases.push_back(keys.freeze());
   return frozen;
 }
@@ -105,9 +106,11 @@ void Dataset::Frozen::save(SnapshotSink& sink) const {
   if (hasExtras()) {
     const std::string memory = encodeMemorySettings(settings.memory);
     std::string head;
-    appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U));
+    appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U) |
+                                    (users.isUnused() ? 0U : 4U));
     appendLittleEndian<4>(head, settings.keyspaceEvents);
     sink.write(head + memory);
+    if (!users.isUnused()) users.save(sink);
     parked.save(sink);
   }
   databases[0].save(sink);
@@ -117,9 +120,11 @@ void Dataset::Frozen::save(SnapshotSink& sink) const {
 
 bool Dataset::loadExtras(SnapshotSource& source) {
   const std::string_view head = source.read(1 + 4);
-  if (head.size() != 1 + 4 || (head[0] & ~3) != 0) return false;
+  if (head.size() != 1 + 4 || (head[0] & ~7) != 0) return false;
+  const bool hasUsers = (head[0] & 4) != 0;
   settings = {(head[0] & 1) != 0, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
   if ((head[0] & 2) != 0 && !loadMemorySettings(source, settings.memory)) return false;
+  if (hasUsers && !users.load(source)) return false;
   updateEventSources();
   return parked.load(source) && freeze().hasExtras();
 }

@@ -1,11 +1,12 @@
 // The replicated state of the store: Redis's numbered databases, the scripts, the cluster's
-// settings, and the parked pops.
+// settings, the parked pops, and the users.
 #pragma once
 #include <array>
 #include <cstdint>
 #include <span>
 #include <vector>
 
+#include "redis/acl/users.h"
 #include "redis/keyspace/cluster_settings.h"
 #include "redis/keyspace/keyspace.h"
 #include "redis/keyspace/parked_pops.h"
@@ -49,6 +50,7 @@ class Dataset {
     ScriptCache scripts = {};
     ClusterSettings settings = {};
     ParkedPops parked = {};
+    acl::Users users = {};
   };
   // Begins the undo log of each database in use, as Keyspace::beginUndoLog().
   Undo beginUndo(bool patchesStrings);
@@ -73,17 +75,20 @@ class Dataset {
 
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
   // scripts, and then the other databases in use, to the end. With extras, these come first:
-  // a byte with 1 for `redelivery` and 2 for memory settings, `keyspaceEvents` in four bytes, any
-  // memory settings, and the parked pops. The memory settings are the limit plus 1, or 0, in eight
+  // a byte with 1 for `redelivery`, 2 for memory settings and 4 for users, `keyspaceEvents` in four bytes, any
+  // memory settings, any users, and the parked pops. The memory settings are the limit plus 1, or 0, in eight
   // bytes, the policy in one, and the databases in two. Numbers are little-endian.
   struct Frozen {
-    bool hasExtras() const { return settings != ClusterSettings() || parked.size() != 0; }
+    bool hasExtras() const {
+      return settings != ClusterSettings() || parked.size() != 0 || !users.isUnused();
+    }
     void save(SnapshotSink& sink) const;
 
     std::vector<Keyspace::Frozen> databases = {};
     ScriptCache scripts = {};
     ClusterSettings settings = {};
     ParkedPops parked = {};
+    acl::Users users = {};
   };
   Frozen freeze() const;
   // Reads what save() wrote. Requires a new dataset. Returns false if the bytes are invalid.
@@ -94,6 +99,7 @@ class Dataset {
   ScriptCache scripts = {};
   ClusterSettings settings = {};
   ParkedPops parked = {};
+  acl::Users users = {};
 
  private:
   std::array<Keyspace, databaseCount> databases_ = {};

@@ -197,13 +197,15 @@ void scriptKill(const StatelessCall& call) {
 constexpr auto scriptRows = std::to_array<CommandSpec>({
     {.name = "eval",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable |
+              CommandSpec::Audited,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Text, false>,
      .summary = "Runs a Lua script atomically."},
     {.name = "evalsha",
      .arity = -3,
-     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable,
+     .flags = CommandSpec::NoScript | CommandSpec::MovableKeys | CommandSpec::Undoable |
+              CommandSpec::Audited,
      .keys = {.countAt = 2},
      .handler = evalScript<ScriptBy::Sha, false>,
      .summary = "Runs the loaded script that has this SHA-1."},

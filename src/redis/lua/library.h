@@ -86,6 +86,8 @@ void pushBitLibrary(lua_State* state);
 void pushStringLibrary(lua_State* state);
 void pushJsonLibrary(lua_State* state);
 void pushRedisLibrary(lua_State* state);
+// redis.acl_check_cmd() for a named user.
+int checkCommandOfUser(lua_State* state);
 void pushMessagePackLibrary(lua_State* state);
 void pushStructLibrary(lua_State* state);
 

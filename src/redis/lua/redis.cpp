@@ -1,6 +1,7 @@
 // The library `redis`.
 #include <utility>
 
+#include "redis/acl/permission.h"
 #include "redis/commands/doubles.h"
 #include "redis/commands/streams_read.h"
 #include "redis/lua/library.h"
@@ -39,22 +40,38 @@ std::string_view collectArguments(lua_State* state) {
   return "ERR the script's command is larger than --max-request: use smaller values";
 }
 
+// Whether the script's user may call Sandbox::words. If not, Sandbox::text has the error reply.
+bool userMayCall(Sandbox& sandbox, const CommandSpec& command) {
+  RequestState& request = sandbox.call.request;
+  if (!request.hasNamedUser) return true;
+  std::uint64_t work = 0;
+  sandbox.text.clear();
+  if (const auto denied =
+          acl::checkCommand(request.user, command, sandbox.words, request.database, work)) {
+    sandbox.text.append(acl::deniedInScript).append(denied->reason);
+  }
+  sandbox.charge(1 + (work / workPerInstruction));  // it may leave without running destructors
+  return sandbox.text.empty();
+}
+
 // Returns the command that Sandbox::words names, or the error reply if a script may not call it.
-std::expected<const CommandSpec*, std::string_view> allowedCommand(const Sandbox& sandbox) {
-  const auto command = resolve(sandbox.words, sandbox.call.request.version);
-  if (!command) {
-    const RejectionCode code = command.error().code;
+std::expected<const CommandSpec*, std::string_view> allowedCommand(Sandbox& sandbox) {
+  const MachineVersion version = sandbox.call.request.version;
+  const CommandSpec* command = resolve(sandbox.words, version).value_or(nullptr);
+  if (command == nullptr) {
+    const RejectionCode code = resolve(sandbox.words, version).error().code;
     const bool isUnknown =
         code == RejectionCode::UnknownCommand || code == RejectionCode::UnknownSubcommand;
     return std::unexpected(isUnknown
                                ? "ERR Unknown Redis command called from script"
                                : "ERR Wrong number of args calling Redis command from script");
   }
-  const CommandSpec& spec = **command;
+  const CommandSpec& spec = *command;
   if (spec.has(CommandSpec::NoScript) ||
       std::holds_alternative<CommandSpec::SessionHandler>(spec.handler)) {
     return std::unexpected("ERR This Redis command is not allowed from script");
   }
+  if (!userMayCall(sandbox, spec)) return std::unexpected<std::string_view>(sandbox.text);
   if (spec.has(CommandSpec::Write) && sandbox.script.isReadOnly) {
     return std::unexpected("ERR Write commands are not allowed from read-only scripts.");
   }
@@ -204,6 +221,16 @@ constexpr auto redisConstants = std::to_array<std::pair<const char*, int>>({
 });
 
 }  // namespace
+
+int checkCommandOfUser(lua_State* state) {
+  Sandbox& sandbox = Sandbox::of(state);
+  const std::string_view error = collectArguments(state);
+  if (!error.empty()) return raiseReply(state, error);
+  const CommandSpec* command =
+      resolve(sandbox.words, sandbox.call.request.version).value_or(nullptr);
+  lua_pushboolean(state, command != nullptr && userMayCall(sandbox, *command) ? 1 : 0);
+  return 1;
+}
 
 void pushRedisLibrary(lua_State* state) {
   lua_newtable(state);

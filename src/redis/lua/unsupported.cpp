@@ -88,8 +88,9 @@ int refuseDump(lua_State* state) {
   return 0;
 }
 
-// Scripts test whether this function exists, so it must work. The only user may call everything.
+// Scripts test whether this function exists, so it must work. `default` may call everything.
 int checkPermission(lua_State* state) {
+  if (Sandbox::of(state).call.request.hasNamedUser) return checkCommandOfUser(state);
   const MachineVersion version = Sandbox::of(state).call.request.version;
   lua_pushboolean(state, findCommand(checkString(state, 1), version) != nullptr ? 1 : 0);
   return 1;

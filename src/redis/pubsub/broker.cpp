@@ -216,6 +216,8 @@ void Broker::deliver(Publication& publication, const Audience& audience,
   std::shared_ptr<const Frame> inResp3;
   for (const auto& [id, subscriber] : audience) {
     if (subscriber->loss_) continue;
+    if (subscriber->user && !acl::mayDeliver(subscriber->user->rules, publication.channel))
+      continue;
     auto& frame = subscriber->protocol_ == Protocol::Resp3 ? inResp3 : inResp2;
     if (!frame) frame = frameOf(publication, pattern, subscriber->protocol_);
     // An accepted message fits twice: for its channel, and for a pattern.
@@ -267,6 +269,11 @@ void Broker::onSnapshotLoaded() {
   for (const auto& [id, subscriber] : subscribers_) {
     if (subscriber->count() != 0) cutOff(*subscriber, Loss::Snapshot);
   }
+  removeCutOff();
+}
+
+void Broker::revoke(Subscriber& subscriber) {
+  subscriber.count() != 0 ? cutOff(subscriber, Loss::Revoked) : noteNews(subscriber);
   removeCutOff();
 }
 

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "redis/acl/users.h"
 #include "redis/limits.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
@@ -29,6 +30,7 @@ enum class Loss : std::uint8_t {
   Slow,      // the subscriber's unread messages take too much memory
   Pattern,   // matching its pattern takes too long
   Snapshot,  // the member has skipped entries
+  Revoked,   // its user has lost the right to a subscription
 };
 
 class Broker;
@@ -63,6 +65,8 @@ class Subscriber {
   // Such a client gets only Sentinel's events, and is in no count of subscribers. Set it before the
   // first command.
   bool isAtSentinelPort = false;
+  // Null for `default`. A user gets no keyspace notification of a database that it may not use.
+  acl::UserPointer user = {};
 
  private:
   friend class Broker;
@@ -102,6 +106,8 @@ class Broker {
   void announceAtSentinelPort(std::string_view event, std::string_view message);
   // Cuts off all that have subscriptions. Call it between a snapshot and the next entry.
   void onSnapshotLoaded();
+  // Cuts it off if it has subscriptions. In any case, endTurn() returns its id.
+  void revoke(Subscriber& subscriber);
   // Returns the ids of the subscribers that have new messages or are cut off. Some may have left.
   std::vector<std::uint64_t> endTurn();
   // How many got the last message of this turn on that channel.

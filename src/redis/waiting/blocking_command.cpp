@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "raft/assert.h"
+#include "redis/acl/permission.h"
 #include "redis/commands/collections.h"
 #include "redis/commands/streams.h"
 #include "redis/commands/streams_read.h"
@@ -194,6 +195,14 @@ bool BlockingCommand::mustRunFirst(const Dataset& data) const {
     }
   }
   return false;
+}
+
+std::optional<Rejection> BlockingCommand::checkUser(const Dataset& data) const {
+  if (header_.user == acl::defaultUserId) return std::nullopt;
+  const std::vector<std::string_view> args(words_.begin(), words_.end());
+  std::uint64_t work = 0;
+  return acl::checkCommand(data.users.findEnabled(header_.user).get(),
+                           *findCommand(args[0], latestVersion), args, header_.database, work);
 }
 
 void BlockingCommand::beginWaiting(const Dataset& data) {

@@ -53,6 +53,8 @@ class BlockingCommand {
   bool hasSupply(const Dataset& data) const;
   // Whether the store must see it before it waits: for a wrong type, or a new consumer.
   bool mustRunFirst(const Dataset& data) const;
+  // Returns nothing if its user may run it.
+  std::optional<Rejection> checkUser(const Dataset& data) const;
   // Call it when the data is as new as the command. It fixes what the id `$` means.
   void beginWaiting(const Dataset& data);
 

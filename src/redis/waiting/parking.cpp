@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "raft/little_endian.h"
+#include "redis/acl/permission.h"
 #include "redis/request.h"
 #include "redis/waiting/blocking_command.h"
 
@@ -25,6 +26,7 @@ std::string encodeUndo(DatabaseIndex database, Args words) {
 void park(const WriteCall& call, const Receipt& receipt, Args pop) {
   const ResolvedCommand command = resolve(pop, call.request.version);
   if (!command || !mayBlock(**command, pop)) return call.reply.error(invalidCommand);
+  if (!acl::permits(call.request, **command, pop, call.reply)) return;
   redis::execute(**command, WriteCall{pop, call.reply, call.data, call.request});
   if (call.reply.isTruncated()) return;
   const std::vector<std::string_view> undo = wordsToPutBack(pop, call.reply.text());

@@ -134,6 +134,10 @@ void Waiters::settle(Waiter& waiter, const Dataset* data) {
   if (waiter.ending == Ending::Unblocked) {
     return finish(waiter, command.answerWithError("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
   }
+  if (const auto denied =
+          waiter.isCurrent && data != nullptr ? command.checkUser(*data) : std::nullopt) {
+    return finish(waiter, command.answerWithError(errorText(*denied)));
+  }
   if (waiter.ending == Ending::Timeout && waiter.hasSeenEmpty) {
     return finish(waiter, command.answerAtTimeout());
   }

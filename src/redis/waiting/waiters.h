@@ -74,6 +74,8 @@ class Waiters {
   // As in Observer. Call the second after a snapshot is loaded, too.
   void onKeyChanged(std::string_view key);
   void onAllKeysChanged();
+  // If this client waits, and has lost the right to its command, it gets an error.
+  void onUserChanged(ClientId client) { end(client, Ending::None); }
 
   void onRead(Ticket ticket);
   void onReadFailed(Ticket ticket, std::string_view reason);

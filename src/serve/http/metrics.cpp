@@ -179,11 +179,16 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
               "at a limit (`limit_errors` in INFO).");
   out.begin("raftlab_dropped_clients_total", "counter",
             "Dropped connections, by `reason`: login (unauthenticated), slow, and for subscribers "
-            "pattern and snapshot.");
+            "pattern, snapshot and revoked.");
   out.add("{reason=\"login\"}", sample.dropped.strangers);
   out.add("{reason=\"slow\"}", sample.dropped.slow);
   out.add("{reason=\"pattern\"}", sample.dropped.patterns);
   out.add("{reason=\"snapshot\"}", sample.dropped.snapshots);
+  out.add("{reason=\"revoked\"}", sample.dropped.revoked);
+  out.begin("raftlab_access_denied_total", "counter",
+            "Failed logins and denied commands of this member's clients, by `reason`: auth, cmd, "
+            "key, channel or db.");
+  for (const auto& [reason, count] : sample.denied) out.add("{reason=\"" + reason + "\"}", count);
   out.gauge("raftlab_unread_message_bytes", sample.unreadMessageBytes,
             "The size of the messages buffered for subscribers.");
   out.counter("raftlab_commands_total", sample.commands, "Commands answered.");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "node/status.h"
 #include "runtime/options.h"
@@ -48,6 +49,7 @@ struct DroppedClients {
   std::uint64_t slow = 0;
   std::uint64_t patterns = 0;   // subscribers whose patterns took too long
   std::uint64_t snapshots = 0;  // subscribers at a member that loaded a snapshot
+  std::uint64_t revoked = 0;    // subscribers whose users have lost a channel
 };
 
 // A copy, for the HTTP thread, of values that belong to the member's loop.
@@ -65,6 +67,7 @@ struct MetricsSample {
   std::uint64_t blockedClients = 0;
   std::uint64_t refusedClients = 0;
   std::uint64_t limitErrors = 0;
+  std::vector<std::pair<std::string, std::uint64_t>> denied = {};  // by reason
   DroppedClients dropped = {};
   std::uint64_t commands = 0;
   std::uint64_t unreadMessageBytes = 0;

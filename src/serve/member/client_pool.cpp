@@ -217,6 +217,8 @@ void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
       return note(
           shared_.dropped.patterns,
           "their patterns take too long to match. Use fewer, or prefix patterns such as `news.*`.");
+    case Revoked:
+      return note(shared_.dropped.revoked, "their users have lost the right to a subscription.");
     case Snapshot:
       return note(shared_.dropped.snapshots,
                   "it has loaded a snapshot, so they may have missed messages.");

@@ -95,21 +95,27 @@ Fields statsFields(const redis::ServerContext& service, const ServerStats& stats
     const std::chrono::duration<double> time = (recent.size() - 1) * tickInterval;
     return static_cast<double>(recent.back().*count - recent.front().*count) / time.count();
   };
-  return {{"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
-          {"total_commands_processed", total(&Traffic::commands)},
-          {"instantaneous_ops_per_sec", fmt::format("{:.0f}", rate(&Traffic::commands))},
-          {"total_net_input_bytes", total(&Traffic::receivedBytes)},
-          {"total_net_output_bytes", total(&Traffic::sentBytes)},
-          {"instantaneous_input_kbps", fmt::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
-          {"instantaneous_output_kbps", fmt::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
-          {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
-          {"expired_keys", to_string(stats.expiredKeys - stats.expiredAtReset)},
-          {"evicted_keys", to_string(stats.evictedKeys - stats.evictedAtReset)},
-          {"keyspace_hits", to_string(stats.hits)},
-          {"keyspace_misses", to_string(stats.misses)},
-          {"limit_errors", to_string(service.statistics.limitErrors)},
-          {"pubsub_channels", to_string(service.broker.channels().size())},
-          {"pubsub_patterns", to_string(service.broker.patternCount())}};
+  Fields fields = {
+      {"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
+      {"total_commands_processed", total(&Traffic::commands)},
+      {"instantaneous_ops_per_sec", fmt::format("{:.0f}", rate(&Traffic::commands))},
+      {"total_net_input_bytes", total(&Traffic::receivedBytes)},
+      {"total_net_output_bytes", total(&Traffic::sentBytes)},
+      {"instantaneous_input_kbps", fmt::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
+      {"instantaneous_output_kbps", fmt::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
+      {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
+      {"expired_keys", to_string(stats.expiredKeys - stats.expiredAtReset)},
+      {"evicted_keys", to_string(stats.evictedKeys - stats.evictedAtReset)},
+      {"keyspace_hits", to_string(stats.hits)},
+      {"keyspace_misses", to_string(stats.misses)},
+      {"limit_errors", to_string(service.statistics.limitErrors)},
+      {"pubsub_channels", to_string(service.broker.channels().size())},
+      {"pubsub_patterns", to_string(service.broker.patternCount())}};
+  for (std::size_t i = 0; i < redis::deniedNames.size(); ++i) {
+    fields.emplace_back(std::string("acl_access_denied_") + redis::deniedNames.at(i),
+                        to_string(service.statistics.denied.at(i) - stats.deniedAtReset.at(i)));
+  }
+  return fields;
 }
 
 }  // namespace
@@ -138,6 +144,7 @@ void ServerStats::reset(const redis::ServerContext& service) {
   refusedAtReset = refusedConnections;
   expiredAtReset = expiredKeys;
   evictedAtReset = evictedKeys;
+  deniedAtReset = service.statistics.denied;
   trafficAtReset = trafficOf(service);
   hits = misses = 0;
 }

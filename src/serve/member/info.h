@@ -35,6 +35,7 @@ struct ServerStats {
   std::uint64_t refusedAtReset = 0;
   std::uint64_t expiredAtReset = 0;
   std::uint64_t evictedAtReset = 0;
+  redis::DeniedCounts deniedAtReset = {};
   Traffic trafficAtReset = {};
   std::deque<Traffic> recentTraffic = {};  // at the last ticks
   std::atomic<std::uint64_t> hits = 0;

@@ -103,7 +103,7 @@ class ProcessLog {
     const std::lock_guard lock(mutex_);
     const std::string time =
         formatTime(std::chrono::system_clock::now(), logTimeFormat, ::gmtime_r) + "Z";
-    if (entry.kind != replicationKind) remember(time, entry);
+    if (entry.kind != replicationKind && entry.kind != "audit") remember(time, entry);
     if (!isWritable()) {
       ++dropped_;
       return;
@@ -137,6 +137,12 @@ class ProcessLog {
     if (entry.isRequested) json["requested"] = true;
     if (entry.version) json["version"] = *entry.version;
     if (!entry.alarm.empty()) json["alarm"] = entry.alarm;
+    if (const auto& change = entry.change) {
+      json["user"] = asOneLine(change->user);
+      if (!change->client.empty()) json["client"] = asOneLine(change->client);
+      json["index"] = change->index;
+      json["clusterTime"] = change->time;
+    }
     return json;
   }
 
@@ -171,6 +177,10 @@ class ProcessLog {
 };
 
 }  // namespace
+
+std::string logTimeOf(Duration time) {
+  return formatTime(std::chrono::system_clock::time_point(time), logTimeFormat, ::gmtime_r) + "Z";
+}
 
 void logAsJson() { ProcessLog::instance().useJson(); }
 

@@ -32,6 +32,15 @@ struct LogEntry {
   std::string headline = {};
   std::string reason = {};
 
+  // For the audit log: who has made the change, and the index and the cluster's time of its entry.
+  struct Change {
+    std::string user;
+    std::string client;  // empty if unknown
+    std::uint64_t index;
+    std::string time;
+  };
+  std::optional<Change> change = {};
+
   // Whether it tells of an event of this type of node::event.
   template <class Event>
   bool is() const {
@@ -53,7 +62,7 @@ void writeLog(const LogEntry& entry);
 // Like writeLog(), for an event of the runtime.
 void logNodeEvent(const node::Event& event);
 // The latest lines as a JSON array, whatever the log's format is. The oldest comes first. Those of
-// --log-replication are left out.
+// --log-replication are left out, and so is the audit log, which names users and addresses.
 nlohmann::ordered_json recentLogAsJson();
 
 // A line of a child's log.
@@ -63,6 +72,8 @@ struct LogLine : LogEntry {
 // Reads a line of a JSON log. Any other line, such as an error about a flag, becomes the message of
 // an entry without a kind, at the present time.
 LogLine parseLogLine(const std::string& line);
+// A time since 1970, as the lines of the log begin with it.
+std::string logTimeOf(Duration time);
 // "23:59:59.123", in the local time zone.
 std::string timeOfDay(std::chrono::system_clock::time_point time);
 

@@ -5,6 +5,7 @@
 
 #include "redis/eviction.h"
 #include "serve/limits.h"
+#include "serve/member/audit_log.h"
 #include "serve/member/credentials.h"
 #include "serve/member/memory_bound.h"
 
@@ -23,10 +24,15 @@ StoreService::StoreService(const ServerSettings& settings) : settings_(settings)
   shared_.service.data = [this] {
     return peekAtStore() != nullptr ? &peekAtStore()->data() : nullptr;
   };
+  shared_.service.version = [this] {
+    const machine::Machine* machine = peek_();
+    return machine != nullptr ? machine->version : MachineVersion(1);
+  };
   shared_.service.whyTooMuchMemory = [this](std::uint64_t wanted) {
     return whyTooMuchMemory(shared_.member->status(), shared_.service.memoryLimit(), wanted);
   };
   observeMessages();
+  observeChanges();
 }
 
 Result<> StoreService::attach(Host& host, runtime::Member& member,
@@ -68,6 +74,7 @@ void StoreService::onEvent(const node::Event& event) {
     shared_.service.broker.onSnapshotLoaded();
     shared_.service.census.onSnapshotLoaded();
     observer_.onAllKeysChanged();
+    if (const redis::Store* store = peekAtStore()) observer_.onUsersChanged(store->data().users);
   }
 }
 
@@ -85,6 +92,18 @@ void StoreService::observeMessages() {
   observer_.onLookups = std::bind_front(&ServerStats::addLookups, &stats_);
   observer_.onExpired = [this] { ++stats_.expiredKeys; };
   observer_.onEvicted = [this] { ++stats_.evictedKeys; };
+}
+
+void StoreService::observeChanges() {
+  observer_.onUsersChanged =
+      std::bind_front(&redis::ServerContext::onUsersChanged, &shared_.service);
+  observer_.onAudit = [this](const redis::AuditRecord& record) {
+    const auto running = std::chrono::floor<Duration>(host_->now() - startedAt_);
+    host_->log(auditEntryOf(record, std::chrono::milliseconds(shared_.clusterTime()) - running));
+  };
+  shared_.service.logSender = [this](std::string_view command, std::string_view address) {
+    host_->log(senderEntryOf(command, address));
+  };
 }
 
 // The store applies entries only on the loop.
@@ -195,6 +214,10 @@ const MetricsSample& StoreService::sample() {
   sample_.dropped = shared_.dropped;
   sample_.refusedClients = stats_.refusedConnections;
   sample_.limitErrors = shared_.service.statistics.limitErrors;
+  sample_.denied.clear();
+  for (std::size_t i = 0; i < redis::deniedNames.size(); ++i) {
+    sample_.denied.emplace_back(redis::deniedNames.at(i), shared_.service.statistics.denied.at(i));
+  }
   sample_.commands = shared_.service.commandsProcessed;
   return sample_;
 }

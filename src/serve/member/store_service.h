@@ -55,6 +55,7 @@ class StoreService {
 
  private:
   void observeMessages();
+  void observeChanges();
   void prepareWaiting();
   void prepareThreads();
   void noteRoom(const node::Event& event);

@@ -1,0 +1,65 @@
+// The named users. This is replicated state, from version 5 of the store on. `default` is not
+// among them: its passwords are in each member's files.
+#pragma once
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "machine/state_machine.h"
+#include "redis/acl/rules.h"
+
+namespace raft::redis::acl {
+
+// An ID is never reused, so no request of a deleted user runs as a later one of the same name.
+using UserId = std::uint64_t;
+constexpr UserId defaultUserId = 0;
+constexpr std::string_view defaultUserName = "default";
+
+struct User {
+  UserId id = defaultUserId;
+  std::string name = {};
+  Rules rules = {};
+  std::uint64_t digest = 0;  // of the other fields
+};
+// A change makes a new User, so an equal pointer means equal rules.
+using UserPointer = std::shared_ptr<const User>;
+
+// Returns the error reply if no named user can have this name, or an empty string.
+std::string checkUserName(std::string_view name);
+
+// A copy is cheap, and another thread may read, save and destroy it.
+class Users {
+ public:
+  // In the order of their IDs. The results of these three are valid until the next change.
+  std::span<const UserPointer> all() const;
+  // Returns null if there is none.
+  const UserPointer& find(std::string_view name) const;
+  // Returns null if the user is deleted or off.
+  const UserPointer& findEnabled(UserId id) const;
+
+  // Adds or changes a user, whose name must be valid. Returns false if that would pass maxUsers.
+  bool set(std::string_view name, Rules rules);
+  // Returns whether the user existed.
+  bool remove(std::string_view name);
+
+  // Whether there has never been a user. The digest is 0 then.
+  bool isUnused() const { return lastId_ == defaultUserId; }
+  std::uint64_t digest() const;
+
+  // A stored format: the size of the rest in eight little-endian bytes, and then, in the encodings
+  // of raft/wire.h, the last ID and a vector of each user's ID, name and canonicalWords().
+  void save(SnapshotSink& sink) const;
+  // Reads what save() wrote for a table in use. Returns false if the bytes are invalid.
+  bool load(SnapshotSource& source);
+
+ private:
+  using List = std::vector<UserPointer>;
+
+  std::shared_ptr<const List> list_ = {};
+  UserId lastId_ = defaultUserId;
+};
+
+}  // namespace raft::redis::acl
