@@ -26,8 +26,7 @@ struct InProcessServer {
       .closed = [](std::uint64_t) {},
       .whyNotInForce =
           [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; },
-      .data = [this] { return &store.data(); },
-      .version = [this] { return version; }};
+      .data = [this] { return &store.data(); }};
   MachineVersion version = latestVersion;  // in force
   Store store = {};
   Millis clock = 1'000'000;

@@ -35,6 +35,7 @@ NOT_COMPARED = {
     "it describes the server": "COMMAND CONFIG INFO ROLE SENTINEL SLOWLOG WAIT WAITAOF",
     "Redis 7 does not have it": "RAFT DELEX DELIFEQ",
     "its values differ in their bytes; see hyperloglog_test.py": "PFADD PFCOUNT PFMERGE",
+    "it concerns users; see rules_agreement_test.py": "ACL",
     "no script can be stopped": "SCRIPT|KILL",
 }
 # All but those that agreement/events.py leaves out or renames.

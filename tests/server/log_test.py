@@ -33,7 +33,7 @@ class Log(WatchedTest):
             self.assertEqual(list(line)[:5], ["time", "kind", "member", "message", "event"])
             self.assertLessEqual(set(list(line)[5:]),
                                  {"peer", "voters", "learners", "diskFull", "requested", "version",
-                                  "alarm"})
+                                  "alarm", "user", "client", "index", "clusterTime"})
             self.assertEqual(datetime.datetime.fromisoformat(line["time"]).tzname(), "UTC")
             self.assertIn(line["kind"], set(KINDS) - {"other"}, line)
             self.assertIn(line["member"], (None, number))
@@ -51,6 +51,23 @@ class Log(WatchedTest):
         until(member.answers, "the member")
         until(lambda: member.call("PING") == "PONG", "the end of its start")
         return ends
+
+    def test_a_flush_has_a_line_and_its_replay_has_another_event(self):
+        def flushes():
+            return [line for line in lines(member) if "FLUSHALL" in line["message"]]
+
+        member = self.member(*JSON)
+        client = member.start().client()
+        for command in ("ACL SETUSER ann on >secret +@all", "AUTH ann secret", "FLUSHALL"):
+            self.assertEqual(client.call(*command.split()), "OK")
+        [first] = flushes()
+        self.assertEqual((first["event"], first["user"]), ("changeApplied", "ann"))
+        self.assertIn(f" addr={first['client']} ", client.call("CLIENT", "INFO"))
+        self.check_form(member, 1)
+        member.kill()
+        self.assertEqual(member.start().call("AUTH", "ann", "secret"), "OK")
+        [again] = flushes()
+        self.assertEqual((again["event"], again["index"]), ("changeReplayed", first["index"]))
 
     def test_commands_have_no_line_and_any_bytes_are_valid_json(self):
         member = self.member(*JSON)

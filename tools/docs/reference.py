@@ -194,7 +194,7 @@ def events() -> Blocks:
         (f"`{name}`", f"`{kinds[name]}`", meaning + "".join(it.rstrip(": ") for it in fields))
         for name, meaning, fields in rows))
     yield "## Events of the server"
-    own = sorted(server_events([*kinds.values(), "replication", "other"]))
+    own = sorted(server_events([*kinds.values(), "replication", "audit", "other"]))
     yield table(("Kind", "Events"), ((f"`{kind}`", codes(name for _, name in group))
                                      for kind, group in itertools.groupby(own, lambda it: it[0])))
     yield ("The server also logs [facts of Raft](../trace.md), such as `becameLeader`, under the "
