@@ -95,6 +95,7 @@ nav:
           - server/troubleshooting.md
           - server/configuration.md
           - reference/operations.md
+          - reference/users.md
           - reference/kubernetes.md
           - reference/monitoring.md
           - generated/metrics.md

@@ -28,7 +28,7 @@ enum class Shape : std::uint8_t {
 
 struct CatalogEntry {
   std::string_view name = {};
-  std::size_t index = 0;         // in catalog() and in a CommandSet
+  std::uint64_t index = 0;       // in catalog() and in a CommandSet
   std::uint32_t categories = 0;  // a categoryBit() for each
   Access firstKey = Access::None;
   Access otherKeys = Access::None;

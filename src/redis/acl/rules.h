@@ -35,7 +35,7 @@ using DatabaseSet = std::bitset<databaseCount>;
 
 // The default value is a new user. Change it only through applyRules().
 struct Rules {
-  bool isEnabled = false;                        // `on`; only a login depends on it
+  bool isEnabled = false;                        // `on`; check() ignores it
   bool takesAnyPassword = false;                 // `nopass`
   std::vector<std::string> passwordHashes = {};  // SHA-256, in lower-case hexadecimal digits
   std::vector<Pattern> keys = {};
