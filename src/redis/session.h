@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "redis/cluster_view.h"
 #include "redis/commands/command.h"
 #include "redis/protocol/parser.h"
 #include "redis/protocol/version.h"
@@ -58,6 +59,7 @@ struct ServerContext {
   std::function<std::vector<InfoSection>()> info = {};
   std::function<std::uint64_t()> majority = {};  // the size of a quorum
   std::function<SentinelView()> sentinel = [] { return SentinelView(); };
+  std::function<ClusterView()> cluster = {};  // empty: the member is not in cluster mode
   // CLIENT KILL calls this for each other session that it closes. It must not destroy the session.
   std::function<void(std::uint64_t id)> closed = {};
   // Empty if the version is in force at this member. Otherwise a sentence with the reason, such as

@@ -44,6 +44,7 @@ nav:
       - Use the server:
           - server/README.md
           - server/clients.md
+          - server/cluster-clients.md
           - server/queues.md
           - server/memory.md
           - server/migrating.md

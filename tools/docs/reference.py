@@ -104,7 +104,8 @@ def member(build: pathlib.Path, version: int) -> Iterator[int]:
         addresses = [f"--{flag}=127.0.0.1:{port + i}"
                      for i, flag in enumerate(("listen", "http", "peer"))]
         server = stack.enter_context(subprocess.Popen(
-            [build / "raftlab-server", "serve", f"--max-version={version}", *addresses],
+            [build / "raftlab-server", "serve", f"--max-version={version}", "--cluster-enabled",
+             *addresses],
             cwd=folder, env=NO_SETTINGS, stderr=subprocess.PIPE, text=True))
         stack.callback(server.kill)
         deadline = time.monotonic() + START_SECONDS
@@ -140,7 +141,8 @@ def commands(build: pathlib.Path) -> Blocks:
     yield ("The server has these commands, with [some differences](../server/commands.md) from "
            "Redis. *Since* is the first [store version](../upgrading.md#versions-and-formats) "
            "under which `COMMAND` lists a command. *Flags* are those of `COMMAND INFO`. "
-           "A command with subcommands also has the subcommand `HELP`.")
+           "A command with subcommands also has the subcommand `HELP`. The group Cluster needs "
+           "[`--cluster-enabled`](../reference/clients.md#cluster-mode).")
     for group in sorted({it["group"] for it in found.values()}):
         yield f"## {group.replace('-', ' ').capitalize()}"
         yield table(("Command", "Meaning", "Since", "Flags"), sorted(

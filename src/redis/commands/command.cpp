@@ -143,6 +143,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"connection", connectionCommands()},
                                     CommandGroup{"connection", clientCommands()},
                                     CommandGroup{"sentinel", sentinelCommands()},
+                                    CommandGroup{"cluster", clusterCommands()},
                                     CommandGroup{"server", slowlogCommands()},
                                     CommandGroup{"server", serverCommands()},
                                     CommandGroup{"server", aclCommands()},

@@ -163,7 +163,8 @@ void hello(RespSession& session, Args args, Reply& reply) {
   if (isSentinel) {
     for (const char* word : {"mode", "sentinel", "modules"}) fields.bulk(word);
   } else {
-    for (const char* word : {"mode", "standalone", "role", "master", "modules"}) fields.bulk(word);
+    const char* mode = session.server().cluster ? "cluster" : "standalone";
+    for (const char* word : {"mode", mode, "role", "master", "modules"}) fields.bulk(word);
   }
   fields.array(0);
   reply.raw(greeting);

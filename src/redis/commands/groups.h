@@ -37,6 +37,7 @@ std::span<const CommandSpec> transactionCommands();
 std::span<const CommandSpec> connectionCommands();
 std::span<const CommandSpec> clientCommands();
 std::span<const CommandSpec> sentinelCommands();
+std::span<const CommandSpec> clusterCommands();
 std::span<const CommandSpec> serverCommands();
 std::span<const CommandSpec> configCommands();
 std::span<const CommandSpec> aclCommands();

@@ -13,11 +13,16 @@ namespace {
 
 using Rows = std::vector<const CommandSpec*>;
 
+bool isListed(ServerContext& server, const CommandSpec& row) {
+  return groupOf(row) == "cluster" ? server.cluster != nullptr : server.offers(row);
+}
+
 Rows allRows(ServerContext& server, bool withSubcommands) {
   Rows rows;
   for (const CommandGroup& group : commandGroups()) {
     for (const CommandSpec& row : group.commands) {
-      if ((withSubcommands || !row.name.contains('|')) && server.offers(row)) rows.push_back(&row);
+      if ((withSubcommands || !row.name.contains('|')) && isListed(server, row))
+        rows.push_back(&row);
     }
   }
   return rows;
@@ -25,7 +30,7 @@ Rows allRows(ServerContext& server, bool withSubcommands) {
 
 const CommandSpec* offeredRow(ServerContext& server, std::string_view name) {
   const CommandSpec* row = findCommand(name, latestVersion);
-  return row != nullptr && server.offers(*row) ? row : nullptr;
+  return row != nullptr && isListed(server, *row) ? row : nullptr;
 }
 
 // The rows of these names, with null for an unknown one. Without names, all commands.
@@ -38,7 +43,7 @@ Rows rowsNamed(ServerContext& server, Args names) {
 
 Rows offeredSubcommands(ServerContext& server, const CommandSpec& container) {
   Rows rows = subcommandsOf(container, latestVersion);
-  std::erase_if(rows, [&](const CommandSpec* row) { return !server.offers(*row); });
+  std::erase_if(rows, [&](const CommandSpec* row) { return !isListed(server, *row); });
   return rows;
 }
 

@@ -195,6 +195,7 @@ std::vector<PlannedMember> planMembers(const ClusterOptions& options, const Clus
       flags.insert(flags.end(), {"--election-timeout", node::words(timeout->count(), "us")});
     }
     if (options.leaseReads) flags.emplace_back("--lease-reads");
+    if (options.clusterEnabled) flags.emplace_back("--cluster-enabled");
     members.push_back({port, std::move(flags)});
   }
   return members;
@@ -203,16 +204,18 @@ std::vector<PlannedMember> planMembers(const ClusterOptions& options, const Clus
 }  // namespace
 
 std::vector<Flag> clusterFlags(ClusterOptions& out) {
-  return {optionalFlag(countFlag, "servers", out.servers, defaultServers, {1, maxLocalMembers},
-                       "Number of members"),
-          optionalFlag(countFlag, "port", out.port, defaultFirstPort, {1, highestPort},
-                       "Client port of the first member"),
-          optionalFlag(countFlag, "peer-port", out.peerPort, peerPortFor(defaultFirstPort),
-                       {1, highestPort}, "Peer port of the first member"),
-          optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
-                       {minElectionTimeout, maxElectionTimeout}, "Minimum election timeout"),
-          switchFlag("lease-reads", out.leaseReads, "Start the members with --lease-reads"),
-          pathFlag("data", "DIR", out.data, "Directory for all members' data")};
+  return {
+      optionalFlag(countFlag, "servers", out.servers, defaultServers, {1, maxLocalMembers},
+                   "Number of members"),
+      optionalFlag(countFlag, "port", out.port, defaultFirstPort, {1, highestPort},
+                   "Client port of the first member"),
+      optionalFlag(countFlag, "peer-port", out.peerPort, peerPortFor(defaultFirstPort),
+                   {1, highestPort}, "Peer port of the first member"),
+      optionalFlag(timeFlag, "election-timeout", out.electionTimeout, Options().electionTimeout,
+                   {minElectionTimeout, maxElectionTimeout}, "Minimum election timeout"),
+      switchFlag("lease-reads", out.leaseReads, "Start the members with --lease-reads"),
+      switchFlag("cluster-enabled", out.clusterEnabled, "Start the members with --cluster-enabled"),
+      pathFlag("data", "DIR", out.data, "Directory for all members' data")};
 }
 
 Result<ClusterPlan> planCluster(const ClusterOptions& options) {

@@ -22,6 +22,7 @@ struct ClusterOptions {
   std::optional<std::uint64_t> peerPort = {};
   std::optional<Duration> electionTimeout = {};  // for this start alone
   bool leaseReads = false;                       // for this start alone
+  bool clusterEnabled = false;                   // for this start alone
 };
 std::vector<Flag> clusterFlags(ClusterOptions& out);
 

@@ -1,6 +1,6 @@
-// Leads clients to a member that serves. It fills in SENTINEL's answers, announces a master that is
-// lost, and closes the connections of a member that cannot serve: stock clients look for another
-// member only when their connection breaks. It lives on the member's loop.
+// Leads clients to a member that serves. It fills in the answers of SENTINEL and CLUSTER, announces
+// a master that is lost, and closes the connections of a member that cannot serve: stock clients
+// look for another member only when their connection breaks. It lives on the member's loop.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -12,8 +12,8 @@ namespace raft::serve {
 
 class Failover {
  public:
-  // Fills in ServerContext::sentinel and Shared::isOutOfService. The arguments must outlive this
-  // object.
+  // Fills in ServerContext::sentinel, ServerContext::cluster and Shared::isOutOfService. The
+  // arguments must outlive this object.
   Failover(Host& host, const ServerSettings& settings, ClientConnection::Shared& shared,
            ClientPool& clients);
   Failover(const Failover&) = delete;
@@ -28,6 +28,7 @@ class Failover {
   enum class Phase : std::uint8_t { Starting, Serving, GivenUp };
 
   redis::SentinelView view(const Status& status) const;
+  redis::ClusterView clusterView(const Status& status) const;
   bool shouldGiveUp(const Status& status) const;
   void giveUp(const Status& status);
   void announceLostMasters(const Status& status, const redis::SentinelView::Instance& master);

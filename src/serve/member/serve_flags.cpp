@@ -84,6 +84,8 @@ std::vector<Flag> placeFlagsOf(ServeFlags& out) {
                      "Listen address for Sentinel commands only"),
           switchFlag("sentinel-no-password", all.sentinelNoPassword,
                      "Allow discovery and events on --sentinel-listen without a password"),
+          switchFlag("cluster-enabled", all.clusterEnabled,
+                     "Answer cluster clients as a Redis Cluster of one shard"),
           memberFlag("peer", member.address,
                      "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
           membersFlag("bootstrap", member.bootstrap,

@@ -51,6 +51,7 @@ struct ServerSettings {
   bool sentinelNoPassword = false;          // for discovery and events at that port
   std::vector<std::string> httpHosts = {};  // further names under which the page answers
   Budgets budgets = {};
+  bool clusterEnabled = false;  // the member answers as a node of a Redis Cluster
 
   std::chrono::seconds idleSeconds() const {
     return std::chrono::ceil<std::chrono::seconds>(idleTimeout);

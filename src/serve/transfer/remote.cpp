@@ -122,7 +122,8 @@ RemoteInfo parseInfo(std::string_view lines) {
 }
 
 void checkKindOfServer(const std::string& address, const RemoteInfo& info) {
-  if (info.field("cluster_enabled") == "1") {
+  // A member of ours has all keys, also in cluster mode.
+  if (info.field("cluster_enabled") == "1" && !info.fields.contains("raftlab_version")) {
     refuseInput(address + " is a node of a Redis Cluster, and has only a part of its keys. Use a " +
                 "single Redis in between (docs/server/migrating.md).");
   }
