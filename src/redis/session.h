@@ -236,6 +236,7 @@ class RespSession {
 
   // session_users.cpp
   void reviewSubscriptions();
+  bool changesUser(const CommandSpec& command) const;
   bool dependsOnUsers(const CommandSpec& command) const;
   std::optional<PendingRequest> makeUsersRequest(const CommandSpec& command);
   std::optional<Rejection> checkUser(const CommandSpec& command) const;

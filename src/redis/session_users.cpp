@@ -4,6 +4,8 @@
 
 #include "redis/acl/permission.h"
 #include "redis/commands/sentinel.h"
+#include "redis/pubsub/commands.h"
+#include "redis/pubsub/sentinel_channels.h"
 #include "redis/session.h"
 #include "redis/waiting/waiters.h"
 
@@ -28,10 +30,18 @@ bool hasRightsOfGuest(const RespSession& session) {
   return session.server().admitsGuests && session.subscriber.isAtSentinelPort;
 }
 
+// Clients need Sentinel's events to fail over, so no rule for channels withholds them.
+bool subscribesOnlyToEvents(const RespSession& session, const CommandSpec& command, Args args) {
+  if (session.subscriber.isAtSentinelPort) return pubsub::subscribes(command);
+  return command.name == "subscribe" &&
+         std::ranges::all_of(args.subspan(1), pubsub::isSentinelChannel);
+}
+
 bool allowsSubscriptions(const acl::Rules& rules, const pubsub::Subscriber& subscriber) {
   using enum pubsub::Kind;
   for (const pubsub::Kind kind : {Channel, Pattern, ShardChannel}) {
     for (const std::string& name : subscriber.names(kind)) {
+      if (kind == Channel && pubsub::isSentinelChannel(name)) continue;
       if (!acl::maySubscribe(rules, name, kind == Pattern)) return false;
     }
   }
@@ -55,7 +65,7 @@ void RespSession::setUser(acl::UserPointer next) {
 }
 
 void RespSession::reviewSubscriptions() {
-  if (user() && !hasRightsOfGuest(*this) && !allowsSubscriptions(user()->rules, subscriber)) {
+  if (user() && !subscriber.isAtSentinelPort && !allowsSubscriptions(user()->rules, subscriber)) {
     revoke();
   }
 }
@@ -63,6 +73,12 @@ void RespSession::reviewSubscriptions() {
 void RespSession::revoke() {
   close();
   server_.broker.revoke(subscriber);
+}
+
+// A request has one user, so a transaction cannot change it.
+bool RespSession::changesUser(const CommandSpec& command) const {
+  const auto login = loginNameOf(command, parser_.words());
+  return login && *login != userName();
 }
 
 // Whether the answer to the command that was just parsed must not come from stale users.
@@ -102,7 +118,9 @@ std::optional<Rejection> RespSession::checkUser(const CommandSpec& command) cons
   const DatabaseIndex database =
       transaction ? transaction->selects.value_or(client.database) : client.database;
   std::uint64_t work = 0;
-  auto rejection = acl::checkCommand(current, command, parser_.words(), database, work);
+  Args words = parser_.words();
+  if (subscribesOnlyToEvents(*this, command, words)) words = words.first(1);
+  auto rejection = acl::checkCommand(current, command, words, database, work);
   if (!transaction || command.name != "exec") return rejection;
   const Transaction& multi = *transaction;
   for (std::size_t i = 0; i < multi.rows.size() && !rejection; ++i) {

@@ -94,7 +94,7 @@ std::optional<RetiredScrub::Flaw> RetiredScrub::step(Folder& folder, std::uint64
   return isWhole.value_or(true) ? std::nullopt : std::optional(Flaw{segment});
 }
 
-// Returns false if the last record needs a repair. It resets the offset unless there is more to read.
+// Returns false if the last record needs a repair. It resets the offset at the segment's end.
 Result<bool> RetiredScrub::checkPiece(Folder& folder, std::uint64_t identity, std::uint64_t bytes) {
   const std::uint64_t from = std::exchange(offset_, SegmentHeader::bytes);
   const auto header = readSegmentHeader(folder, identity, segment_, retiredPrefix);

@@ -288,10 +288,6 @@ std::string hashOfPassword(std::string_view password) {
   return hex;
 }
 
-bool acceptsPassword(const Rules& rules, std::string_view password) {
-  return acceptsHash(rules, hashOfPassword(password));
-}
-
 bool acceptsHash(const Rules& rules, std::string_view hash) {
   const auto matches = std::ranges::count_if(rules.passwordHashes, [&](const std::string& known) {
     return known.size() == hash.size() &&

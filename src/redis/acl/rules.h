@@ -57,7 +57,6 @@ std::expected<Rules, std::string> applyRules(Rules rules, Args words);
 std::expected<std::vector<std::string>, std::string> hashPasswords(Args words);
 std::string hashOfPassword(std::string_view password);
 // Whether the user is on, and has `nopass` or this password. Hashes are compared in constant time.
-bool acceptsPassword(const Rules& rules, std::string_view password);
 bool acceptsHash(const Rules& rules, std::string_view hash);
 
 // The words of ACL LIST and of snapshots. applyRules({}, those) succeeds, and gives equal rules.

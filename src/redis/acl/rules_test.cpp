@@ -104,11 +104,11 @@ TEST_F(AclRules, ALoginNeedsOnAndAPassword) {
   EXPECT_EQ(join(hashPasswords(split("<abc")).value()),
             "!ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   for (const std::string_view rules : split("on >a >b,on >b >a,on >b nopass", ',')) {
-    EXPECT_TRUE(acceptsPassword(parse(rules), "a")) << rules;
+    EXPECT_TRUE(acceptsHash(parse(rules), hashOfPassword("a"))) << rules;
   }
   for (const std::string_view rules :
        split("on,>a,nopass,on nopass >b,on >a >a <a,on nopass resetpass", ',')) {
-    EXPECT_FALSE(acceptsPassword(parse(rules), "a")) << rules;
+    EXPECT_FALSE(acceptsHash(parse(rules), hashOfPassword("a"))) << rules;
   }
 }
 

@@ -129,7 +129,7 @@ TEST_F(NamedUsers, AReadIndexServesNoCommandThatArrivesLater) {
 }
 
 TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
-  begin(ann, "AUTH ann wrong\nSELECT 1\nSET a 1");
+  begin(ann, "PING\nSELECT 1\nSET a 1");
   ann.fail(false, "Why.", out);
   ASSERT_TRUE(ann.processInput(out));
   ann.fail(false, "Why.", out);
@@ -138,6 +138,28 @@ TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
   admin.subscriber.isAtSentinelPort = true;
   begin(admin, "AUTH ann secret\nPING");
   EXPECT_EQ(out, "+OK\r\n+PONG\r\n");
+}
+
+TEST_F(NamedUsers, NothingRunsAsTheFormerUserAfterALoginWithoutAQuorum) {
+  begin(admin, "AUTH ann secret\nSET b 1");
+  admin.fail(false, "Why.", out);
+  EXPECT_EQ(out, "-CLUSTERDOWN Why.\r\n");
+  EXPECT_TRUE(admin.isClosed());
+}
+
+TEST_F(NamedUsers, NoPartOfARefusedTransactionRuns) {
+  EXPECT_THAT(byAdmin("MULTI\nAUTH ann secret\nSET b 1\nEXEC"), HasSubstr("EXECABORT"));
+  byAdmin("ACL SETUSER ann -@transaction");
+  EXPECT_THAT(byAnn("MULTI\nSET a 1\nEXEC"), StartsWith("-NOPERM"));
+  EXPECT_EQ(server.store.data().keyCount(), 0U);
+}
+
+TEST_F(NamedUsers, HearOfAFailoverWithoutARuleForItsChannel) {
+  EXPECT_THAT(byAnn("SUBSCRIBE +switch-master b"), StartsWith("-NOPERM"));
+  byAnn("SUBSCRIBE +switch-master");
+  byAdmin("ACL SETUSER ann resetchannels");
+  server.service.broker.announce("+switch-master", "news");
+  EXPECT_THAT(messages(), HasSubstr("news"));
 }
 
 TEST_F(NamedUsers, ATransactionIsCheckedWholeAndFollowsItsSelects) {
