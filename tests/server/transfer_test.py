@@ -172,20 +172,23 @@ class Import(TransferTest):
             self.expect(done, 0)
             self.assertNotIn("Not ", done.stderr)
         pipeline(old.client(), [("GEOADD", "map", 1, 1, "a"), ("GEOADD", "map", 2, 2, "b"),
-                                ("CLIENT", "TRACKING", "ON"), ("ACL", "SETUSER", "shop"),
+                                ("CLIENT", "TRACKING", "ON"),
                                 ("CONFIG", "SET", "notify-keyspace-events", "xE"),
                                 ("CONFIG", "SET", "timeout", 300)])
         self.expect(run("import", url(old), self.file), 0,
-                    "has run 'client tracking' (1 call) and 'geoadd' (2 calls).", "as 'shop'.",
+                    "has run 'client tracking' (1 call) and 'geoadd' (2 calls).",
                     "notify-keyspace-events 'xE'", "timeout '300'", "--idle-timeout")
 
     def test_the_names_of_the_source_stay_text_and_few(self):
         old = self.redis()
-        pipeline(old.client(), [("ACL", "SETUSER", name) for name in ("\x1b[2J_{}", *range(104))])
-        relay = Relay(self, old, edit=lambda data: data.replace(b"J_{", b"J\n{"))
-        done = run("import", url(relay), self.file)
-        self.expect(done, 0, "[2J {}'", "and 5 more.")
-        self.assertNotIn("\x1b", done.stderr)
+        pipeline(old.client(), [("ACL", "SETUSER", name, "(+get)")
+                                for name in ("\x1b[2J_{}", *range(104))])
+        for rule, rest in (("+acl|list", "5 more users."), ("-acl|list", "and 5 more.")):
+            old.call("ACL", "SETUSER", "default", rule)
+            relay = Relay(self, old, edit=lambda data: data.replace(b"J_{", b"J\n{"))
+            done = run("import", url(relay), self.file)
+            self.expect(done, 0, "[2J {}'", rest)
+            self.assertNotIn("\x1b", done.stderr)
 
     def test_it_says_what_the_source_does_not_tell(self):
         old = self.redis("--rename-command", "CONFIG", "",

@@ -102,17 +102,19 @@ Dataset::Frozen Dataset::freeze() const {
   return frozen;
 }
 
+void Dataset::Frozen::saveExtras(SnapshotSink& sink) const {
+  const std::string memory = encodeMemorySettings(settings.memory);
+  std::string head;
+  appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U) |
+                                  (users.isUnused() ? 0U : 4U));
+  appendLittleEndian<4>(head, settings.keyspaceEvents);
+  sink.write(head + memory);
+  if (!users.isUnused()) users.save(sink);
+  parked.save(sink);
+}
+
 void Dataset::Frozen::save(SnapshotSink& sink) const {
-  if (hasExtras()) {
-    const std::string memory = encodeMemorySettings(settings.memory);
-    std::string head;
-    appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U) |
-                                    (users.isUnused() ? 0U : 4U));
-    appendLittleEndian<4>(head, settings.keyspaceEvents);
-    sink.write(head + memory);
-    if (!users.isUnused()) users.save(sink);
-    parked.save(sink);
-  }
+  if (hasExtras()) saveExtras(sink);
   databases[0].save(sink);
   scripts.save(sink);
   for (const Keyspace::Frozen& keys : std::span(databases).subspan(1)) keys.save(sink);

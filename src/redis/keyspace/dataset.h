@@ -84,6 +84,8 @@ class Dataset {
       return settings != ClusterSettings() || parked.size() != 0 || !users.isUnused();
     }
     void save(SnapshotSink& sink) const;
+    // Writes only what comes before database 0. Requires hasExtras().
+    void saveExtras(SnapshotSink& sink) const;
 
     std::vector<Keyspace::Frozen> databases = {};
     ScriptCache scripts = {};

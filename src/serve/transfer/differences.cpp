@@ -67,8 +67,8 @@ bool noteUsers(Remote& remote, Progress& progress) {
     if (user.text != "default") users.push_back(text::quoted(user.text));
   }
   if (!users.empty()) {
-    progress.note("Not supported: logging in as " + shortList(users) +
-                  ". Raftlab has only the user 'default', so remove the name from the clients.");
+    progress.note("Not copied: the users " + shortList(users) +
+                  ". Allow ACL LIST at the source, or create them again (docs/server/users.md).");
   }
   return !reply.elements.empty();
 }
@@ -93,10 +93,11 @@ bool evictsKeys(const RemoteInfo& info) {
 }
 
 void noteDifferences(Remote& remote, const RemoteInfo& info, const RemoteInfo& commandStats,
-                     Progress& progress) {
+                     bool hasReadUsers, Progress& progress) {
   Words unknown;
   if (!noteCommands(commandStats, progress)) unknown.emplace_back("commands (INFO commandstats)");
-  if (!noteUsers(remote, progress)) unknown.emplace_back("users (ACL USERS)");
+  if (!hasReadUsers && !noteUsers(remote, progress))
+    unknown.emplace_back("users (ACL LIST, ACL USERS)");
   const bool hasEvents = noteSetting(remote, "notify-keyspace-events", "CONFIG SET", progress);
   const bool hasTimeout = noteSetting(remote, "timeout", "--idle-timeout", progress);
   if (!hasEvents || !hasTimeout) unknown.emplace_back("settings (CONFIG GET)");

@@ -7,7 +7,8 @@ namespace raft::serve::transfer {
 
 bool evictsKeys(const RemoteInfo& info);
 // Notes such commands, users and settings, and which of them the source refuses to tell.
+// It leaves out the users if readUsers() has read them.
 void noteDifferences(Remote& remote, const RemoteInfo& info, const RemoteInfo& commandStats,
-                     Progress& progress);
+                     bool hasReadUsers, Progress& progress);
 
 }  // namespace raft::serve::transfer

@@ -48,6 +48,10 @@ class Export {
     }
     if (!putBack(extras.parked)) return false;
     writer_.flush();
+    if (const std::size_t users = extras.users.all().size(); users > 0) {
+      progress_.note("Not copied: " + text::counted(users, "user") +
+                     ". ACL LIST at the cluster shows the rules for ACL SETUSER at the target.");
+    }
     progress_.erase();
     return true;
   }

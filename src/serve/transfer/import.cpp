@@ -7,7 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "redis/keyspace/dataset.h"
 #include "redis/keyspace/snapshot.h"
+#include "redis/versions.h"
 #include "runtime/backup_path.h"
 #include "runtime/callback_sink.h"
 #include "runtime/system.h"
@@ -20,6 +22,7 @@
 #include "serve/transfer/limits.h"
 #include "serve/transfer/sorted_items.h"
 #include "serve/transfer/transfer.h"
+#include "serve/transfer/user_reader.h"
 #include "serve/transfer/value_reader.h"
 #include "text/text.h"
 #include "wal/format.h"
@@ -121,7 +124,9 @@ class Import {
   void read(Remote& remote) {
     const RemoteInfo stats = remote.commandStats();
     const RemoteInfo info = infoOfReadyServer(remote);
-    noteDifferences(remote, info, stats, progress_);
+    const std::optional<redis::acl::Users> users = readUsers(remote, progress_);
+    if (users) extras_.users = *users;
+    noteDifferences(remote, info, stats, users.has_value(), progress_);
     refuseServerThatEvicts(info, remote.address());
     progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
                                text::counted(info.keys(), "key"), remote.address()));
@@ -148,6 +153,7 @@ class Import {
   // Returns the exit code.
   int save() {
     totals_ = items_.sort();
+    if (!extras_.users.isUnused()) version_ = redis::firstVersionWithUsers.value;
     wal::BackupHeader header = {.milliseconds = static_cast<std::uint64_t>(head_.now),
                                 .keys = totals_.keys,
                                 .blockBytes = backupBlockBytes,
@@ -193,7 +199,8 @@ class Import {
 
   // Writes what redis::Store::save() would. `saveItems` writes the next so many items.
   void saveStore(SnapshotSink& sink, const std::function<void(std::uint64_t)>& saveItems) const {
-    sink.write(redis::snapshotMagic);
+    redis::saveStoreHead(sink, {.hasExtras = extras_.hasExtras()});
+    if (extras_.hasExtras()) extras_.saveExtras(sink);
     std::uint64_t left = totals_.keys;
     for (std::size_t number = 0; number == 0 || left > 0; ++number) {
       const std::uint64_t keys = totals_.keysIn.at(number);
@@ -226,6 +233,10 @@ class Import {
         formatBytes(header.fileBytes()), backupSummary(header), formatBytes(totals_.memoryBytes),
         totals_.memoryBytes > defaults.memoryBytes ? "so raise" : "which is within",
         formatBytes(defaults.memoryBytes));
+    if (!extras_.users.isUnused()) {
+      lines += fmt::format("The backup has {}, so it needs store version {}.\n",
+                           text::counted(extras_.users.all().size(), "user"), header.version);
+    }
     if (largestPart_ > defaults.requestBytes) {
       lines += fmt::format(
           "The largest value has {}. Clients cannot write such values (--max-request).\n",
@@ -243,6 +254,7 @@ class Import {
   Progress progress_;
   SortedItems items_;
   SortedItems::Totals totals_ = {};
+  redis::Dataset::Frozen extras_ = {};  // has only the users
   std::uint32_t version_ = 1;  // the lowest of the store that has the data (redis/versions.h)
   std::uint64_t largestPart_ = 0;
   std::uint64_t keysLeftOut_ = 0;

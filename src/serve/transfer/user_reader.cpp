@@ -1,0 +1,62 @@
+#include "serve/transfer/user_reader.h"
+
+#include <ranges>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "serve/transfer/limits.h"
+#include "text/text.h"
+
+namespace raft::serve::transfer {
+namespace {
+
+// Splits "user NAME RULE…". Only a selector has spaces, and applyRules() refuses its first word.
+std::vector<std::string_view> wordsOfUser(std::string_view line) {
+  std::vector<std::string_view> words;
+  for (const auto word : std::views::split(line, ' ')) words.emplace_back(word.begin(), word.end());
+  return words;
+}
+
+std::string withoutErrorCode(const std::string& reply) { return reply.substr(reply.find(' ') + 1); }
+
+// Returns why the user cannot be added, or an empty string.
+std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args words) {
+  if (const std::string error = redis::acl::checkUserName(name); !error.empty()) {
+    return withoutErrorCode(error);
+  }
+  auto rules = redis::acl::applyRules({}, words);
+  if (!rules) return withoutErrorCode(rules.error());
+  // Such a user would open a cluster whose operator relies on --password-file.
+  if (rules->isEnabled && rules->takesAnyPassword) {
+    return "It needs no password (nopass). Give it one, or create it again with ACL SETUSER";
+  }
+  if (users.set(name, std::move(*rules))) return {};
+  return fmt::format("A cluster has at most {} users", users.all().size());
+}
+
+}  // namespace
+
+std::optional<redis::acl::Users> readUsers(Remote& remote, Progress& progress) {
+  remote.send({"ACL", "LIST"});
+  const RespReply reply = remote.receive();
+  if (reply.elements.empty()) return std::nullopt;
+  redis::acl::Users users;
+  std::size_t leftOut = 0;
+  for (const RespReply& line : reply.elements) {
+    const std::vector<std::string_view> words = wordsOfUser(line.text);
+    // A server with another format still gives its keys.
+    if (words.size() < 2 || words[0] != "user") return std::nullopt;
+    if (words[1] == redis::acl::defaultUserName) continue;
+    const std::string reason = addUser(users, words[1], redis::Args(words).subspan(2));
+    if (reason.empty()) continue;
+    if (++leftOut > maxListedNames) continue;
+    progress.note(fmt::format("Not copied: user {}. {}.", text::quoted(words[1]), reason));
+  }
+  if (leftOut > maxListedNames) {
+    progress.note("Not copied: " + text::counted(leftOut - maxListedNames, "more user") + ".");
+  }
+  return users;
+}
+
+}  // namespace raft::serve::transfer

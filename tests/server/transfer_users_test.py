@@ -1,0 +1,93 @@
+"""Users in `import`, `export` and `inspect`, with a real Redis."""
+
+import hashlib
+
+from server.support.rescue import inspected, run
+from server.support.transfer import TransferTest, fill, pipeline, url
+
+COPIED = {"shop": "on >secret >second ~shop:* %R~key:* &news +@all -@dangerous -geoadd",
+          "reader": "on >secret ~* +@read +@connection +info +acl|list",
+          "retired": "off >secret ~* +@all"}
+# The rules of each, and the reason.
+LEFT_OUT = {"two": (["on", ">secret", "(~a +get)"], "Selectors"),
+            "first": (["on", ">secret", "+select|1"], "first argument"),
+            "open": (["on", "nopass", "~*", "+@all"], "no password"),
+            "many": ([f">{n}" for n in range(17)], "at most 16 passwords")}
+PROBES = ("SET shop:a 1", "GET key:0", "SET key:0 1", "GET other", "FLUSHALL", "PUBLISH news 1",
+          "PUBLISH other 1")
+
+
+def outcomes(server, user, password):
+    """The code of each reply."""
+    with server.connect() as client:
+        if (login := client.call("AUTH", user, password)) != "OK":
+            return login.split()[0]
+        return [str(client.call(*each.split())).split()[0] for each in PROBES]
+
+
+class Users(TransferTest):
+    def source(self):
+        old = self.redis()
+        fill(old, 12, databases=(0, 3))
+        pipeline(old.client(), [("ACL", "SETUSER", name, *rules.split())
+                                for name, rules in COPIED.items()])
+        return old
+
+    def version(self):
+        return inspected(self.file)[1]["version"]
+
+    def test_a_user_arrives_with_all_its_rules_or_is_named(self):
+        old = self.source()
+        pipeline(old.client(), [("ACL", "SETUSER", name, *rules)
+                                for name, (rules, _) in LEFT_OUT.items()])
+        done = run("import", f"redis://reader:secret@127.0.0.1:{old.port}", self.file)
+        self.expect(done, 0, "has 3 users", "store version 5")
+        for name, (_, reason) in LEFT_OUT.items():
+            self.assertRegex(done.stderr, f"Not copied: user '{name}'.*{reason}")
+        self.assertNotIn("'default'", done.stderr)
+        self.assertNotIn(hashlib.sha256(b"secret").hexdigest()[:16], done.stdout + done.stderr)
+        self.assertEqual(self.version(), 5)
+        member = self.restored()
+        self.assertEqual(self.expect_equal(old, member), 12)
+        for name in COPIED:
+            for password in ("secret", "second", "wrong"):
+                self.assertEqual(outcomes(member, name, password), outcomes(old, name, password))
+        self.assertEqual({outcomes(member, name, "secret") for name in LEFT_OUT}, {"-WRONGPASS"})
+
+    def test_a_backup_without_users_needs_no_new_version(self):
+        old = self.source()
+        old.call("ACL", "SETUSER", "default", "-acl|list")
+        self.expect(run("import", url(old), self.file), 0, "'reader', 'retired' and 'shop'",
+                    "ACL LIST")
+        self.assertEqual(self.version(), 2)
+        old.call("ACL", "SETUSER", "default", "+acl|list")
+        old.call("ACL", "DELUSER", *COPIED)
+        old.call("ACL", "SETUSER", "two", *LEFT_OUT["two"][0])
+        self.expect(run("import", url(old), self.file), 0, "Not copied: user 'two'")
+        self.assertEqual(self.version(), 2)
+
+    def test_users_beyond_the_limit_are_named(self):
+        old = self.redis()
+        pipeline(old.client(), [("ACL", "SETUSER", f"u{n:04}") for n in range(1025)])
+        self.expect(run("import", url(old), self.file), 0, "has 1024 users",
+                    "user 'u1024'. A cluster has at most 1024 users")
+        self.assertEqual(self.restored().call("DBSIZE"), 0)
+
+    def test_an_export_copies_the_keys_and_says_that_it_omits_the_users(self):
+        old, new = self.source(), self.redis()
+        self.expect(run("import", url(old), self.file), 0)
+        member = self.restored()
+        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", self.file), 0)
+        self.expect(run("export", self.file, url(new)), 0, "Wrote 12 keys", "Not copied: 3 users")
+        self.assertEqual(self.expect_equal(old, new), 12)
+        self.assertEqual(new.call("ACL", "USERS"), ["default"])
+
+    def test_inspect_and_recover_read_a_snapshot_with_users(self):
+        old = self.source()
+        self.expect(run("import", url(old), self.file), 0)
+        member = self.restored()
+        member.stop()
+        self.expect(run("inspect", member.data), 0, "Whole")
+        self.expect(run("recover", "--data", member.data, "--yes"), 0)
+        member.start()
+        self.assertEqual(outcomes(member, "shop", "secret"), outcomes(old, "shop", "secret"))
