@@ -41,7 +41,8 @@ install(FILES LICENSE NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT linea
 if(TARGET raftlab-server)
   install(TARGETS raftlab-server RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} OPTIONAL)
   # systemd looks in lib/ on every system. debian.cmake moves the settings to /etc.
-  install(FILES cmake/systemd/raftlab.service DESTINATION lib/systemd/system)
+  install(FILES cmake/systemd/raftlab.service cmake/systemd/raftlab-backup.service
+                cmake/systemd/raftlab-backup.timer DESTINATION lib/systemd/system)
   install(FILES cmake/systemd/raftlab.conf DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab)
 endif()
 if(RAFTLAB_BUILD_SERVER AND PROJECT_IS_TOP_LEVEL)

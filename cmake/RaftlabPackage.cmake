@@ -11,7 +11,7 @@ the history of a system's clients is linearizable.
 .
 The package contains the program, the scenarios, the lab for a browser, a
 linearizable store for Redis clients, and the C++ libraries with their CMake
-package. It has a unit for systemd, and neither enables nor starts it.")
+package. It has units for systemd, and neither enables nor starts them.")
 set(CPACK_STRIP_FILES ON)
 # A package must not depend on the umask of its maker.
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS

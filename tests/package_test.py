@@ -184,8 +184,10 @@ class Server(Package, ProcessTest):
         output("dpkg-deb", "--control", self.file, control)
         self.assertEqual({each.name for each in control.iterdir()},
                          {"conffiles", "control", "md5sums"})
-        self.assertEqual([each.relative_to(self.root) for each in self.root.rglob("*.service")],
-                         [pathlib.Path("usr/lib/systemd/system/raftlab.service")])
+        self.assertCountEqual(
+            [*self.root.rglob("*.service"), *self.root.rglob("*.timer")],
+            [self.root / "usr/lib/systemd/system" / name
+             for name in ("raftlab.service", "raftlab-backup.service", "raftlab-backup.timer")])
         self.assertEqual((control / "conffiles").read_text("utf-8"), "/etc/raftlab/raftlab.conf\n")
         self.assertEqual({each.name for each in (self.root / "etc" / "raftlab").iterdir()},
                          {"raftlab.conf", "secrets"})

@@ -226,16 +226,37 @@ class Chart(HelmTest):
                   for name, values in sizes.items()]
         self.expect_alert("RaftlabMemoryNearlyFull", series, since=5)
 
-    def expect_alert(self, name, series, since):
+    def test_backups_that_stop_raise_an_alert_whoever_has_sent_them_or_restarted(self):
+        hour = 3600
+        for name, members, since in (  # a sample every 10 hours
+                ("never", ["0x11", "0x11"], 12),
+                ("stopped", [f"0 {10 * hour}x10", "0x11"], 5),
+                ("restarted", [f"0 {10 * hour} 0x9", "0x11"], 5),
+                ("in turn", [f"0 {10 * hour}x10", f"0x2 {30 * hour} stale",
+                             f"0x4 {50 * hour} 0x5"], 9)):
+            metric = 'raftlab_last_backup_timestamp_seconds{{job="default/{}",pod="{}"}}'
+            series = [{"series": metric.format("store", pod), "values": values}
+                      for pod, values in enumerate(members)]
+            series.append({"series": metric.format("other", 0), "values": f"0+{10 * hour}x11"})
+            with self.subTest(name):
+                self.expect_alert("RaftlabBackupOld", series, since, minutes=600)
+
+    def test_weekly_backups_can_have_their_own_age(self):
+        rules = render(ALL_OPTIONS + ",backup.maxAgeHours=170")["PrometheusRule"]
+        self.assertIn("> 170 * 3600", json.dumps(rules))
+
+    def expect_alert(self, name, series, since, minutes=1):
+        """Checks 12 steps of so many minutes. The alert must fire from the step `since` on."""
         need(shutil.which("promtool"), "promtool")
         rules = render(ALL_OPTIONS)["PrometheusRule"]["spec"]
         (self.folder / "rules").write_text(json.dumps(rules))
         firing = f'count(ALERTS{{alertname="{name}",alertstate="firing"}})'
-        checks = [{"expr": firing, "eval_time": f"{minute}m",
-                   "exp_samples": [{"labels": "{}", "value": 1}] if minute >= since else []}
-                  for minute in range(12)]
-        (self.folder / "test").write_text(json.dumps({"rule_files": ["rules"], "tests": [
-            {"interval": "1m", "input_series": series, "promql_expr_test": checks}]}))
+        checks = [{"expr": firing, "eval_time": f"{step * minutes}m",
+                   "exp_samples": [{"labels": "{}", "value": 1}] if step >= since else []}
+                  for step in range(12)]
+        (self.folder / "test").write_text(json.dumps({
+            "rule_files": ["rules"], "evaluation_interval": f"{minutes}m", "tests": [
+                {"interval": f"{minutes}m", "input_series": series, "promql_expr_test": checks}]}))
         done = subprocess.run(["promtool", "test", "rules", "test"], cwd=self.folder, text=True,
                               capture_output=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

@@ -14,6 +14,7 @@ from support import manual
 from support.marks import THOROUGH, mark
 from support.process import until
 from support.programs import program
+from support.skips import need
 
 MARK = mark(tier=THOROUGH, timeout=1800)
 MEMBERS = [f"store-{number}.store-members" for number in range(3)]
@@ -23,6 +24,7 @@ PAUSE = 2  # minReadySeconds, and the seconds before a pod stops
 @mark(needs=("raftlab-server",))
 class Chart(ControlPlaneTest):
     def test_the_steps_of_the_page_lose_no_write_and_share_no_lock(self):
+        need(shutil.which("redis-cli"), "redis-tools")
         shutil.copy(program("raftlab-server"), self.folder / "image/raftlab-server")
         self.env |= {"IMAGE": "raftlab", "NEW_TAG": "next"}
         self.followed, self.tls = [], True
@@ -38,7 +40,7 @@ class Chart(ControlPlaneTest):
         holders = [self.leader, *(functools.partial(self.client, each) for each in MEMBERS[1:])]
         with Load(self.client, holders) as self.load:
             self.check(3)
-            for step in (self.restart, self.bad_setting, self.upgrade, self.scale,
+            for step in (self.restart, self.bad_setting, self.upgrade, self.add_a_user, self.scale,
                          self.replace_a_volume, self.expand_the_volumes, self.renew_secrets,
                          self.switch_tls, self.back_up_and_restore, self.undo_a_scale_down):
                 step()
@@ -59,11 +61,11 @@ class Chart(ControlPlaneTest):
         self.followed += manual.blocks(text)
         until(lambda: self.status()["version"] == 4, "version 4")
 
-    def client(self, name="store", port=7001, password=None):
+    def client(self, name="store", port=7001, password=None, **options):
         return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,
                            socket_timeout=10, socket_connect_timeout=2, decode_responses=True,
                            ssl=self.tls and name.startswith("store"), ssl_check_hostname=True,
-                           ssl_ca_certs=str(self.folder / "ca.pem"))
+                           ssl_ca_certs=str(self.folder / "ca.pem"), **options)
 
     def leader(self):
         address = self.client(port=26379).sentinel_get_master_addr_by_name("raftlab")
@@ -139,6 +141,14 @@ class Chart(ControlPlaneTest):
     def upgrade(self):
         self.section("Rolling upgrade")
         until(lambda: self.status()["version"] == 5, "version 5")
+
+    def add_a_user(self):
+        self.section("Add a user")
+        password = (self.folder / "shop.password").read_text().strip()
+        for member in MEMBERS:
+            shop = self.client(member, password=password, username="shop", db=1)
+            self.assertTrue(shop.set("order", member))
+            self.assertRaises(redis.exceptions.NoPermissionError, shop.flushall)
 
     def scale(self):
         before = self.pods()

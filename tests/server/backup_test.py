@@ -1,5 +1,6 @@
 """`admin backup`, RAFT BACKUP and `serve --restore`."""
 
+import datetime
 import gzip
 import json
 import os
@@ -10,6 +11,7 @@ import signal
 import socket
 import subprocess
 
+from server.support.http import WatchedTest, metrics
 from server.support.rescue import (RescueTest, contents, files_of, fill, flip, inspected,
                                    logged, run)
 from server.support.servers import PATIENT, PROGRAM, encode
@@ -49,6 +51,26 @@ class BackupTest(RescueTest):
     def expect_only(self, data):
         self.assertEqual({each.name: each.read_bytes() for each in self.file.parent.iterdir()},
                          {self.file.name: data})
+
+
+class Monitoring(BackupTest, WatchedTest):
+    def test_only_a_backup_that_is_sent_to_its_end_is_logged_and_measured(self):
+        server = self.single(*PATIENT, "--log-format", "json")
+        metric = "raftlab_last_backup_timestamp_seconds"
+        fill(server, 15, size=100_000)
+        with server.connect() as client:
+            left = client.call("RAFT", "BACKUP")
+            while left > BLOCK_BYTES:  # all but the last piece
+                left -= len(next(pieces(client)))
+        until(lambda: backup_threads(server) == 0, "the end of the backup")
+        server.call("SET", "later", 1)
+        self.shows(server, {"raftlab_keys": 17})
+        self.assertEqual(metrics(server)[metric], 0)
+        taken = json.loads(run(*self.words(server.port), "--json").stdout)["taken"]
+        self.shows(server, {metric: datetime.datetime.fromisoformat(taken).timestamp()})
+        [line] = [each for each in server.run.log.read_text("utf-8").splitlines()
+                  if '"backupSent"' in each]
+        self.assertRegex(line, f"17 keys of cluster .*{taken}")
 
 
 class Backup(BackupTest):

@@ -1,4 +1,4 @@
-"""Follows the guides deploying.md, security.md, operating.md and recovering.md of docs/server.
+"""Follows the guides deploying, security, users, operating and recovering of docs/server.
 
 upgrade_test.py and upgrade_from_version_1_test.py follow the rolling upgrade.
 """
@@ -42,10 +42,14 @@ class Manual(Operator):
         self.drop_one_admin_password()
         self.walk(*without(SECURITY, "Create certificates"))
         self.ask("db3", "raft snapshot", "(error) NOPERM ...")
+        self.walk(manual.page("server/users"))
+        self.check_and_empty_the_teams()
         self.walk(*without(OPERATING, "Rolling upgrade"))
         self.type("db2# raftlab admin --settings /etc/raftlab/raftlab.conf snapshot",
                   "This member has a snapshot up to entry ...")
+        self.type("$ acl deluser shop", "(integer) 1")
         self.restore_a_deleted_key()
+        self.type("$ run_as shop acl whoami", '"shop"')
         self.lose_the_quorum_for_a_while()
         self.type("db2,db3# systemctl stop raftlab")
         self.walk(*STEPS)
@@ -60,6 +64,13 @@ class Manual(Operator):
         self.type("db3# sed -i '/^admin-password-file/d' /etc/raftlab/raftlab.conf",
                   "db3# systemctl restart raftlab")
         self.ask("db3", "raft snapshot", "(integer) ...")
+
+    def check_and_empty_the_teams(self):
+        """The guide's rules keep a team from the others. Later guides count on a single key."""
+        for command in ("swapdb 0 1", "move order:17 0", "slowlog get", "client kill id 1",
+                        "config set redelivery no", "script flush", "publish billing:news 1"):
+            self.type(f"$ run_as shop -n 1 {command}", "(error) NOPERM ...")
+        self.ask("db1", "del billing:invoices", "(integer) 1")
 
     def restore_a_deleted_key(self):
         self.ask("db1", "del x", "(integer) 1")

@@ -1,4 +1,4 @@
-"""The unit for systemd and its settings file. systemd's tools read them, and systemd need not run.
+"""The units for systemd and their settings. systemd's tools read them, and systemd need not run.
 """
 import os
 import re
@@ -8,16 +8,12 @@ import unittest
 
 from server.support.http import WatchedTest, get, metrics
 from server.support.servers import PATIENT, PROGRAM
+from server.support.units import BACKUP, MEMBER, TIMER, UNITS, backup_folder, run_backup, values
 from support.marks import mark
-from support.process import ROOT, until
+from support.process import until
 
 MARK = mark(sanitizers=False)
-UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
-SETTINGS = ROOT / "cmake/systemd/raftlab.conf"
-
-
-def values(key):
-    return re.findall(rf"^{key}=(.*)", UNIT, re.M)
+SETTINGS = UNITS / "raftlab.conf"
 
 
 def analyze(*words):
@@ -35,13 +31,42 @@ def calls_of(names):
 
 @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-analyze is missing")
 class Unit(WatchedTest):
-    def test_systemd_accepts_it_and_finds_it_little_exposed(self):
-        unit = self.folder / "raftlab.service"
-        unit.write_text(UNIT.replace("ExecStart=raftlab-server", f'ExecStart="{PROGRAM}"'), "utf-8")
-        verified = analyze("verify", "--man=no", "--recursive-errors=no", unit)
-        self.assertEqual((verified.returncode, verified.stdout), (0, ""))
-        judged = analyze("security", "--offline=true", "--threshold=15", unit)  # out of 100
-        self.assertEqual(judged.returncode, 0, judged.stdout)
+    def test_systemd_accepts_them_and_finds_them_little_exposed(self):
+        for name in (MEMBER, BACKUP, TIMER):
+            unit, text = self.folder / name, (UNITS / name).read_text("utf-8")
+            unit.write_text(text.replace("=raftlab-server", f'="{PROGRAM}"'), "utf-8")
+            verified = analyze("verify", "--man=no", "--recursive-errors=no", unit)
+            self.assertEqual((verified.returncode, verified.stdout), (0, ""))
+        for unit in (self.folder / MEMBER, self.folder / BACKUP):
+            judged = analyze("security", "--offline=true", "--threshold=15", unit)  # out of 100
+            self.assertEqual(judged.returncode, 0, judged.stdout)
+
+    def back_up(self, member, wrapper=(), **variables):
+        settings = self.folder / "etc/raftlab/raftlab.conf"
+        settings.parent.mkdir(parents=True, exist_ok=True)
+        settings.write_text(f"{SETTINGS.read_text('utf-8')}listen = 127.0.0.1:{member.port}\n")
+        path = f"{PROGRAM.parent}:{os.environ['PATH']}"
+        return run_backup(self.folder, {"PATH": path, **variables}, wrapper)
+
+    def test_only_a_good_backup_displaces_the_oldest_even_if_the_clock_has_gone_back(self):
+        member, folder = self.single(*PATIENT), backup_folder(self.folder)
+        earlier = [folder / f"raftlab-2999010{day}T030000Z.backup" for day in range(1, 10)]
+        foreign = folder / "raftlab-before-upgrade.backup"
+        for each in (*earlier, foreign, folder / "raftlab-backup-killed.tmp"):
+            each.touch()
+        failed = self.back_up(member, ["prlimit", "--fsize=10"])
+        self.assertEqual(failed.returncode, 1, failed.stderr)
+        self.assertEqual(sorted(folder.iterdir()), [*earlier, foreign])
+
+        self.assertEqual(self.back_up(member).returncode, 0)
+        new, *kept = sorted(folder.iterdir())
+        self.assertEqual(kept, [*earlier[3:], foreign])
+        self.assertNotEqual(self.back_up(member, KEEP="many").returncode, 0)
+        self.assertLessEqual({new, *kept}, set(folder.iterdir()))
+
+        self.assertEqual(self.back_up(member, KEEP="0").returncode, 0)
+        [new] = set(folder.iterdir()) - {foreign}
+        subprocess.run([PROGRAM, "inspect", new], capture_output=True, check=True)
 
     def test_the_settings_file_names_only_flags_that_are_there(self):
         said = subprocess.run([PROGRAM, "help", "serve"], capture_output=True, text=True,
@@ -51,19 +76,24 @@ class Unit(WatchedTest):
         self.assertLessEqual(set(keys), set(re.findall(r"^  --([\w-]+)", said, re.M)))
 
     @unittest.skipUnless(shutil.which("strace"), "strace is missing (Debian: strace)")
-    def test_its_filters_allow_all_that_a_member_does(self):
+    def test_the_filters_allow_all_that_a_member_and_a_backup_do(self):
         if re.search(rb"__[at]san_init", PROGRAM.read_bytes()):
             self.skipTest("a sanitizer makes system calls of its own")
         if subprocess.run(["strace", "-o", os.devnull, "true"], check=False).returncode != 0:
             self.skipTest("this system lets no process trace another")
-        trace = self.trace_of_a_life()
+        self.expect_allowed(MEMBER, self.trace_of_a_life(), {"fdatasync", "accept4"})
+        done = self.back_up(self.single(*PATIENT), ["strace", "-f", "-o", self.folder / "calls"])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.expect_allowed(BACKUP, (self.folder / "calls").read_text("utf-8"), {"fsync"})
+
+    def expect_allowed(self, unit, trace, expected):
         allowed, denied = (calls_of(each.lstrip("~").split())
-                           for each in values("SystemCallFilter"))
+                           for each in values("SystemCallFilter", unit))
         used = set(re.findall(r"^\d+ +(\w+)\(", trace, re.M))
-        self.assertLessEqual({"fdatasync", "accept4", "connect", "exit_group"}, used)
+        self.assertLessEqual({*expected, "connect", "exit_group"}, used)
         self.assertEqual(used - (allowed - denied), set())
         self.assertLessEqual(set(re.findall(r"socket\((\w+)", trace)),
-                             set(values("RestrictAddressFamilies")[0].split()))
+                             set(values("RestrictAddressFamilies", unit)[0].split()))
         self.assertNotRegex(trace, r"PROT_WRITE\|PROT_EXEC|mprotect\(.*PROT_EXEC")
 
     def trace_of_a_life(self):

@@ -51,6 +51,7 @@ nav:
       - Operate the server:
           - server/deploying.md
           - server/security.md
+          - server/users.md
           - server/kubernetes.md
           - server/monitoring.md
           - server/operating.md

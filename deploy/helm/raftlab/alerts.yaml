@@ -1,5 +1,6 @@
 # The alerts of docs/server/monitoring.md, and two for what no member can tell.
 # {} stands for the members of the release, and {set} for their StatefulSet in kube-state-metrics.
+# {hours} is the value backup.maxAgeHours.
 Down:
   expr: absent(up{} == 1)
   severity: critical
@@ -46,3 +47,9 @@ MemoryNearlyFull:
 FailedRequests:
   expr: rate(raftlab_failed_requests_total{}[5m]) > 0
   summary: Clients get errors.
+BackupOld:
+  # Any member may send a backup, and reports 0 again after a restart.
+  expr: >-
+    time() - (max by (job) (max_over_time(raftlab_last_backup_timestamp_seconds{}[30d])) > 0)
+    > {hours} * 3600
+  summary: The last complete backup is {{ $value | humanizeDuration }} old. Check the backup job.

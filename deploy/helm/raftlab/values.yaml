@@ -69,6 +69,7 @@ backup:
   claim: ""  # an existing PersistentVolumeClaim for the files
   schedule: ""  # for the CronJob, such as "0 3 * * *"
   keep: 7  # files
+  maxAgeHours: 26  # an alert fires if the last backup is older
 # The name of the backup with which a new release begins. It needs `members: 1`.
 restore: ""
 

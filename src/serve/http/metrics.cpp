@@ -170,6 +170,9 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.counter("raftlab_evicted_keys_total", sample.evictedKeys,
               "Evicted keys (`evicted_keys` in INFO). Every member counts each key, so do not sum "
               "over members.");
+  out.gauge("raftlab_last_backup_timestamp_seconds", sample.lastBackupSeconds,
+            "The Unix time of the last backup that this member has sent to its end; 0 if it has "
+            "sent none since its start.");
   out.gauge("raftlab_clients", sample.clients, "Client connections.");
   out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,

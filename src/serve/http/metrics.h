@@ -63,6 +63,7 @@ struct MetricsSample {
   std::uint64_t evictableBytes = 0;
   std::uint64_t expiredKeys = 0;
   std::uint64_t evictedKeys = 0;
+  std::uint64_t lastBackupSeconds = 0;  // since the Unix epoch; 0: none
   std::uint64_t clients = 0;
   std::uint64_t blockedClients = 0;
   std::uint64_t refusedClients = 0;

@@ -13,7 +13,6 @@
 #include "runtime/threads.h"
 #include "serve/limits.h"
 #include "serve/member/client.h"
-#include "wal/backup_file.h"
 
 namespace raft::serve {
 namespace {
@@ -35,8 +34,11 @@ struct BackupStreams::FrozenStore {
 class BackupStreams::Stream {
  public:
   // The thread replies to `first` when it knows the size.
-  Stream(FrozenStore frozen, const AdminOperation& first, Post post)
-      : post_(std::move(post)), frozen_(std::move(frozen)), pending_(first) {
+  Stream(FrozenStore frozen, const AdminOperation& first, Post post, OnSent onSent)
+      : post_(std::move(post)),
+        onSent_(std::move(onSent)),
+        frozen_(std::move(frozen)),
+        pending_(first) {
     thread_ = runtime::startThread("raft backup", nullptr, [this] { run(); });
   }
   Stream(const Stream&) = delete;
@@ -96,7 +98,9 @@ class BackupStreams::Stream {
     if (counter.isCorrupt) return false;
     const auto size = static_cast<std::int64_t>(header.fileBytes());
     replyToNextRequest([size](redis::Reply& reply) { reply.integer(size); });
-    return sendPieces(state, header);
+    if (!sendPieces(state, header)) return false;
+    post_([onSent = onSent_, header] { onSent(header); });
+    return true;
   }
 
   // The last byte waits for the verdict, so that a corrupt state never makes a whole file.
@@ -132,6 +136,7 @@ class BackupStreams::Stream {
   }
 
   const Post post_;
+  const OnSent onSent_;
   FrozenStore frozen_;  // only the thread uses it
   std::mutex mutex_;
   std::condition_variable changed_;
@@ -142,7 +147,8 @@ class BackupStreams::Stream {
   runtime::Thread thread_;
 };
 
-BackupStreams::BackupStreams(Post post) : post_(std::move(post)) {}
+BackupStreams::BackupStreams(Post post, OnSent onSent)
+    : post_(std::move(post)), onSent_(std::move(onSent)) {}
 BackupStreams::~BackupStreams() = default;
 
 void BackupStreams::execute(const AdminOperation& operation) {
@@ -181,7 +187,7 @@ void BackupStreams::begin(const AdminOperation& operation) {
     }
     frozen->header.cluster = operation.member.status().cluster;
     try {
-      running_.push_back(std::make_shared<Stream>(std::move(*frozen), operation, post_));
+      running_.push_back(std::make_shared<Stream>(std::move(*frozen), operation, post_, onSent_));
       byClient_[operation.client] = running_.back();
     } catch (const std::system_error& error) {
       operation.finish(

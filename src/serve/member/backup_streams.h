@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "serve/member/operations.h"
+#include "wal/backup_file.h"
 
 namespace raft::serve {
 
@@ -17,8 +18,10 @@ class BackupStreams {
  public:
   // Any thread may call it, to have the loop run a function.
   using Post = std::function<void(std::function<void()>)>;
+  // The loop calls it once for each backup whose last piece has gone to its connection.
+  using OnSent = std::function<void(const wal::BackupHeader&)>;
 
-  explicit BackupStreams(Post post);
+  BackupStreams(Post post, OnSent onSent);
   BackupStreams(const BackupStreams&) = delete;
   // Waits for the threads. Pending operations get no reply.
   ~BackupStreams();
@@ -33,6 +36,7 @@ class BackupStreams {
   void begin(const AdminOperation& operation);
 
   Post post_;
+  OnSent onSent_;
   std::vector<std::shared_ptr<Stream>> running_;  // until their threads have ended
   std::map<std::uint64_t, std::shared_ptr<Stream>> byClient_;
 };

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "redis/eviction.h"
+#include "serve/admin/folder_text.h"
+#include "serve/admin/status_text.h"
 #include "serve/limits.h"
 #include "serve/member/audit_log.h"
 #include "serve/member/credentials.h"
@@ -118,11 +120,20 @@ void StoreService::prepareWaiting() {
 void StoreService::prepareThreads() {
   const auto post = [this](std::function<void()> work) { host_->post(std::move(work)); };
   census_ = std::make_unique<CensusReports>(*shared_.member, shared_.service.census, post);
-  backups_ = std::make_unique<BackupStreams>(post);
+  backups_ = std::make_unique<BackupStreams>(
+      post, [this](const wal::BackupHeader& header) { noteBackup(header); });
   shared_.backups = backups_.get();
   longReads_ =
       std::make_unique<LongReads>(*host_, *shared_.member, shared_.clusterTime, shared_.random);
   shared_.longReads = longReads_.get();
+}
+
+void StoreService::noteBackup(const wal::BackupHeader& header) {
+  sample_.lastBackupSeconds = header.milliseconds / 1000;
+  host_->log({.kind = "other",
+              .event = "backupSent",
+              .message = "Sent a backup (" + formatBytes(header.fileBytes()) +
+                         "): " + backupSummary(header) + "."});
 }
 
 void StoreService::adjust(node::ServiceSettings& settings) {

@@ -58,6 +58,7 @@ class StoreService {
   void observeChanges();
   void prepareWaiting();
   void prepareThreads();
+  void noteBackup(const wal::BackupHeader& header);
   void noteRoom(const node::Event& event);
   void scheduleTick();
   void watchMemory();

@@ -13,18 +13,14 @@ import signal
 import subprocess
 
 from server.support.servers import PROGRAM, Run, ServerTest
+from server.support.units import BACKUP, MEMBER, TIMER, run_backup, values
 from support import manual
-from support.process import PATIENCE, ROOT, until
+from support.process import PATIENCE, until
 
 DEPLOYING, SECURITY, OPERATING = (manual.sections(manual.page(f"server/{name}"))
                                   for name in ("deploying", "security", "operating"))
-UNIT = (ROOT / "cmake/systemd/raftlab.service").read_text("utf-8")
 HOSTS = ("db1", "db2", "db3", "db4")
-CREDENTIALS = "/run/credentials/raftlab.service"
-
-
-def in_unit(key):
-    return re.search(rf"^{key}=(.*)", UNIT, re.M)[1]
+JOURNAL = "journalctl -u raftlab -o cat"
 
 
 def without_chance(line):
@@ -94,21 +90,32 @@ class Operator(ServerTest):
         run.child.send_signal(how)
         self.assertEqual(run.child.wait(PATIENCE), 0)
 
+    def load_credentials(self, unit, host):
+        credentials = self.machines / host / "run/credentials" / unit
+        credentials.mkdir(parents=True, exist_ok=True)
+        name, folder = values("LoadCredential", unit)[0].split(":/")
+        for secret in (self.machines / host / folder).iterdir():
+            shutil.copy(secret, credentials / f"{name}_{secret.name}")
+        return credentials
+
+    def start_backup(self, host):
+        """As under systemd, the unit does not see the member's credentials."""
+        foreign = self.load_credentials(BACKUP, host).with_name(MEMBER)
+        hidden = foreign.rename(foreign.with_name("hidden"))
+        done = run_backup(self.machines / host, self.environment)
+        hidden.rename(foreign)
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+
     def systemctl(self, verb, host):
         if verb in ("stop", "disable", "restart") and host in self.units:
             self.end(self.units.pop(host), signal.SIGTERM)
         if verb in ("stop", "disable"):
             return
         self.assertIn(verb, ("start", "enable", "restart"))
-        root = self.machines / host
-        credentials = root / CREDENTIALS[1:]
-        credentials.mkdir(parents=True, exist_ok=True)
-        name, folder = in_unit("LoadCredential").split(":/")
-        for secret in (root / folder).iterdir():
-            shutil.copy(secret, credentials / f"{name}_{secret.name}")
-        settings = root / "etc/raftlab/raftlab.conf"
+        self.load_credentials(MEMBER, host)
+        settings = self.machines / host / "etc/raftlab/raftlab.conf"
         settings.write_text(self.on_loopback(settings.read_text("utf-8"), host), "utf-8")
-        self.units[host] = self.serve(in_unit("ExecStart"), host)
+        self.units[host] = self.serve(values("ExecStart")[0], host)
 
     def serve_until_interrupted(self, step, host):
         *lines, key = step.printed
@@ -129,6 +136,8 @@ class Operator(ServerTest):
         text = self.on_loopback(step.text, host)
         if text.startswith("raftlab recover"):
             text += " --yes"
+        if text.startswith(JOURNAL):
+            text = text.replace(JOURNAL, f"cat {self.units[host].log}")
         done = subprocess.run(["bash", "-ec", self.definitions + text], cwd=self.folder, text=True,
                               env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
                               timeout=2 * PATIENCE, check=False)
@@ -141,8 +150,12 @@ class Operator(ServerTest):
         segment.write_bytes(contents)
 
     def perform(self, step, host):
-        if step.text.startswith(("export ", "admin() ")):
+        if re.match(r"export |\w+\(\) ", step.text):
             self.definitions += self.on_loopback(step.text) + "\n"
+        elif step.text == f"systemctl enable --now {TIMER}":
+            self.assertEqual(values("WantedBy", TIMER), ["timers.target"])
+        elif step.text == f"systemctl start {BACKUP}":
+            self.start_backup(host)
         elif step.text.startswith("systemctl "):
             self.systemctl(step.text.split()[1], host)
         elif step.text.startswith("apt-get install "):

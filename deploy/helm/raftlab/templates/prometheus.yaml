@@ -1,5 +1,6 @@
 {{- if .Values.prometheus.enabled }}
 {{- $name := include "raftlab.name" . }}
+{{- $hours := .Values.backup.maxAgeHours | default 26 | int | toString }}
 {{- $set := printf "{namespace=%q,statefulset=%q}" .Release.Namespace $name }}
 {{- /* The operator names the job after the monitor. */}}
 {{- $job := printf "{job=\"%s/%s\"}" .Release.Namespace $name }}
@@ -26,7 +27,8 @@ spec:
       rules:
         {{- range $title, $alert := .Files.Get "alerts.yaml" | fromYaml }}
         - alert: Raftlab{{ $title }}
-          expr: {{ $alert.expr | replace "{}" $job | replace "{set}" $set | quote }}
+          expr: {{ $alert.expr | replace "{}" $job | replace "{set}" $set
+            | replace "{hours}" $hours | quote }}
           for: {{ $alert.for | default "1m" }}
           labels: {severity: {{ $alert.severity | default "warning" }}}
           annotations: {summary: {{ quote $alert.summary }}}
