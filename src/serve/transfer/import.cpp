@@ -213,17 +213,9 @@ class Import {
 
   void writeFile(const wal::BackupHeader& header) {
     progress_.begin("Writing", header.keys);
-    const std::string stem = runtime::unfinishedBackupStem();
-    removeOnSignal(place_.folder->pathOf(stem + std::string(wal::unfinishedSuffix)));
-    const auto file = require(wal::NewFile::create(*place_.folder, stem));
-    std::uint64_t offset = 0;
-    wal::BackupEncoder encoder(header, [&](const std::string& piece) {
-      require(file->file().write(offset, piece));
-      offset += piece.size();
-    });
-    runtime::CallbackSink sink([&](std::string_view bytes) { encoder.write(bytes); });
-    saveStore(sink, [&](std::uint64_t count) { items_.saveNext(count, sink); });
-    require(file->publish(place_.name));
+    require(writeBackupFile(place_, header, [&](SnapshotSink& sink) {
+      saveStore(sink, [&](std::uint64_t count) { items_.saveNext(count, sink); });
+    }));
   }
 
   std::string summary(const wal::BackupHeader& header) const {
