@@ -140,7 +140,7 @@ void Client::take(const RespReply& reply) {
 }
 
 linear::Outcome Client::outcomeOf(const RespReply& reply) const {
-  if (!reply.isError()) return linear::Outcome::Ok;
+  if (!reply.isError() || (isResult != nullptr && isResult(reply))) return linear::Outcome::Ok;
   const std::string code = reply.errorCode();
   const bool isAborted =
       code == "EXECABORT" && std::ranges::any_of(answer_.replies, &RespReply::isError);

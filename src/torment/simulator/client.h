@@ -60,6 +60,7 @@ class Client {
   std::vector<Departure> departures = {};             // it leaves in these ways during some calls
   std::function<void(const RespReply&)> onPush = {};  // gets the replies outside of a call
   bool acceptsAnyError = false;                       // as an unknown outcome
+  bool (*isResult)(const RespReply&) = nullptr;       // a call with such an error counts as done
 
  private:
   void connect();

@@ -14,8 +14,8 @@ using Workloads = std::vector<std::unique_ptr<Workload>>;
 Workloads drawWorkloads(World& world) {
   using Make = std::unique_ptr<Workload> (*)(World&);
   Workloads workloads;
-  for (const Make make :
-       world.someOf<Make>({objectWorkload, queueWorkload, messageWorkload, bulkWorkload})) {
+  for (const Make make : world.someOf<Make>(
+           {objectWorkload, queueWorkload, messageWorkload, bulkWorkload, userWorkload})) {
     workloads.push_back(make(world));
   }
   return workloads;

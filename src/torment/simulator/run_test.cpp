@@ -15,7 +15,7 @@ namespace {
 TEST(Seeded, NoRunOfTheServerFails) { node::simulator::runChosenSeeds(runServer, 300); }
 
 TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
-  std::vector<const char*> lacking{"kills",
+  std::vector<std::string> lacking{"kills",
                                    "power cuts",
                                    "crashes in a job of the log",
                                    "clean stops under load",
@@ -50,14 +50,24 @@ TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
                                    "pages refused",
                                    "locks released",
                                    "unions stored",
+                                   "users deleted",
+                                   "an element must pass",
+                                   "a message must pass",
+                                   "a pop is denied after a wait",
+                                   "a change of users must be denied",
                                    "logs of popsRedelivered",
                                    "logs of subscribersDropped",
                                    "logs of slowClientDropped",
                                    "logs of clientsDismissed"};
+  for (const std::string what : {"a login", "a SELECT", "a read", "a write", "a script", "an EXEC",
+                                 "a pop", "a subscription", "a session's command"}) {
+    lacking.insert(lacking.end(), {what + " must pass", what + " must be denied"});
+  }
   node::simulator::Counters all;
   for (std::uint64_t seed = 1; seed <= 600 && (seed <= 20 || !lacking.empty()); ++seed) {
     for (const auto& [name, count] : runServer(seed).counters) all[name] += count;
-    std::erase_if(lacking, [&](const char* name) { return all[name] >= 3; });
+    std::erase_if(lacking,
+                  [&](const std::string& name) { return all.contains(name) && all.at(name) >= 3; });
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
   EXPECT_GT(all["calls done"], all["calls not done"] + all["calls unknown"]);

@@ -29,6 +29,8 @@ std::unique_ptr<Workload> queueWorkload(World& world);
 std::unique_ptr<Workload> messageWorkload(World& world);
 // Pipelines of large values from clients that are slow to read. They fill the budgets.
 std::unique_ptr<Workload> bulkWorkload(World& world);
+// An admin who grants and revokes, and clients of that user. Its judge restarts all members.
+std::unique_ptr<Workload> userWorkload(World& world);
 // A full cache in two databases, and locks in database 0. Its memory limit has no room for bulk.
 std::unique_ptr<Workload> cacheWorkload(World& world);
 
