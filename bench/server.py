@@ -17,6 +17,7 @@ import server_rates
 import server_sustained
 import server_system_calls
 import server_types
+import server_users
 from server_bench import PEERS, Bench, Figures, Scale, add_memory
 from server_contenders import Contender, Ours, Process, Redis
 from server_rates import KEYS, LOADS
@@ -93,6 +94,7 @@ TABLES: Tables = {
     "sustained": ("Sustained writes", server_sustained.sustained),
     "lease-reads": ("Lease reads", server_leases.on_loopback),
     "lease-reads60": ("Lease reads across regions", server_leases.across_regions),
+    "users": ("Users", server_users.rates),
     **QUEUE_ROWS,
     "hit-rate": ("Cache hit rate", server_cache.hit_rate),
     # Last, for a machine may forbid ptrace.

@@ -47,9 +47,19 @@ struct Work {
   std::size_t keys = 0;
   double seconds = 0;
   std::vector<Exchange> exchanges;  // in place of SET or GET
+  std::string login;                // the first command of each connection, or empty
 };
 
-Work workOf(const std::vector<std::string>& words) {
+// Removes `as USER PASSWORD` from the words, and returns its AUTH.
+std::string takeLogin(std::vector<std::string>& words) {
+  if (words.size() < 5 || words[2] != "as") return {};
+  std::string login = "AUTH " + words[3] + " " + words[4] + "\r\n";
+  words.erase(words.begin() + 2, words.begin() + 5);
+  return login;
+}
+
+Work workOf(std::vector<std::string> words) {
+  const std::string login = takeLogin(words);
   const bool isResp = !words.empty() && (words[0] == "resp" || words[0] == "resp+wait");
   const bool hasCommands = isResp && words.size() > 7 && words.size() % 2 == 1 &&
                            (words[2] == "repeat" || words[2] == "fill");
@@ -58,7 +68,8 @@ Work workOf(const std::vector<std::string>& words) {
     throw std::runtime_error(
         "usage: server_load resp|resp+wait|grpc PORT set|get|fill CLIENTS DEPTH KEYS SECONDS\n"
         "       server_load resp|resp+wait PORT repeat|fill CLIENTS DEPTH KEYS SECONDS\n"
-        "                   COMMAND REPLY [COMMAND REPLY]...");
+        "                   COMMAND REPLY [COMMAND REPLY]...\n"
+        "With resp, `as USER PASSWORD` may follow PORT.");
   }
   std::vector<Exchange> exchanges;
   for (std::size_t at = 7; at < words.size(); at += 2) {
@@ -72,7 +83,8 @@ Work workOf(const std::vector<std::string>& words) {
           .depth = count(words[4]),
           .keys = count(words[5]),
           .seconds = std::stod(words[6]),
-          .exchanges = exchanges};
+          .exchanges = exchanges,
+          .login = login};
 }
 
 // The end of the process closes its socket.
@@ -90,6 +102,7 @@ class Connection {
             "connect");
     const int yes = 1;
     checked(setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes), "setsockopt");
+    if (!work.login.empty()) logIn(work.login);
     watch(EPOLL_CTL_ADD);
     const bool writes = work.operation != "get";
     if (work.protocol == "grpc") {
@@ -130,6 +143,13 @@ class Connection {
   }
 
  private:
+  void logIn(const std::string& command) const {
+    checked(send(socket_, command.data(), command.size(), MSG_NOSIGNAL), "send");
+    std::string reply(5, ' ');
+    checked(recv(socket_, reply.data(), reply.size(), MSG_WAITALL), "recv");
+    if (reply != "+OK\r\n") throw std::runtime_error("The server refuses the login.");
+  }
+
   void watch(int operation) const {
     epoll_event event = {.events = EPOLLIN | (awaitsRoom_ ? EPOLLOUT : 0U),
                          .data = {.u64 = index_}};
