@@ -51,7 +51,9 @@ class Rewind(RescueTest):
         return run("rewind", "--data", member.data, *flags, self.backup)
 
     def restored(self):
-        return contents(self.single("--restore", self.backup, *PATIENT))
+        member = self.plain_member()
+        member.start("--restore", self.backup)
+        return contents(member)
 
     def test_a_time_gives_the_state_then_and_the_folder_stays_as_it_is(self):
         http = self.address()

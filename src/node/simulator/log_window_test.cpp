@@ -72,6 +72,7 @@ TEST_F(SmallWindow, AStartReplaysWithoutHoldingTheLog) {
   for (SimulatedMember& member : cluster.members) member.crash(Crash::PowerCut);
   for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
   for (SimulatedMember& member : cluster.members) expectCurrent(member);
+  timeline.run(1s);  // a step that applies evicted entries is shown with all commands
   for (const auto& [id, bytes] : residentBytes) EXPECT_LT(bytes, 10'000U);
 }
 

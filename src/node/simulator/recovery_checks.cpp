@@ -113,6 +113,8 @@ class RecoveryTrial {
 
   // A clean stop leaves no entries. The store gets some of the new ones.
   bool addEntries() {
+    // A member writes no entry before its start has removed these.
+    if (!require(wal::removeUnfinishedSnapshots(folder_), "cannot be prepared")) return false;
     const Roster roster = rosterFile().roster;
     oldCluster_ = roster.cluster;
     wal::Result<wal::Log> log = readLog(folder_, roster, 700);
