@@ -165,7 +165,7 @@ struct PutBack : Setbacks {
   }
 
   ServerStats stats = {};
-  BackupStreams backups{[](const std::function<void()>&) {}};
+  BackupStreams backups{[](const std::function<void()>&) {}, [](const wal::BackupHeader&) {}};
   ClientPool pool{host, shared, stats, ServerSettings()};
   BlockedClients blocked{host, shared, pool, [this] { return &member.machine.state(); },
                          std::chrono::seconds(5)};
