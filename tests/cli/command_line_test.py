@@ -124,8 +124,8 @@ class Server(Cli):
 
     def test_help_lists_the_flags(self):
         for command, flag in zip(OF_THE_SERVER, ("--listen", "--servers", "--server", "--json",
-                                                 "--data", "--tls-ca", "--tls-ca", "--faults"),
-                                 strict=True):
+                                                 "--data", "--index", "--tls-ca", "--tls-ca",
+                                                 "--faults"), strict=True):
             page = self.typed("raftlab", "help", command).stdout
             self.assertIn(f"Usage: raftlab {command}", page)
             self.assertIn(f"\n  {flag} ", page)

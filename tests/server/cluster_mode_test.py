@@ -4,15 +4,14 @@ import itertools
 import re
 import subprocess
 
-import redis
-
 from server.failover_test import FailoverTest
 from server.support.npm import need_npm_packages
 from server.support.servers import PATIENT, PROGRAM, ServerTest, paused
-from support import manual
+from support import manual, programs
 from support.marks import SLOW, mark
 from support.process import PATIENCE, until
 
+redis = programs.module("redis")
 PAGE = manual.page("server/cluster-clients")
 
 

@@ -48,6 +48,7 @@ class Rewind(RescueTest):
         self.backup = self.folder / "old.backup"
 
     def rewind(self, member, *flags):
+        self.backup.unlink(missing_ok=True)
         return run("rewind", "--data", member.data, *flags, self.backup)
 
     def restored(self):
@@ -105,9 +106,8 @@ class Rewind(RescueTest):
         member = self.single(*PATIENT)
         fill(member, 3)
         member.stop()
-        self.backup.write_text("earlier")
         for flags, code, text in ((("--index", 1), 1, "does not reach back"),
-                                  (("--time", "2001-01-01T00:00Z"), 1, "does not reach back"),
+                                  (("--time", "2001-01-01T00:00Z"), 1, " s later"),
                                   (("--index", 9999), 1, "ends at entry"),
                                   (("--time", "2030-01-01 12:00"), 2, "with a zone"),
                                   (("--index", 0), 2, "too small"),
@@ -115,4 +115,7 @@ class Rewind(RescueTest):
             self.expect(self.rewind(member, *flags), code, text)
         self.expect(run("rewind", "--data", member.data, member.data / "member"), 2, "elsewhere")
         self.expect(run("rewind", "--data", self.folder / "none", self.backup), 2, "none")
+        self.assertFalse(self.backup.exists())
+        self.backup.write_text("earlier")
+        self.expect(run("rewind", "--data", member.data, self.backup), 2, "exists already")
         self.assertEqual(self.backup.read_text(), "earlier")

@@ -12,6 +12,7 @@ COPIED = {"shop": "on >secret >second ~shop:* %R~key:* &news +@all -@dangerous -
 LEFT_OUT = {"two": (["on", ">secret", "(~a +get)"], "Selectors"),
             "first": (["on", ">secret", "+select|1"], "first argument"),
             "open": (["on", "nopass", "~*", "+@all"], "no password"),
+            "hidden": (["on", "~*", "+@all"], "shows no password"),
             "many": ([f">{n}" for n in range(17)], "at most 16 passwords")}
 PROBES = ("SET shop:a 1", "GET key:0", "SET key:0 1", "GET other", "FLUSHALL", "PUBLISH news 1",
           "PUBLISH other 1")

@@ -91,11 +91,14 @@ wal::Result<> guardStore(wal::Folder& folder, const machine::Machine& machine,
   }
   const wal::Result<> kept = keepStoreCopy(folder, machine);
   if (kept) return {};
-  return refusal(words("may have data that the cluster lacks, and no copy can be kept. ",
-                       kept.error().message, " Correct that, or move the store away.",
-                       machine.hasData().has_value()
-                           ? ""
-                           : " An empty store needs no copy if its class has hasData()."));
+  auto refused = refusal(words("may have data that the cluster lacks, and no copy can be kept. ",
+                               kept.error().message, " Correct that, or move the store away.",
+                               machine.hasData().has_value()
+                                   ? ""
+                                   : " An empty store needs no copy if its class has hasData()."));
+  // A caller can tell by the code that the disk has failed, which may pass.
+  if (!kept.error().path.empty()) refused.error().code = kept.error().code;
+  return refused;
 }
 
 wal::Result<> keepOwedCopy(wal::Folder& folder, const machine::Machine& machine) {

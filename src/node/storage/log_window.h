@@ -68,7 +68,8 @@ class LogWindow {
   Index evicted_ = 0;
   std::shared_ptr<Cursor> applying_ = std::make_shared<Cursor>();
   std::map<ServerId, Feed> feeds_ = {};
-  std::uint64_t removedBelow_ = 0;
+  std::uint64_t removedBelow_ =
+      host_.serviceSettings.history == Duration() ? log_.firstSegment() : 0;
   Time removeAt_ = {};
   bool isRemoving_ = false;
   bool isPaused_ = false;

@@ -143,8 +143,12 @@ class Rewinder {
     }
     if (damage) return std::unexpected(*damage);
     if (points->empty()) return refusal(" lacks a whole snapshot. Use another member's directory.");
+    const auto tooEarly =
+        std::chrono::ceil<std::chrono::seconds>(points->front().time - target_.time);
     return refusal(" does not reach back that far: its oldest state is that after entry ",
-                   std::max(last_, Index{1}), ". Try another member's directory, or a backup.");
+                   std::max(last_, Index{1}),
+                   tooEarly.count() > 0 ? words(", which is ", tooEarly.count(), " s later") : "",
+                   ". Try another member's directory, or a backup.");
   }
 
   wal::Result<> applyRetired() {

@@ -22,7 +22,7 @@ namespace raft::serve {
 namespace {
 
 constexpr const char* rewindFooter = R"(
-Operand: FILE, the backup to write. The data directory is only read, and its member may run.
+Operand: FILE, a new file for the backup. The directory is only read, and its member may run.
 
 Examples:
   raftlab rewind --data raftlab-data latest.backup
@@ -91,7 +91,7 @@ std::string describeRewound(const node::Rewound& state) {
   if (state.member.marker == node::Marker::Stale) {
     lines += "This directory is stale: its cluster has gone on without it.\n";
   } else if (state.last == state.logEnd) {
-    lines += "If this member was behind or cut off, another one has later entries.\n";
+    lines += "No entry is left out. If this member was behind, another has later ones.\n";
   }
   const std::string warning = warningOfWrongMember(state.member.roster);
   return warning.empty() ? lines : lines + text::wrapped(warning, 100);
@@ -133,6 +133,8 @@ int runRewind(const RewindFlags& flags) {
   if (std::error_code ignored;
       std::filesystem::equivalent(flags.data, place->folder->pathOf("."), ignored))
     return reportBadInput(path + " is in the data directory. Write the backup elsewhere.");
+  if (place->folder->openToRead(place->name))  // it may be the last copy of another state
+    return reportBadInput(path + " exists already. Choose another name, or remove it.");
   for (int attempt = 1;; ++attempt) {
     CheckedStore store;
     const wal::Result<node::Rewound> state = rewindWithProgress(**folder, store, flags);

@@ -31,6 +31,9 @@ std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args
   if (rules->isEnabled && rules->takesAnyPassword) {
     return "It needs no password (nopass). Give it one, or create it again with ACL SETUSER";
   }
+  if (rules->isEnabled && rules->passwordHashes.empty()) {
+    return "The source shows no password for it. Give it one, or import as 'default'";
+  }
   if (users.set(name, std::move(*rules))) return {};
   return fmt::format("A cluster has at most {} users", users.all().size());
 }
