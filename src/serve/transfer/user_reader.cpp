@@ -32,7 +32,7 @@ std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args
     return "It needs no password (nopass). Give it one, or create it again with ACL SETUSER";
   }
   if (rules->isEnabled && rules->passwordHashes.empty()) {
-    return "The source shows no password for it. Give it one, or import as 'default'";
+    return "The source shows no password for it. Give it one, or import as the default user";
   }
   if (users.set(name, std::move(*rules))) return {};
   return fmt::format("A cluster has at most {} users", users.all().size());
