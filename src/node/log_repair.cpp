@@ -40,7 +40,7 @@ void RunningNode::handOverForRepair(Index entry) {
   ServerId best = 0;
   for (const ServerId voter : health_.substitutesFor(server_.id)) {
     const Index match = server_.as<Leader>()->of(voter).matchIndex;
-    if (match < entry || reporter_.problemCodeOf(voter) == Error::Code::FilesLost) continue;
+    if (match < entry || health_.of(voter) == MemberHealth::FilesLost) continue;
     best = voter;
     entry = match;
   }

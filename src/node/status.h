@@ -39,6 +39,7 @@ enum class MemberHealth : std::uint8_t {
   DiskStalled,  // a write of its log hangs
   Diverged,     // its state differs from a majority's
   DiskFull,     // it still stores entries, in its reserved space
+  FilesLost,    // it still stores entries, but its disk lacks earlier ones
 };
 
 // One member of the cluster, as the reporting member sees it.

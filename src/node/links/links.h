@@ -113,6 +113,7 @@ class Links {
   // Dials without a backoff, unless a connection to that address is on its way.
   void dialNow(const std::string& address);
   bool hasDialled(LinkId id, const std::string& address) const;
+  void onFilesDeleted() { succession_.saveAgain(); }
   void assertInvariants() const;
 
  private:

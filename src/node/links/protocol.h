@@ -235,6 +235,7 @@ struct HealthReport {  // about the sender's log; is sent when it changes, and i
   bool cannotWrite = false;
   bool isStalled = false;
   Index durableIndex = 0;
+  bool lacksEntries = false;
 };
 // For these three, see node/members/succession.h.
 struct Predecessor {  // a member of `cluster`, which the cluster `successor` retires

@@ -17,12 +17,14 @@ std::string sentenceOf(ServerId member, MemberHealth health) {
     case MemberHealth::DiskStalled: return say("has a disk that hangs");
     case MemberHealth::Diverged: return say("has diverged");
     case MemberHealth::DiskFull: return say("has a full disk");
+    case MemberHealth::FilesLost: return say("has lost files of its log");
   }
   return say("is healthy");
 }
 
-void ClusterHealth::tick(Time now, bool isLogStalled, const ServerSet& full) {
+void ClusterHealth::tick(Time now, bool isLogStalled, bool lacksEntries, const ServerSet& full) {
   isLogStalled_ = isLogStalled;
+  lacksEntries_ = lacksEntries;
   full_ = full;
   const HealthReport own = reportOf(server_.id);
   if (own == told_ && now < repeatAt_) return;
@@ -42,7 +44,8 @@ void ClusterHealth::onProblem(LinkId link, ServerId from, Error::Code code) {
 
 // A report ends with its connection, since the member may have restarted.
 HealthReport ClusterHealth::reportOf(ServerId member) const {
-  if (member == server_.id) return {!log_.problem().empty(), isLogStalled_, server_.durableIndex};
+  if (member == server_.id)
+    return {!log_.problem().empty(), isLogStalled_, server_.durableIndex, lacksEntries_};
   const auto found = received_.find(member);
   if (found == received_.end() || !links_.isAnswering(found->second.link)) return {};
   return found->second.report;
@@ -54,6 +57,7 @@ MemberHealth ClusterHealth::of(ServerId member, const ServerSet& answering) cons
   if (report.cannotWrite) return MemberHealth::CannotWrite;
   if (report.isStalled) return MemberHealth::DiskStalled;
   if (diverged_.contains(member)) return MemberHealth::Diverged;
+  if (report.lacksEntries) return MemberHealth::FilesLost;
   return full_.contains(member) ? MemberHealth::DiskFull : MemberHealth::Healthy;
 }
 
@@ -65,11 +69,15 @@ ServerSet ClusterHealth::with(MemberHealth health) const {
 
 ServerSet ClusterHealth::usable() const {
   const ServerSet well = healthy();
-  return isMajority(well, server_.configuration) ? well : well | with(MemberHealth::DiskFull);
+  return isMajority(well, server_.configuration)
+             ? well
+             : well | with(MemberHealth::DiskFull) | with(MemberHealth::FilesLost);
 }
 
 ServerSet ClusterHealth::substitutesFor(ServerId member) const {
   const ServerSet others = server_.configuration.allVoters() - ServerSet{member};
+  if (of(member) == MemberHealth::DiskFull)
+    return (others & usable()) - with(MemberHealth::FilesLost);
   return others & (of(member) == MemberHealth::Healthy ? healthy() : usable());
 }
 

@@ -20,7 +20,7 @@ class ClusterHealth {
       : settings_(settings), server_(server), links_(links), log_(log), diverged_(diverged) {}
 
   // Tells the peers of this member's log. `full` are the members with a full disk.
-  void tick(Time now, bool isLogStalled, const ServerSet& full);
+  void tick(Time now, bool isLogStalled, bool lacksEntries, const ServerSet& full);
   void onReport(LinkId link, ServerId from, const HealthReport& report);
   // A peer of an earlier release tells only its Status::problemCode.
   void onProblem(LinkId link, ServerId from, Error::Code code);
@@ -29,9 +29,11 @@ class ClusterHealth {
   // The members of the configuration with that health.
   ServerSet with(MemberHealth health) const;
   ServerSet healthy() const { return with(MemberHealth::Healthy); }
-  // The healthy members. If they are no majority, also the full ones: deletions need them.
+  // The healthy members. If they are no majority, also the others that store: deletions and backups
+  // need them.
   ServerSet usable() const;
-  // The usable voters that may take over that member's duties. No full one replaces a healthy one.
+  // The usable voters that may take over that member's duties. No full one replaces a healthy one,
+  // and none that has lost files replaces one that has them.
   ServerSet substitutesFor(ServerId member) const;
   // The members that have stored an entry after that one. Only a leader learns that of an earlier
   // release, so a follower includes such members.
@@ -54,6 +56,7 @@ class ClusterHealth {
   const ServerSet& diverged_;
   ServerSet full_ = {};
   bool isLogStalled_ = false;
+  bool lacksEntries_ = false;
   std::map<ServerId, Received> received_ = {};
   HealthReport told_ = {};
   Time repeatAt_ = {};

@@ -32,6 +32,7 @@ class Succession {
   bool learn(const Predecessors& predecessors);
   // Saves what it has learnt, until that succeeds.
   void tick();
+  void saveAgain() { needsSave_ = !predecessors_.members.empty(); }
   // The notice for the sender of that Hello, if its cluster is to retire. An identity goes only to
   // its own address, or to a sender that has named it.
   std::optional<RetireNotice> noticeFor(const Hello& hello, const std::string& dialled) const;

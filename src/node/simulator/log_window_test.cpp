@@ -168,6 +168,21 @@ TEST_F(SmallWindow, ARepairOutlastsTheLeadersLaterSnapshots) {
   EXPECT_EQ(late->status().snapshotIndex, offered);
 }
 
+TEST_F(SmallWindow, AMemberDoesNotCountUntilItIsRepaired) {
+  writeKilobytes(100);
+  late->crash(Crash::Kill);
+  ASSERT_TRUE(late->start());
+  damageLog(*late);
+  ASSERT_TRUE(eventually([&] { return late->hasReported("Fetching"); }));
+  late->stall(Worker::Transfer, 4s);
+  timeline.run(200ms);
+  EXPECT_EQ(leader().status().failureTolerance, 0U);
+  const Result<> removed = cluster.await(leader().remove(leader().lastId(), 2s));
+  ASSERT_FALSE(removed);
+  EXPECT_THAT(removed.error().message, testing::HasSubstr("has lost files"));
+  EXPECT_TRUE(eventually([&] { return leader().status().failureTolerance == 1; }));
+}
+
 TEST_F(SmallWindow, ALeaderThatCannotApplyHandsOverAndIsRepaired) {
   writeKilobytes(100);
   restartWithoutReading();

@@ -194,6 +194,19 @@ TEST_F(KeptHistory, OutlivesAFailedRead) {
   EXPECT_THAT(commandAt(first), HasSubstr("first"));
 }
 
+TEST_F(KeptHistory, ARecoveryKeepsWhatABrokenCheckpointHadCopied) {
+  writeAndCompact("first");
+  keeper->crash(Crash::Kill);
+  wal::MemoryFolder& folder = keeper->folder;
+  const std::string original =
+      folder.files().at(wal::numberedName(wal::retiredPrefix, numbers(wal::retiredPrefix).back()));
+  folder.flipBit(wal::numberedName(wal::segmentPrefix, numbers(wal::segmentPrefix)[0]), 1500);
+  Recorder recorder;
+  auto survivor = readSurvivor(folder, recorder, {}, keeper->status().snapshotIndex + 1);
+  ASSERT_TRUE(survivor && recoverAlone(folder, std::move(*survivor), 1));
+  EXPECT_THAT(folder.files(), testing::Contains(testing::Pair(HasSubstr("damaged-"), original)));
+}
+
 TEST_F(KeptHistory, EndsWithARecovery) {
   writeAndCompact("first");
   keeper->crash(Crash::Kill);

@@ -69,6 +69,31 @@ TEST_F(Retirement, TheLostSiteServesNobodyAndKeepsItsDataEvenAfterTwoRecoveries)
   EXPECT_EQ(recover(b, false), 3U);
 }
 
+TEST_F(Retirement, ItLastsAtAMemberWhoseLastWriteHasFailed) {
+  recover(a, true);
+  ASSERT_TRUE(b.start() && c.start() && serves(b));
+  b.folder.setCapacity(0);
+  b.folder.failNextSync();
+  serves(b);
+  ASSERT_TRUE(b.hasReported("cannot write"));
+  b.onEvent = [this](const Event& event) {
+    if (std::holds_alternative<event::Stopped>(event)) b.folder.setCapacity(UINT64_MAX);
+  };
+  ASSERT_TRUE(a.start());
+  expectRetired(b);
+}
+
+TEST_F(Retirement, ItOutlivesTheRepairOfADeletedDirectory) {
+  recover(a, true);
+  a.settings.reserveBytes = 4096;  // lets it watch its files
+  ASSERT_TRUE(a.start() && serves(a));
+  for (const auto& [name, bytes] : a.folder.files()) a.folder.erase(name);
+  timeline.run(10s);
+  a.crash(Crash::PowerCut);
+  ASSERT_TRUE(a.start() && b.start() && c.start());
+  expectRetired(b);
+}
+
 TEST_F(Retirement, ALaterMemberAtAnotherAddressFindsTheOldOnesAfterItsRestart) {
   recover(a, true);
   SimulatedMember& heir = newMember();

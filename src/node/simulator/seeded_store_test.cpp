@@ -1,5 +1,6 @@
 // Members that all begin with data, in a class that has hasData() and no sync().
 #include "node/simulator/members_fixture.h"
+#include "node/storage/rescue.h"
 
 namespace raft::node::simulator::seeded_store_test {
 namespace {
@@ -82,6 +83,29 @@ TEST_F(SeededStore, AStoreMayFallBackToItsSeedAlsoInAnOlderDirectory) {
   expectJoin(first, 7);
   stopAndDropRecords(first);
   expectJoin(first, 7);
+}
+
+TEST_F(SeededStore, ARecoveryNeedsTheSeed) {
+  cluster.useBootstrap();
+  found(7);
+  first.crash(Crash::Kill);
+  Contents contents;
+  for (const std::uint64_t data : {0U, 7U}) {
+    fill(first, data);
+    machine::MachineOf<OnDisk<Store>> machine(
+        [&] { return OnDisk<Store>(1, contents, [](const Applied&) {}, first.store); });
+    EXPECT_EQ(readSurvivor(first.folder, machine).has_value(), data == 7);
+  }
+}
+
+TEST_F(SeededStore, TheRepairOfADeletedDirectoryHasTheSeed) {
+  cluster.useBootstrap();
+  first.settings.reserveBytes = 4096;  // lets it watch its files
+  found(7);
+  for (const auto& [name, bytes] : first.folder.files()) first.folder.erase(name);
+  timeline.run(10s);
+  first.crash(Crash::Kill);
+  expectJoin(first, 0);
 }
 
 TEST_F(SeededStore, AnOlderClusterGivesAJoinerItsSnapshot) {

@@ -75,7 +75,7 @@ class Applier {
   void onSnapshotLost(Index index) { isNewestLost_ |= index == newestSnapshot_; }
   bool isReplacing(Index snapshot) const { return isNewestLost_ && snapshot == newestSnapshot_; }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
-  void onFilesDeleted() { mayLackStore_ = state_.machine().syncs(); }
+  void onFilesDeleted();
   // A follower has asked for that snapshot, which is a bare header.
   void requestWhole(Index index) { isWholeWanted_ |= index == newestSnapshot_ && !isNewestWhole_; }
   // A follower is fetching a snapshot.

@@ -68,12 +68,9 @@ wal::Result<bool> bringsFirstState(wal::Folder& folder, const Settings& settings
   const bool isNew = roster.founders != 0 && stored.currentTerm == Term{0};
   const Mark mark = state.storedMark();
   if (mark != Mark()) return isNew && mark == firstMarkOf(roster);
-  if (stored.log.lastIndex() != Index{0} && hasRecord(folder, seededRecord) &&
-      firstStoreIn(folder) && !isFirstStore(folder, machine)) {
-    return std::unexpected(wal::Error(
-        wal::Error::Code::Refused,
-        words(folder.pathOf(""), ": the state machine's store is not the one that this member ",
-              "began with. Put that back, or replace the member. Its data is untouched.")));
+  if (stored.log.lastIndex() != Index{0}) {
+    if (const wal::Result<> same = checkSeed(folder, machine); !same)
+      return std::unexpected(same.error());
   }
   // If the class cannot tell, a snapshot of an empty store does no harm to an only founder.
   const std::optional<bool> hasData = machine.hasData();

@@ -131,6 +131,16 @@ bool isFirstStore(wal::Folder& folder, const machine::Machine& machine) {
   return first && first == hashOfStore(machine);
 }
 
+wal::Result<> checkSeed(wal::Folder& folder, const machine::Machine& machine) {
+  if (!machine.keepsState() || !hasRecord(folder, seededRecord) || !firstStoreIn(folder) ||
+      isFirstStore(folder, machine))
+    return {};
+  return std::unexpected(wal::Error(
+      wal::Error::Code::Refused,
+      words(folder.pathOf(""), ": the state machine's store is not the one that this member ",
+            "began with. Put that back, or replace the member. Its data is untouched.")));
+}
+
 bool savesExactly(const machine::Machine::Frozen& save, wal::BlockReader& reader) {
   StreamHash saved;
   if (!machine::failureOf([&] { save(saved); }).empty() || saved.size != reader.size())

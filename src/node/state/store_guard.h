@@ -36,6 +36,8 @@ std::vector<std::string> storeCopiesIn(wal::Folder& folder);
 std::optional<std::uint64_t> hashOfStore(const machine::Machine& machine);
 // Whether the store has what it had before its first mark.
 bool isFirstStore(wal::Folder& folder, const machine::Machine& machine);
+// Refuses a store without a mark, if the log was applied to a seed that this store lacks.
+wal::Result<> checkSeed(wal::Folder& folder, const machine::Machine& machine);
 // Whether `save` gives exactly the bytes of the reader.
 bool savesExactly(const machine::Machine::Frozen& save, wal::BlockReader& reader);
 

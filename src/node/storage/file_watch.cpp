@@ -163,11 +163,12 @@ void FileWatch::onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw) {
 // The log replaces files during a look, so only the second bad one in a row counts.
 void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
   if (checked) {
-    isSuspect_ = false;
+    isSuspect_ = isLogLost_ = false;
     return setAlarm("");
   }
   const wal::Error& error = checked.error();
   if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;
+  isLogLost_ = !mayRepair;
   if (mayRepair) {
     log_.rewrite();
     return setAlarm(words(error.message, " This member would lose its data at a restart, until ",

@@ -36,6 +36,8 @@ class FileWatch {
 
   // `identity` is this member's.
   void tick(std::uint64_t identity);
+  // Whether a start would miss a segment, which the member may not write again.
+  bool isLogLost() const { return isLogLost_; }
 
  private:
   void setAlarm(std::string sentence);
@@ -56,6 +58,7 @@ class FileWatch {
   bool hasLogFailed_ = false;
   std::string found_ = {};  // by the last look, for the alarm
   bool isSuspect_ = false;
+  bool isLogLost_ = false;
 };
 
 }  // namespace raft::node

@@ -124,6 +124,7 @@ class LogQueue {
   bool isSealed_ = false;
   bool isDamaged_ = false;
   bool needsRepair_ = false;
+  bool hasTriedMarker_ = false;
   Time lastJobEndedAt_ = {};
   Time checkpointAt_ = Time::max();
   RecentTimes jobTimes_;

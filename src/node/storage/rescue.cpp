@@ -15,6 +15,7 @@
 #include "raft/evicted.h"
 #include "raft/random.h"
 #include "wal/format.h"
+#include "wal/generations.h"
 
 namespace raft::node {
 
@@ -99,11 +100,25 @@ wal::Result<> saveSurvivor(wal::Folder& folder, Survivor& survivor, const Mark& 
       "Implement save(), or bootstrap a new cluster if the state is empty."));
 }
 
-// These files may be the last copy of the entries after `last`.
-wal::Result<> setDamageAside(wal::Folder& folder, Index last, Index recovery, Rollback& rollback) {
+// The first segment of the retired log from which the last checkpoint has copied its entries.
+std::uint64_t startOfLastRetiredLog(wal::Folder& folder, std::uint64_t identity) {
+  std::uint64_t first = 0;
+  for (const auto& each :
+       wal::listGenerations(folder, identity).value_or(std::vector<wal::Generation>())) {
+    if (each.segments.front().prefix == wal::retiredPrefix) first = each.firstSegment();
+  }
+  return first;
+}
+
+// These files may be the last copy of the entries after the survivor's last.
+wal::Result<> setDamageAside(wal::Folder& folder, const Survivor& survivor, Index recovery,
+                             Rollback& rollback) {
+  const std::uint64_t retired = startOfLastRetiredLog(folder, survivor.roster.self.identity);
   for (const std::string& name : rollback.names()) {
     const Index snapshot = wal::numberInName(wal::snapshotPrefix, name).value_or(0);
-    if (snapshot <= last && !wal::numberInName(wal::segmentPrefix, name)) continue;
+    if (snapshot <= survivor.last && !wal::numberInName(wal::segmentPrefix, name) &&
+        wal::numberInName(wal::retiredPrefix, name) < retired)
+      continue;
     if (auto moved = rollback.rename(name, words(damagedPrefix, recovery, "-", name)); !moved)
       return moved;
   }
@@ -136,8 +151,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   if (result && commitsFirst) result = commitStore(folder, survivor, mark, rollback);
   if (result) result = saveSurvivor(folder, survivor, mark);
   if (result && !marksFirst) result = writeRosterFile(folder, marked);
-  if (result && survivor.damage)
-    result = setDamageAside(folder, survivor.last, mark.index, rollback);
+  if (result && survivor.damage) result = setDamageAside(folder, survivor, mark.index, rollback);
   survivor.log.forgetCommits();
   if (result) result = survivor.log.append({&write, 1});
   if (!result) return std::unexpected(result.error());

@@ -102,6 +102,7 @@ std::uint64_t sizeOfSave(const machine::ReplicatedState& state) {
 wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& log) {
   const Mark stored = survivor.state.storedMark();
   if (stored == Mark() && log.baseIndex() == Index{0}) {  // resume() guards only a load
+    if (wal::Result<> same = checkSeed(folder, survivor.state.machine()); !same) return same;
     const auto isKnown = [&] { return isFirstStore(folder, survivor.state.machine()); };
     if (auto allowed = guardStore(folder, survivor.state.machine(), {isKnown}); !allowed)
       return allowed;

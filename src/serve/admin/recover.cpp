@@ -37,7 +37,7 @@ This makes the data directory a new cluster of one, with a new ID. It cannot be 
 - Writes that only the other members had are lost, even if they were acknowledged.
 - If a log file of this directory is cut short, the writes after the cut are lost, too.
 - All entries that it keeps take effect, even those that were never acknowledged.
-- Its history is deleted, so `raftlab rewind` can no longer reach an earlier state.
+- Its history is deleted. For an earlier state, or beside a corrupt log, try `raftlab rewind` first.
 - The other members can never join with their old data. Stop them first: if a majority of them
   returns, it continues as the old cluster, with other data. With --retire-old-cluster, they stop
   when they meet the new one.

@@ -54,6 +54,7 @@ const char* healthName(MemberHealth health) {
     case MemberHealth::DiskStalled: return "diskStalled";
     case MemberHealth::Diverged: return "diverged";
     case MemberHealth::DiskFull: return "diskFull";
+    case MemberHealth::FilesLost: return "filesLost";
   }
   return "healthy";
 }
