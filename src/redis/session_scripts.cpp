@@ -22,6 +22,14 @@ bool isOwnRefusal(std::string_view reply) {
   return isErrorReply(reply) && (reply.contains(nothingHasChanged) || reply.contains(disksAreFull));
 }
 
+// Takes the reply to one command, or all replies to a transaction.
+bool takeOwnRefusal(std::string_view& answer, bool isTransaction) {
+  bool isRefused = isOwnRefusal(takeReply(answer));
+  while (isTransaction && !isRefused && !answer.empty())
+    isRefused = isOwnRefusal(takeReply(answer));
+  return isRefused;
+}
+
 // Redis allows these names in a transaction, though not in a script.
 bool isKnownToRedis(Args args) {
   constexpr auto names =
@@ -35,7 +43,7 @@ bool mayRunAtRedis(RejectionCode code, Args args) {
   using enum RejectionCode;
   if (code == UnknownCommand || code == UnknownSubcommand) return isKnownToRedis(args);
   return code == NoRoom || code == NotInForce || code == NeedsAdmin || code == RefusedSetting ||
-         code == SentinelRule;
+         code == SentinelRule || code == Denied;
 }
 
 }  // namespace
@@ -69,12 +77,17 @@ void RespSession::keepRejectedScripts(const std::optional<Rejection>& rejection)
 
 // Call it with the answer to the pending request, or with nothing if that has failed.
 void RespSession::keepPendingScripts(std::optional<std::string_view> answer) {
-  if (!std::exchange(batchHasScriptText_, false) && answer && !transaction) return;
+  const bool hasScripts = std::exchange(batchHasScriptText_, false) || !refusedScripts_.isUnused();
+  if (!hasScripts && answer && !transaction) return;
   std::uint64_t next = answered_;
   for (const PendingCommand& pending : pending_) {
     const std::string_view input =
         std::string_view(input_).substr(std::exchange(next, pending.end));
-    if (answer && !isOwnRefusal(takeReply(*answer))) continue;
+    if (answer && pending.command->name == "script|flush") {
+      if (isStatusReply(takeReply(*answer))) refusedScripts_ = {};
+      continue;
+    }
+    if (answer && !takeOwnRefusal(*answer, transaction.has_value())) continue;
     if (transaction) transaction->mayRunAtRedis = true;
     if (transaction && pending.command->name == "exec") return keepScriptsOf(*transaction);
     Parser parser;
@@ -95,7 +108,6 @@ bool RespSession::awaitsScript(const CommandSpec& command) const {
 // each text once, and fails as a whole if it may need one that was dropped.
 const std::string* RespSession::prepareScript(const CommandSpec& command) {
   if (refusedScripts_.isUnused()) return nullptr;
-  if (command.name == "script|flush" && !transaction) refusedScripts_ = {};
   if (const auto sent = scriptTextOf(parser_.words()); sent && transaction) {
     if (!transaction->hasFailed) transaction->sentScripts.insert(sha1Hex(*sent));
   }

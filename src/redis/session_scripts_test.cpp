@@ -61,6 +61,22 @@ TEST_F(ARefusedScript, RunsByItsShaAfterFullDisks) {
   expectCallsWork();
 }
 
+TEST_F(ARefusedScript, RunsByItsShaAfterFullDisksHaveRefusedOnlyIt) {
+  text.insert(0, "#!lua\n");
+  call = inResp({"EVALSHA", sha1Hex(text), "0", "1"});
+  server.service.whyNoRoom = "No room.";
+  EXPECT_THAT(talk(multi(inResp({"EVAL", text, "0", "1"}))), HasSubstr("*1\r\n-OOM"));
+  server.service.whyNoRoom.clear();
+  expectCallsWork();
+}
+
+TEST_F(ARefusedScript, RunsByItsShaAfterADeniedSettingAndADeniedFlush) {
+  talk("ACL SETUSER ann on nopass ~* +@all -script|flush\nAUTH ann any\n");
+  EXPECT_THAT(talk(multi(quick + "CONFIG SET notify-keyspace-events Ex\n")), HasSubstr("NOPERM"));
+  EXPECT_THAT(talk("SCRIPT FLUSH\n"), HasSubstr("NOPERM"));
+  EXPECT_THAT(talk(multi(call)), EndsWith(":1\r\n"));
+}
+
 TEST_F(ARefusedScript, RunsInTheSamePipelineAndStaysReadOnly) {
   EXPECT_THAT(talk(slow + call + call), EndsWith(":1\r\n:2\r\n"));
   EXPECT_THAT(talk("SCRIPT FLUSH\n" + slow + inResp({"EVALSHA_RO", sha1Hex(text), "0", "1"})),

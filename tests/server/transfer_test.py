@@ -206,6 +206,12 @@ class Import(TransferTest):
         old.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
         self.expect(run("import", url(old), self.file), 0)
 
+    def test_it_names_the_policy_of_a_cluster_that_spares_database_0(self):
+        old = self.single()
+        until(lambda: old.call("CONFIG", "SET", "maxmemory-databases", "1",
+                               "maxmemory-policy", "allkeys-lru") == "OK", "the settings")
+        self.expect(run("import", url(old), self.file), 0, "maxmemory-policy 'allkeys-lru'")
+
     def test_an_incomplete_read_leaves_the_older_backup(self):
         old = self.redis("--user", "narrow", "on", "nopass", "~app:*", "+@all")
         old.call("SET", "x", 1)

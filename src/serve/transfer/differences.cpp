@@ -78,7 +78,8 @@ bool noteSetting(Remote& remote, const std::string& name, std::string_view remed
   remote.send({"CONFIG", "GET", name});
   const RespReply reply = remote.receive();
   if (reply.elements.size() != 2) return false;
-  if (const std::string& value = reply.elements[1].text; !value.empty() && value != "0") {
+  if (const std::string& value = reply.elements[1].text;
+      !value.empty() && value != "0" && value != "noeviction") {
     progress.note(fmt::format("Not copied: {} {}. To keep it, use {} in the new cluster.", name,
                               text::quoted(value), remedy));
   }
@@ -105,6 +106,9 @@ void noteDifferences(Remote& remote, const RemoteInfo& info, const RemoteInfo& c
     progress.note("Not copied: maxmemory-policy " + text::quoted(info.field("maxmemory_policy")) +
                   ". Raftlab evicts only from the databases that maxmemory-databases lists. Set "
                   "both with CONFIG SET in the new cluster (docs/server/memory.md#eviction).");
+  } else if (info.fields.contains("raftlab_version")) {
+    // Its INFO has the policy of database 0 alone.
+    noteSetting(remote, "maxmemory-policy", "CONFIG SET", progress);
   }
   if (unknown.empty()) return;
   progress.note("Not checked: the source does not report its " + text::andList(unknown) +
