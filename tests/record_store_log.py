@@ -2,7 +2,7 @@
 
 usage: record_store_log.py RAFTLAB-SERVER FOLDER
 
-It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-4:
+It runs the program as a cluster of one, and makes FOLDER, such as tests/released/store-log-5:
 
   entries.gz    the entries of the server's log that hold a payload: each one's index and bytes
   replies.gz    the bytes of each reply that the store gave its clients, in order
@@ -72,6 +72,8 @@ def entries_in(write: bytes) -> dict[int, tuple[bytes, int]]:
     if has_vote:
         read_number(source)
     first, count = read_number(source), read_number(source)
+    if first == 0:  # it changes no entry, but may hold the log's commits
+        return {}
     entries = {}
     for index in range(first, first + count):
         read_number(source)  # the term
@@ -90,12 +92,13 @@ def keep_log(server: object) -> pathlib.Path:
     """Links the log's files into another folder, and returns that.
 
     A snapshot deletes them. One is due after two seconds of applying, as on a slow machine.
+    A start may replace the last file with a copy of the same name.
     """
     kept = server.data.with_name("kept")
     kept.mkdir(exist_ok=True)
     for segment in server.data.glob("log-*"):
         with contextlib.suppress(FileExistsError, FileNotFoundError):
-            (kept / segment.name).hardlink_to(segment)
+            (kept / f"{segment.name}.{segment.stat().st_ino}").hardlink_to(segment)
     return kept
 
 
@@ -179,6 +182,7 @@ class Recorder(ServerTest):
         for segment in sorted(keep_log(self.server).iterdir()):
             for write in writes_in(segment.read_bytes()):
                 self.entries |= entries_in(write)
+            segment.unlink()
         self.assertEqual(sorted(self.entries), list(range(1, len(self.entries) + 1)))
 
     def run_with_a_clock_ahead(self) -> None:

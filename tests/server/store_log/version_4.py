@@ -51,21 +51,6 @@ def evict_in_great_numbers(connection):
     connection.pipeline(["KEYS", "*"])
 
 
-def fill_the_pools_of_scripts(connection):
-    """Each pool drops its oldest scripts, except for the first, which stays in use."""
-    for pool, count in (("loaded", 10_200), ("reused", 10_200), ("evaluated", 800)):
-        scripts = [f"--{pool} {i}" for i in range(count)]
-        send = connection.transaction if pool == "reused" else connection.pipeline
-        for start in range(0, count, 200):
-            send(*(["EVAL", each, 0] if pool != "loaded" else ["SCRIPT", "LOAD", each]
-                   for each in (scripts[0], *scripts[start:start + 200])))
-        exists = connection.pipeline(["SCRIPT", "EXISTS", *map(sha_of, scripts[:310])])[0]
-        assert (exists[0], exists[1], exists[-1]) == (1, 0, 1), pool
-    connection.transaction(["INCR", "half"], ["EVALSHA", sha_of(scripts[1]), 0])
-    large = [connection.write("SCRIPT", "LOAD", " " * ((6 << 20) + i)) for i in range(3)]
-    connection.pipeline(["GET", "half"], ["SCRIPT", "EXISTS", *large], ["SCRIPT", "FLUSH"])
-
-
 def with_a_cache(first, _):
     configure(first, "notify-keyspace-events Eex")
     for words in split("maxmemory -1 | maxmemory 1025gb | maxmemory-policy x |"
@@ -73,7 +58,6 @@ def with_a_cache(first, _):
         first.write("CONFIG", "SET", *words)
     evict_by_each_policy(first)
     evict_in_great_numbers(first)
-    fill_the_pools_of_scripts(first)
     configure(first, "maxmemory default maxmemory-policy noeviction notify-keyspace-events KA")
     for call in UNSUPPORTED:
         first.pipeline(["EVAL", f"redis.call('incr', 'half') return {call}", 0], ["GET", "half"])
@@ -84,7 +68,7 @@ def with_a_cache(first, _):
 
 
 def leave_a_state(connection):
-    """The snapshot gets the settings for memory, each pool, and a dropped script."""
+    """The snapshot gets the settings for memory, and each pool of scripts."""
     configure(connection, "maxmemory 1gb maxmemory-policy volatile-ttl maxmemory-databases 1,15")
     for start in range(0, 600, 200):
         connection.pipeline(*(["EVAL", f"--{start + i}", 0] for i in range(200)))

@@ -9,7 +9,7 @@ import time
 from server.agreement.families import FAMILIES, PUBSUB, STRINGS
 from server.agreement.generator import FUTURE, Generator, split
 from server.agreement.keys import KEYS
-from server.store_log import version_3, version_4
+from server.store_log import users, version_3, version_4, version_5
 from server.store_log.tables import (ON_SAMPLES, PRICED, RARE_COMMANDS, SAMPLE_KEYS, SAMPLES,
                                      SCRIPTS, SHEBANGS, WAKINGS)
 from support.process import until
@@ -161,6 +161,11 @@ def with_few_instructions(*connections):
     find_prices_of_commands(first)
     version_3.use_its_commands(first)
     find_price(first, "redis.call('pfadd', 'dense', 1, 2) redis.call('pfcount', 'dense')")
+    find_price(first, "redis.pcall('sort', 'l') pcall(redis.call, 'hexpire') pcall(cjson.new)")
+    user = users.log_in(first, "resetkeys", "~n", "~p*", "~*ab", "-time")
+    for body in ("redis.call('get', s .. 'b')", "redis.pcall('get', s) redis.pcall('time')",
+                 "redis.acl_check_cmd('get', s)", "redis.call('get', s)"):
+        find_price(user, body)
 
 
 def with_each_family(*connections):
@@ -316,7 +321,9 @@ def leave_a_state(*connections):
                    ["SETRANGE", "blocks", 5000, "x"])
     first.transaction(["SELECT", 15], ["FLUSHDB"], *SAMPLES, ["EXPIRE", "z", 99999],
                       ["RPUSH", "long", *range(900)])
+    version_5.drop_a_script(first)
     version_4.leave_a_state(first)
+    users.leave_a_state(first)
     stall_a_pop(first, "'rpush', 'jobs'", "BLPOP jobs 0")
 
 
@@ -325,6 +332,8 @@ PHASES = [
     (["--max-version", 1], under_version_1),
     (["--max-version", 2], under_version_2),
     (["--max-version", 3], under_version_3),
+    (["--max-version", 4], version_5.under_version_4),
+    ([], version_5.with_keys_of_version_4),
     (["--script-instructions", PRICE_LIMIT], with_few_instructions),
     ([], with_each_family),
     (["--max-request", "4KiB", "--max-reply", "2KiB", "--max-memory", "5KiB",
@@ -332,5 +341,10 @@ PHASES = [
     ([], with_waiting_clients),
     (["--script-instructions", 10**6], version_3.with_a_large_heap),
     ([], version_4.with_a_cache),
+    (["--max-request", "4KiB", "--max-reply", "2KiB", "--max-memory", "20KiB"],
+     version_5.with_small_limits),
+    ([], version_5.with_scripts),
+    ([], users.with_users),
     ([], version_3.with_a_full_disk),
+    ([], users.with_a_full_disk),
 ]
