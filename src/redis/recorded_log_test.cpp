@@ -40,6 +40,8 @@ struct Seen {
   std::uint64_t cutPipelines = 0;
   std::uint64_t crowdedOut = 0;  // requests beyond the budget of their entry
   std::uint64_t onFullDisks = 0;
+  std::uint64_t deniedPops = 0;  // parked ones, whose user has lost the right
+  std::uint64_t withUserAndAddress = 0;
   std::set<std::string> succeeded = {};  // the names of commands, under the last version
   MachineVersion version = 1;
   // A hash of the published messages, and of the replies to a member's own commands.
@@ -74,6 +76,7 @@ void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
     const std::string_view reply = takeReply(answer);
     if (parking::isOwnCommand(args, seen.version)) {
       seen.noteToMember(reply);
+      seen.deniedPops += reply.starts_with("-NOPERM") ? 1 : 0;
       continue;
     }
     Seen::Call& call =
@@ -104,6 +107,9 @@ struct ObservedStore : Store {
     seen->version = context.version;
     noteSuccesses(request, answer, *seen);
     seen->onFullDisks += request.header().isDiskFull ? 1 : 0;
+    if (request.header().user != acl::defaultUserId && !request.header().address.empty()) {
+      ++seen->withUserAndAddress;
+    }
     if (answer.empty()) {
       seen->crowdedOut += request.next().empty() ? 0 : 1;
     } else if (request.header().isTransaction) {
@@ -211,6 +217,16 @@ TEST(RecordedLog, OfVersion4GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
       << "A message, a notification or a parked pop differs.";
   expectEveryCommand(seen);
   EXPECT_GT(seen.onFullDisks, 0U);
+}
+
+TEST(RecordedLog, OfVersion5GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
+  const Seen seen = expectAsRecorded(5, 0x71f9a0adb6b3a8d6);
+  EXPECT_EQ(seen.toMember, 0x86f5177ccf8e0fcU)
+      << "A message, a notification or a parked pop differs.";
+  expectEveryCommand(seen);
+  EXPECT_GT(seen.onFullDisks, 0U);
+  EXPECT_EQ(seen.deniedPops, 5U);
+  EXPECT_GT(seen.withUserAndAddress, 0U);
 }
 
 }  // namespace
