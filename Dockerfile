@@ -1,4 +1,4 @@
-# Two images: `server` has the store alone, and `grader` adds raftlab, its lab and Python.
+# Two images: `server` has the store alone, and `grader` adds raftlab, its lab, Python and jq.
 # `grader` is the default, since raftlab also runs the server's subcommands.
 # docs/installing.md shows their use, and tools/containers.py tests them.
 ARG BASE=debian:bookworm-slim
@@ -34,7 +34,8 @@ RUN ./raftlab lab --html /tmp/lab.html && tools/stage.sh build/release/raftlab /
 FROM server AS grader
 USER root
 COPY --from=grader-build /stage/grader/packages /tmp/
-RUN apt-get -q update && xargs apt-get -q -y install --no-install-recommends python3 </tmp/packages \
+RUN apt-get -q update \
+    && xargs apt-get -q -y install --no-install-recommends jq python3 </tmp/packages \
     && apt-get clean && rm -rf /var/lib/apt/lists/* /tmp/packages
 COPY --from=grader-build /stage/grader/bin /usr/local/bin
 COPY --from=grader-build /stage/grader/share /usr/local/share/raftlab

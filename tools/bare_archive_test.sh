@@ -20,15 +20,18 @@ trap 'exit 130' HUP INT TERM
 bare=$place/root
 bootstrap "$bare" >"$place/log" 2>&1 || { cat "$place/log" && exit 1; }
 tools/archive.sh "$1" "$bare/srv"
-cp -r tests/release "$bare/srv"
+cp -r tests/release tools/smoke.sh "$bare/srv"
 chmod -R a+rX "$bare/srv"
 archive=/srv/$(basename "$bare"/srv/*.tar.gz)
 
 # The mount and all processes end with their namespaces.
 contained() { unshare --pid --kill-child --mount-proc="$bare/proc" "$@"; }
 
+if inside "$bare" bash -c 'command -v cc c++ cmake python3'; then
+  echo "this Debian is not bare" && exit 1
+fi
 contained --net sh -c 'ip link set lo up && "$@"' - chroot --userspec=nobody:nogroup "$bare" \
-  env -i PATH=/usr/bin:/bin bash /srv/release/plain_user.sh "$archive"
+  env -i PATH=/usr/bin:/bin bash /srv/smoke.sh "$archive"
 contained sh -c '. tools/bootstrap.sh && inside "$@"' - "$bare" \
   bash /srv/release/autograder.sh "$archive"
 echo "the archive works on a bare Debian ($release)"

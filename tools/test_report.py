@@ -90,7 +90,7 @@ def allowed_skips(text):
 def may_skip(name, build, has_systemd):
     """Whether CI may skip this in the build of that name."""
     holds = {"anywhere": True, "sanitizers": build in ("sanitizers", "threads"),
-             "systemd": has_systemd}
+             "systemd": has_systemd, "outside GitHub": os.environ.get("GITHUB_ACTIONS") != "true"}
     return any(holds[where] and fnmatch.fnmatchcase(name, pattern)
                for where, pattern, _ in allowed_skips(ALLOWED_SKIPS.read_text("utf-8")))
 

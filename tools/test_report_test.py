@@ -144,7 +144,7 @@ class InCi(unittest.TestCase):
         rows = test_report.allowed_skips(test_report.ALLOWED_SKIPS.read_text("utf-8"))
         self.assertLessEqual(len(rows), 20)
         for where, name, why in rows:
-            self.assertIn(where, ("anywhere", "sanitizers", "systemd"))
+            self.assertIn(where, ("anywhere", "sanitizers", "systemd", "outside GitHub"))
             self.assertRegex(name, r"^\w+/")
             self.assertRegex(why, r"\w \w.*\.$")
 

@@ -5,6 +5,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:  # from release.yml
 
 permissions:
   contents: read
@@ -16,7 +17,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: debian:12
       # Tests wait for the end of orphaned processes, mount file systems, and run under sanitizers.
@@ -30,6 +31,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0  # tests compare files with those of a release, and build its server
+      - uses: mamba-org/setup-micromamba@v3  # for tools/conda.sh
+        with:
+          init-shell: none
       - name: Keep the results of ccache and clang-tidy
         uses: actions/cache@v5
         with:
@@ -41,3 +45,7 @@ jobs:
       - run: .ci/run
         env:
           CCACHE_MAXSIZE: 1G
+      - name: Test Kubernetes, the archive and the package
+        run: |
+          ./dev lab
+          CI=true ./dev thorough release '^(deploy/|house/(archive|package)_on_a_bare_debian)'

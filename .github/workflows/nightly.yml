@@ -15,7 +15,7 @@ concurrency:
 jobs:
   search:
     runs-on: ubuntu-latest
-    timeout-minutes: 270
+    timeout-minutes: 330
     container:
       image: debian:12
       options: --init --privileged  # as in ci.yml
@@ -34,6 +34,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v3  # for tools/conda.sh
+        with:
+          init-shell: none
       - uses: actions/cache/restore@v5
         with:
           path: ${{ env.KEPT }}
@@ -48,6 +51,12 @@ jobs:
         with:
           path: ${{ env.KEPT }}
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
+      # ./dev nightly accepts a skip of these tests.
+      - name: Test Kubernetes, the archive and the package
+        if: ${{ !cancelled() }}
+        run: |
+          ./dev lab
+          CI=true ./dev thorough release '^(deploy/|house/(archive|package)_on_a_bare_debian)'
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

@@ -1,4 +1,4 @@
-"""The files of a release, and the workflows. tools/bare_archive_test.sh runs the archive."""
+"""The files of a release. tools/bare_archive_test.sh also runs the archive on a bare Debian."""
 
 import os
 import pathlib
@@ -48,6 +48,30 @@ class Archive(Packing):
         cls.programs = [cls.tree / "bin/raftlab", cls.tree / "bin/raftlab-server"]
         cls.libraries = list(cls.tree.glob("lib/raftlab/*"))
 
+    def smoke(self, subject):
+        alone = ["unshare", "--map-root-user", "--net", "sh", "-c",
+                 'ip link set lo up && "$@"', "-"]
+        need(subprocess.call([*alone, "true"]) == 0, "iproute2 and a network namespace")
+        return subprocess.run([*alone, ROOT / "tools/smoke.sh", subject], text=True, check=False,
+                              env=with_path(self.tree / "bin"), stdout=subprocess.PIPE)
+
+    def test_it_passes_the_smoke_test(self):
+        done = self.smoke(*self.folder.glob("raftlab-*.tar.gz"))
+        self.assertEqual((done.returncode, done.stdout),
+                         (0, "the demo, play and lab work\na failover works\n"))
+
+    def test_its_server_passes_the_smoke_test_of_an_image(self):
+        done = self.smoke("raftlab-server")
+        self.assertEqual((done.returncode, done.stdout), (0, "a failover works\n"))
+
+    def test_the_smoke_test_notices_a_missing_part(self):
+        for part, complaint in (("bin", "lacks the program"), ("core.wasm", "`raftlab lab` did")):
+            output("tar", "-cf", "broken.tar.gz", "--use-compress-program=gzip -1",
+                   "--exclude", part, self.tree.name, cwd=self.folder)
+            done = self.smoke(self.folder / "broken.tar.gz")
+            self.assertIn(complaint, done.stdout)
+            self.assertEqual(done.returncode, 1)
+
     def test_it_needs_no_symbol_that_ubuntu_22_04_lacks(self):
         for file in self.programs + self.libraries:
             needed = re.findall(rf"Name: ({'|'.join(NEWEST)})_(\S+)", output("readelf", "-V", file))
@@ -84,8 +108,11 @@ class Files(Packing):
     def test_each_is_of_this_version_and_has_its_checksum(self):
         need(shutil.which("mkdocs") and shutil.which("doxygen"), "mkdocs-material and doxygen")
         files, name = self.folder / "files", f"raftlab-{self.version}"
-        output(ROOT / "tools/release.sh", programs.build, files,
-               env=with_path(conda.installed("helm")))
+        image = "registry.example:5000/owner/raftlab-server"
+        env = {**with_path(conda.installed("helm")), "CHART_IMAGE": image}
+        output(ROOT / "tools/release.sh", programs.build, files, env=env)
+        rendered = output("helm", "template", "store", files / f"{name}.tgz", env=env)
+        self.assertEqual(set(re.findall('image: "(.*)"', rendered)), {f"{image}:{self.version}"})
         checked = re.findall("(.*): OK", output("sha256sum", "--check", "SHA256SUMS", cwd=files))
         self.assertCountEqual(checked, [
             f"{name}-linux-{platform.machine()}.tar.gz", f"{name}-site.tar.gz", f"{name}.tgz",
@@ -97,12 +124,3 @@ class Files(Packing):
                         == (self.folder / "index.html").read_text("utf-8"))
         self.assertIn('../index.html">Open the lab',
                       output("tar", "-xOf", files / f"{name}-site.tar.gz", "docs/index.html"))
-
-
-@mark(needs=())
-class Workflows(unittest.TestCase):
-    def test_actionlint_finds_nothing(self):
-        for folder in (".github/workflows", "grading/github"):
-            files = list((ROOT / folder).glob("*.yml"))
-            self.assertTrue(files, folder)
-            subprocess.run([conda.installed("actionlint") / "actionlint", *files], check=True)

@@ -48,7 +48,7 @@ clusterDomain: cluster.local
 # `required` gives each member a node of its own. `preferred` also runs on fewer nodes.
 spread: required
 nodeSelector:
-  kubernetes.io/arch: amd64  # members on different architectures refuse each other
+  kubernetes.io/arch: amd64  # or arm64; members on different architectures refuse each other
 tolerations: []
 priorityClassName: ""  # names an existing PriorityClass
 serviceAccount:  # The pods mount no token of it.
