@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t widest = 72;  // columns of a value on one line
 
-bool isControl(char c) { return (0 <= c && c < ' ') || c == 0x7f; }
+bool isControl(char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; }
 
 // Whether the text needs no quotes in YAML. Between brackets, more characters have a meaning.
 bool isPlain(std::string_view text, bool inBrackets) {
