@@ -130,8 +130,10 @@ int runRecover(const RecoverFlags& flags) {
     return reportBadInput(flags.data +
                           " is not a data directory: it has no member file, log or snapshot.");
   }
-  CheckedStore store;
+  CpuHistory cpus(**folder);
+  CheckedStore store(cpus);
   auto survivor = runtime::loadSurvivor(**folder, store, flagNames(), flags.stopBefore);
+  if (const auto& refusal = cpus.refusal()) return reportBadInput(*refusal);
   if (!survivor) {
     const bool isNewer = survivor.error().code == Error::Code::NeedsUpgrade;
     return failToRecover(survivor.error().message +

@@ -31,7 +31,9 @@ class MagicCheckingSource final : public SnapshotSource {
 
 std::string CheckedStore::apply(const Context& context, std::string_view command) {
   isForeign_ = isForeign_ || !redis::RequestReader::open(command);
-  return isForeign_ ? std::string() : store_.apply(context, command);
+  if (isForeign_) return {};
+  const auto run = [&] { return store_.apply(context, command); };
+  return cpus_ != nullptr ? cpus_->watch(context.index, command, run) : run();
 }
 
 bool CheckedStore::load(SnapshotSource& source) {

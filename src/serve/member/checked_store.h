@@ -2,6 +2,7 @@
 #pragma once
 #include "machine/machine.h"
 #include "redis/store.h"
+#include "serve/member/cpu_history.h"
 
 namespace raft::serve {
 
@@ -10,6 +11,8 @@ class CheckedStore final : public machine::Machine {
  public:
   // Without `loads`, it accepts each snapshot unread, and so needs no memory.
   explicit CheckedStore(bool loads = true) : loads_(loads) {}
+  // `cpus` watches each request, and must outlive the store.
+  explicit CheckedStore(CpuHistory& cpus) : loads_(true), cpus_(&cpus) {}
 
   bool isForeign() const { return isForeign_; }
   std::uint64_t keys() const { return store_.state().data().keyCount(); }
@@ -26,6 +29,7 @@ class CheckedStore final : public machine::Machine {
   machine::MachineOf<redis::Store> store_;
   bool loads_;
   bool isForeign_ = false;
+  CpuHistory* cpus_ = nullptr;
 };
 
 // Finds out whether data of any version is that of raftlab-server. It keeps none of it.

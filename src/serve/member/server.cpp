@@ -3,12 +3,15 @@
 #include <atomic>
 #include <future>
 
+#include "node/storage/rewind.h"
+#include "node/words.h"
 #include "runtime/loop_service.h"
 #include "runtime/rescue.h"
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
 #include "serve/http/monitor.h"
 #include "serve/member/asio_host.h"
+#include "serve/member/checked_store.h"
 #include "serve/member/credentials.h"
 #include "serve/member/endpoints.h"
 #include "serve/member/log.h"
@@ -17,6 +20,27 @@
 namespace raft::serve {
 
 namespace {
+
+// Replays the log of another architecture on trial. The start reports all other problems.
+Result<> checkMoveToThisCpu(const std::string& data) {
+  const auto folder = runtime::PosixFolder::openUnlocked(data);
+  if (!folder) return {};
+  CpuHistory cpus(**folder);
+  if (!cpus.hasMoved()) return {};
+  CheckedStore store(cpus);
+  const std::string failure =
+      machine::failureOf([&] { std::ignore = node::rewind(**folder, store, {}); });
+  if (const auto& refusal = cpus.refusal()) return notDone(*refusal);
+  if (!failure.empty()) return notDone(Error::Code::Exception, data + ": " + failure);
+  return {};
+}
+
+wal::Result<> recordThisCpu(const std::string& data, Index snapshot) {
+  const auto folder = runtime::PosixFolder::openUnlocked(data);
+  if (!folder) return std::unexpected(folder.error());
+  const CpuHistory cpus(**folder);
+  return cpus.hasMoved() ? cpus.adopt(**folder, snapshot) : wal::Result<>();
+}
 
 // Once it has started, all but the destructor, status() and reload() runs on the member's loop.
 class RunningStoreServer final : public StoreServer, private runtime::LoopService {
@@ -54,6 +78,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!member && !host_) return std::unexpected(withPeerFlag(member.error(), options));
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
+    if (const auto noted = recordThisCpu(options.data, status().snapshotIndex); !noted)
+      return notDone(node::codeOf(noted.error()), noted.error().message);
     if (monitor_) monitor_->start(*member_);
     hasStarted_ = true;
     return {};
@@ -86,6 +112,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   // A restore follows the binding of the ports, so that a port in use leaves no new cluster behind.
   Result<> prepareFolder() const override {
+    if (Result<> checked = checkMoveToThisCpu(settings_.member.data); !checked) return checked;
     if (settings_.restore.empty()) return {};
     const auto target = runtime::examineTarget(settings_.restore, settings_.member.data);
     if (target == runtime::RestoreTarget::NoMember && settings_.restoreAwaitsBootstrap) return {};
