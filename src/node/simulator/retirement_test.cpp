@@ -73,7 +73,6 @@ TEST_F(Retirement, ItLastsAtAMemberWhoseLastWriteHasFailed) {
   recover(a, true);
   ASSERT_TRUE(b.start() && c.start() && serves(b));
   b.folder.setCapacity(0);
-  b.folder.failNextSync();
   serves(b);
   ASSERT_TRUE(b.hasReported("cannot write"));
   b.onEvent = [this](const Event& event) {
