@@ -33,7 +33,8 @@ std::string CheckedStore::apply(const Context& context, std::string_view command
   isForeign_ = isForeign_ || !redis::RequestReader::open(command);
   if (isForeign_) return {};
   const auto run = [&] { return store_.apply(context, command); };
-  return cpus_ != nullptr ? cpus_->watch(context.index, command, run) : run();
+  if (cpus_ == nullptr) return run();
+  return cpus_->watch(context.index, command, store_.state().data().scripts, run);
 }
 
 bool CheckedStore::load(SnapshotSource& source) {

@@ -27,14 +27,26 @@ std::string cpuFileName(std::string_view cpu, Index after) {
   return wal::numberedName(cpuFilePrefix(cpu), after.value);
 }
 
-// SCRIPT LOAD counts, since Lua's compiler computes constant expressions.
-bool usesLua(std::string_view bytes) {
+// ARM64 differs from x86-64 where Lua makes a NaN, casts a number to an integer that cannot hold
+// it, or rounds in `%` or in libm. Other arithmetic, also that of commands, rounds alike.
+int flagsToWatchIn(std::string_view script) {
+  const bool mayRound = script.contains('%') || script.contains('^') || script.contains("math");
+  return mayRound ? FE_INVALID | FE_INEXACT : FE_INVALID;
+}
+
+// The floating-point flags that show a possible difference. It is 0 for a request without scripts.
+int flagsToWatch(std::string_view bytes, const redis::ScriptCache& scripts) {
+  int flags = 0;
   auto request = redis::RequestReader::open(bytes).value_or(redis::RequestReader());
   for (redis::Args args = request.next(); !args.empty(); args = request.next()) {
-    if (redis::equalsIgnoreCase(args[0].substr(0, 4), "eval")) return true;
-    if (redis::equalsIgnoreCase(args[0], "script")) return true;
+    if (args.size() < 3) continue;
+    const std::string name = redis::lowerCase(args[0]);
+    if (name == "eval" || name == "eval_ro") flags |= flagsToWatchIn(args[1]);
+    if (name == "script") flags |= flagsToWatchIn(args[2]);  // LOAD computes constant expressions
+    if (!name.starts_with("evalsha") || args[1].size() != 40) continue;
+    if (const auto text = scripts.find(redis::lowerCase(args[1]))) flags |= flagsToWatchIn(*text);
   }
-  return false;
+  return flags;
 }
 
 }  // namespace
@@ -60,16 +72,16 @@ wal::Result<> CpuHistory::adopt(wal::Folder& folder, Index snapshot) const {
   return folder.sync();
 }
 
-// ARM64 differs from x86-64 only where it rounds, makes a NaN, or casts a number to an integer that
-// cannot hold it. It raises a flag for each. x86-64 raises none for some of these casts.
 std::string CpuHistory::watch(Index index, std::string_view request,
+                              const redis::ScriptCache& scripts,
                               const std::function<std::string()>& apply) {
   const std::string_view cpu = std::prev(cpuAfter_.lower_bound(index))->second;
-  if (cpu == thisCpu || refusal_ || !usesLua(request)) return apply();
+  const int flags = cpu == thisCpu || refusal_ ? 0 : flagsToWatch(request, scripts);
+  if (flags == 0) return apply();
   std::feclearexcept(FE_ALL_EXCEPT);
   std::string answer = apply();
-  const bool isExact = std::fetestexcept(FE_INEXACT | FE_INVALID) == 0;
-  if (isExact && cpu == x86Cpu && thisCpu == armCpu) return answer;
+  // In the other direction, the flags prove nothing: x86-64 raises none for some casts.
+  if (std::fetestexcept(flags) == 0 && cpu == x86Cpu && thisCpu == armCpu) return answer;
   std::string why = node::words(
       path_, ": entry ", index, " has a script that ran on ", cpu,
       ", and may give other results on ", thisCpu, ". Nothing was changed. Run this command on ",

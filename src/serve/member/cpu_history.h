@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "raft/types.h"
+#include "redis/keyspace/script_cache.h"
 #include "wal/folder.h"
 
 namespace raft::serve {
@@ -24,7 +25,7 @@ class CpuHistory {
   wal::Result<> adopt(wal::Folder& folder, Index snapshot) const;
 
   // Returns the result of `apply`, which applies this request of the entry at `index`.
-  std::string watch(Index index, std::string_view request,
+  std::string watch(Index index, std::string_view request, const redis::ScriptCache& scripts,
                     const std::function<std::string()>& apply);
   // If a watched request may have had other effects than at first: the cause, and what to do.
   const std::optional<std::string>& refusal() const { return refusal_; }
