@@ -8,7 +8,8 @@ from server_rates import KEYS, LOADS
 from tables import Table
 
 RULES = "+@all", "~key:*"
-LOGINS = {"raftlab, a user": ["as", "bench", "secret"], "raftlab, default": []}
+LOGINS: dict[str, list[str]] = {
+    "raftlab, a user": ["as", "bench", "secret"], "raftlab, default": []}
 
 
 def rates(bench: Bench, scale: Scale, table: Table) -> None:

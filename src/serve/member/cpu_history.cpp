@@ -82,15 +82,16 @@ std::string CpuHistory::watch(Index index, std::string_view request,
   std::string answer = apply();
   // In the other direction, the flags prove nothing: x86-64 raises none for some casts.
   if (std::fetestexcept(flags) == 0 && cpu == x86Cpu && thisCpu == armCpu) return answer;
-  std::string why = node::words(
-      path_, ": entry ", index, " has a script that ran on ", cpu,
-      ", and may give other results on ", thisCpu, ". Nothing was changed. Run this command on ",
-      cpu, ". To move the data, stop the member there with SIGTERM, or restore a backup.");
+  std::string why =
+      node::words(path_, ": entry ", index, " has a script that may give other ", "results on ",
+                  thisCpu, " than on ", cpu, ". Nothing was changed. ");
   if (cpu == x86Cpu && cpuAfter_.size() == 1) {
-    why += node::words(" Releases up to 0.15.0 record no CPU: if the script ran on ", thisCpu,
-                       ", create the empty file ", cpuFileName(thisCpu, 0), " in the directory.");
+    why += node::words("The directory records no CPU. If the script ran on ", thisCpu,
+                       ", create the empty file ", cpuFileName(thisCpu, 0), " there. ");
   }
-  refusal_ = std::move(why);
+  refusal_ =
+      node::words(why, "For a script that ran on ", cpu, ", run this command there. To move ",
+                  "the data, stop the member there with SIGTERM, or restore a backup.");
   return answer;
 }
 

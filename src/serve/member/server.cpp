@@ -3,7 +3,7 @@
 #include <atomic>
 #include <future>
 
-#include "node/storage/rewind.h"
+#include "node/storage/rescue.h"
 #include "node/words.h"
 #include "runtime/loop_service.h"
 #include "runtime/rescue.h"
@@ -28,11 +28,22 @@ Result<> checkMoveToThisCpu(const std::string& data) {
   CpuHistory cpus(**folder);
   if (!cpus.hasMoved()) return {};
   CheckedStore store(cpus);
-  const std::string failure =
-      machine::failureOf([&] { std::ignore = node::rewind(**folder, store, {}); });
+  std::optional<wal::Error> error;
+  const std::string failure = machine::failureOf([&] {
+    if (const auto read = node::readSurvivor(**folder, store); !read) error = read.error();
+  });
   if (const auto& refusal = cpus.refusal()) return notDone(*refusal);
   if (!failure.empty()) return notDone(Error::Code::Exception, data + ": " + failure);
+  // Unlike damage, an I/O error may be gone at the start, which would then replay more.
+  if (error && !error->path.empty() && error->code != wal::Error::Code::Damaged)
+    return notDone(node::codeOf(*error), error->message);
   return {};
+}
+
+bool mayFollowLostFiles(const node::Event& event) {
+  const auto* cleared = std::get_if<node::event::AlarmCleared>(&event);
+  return std::holds_alternative<node::event::LogWritableAgain>(event) ||
+         (cleared != nullptr && cleared->code == Error::Code::FilesLost);
 }
 
 wal::Result<> recordThisCpu(const std::string& data, Index snapshot) {
@@ -71,6 +82,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       service_.onEvent(event);
+      if (hasStarted_ && mayFollowLostFiles(event)) recordThisCpuAgain();
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -78,7 +90,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!member && !host_) return std::unexpected(withPeerFlag(member.error(), options));
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
-    if (const auto noted = recordThisCpu(options.data, status().snapshotIndex); !noted)
+    firstSnapshot_ = status().snapshotIndex;
+    if (const auto noted = recordThisCpu(options.data, firstSnapshot_); !noted)
       return notDone(node::codeOf(noted.error()), noted.error().message);
     if (monitor_) monitor_->start(*member_);
     hasStarted_ = true;
@@ -142,6 +155,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     service_.detach();
   }
 
+  void recordThisCpuAgain() const {
+    if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
+      writeLog({"other", "cpuNotRecorded", noted.error().message + " Create that file, empty."});
+  }
+
   void publishSample() {
     MetricsSample sample = service_.sample();
     sample.steps = meter_->counts();
@@ -152,6 +170,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   const ClientPorts ports_;
   std::unique_ptr<AsioHost> host_ = {};
   StoreService service_{settings_};
+  Index firstSnapshot_ = 0;  // this process has applied the entries after it
   std::atomic<bool> hasStarted_ = false;
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.
