@@ -42,6 +42,11 @@ endif()
 add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 # Without this, a compiler cache serves no object with debug information in another checkout.
 add_compile_options("$<$<CONFIG:Sanitizers>:-fdebug-prefix-map=${PROJECT_SOURCE_DIR}=/raftlab>")
+# Elsewhere a compiler fuses a * b + c into one rounding, so a seed could give another run.
+# GCC also notes there that GCC 10 changed how some types are passed.
+if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
+  add_compile_options(-ffp-contract=off -Wno-psabi)
+endif()
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)

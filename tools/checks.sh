@@ -40,7 +40,10 @@ need_developer_tools() {
   fi
 }
 
-want_slurm() { need slurm || say "going on without: its test is skipped"; }
+want_thorough_tools() {
+  need slurm || say "going on without: its test is skipped"
+  if [[ $(uname -m) == x86_64 ]]; then need arm64 || say "going on without: ARM64 is skipped"; fi
+}
 
 # choose <tier> <filter>: the tiers are challenge, standard, all and thorough
 # (cmake/RaftlabTests.cmake). A filter finds the tests of each tier, unless that is standard.
@@ -199,7 +202,7 @@ test_all() {
       timed run_linters --no-analyzer || could_not_begin "lint failed, so no test has run"
     fi
   fi
-  if [[ $tier == thorough ]]; then want_slurm; fi
+  if [[ $tier == thorough ]]; then want_thorough_tools; fi
   # A filter alone finds slow tests, too, but installs nothing for them.
   choose "${tier:=all}" "${1:-}"
   test_in "$tier" "${presets[@]}"
@@ -260,7 +263,7 @@ run_jobs() {
   fi
   need_for_tests base server test
   need_developer_tools
-  want_slurm
+  want_thorough_tools
   for preset in $builds; do
     lock "$preset" && configure_tests all "$preset" || exit "$CANNOT_SET_UP"
     unlock

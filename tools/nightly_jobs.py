@@ -27,7 +27,8 @@ GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("torment_test", "Seeded.NoR
 USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60
 # These analyse or compile the whole project, or grade dozens of programs.
-LONG_JOBS = re.compile(r"lint_with_the_analyzer|determinism/the_program|grade/(course|verdicts)")
+LONG_JOBS = re.compile(
+    r"lint_with_the_analyzer|arm64/|determinism/the_program|grade/(course|verdicts)")
 
 
 def limit_of(job: str) -> int:

@@ -21,6 +21,9 @@ USUAL = {
 
 # The folders that have tests, each with the prefix of their names and with what is usual there.
 FOLDERS = {
+    # The first of these tests to run cross-builds the programs.
+    "arm64": ("arm64", USUAL | {"tier": THOROUGH, "sanitizers": False, "serial": True,
+                                "needs": ("raftlab-server",), "timeout": 3600}),
     "cli": ("cli", USUAL | {"needs": ("raftlab",)}),
     "compatibility": ("released", USUAL | {"needs": ("raftlab",), "sanitizers": False}),
     "deploy": ("deploy", USUAL | {"sanitizers": False}),
