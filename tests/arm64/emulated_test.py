@@ -1,14 +1,15 @@
 """Runs the programs for ARM64 under qemu-user, and compares them with those for x86-64."""
 
 import os
+import shutil
 import subprocess
 import sys
 import unittest
 
 from server.support.rescue import RescueTest, files_of, logged
-from server.support.servers import PATIENT, PROGRAM, STEADY
+from server.support.servers import PATIENT, PROGRAM, STEADY, paused
 from support.marks import mark
-from support.process import PATIENCE, outside
+from support.process import PATIENCE, outside, until
 from support.programs import ROOT, program
 
 SKIPPED = 77
@@ -155,6 +156,43 @@ class Servers(RescueTest):
                     member.kill()
                     self.assertEqual(member.start().call("MGET", "old", "new"), [value, other])
                     member.stop()
+
+    def test_a_directory_that_records_no_cpu_opens_once_it_does(self):
+        member = self.single()
+        value = store(member, "key", CPU_DEPENDENT[0])
+        member.kill()
+        record = member.data / "cpu-aarch64-0000000000"
+        record.unlink()
+        self.expect(run(*member.command, timeout=PATIENCE), 2, f"empty file {record.name}")
+        record.touch()
+        self.assertEqual(member.start().call("GET", "key"), value)
+
+    def test_the_repair_of_deleted_files_records_the_cpu_again(self):
+        member = self.single()
+        value = store(member, "key", CPU_DEPENDENT[0])
+        with paused(member):
+            for file in member.data.iterdir():
+                file.unlink()
+        until(lambda: member.call("SET", "late", 1) == "OK", "a write")
+        until(lambda: any(member.data.glob("cpu-*")), "the record of the CPU")
+        member.kill()
+        self.assertEqual(member.start().call("GET", "key"), value)
+
+    def test_a_snapshot_that_the_log_does_not_name_hides_no_script(self):
+        member = self.single()
+        store(member, "key", CPU_DEPENDENT[0])
+        member.stop()
+        store(member.start(), "key", CPU_DEPENDENT[0])
+        with paused(member):
+            kept = shutil.copytree(member.data, self.folder / "kept")
+        member.call("RAFT", "SNAPSHOT")
+        member.kill()
+        for file in member.data.glob("log-*"):
+            file.unlink()
+        for file in kept.iterdir():
+            file.replace(member.data / file.name)
+        self.assertEqual(len([*member.data.glob("snapshot-*")]), 2)
+        self.expect_refusal(*on(self.x86, member).command)
 
     def test_rewind_replays_each_script_only_on_its_own_cpu(self):
         member = self.member("--history", "1h")

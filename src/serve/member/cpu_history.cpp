@@ -83,7 +83,7 @@ std::string CpuHistory::watch(Index index, std::string_view request,
   // In the other direction, the flags prove nothing: x86-64 raises none for some casts.
   if (std::fetestexcept(flags) == 0 && cpu == x86Cpu && thisCpu == armCpu) return answer;
   std::string why =
-      node::words(path_, ": entry ", index, " has a script that may give other ", "results on ",
+      node::words(path_, ": entry ", index, " has a script that may give other results on ",
                   thisCpu, " than on ", cpu, ". Nothing was changed. ");
   if (cpu == x86Cpu && cpuAfter_.size() == 1) {
     why += node::words("The directory records no CPU. If the script ran on ", thisCpu,
