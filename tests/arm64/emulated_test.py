@@ -158,14 +158,12 @@ class Servers(RescueTest):
                     member.stop()
 
     def test_a_directory_that_records_no_cpu_opens_once_it_does(self):
-        member = self.single()
-        value = store(member, "key", CPU_DEPENDENT[0])
-        member.kill()
+        member, value = self.killed_after_script(self.arm, CPU_DEPENDENT[0])
         record = member.data / "cpu-aarch64-0000000000"
         record.unlink()
         self.expect(run(*member.command, timeout=PATIENCE), 2, f"empty file {record.name}")
         record.touch()
-        self.assertEqual(member.start().call("GET", "key"), value)
+        self.assertEqual(member.start().call("GET", "old"), value)
 
     def test_the_repair_of_deleted_files_records_the_cpu_again(self):
         member = self.single()
