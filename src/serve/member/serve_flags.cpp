@@ -4,6 +4,7 @@
 #include <cctype>
 #include <iterator>
 
+#include "serve/flags/settings_file.h"
 #include "serve/limits.h"
 #include "serve/member/credentials.h"
 #include "text/text.h"

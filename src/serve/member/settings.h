@@ -33,10 +33,11 @@ struct ServerSettings {
   PasswordFile password = {};
   PasswordFile adminPassword = {};
   bool insecure = false;  // clients beyond loopback need no password
+  bool scripts = true;
+  bool clusterEnabled = false;  // the member answers as a node of a Redis Cluster
   // PEM files for clients' connections. Without a certificate there is no TLS. With `ca`, a client
   // must show a certificate of that authority.
   Tls tls = {};
-  bool scripts = true;
   std::uint64_t maxClients = 10'000;
   Duration history = {};      // 0: none
   Duration idleTimeout = {};  // 0: none
@@ -51,7 +52,6 @@ struct ServerSettings {
   bool sentinelNoPassword = false;          // for discovery and events at that port
   std::vector<std::string> httpHosts = {};  // further names under which the page answers
   Budgets budgets = {};
-  bool clusterEnabled = false;  // the member answers as a node of a Redis Cluster
 
   std::chrono::seconds idleSeconds() const {
     return std::chrono::ceil<std::chrono::seconds>(idleTimeout);
