@@ -38,7 +38,7 @@ std::optional<Rejection> checkTransaction(const RequestReader& reader, RequestSt
     const ResolvedCommand command = resolve(args, request.version);
     if (!command) return std::nullopt;  // it will not run
     auto rejection = checkCommand(request.user, **command, args, database, request.work);
-    if ((*command)->name == "select") {
+    if (args.size() > 1 && (*command)->name == "select") {
       database = parseDatabase(args[1], request.version).value_or(database);
     }
     return rejection;
