@@ -140,6 +140,19 @@ class Servers(RescueTest):
         joiner.launch()
         logged(joiner, "the same kind of processor")
 
+    def test_a_member_that_was_started_on_the_wrong_cpu_can_go_back(self):
+        first = on(self.x86, self.member()).start()
+        strayed = on(self.x86, self.member("--join", first.peer)).start()
+        until(lambda: strayed.call("SET", "early", 1) == "OK", "a write")
+        store(strayed, "key", "1 + 1")
+        strayed.kill()
+        on(self.arm, strayed).launch()
+        logged(strayed, "the same kind of processor")
+        strayed.kill()
+        self.assertEqual([*strayed.data.glob("cpu-*")], [])
+        on(self.x86, strayed).start()
+        until(lambda: strayed.call("GET", "key") == "2", "the script's value")
+
     def test_a_script_that_depends_on_the_cpu_moves_only_after_a_clean_stop(self):
         for source, target in ((self.x86, self.arm), (self.arm, self.x86)):
             for expression in CPU_DEPENDENT:

@@ -90,8 +90,8 @@ std::string CpuHistory::watch(Index index, std::string_view request,
                        ", create the empty file ", cpuFileName(thisCpu, 0), " there. ");
   }
   refusal_ =
-      node::words(why, "For a script that ran on ", cpu, ", run this command there. To move ",
-                  "the data, stop the member there with SIGTERM, or restore a backup.");
+      node::words(why, "If the script ran on ", cpu, ", use that architecture. To move the data, ",
+                  "start the member there and stop it with SIGTERM, or restore a backup.");
   return answer;
 }
 

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <future>
+#include <stdexcept>
 
 #include "node/storage/rescue.h"
 #include "node/words.h"
@@ -46,6 +47,11 @@ bool mayFollowLostFiles(const node::Event& event) {
          (cleared != nullptr && cleared->code == Error::Code::FilesLost);
 }
 
+bool recordsThisCpu(const std::string& data) {
+  const auto folder = runtime::PosixFolder::openUnlocked(data);
+  return folder && !CpuHistory(**folder).hasMoved();
+}
+
 wal::Result<> recordThisCpu(const std::string& data, Index snapshot) {
   const auto folder = runtime::PosixFolder::openUnlocked(data);
   if (!folder) return std::unexpected(folder.error());
@@ -82,7 +88,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       service_.onEvent(event);
-      if (hasStarted_ && mayFollowLostFiles(event)) recordThisCpuAgain();
+      if (hasHadLeader_ && mayFollowLostFiles(event)) recordThisCpuAgain();
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -90,9 +96,6 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (!member && !host_) return std::unexpected(withPeerFlag(member.error(), options));
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
-    firstSnapshot_ = status().snapshotIndex;
-    if (const auto noted = recordThisCpu(options.data, firstSnapshot_); !noted)
-      return notDone(node::codeOf(noted.error()), noted.error().message);
     if (monitor_) monitor_->start(*member_);
     hasStarted_ = true;
     return {};
@@ -119,6 +122,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
  private:
   Result<> attach(asio::io_context& loop, runtime::Member& member, GetMachine peek,
                   GetTime time) override {
+    attached_ = &member;
     host_ = std::make_unique<AsioHost>(loop, static_cast<LoopService&>(*this), settings_, ports_);
     return service_.attach(*host_, member, std::move(peek), std::move(time));
   }
@@ -147,12 +151,25 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   }
 
   void adjust(node::ServiceSettings& settings) override { service_.adjust(settings); }
-  void onLeaderChanged() override { service_.onLeaderChanged(); }
   bool prepareStop() override { return service_.prepareStop(); }
 
   void detach() override {
     if (host_) host_->stopThread();
     service_.detach();
+  }
+
+  void onLeaderChanged() override {
+    if (!std::exchange(hasHadLeader_, true)) onFirstLeader();
+    service_.onLeaderChanged();
+  }
+
+  // Only a leader brings entries that checkMoveToThisCpu() has not seen. So a member that was
+  // started on the wrong architecture, and that its peers reject, records nothing and can go back.
+  void onFirstLeader() {
+    firstSnapshot_ = attached_->status().snapshotIndex;
+    if (wasCpuRecorded_) return;
+    if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
+      throw std::runtime_error(noted.error().message);  // the member stops before it serves
   }
 
   void recordThisCpuAgain() const {
@@ -171,7 +188,10 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<AsioHost> host_ = {};
   StoreService service_{settings_};
   Index firstSnapshot_ = 0;  // this process has applied the entries after it
+  const bool wasCpuRecorded_ = recordsThisCpu(settings_.member.data);
+  bool hasHadLeader_ = false;
   std::atomic<bool> hasStarted_ = false;
+  const runtime::Member* attached_ = nullptr;  // for the loop, which runs before `member_` is set
   std::shared_ptr<runtime::Member> member_ = {};
   // For --http.
   std::shared_ptr<StepMeter> meter_ = {};
