@@ -1,6 +1,7 @@
 """`inspect` and `recover`, on the folders of real members."""
 
 import os
+import re
 import shutil
 import subprocess
 
@@ -58,6 +59,18 @@ class Inspect(FolderTest):
         self.assertEqual((segment["firstEntry"], segment["lastEntry"]),
                          (found["snapshot"] + 1, found["lastEntry"]))
         self.assertEqual(files_of(member.data), before)
+
+    def test_it_knows_each_file_that_the_manual_lists(self):
+        member = self.stopped_member()
+        manual = (ROOT / "docs/reference/runtime.md").read_text("utf-8")
+        table = manual.partition("| File | Contents |")[2].partition("\n\n")[0]
+        names = re.findall(r"`(.+?)`", "".join(row.split("|")[1] for row in table.split("\n")[1:]))
+        self.assertIn("predecessors", names)
+        for name in {*names, "cpu-other-0000000001", "locked"} - {"log-NUMBER", "snapshot-INDEX"}:
+            (member.data / name).touch()
+        done = run("inspect", member.data)
+        self.expect(done, 0, "locked unknown file", "another CPU architecture")
+        self.assertEqual(done.stdout.count("unknown file"), 1, done.stdout)
 
     def test_it_lists_all_damage_and_a_start_and_a_recovery_refuse(self):
         member = self.stopped_member()

@@ -18,6 +18,7 @@
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "serve/member/checked_store.h"
+#include "serve/member/cpu_history.h"
 #include "text/text.h"
 #include "wal/format.h"
 
@@ -91,16 +92,33 @@ std::string contentsOfSegment(const SurveyedFile& file) {
   return description + fmt::format("entries {} to {}", file.first.value, file.last.value);
 }
 
+// An operator may delete what is called unknown, and most of these files guard data.
+std::optional<std::string_view> purposeOf(std::string_view name) {
+  static constexpr auto purposes = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"initial-", "identifies the initial state"},
+      {node::damagedPrefix, "set aside by a recovery"},
+      {wal::retiredPrefix, "entries for followers or a rewind; not read at startup"},
+      {"lock", "a running member locks it"},
+      {wal::unconfirmedFileName, "marks a fetched state that no digest has confirmed"},
+      {wal::movedFileName, "marks a new address that the cluster has not confirmed"},
+      {wal::addressesFileName, "the last IP addresses of the peers"},
+      {"cpu-", "records the CPU architecture that applied the entries"},
+      {"predecessors", "the members of the clusters that this one retires"},
+      {"copied-to-", "names a cluster that was recovered from a copy"},
+      {"store-", "protects the data of an on-disk state machine"},
+  });
+  for (const auto& [known, purpose] : purposes) {
+    if (known.ends_with('-') ? name.starts_with(known) : name == known) return purpose;
+  }
+  return std::nullopt;
+}
+
 std::string contentsOfFile(const SurveyedFile& file) {
   using enum SurveyedFile::Kind;
   if (file.kind == Member) return "the member's identity";
   if (file.kind == Unfinished) return "unfinished; not read at startup";
   if (file.kind == Reserve) return "space reserved for a full disk";
-  if (file.name.starts_with("initial-")) return "identifies the initial state";
-  if (file.name.starts_with(node::damagedPrefix)) return "set aside by a recovery";
-  if (file.name.starts_with(wal::retiredPrefix))
-    return "entries for followers or a rewind; not read at startup";
-  if (file.name == "lock") return "a running member locks it";
+  if (const auto purpose = purposeOf(file.name)) return std::string(*purpose);
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
@@ -245,6 +263,8 @@ InspectionReport inspectFolder(const std::string& path) {
     out.addNote("The directory is read-only here. A member needs write access.");
   if (isForeign) {
     out.addNote("Its data belongs to another program, so raftlab-server cannot start from it.");
+  } else if (CpuHistory(**folder).hasMoved()) {
+    out.addNote("Its log may be of another CPU architecture, so a start here checks its scripts.");
   }
   const std::optional<node::RosterFile>& member = found->member;
   const std::string warning = member ? warningOfWrongMember(member->roster) : "";
