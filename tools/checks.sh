@@ -250,6 +250,12 @@ thorough() {
   need_for_tests base server test clang
   choose thorough "$2"
   chosen+=(--label-regex thorough)
+  # This test compares the program with the one that clang builds, and is skipped without that.
+  if [[ $1 == release && determinism/the_program_says_one_thing =~ $2 ]]; then
+    { lock sanitizers && configure_tests all sanitizers && build sanitizers raftlab; } ||
+      could_not_begin "the build failed, see above"
+    unlock
+  fi
   test_in all "$1"
 }
 
