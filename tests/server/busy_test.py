@@ -29,6 +29,12 @@ def transaction(*commands):
     return b"".join(encode(*each) for each in (("MULTI",), *commands, ("EXEC",)))
 
 
+def execute(client, *commands):
+    """The reply to EXEC."""
+    client.send(transaction(*commands))
+    return replies(client, len(commands) + 2)[-1]
+
+
 @mark(threads=True)
 class LongReads(ServerTest):
     def setUp(self):
@@ -95,10 +101,11 @@ class Elections(ServerTest):
         leader = cluster.leader()
         term = leader.info()["raft_term"]
         client = leader.client()
-        searches = [("KEYS", "x*")] * 20
-        for commands in (searches, [("SET", "a", "b"), *searches]):
-            client.send(transaction(*commands))
-            self.assertEqual(len(replies(client, len(commands) + 2)[-1]), len(commands))
+        searches = [("KEYS", "x*")] * 10  # twice as many exceed the work limit
+        for writes in ([], [("SET", "a", "b")]):
+            self.assertEqual(execute(client, *writes, *searches),
+                             ["OK"] * len(writes) + [[]] * len(searches))
+            self.assertRegex(execute(client, *writes, *searches * 2), "^-EXECABORT .* work")
         fill(leader, 400000, step=400000)
         self.assertEqual(client.call("KEYS", "k7"), ["k7"])
         self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
