@@ -65,7 +65,6 @@ lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
 bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 arm64 g++-aarch64-linux-gnu aarch64-linux-gnu-g++  GCC as a cross compiler for ARM64
-arm64 qemu-user           qemu-aarch64             QEMU's emulation of user programs
 arm64 mmdebstrap          mmdebstrap               mmdebstrap
 codemirror npm            npm                      npm
 cache ccache              ccache                   ccache

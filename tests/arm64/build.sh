@@ -11,6 +11,7 @@ source "$root/tools/setup.sh"
 source "$root/tools/bootstrap.sh"
 out=$root/build/arm64
 sysroot=$out/sysroot
+qemu=$out/qemu-aarch64
 
 skip() { echo "$*" && exit 77; }
 
@@ -20,13 +21,25 @@ libraries() {
   echo libc6-dev,libstdc++6
 }
 
+# unpack <release> <architecture> <packages> <folder>
+unpack() {
+  if [[ -z $1 || -z $(mirror) ]]; then skip "apt knows no mirror of Debian"; fi
+  rm -rf "$4"
+  mmdebstrap --quiet --mode=chrootless --variant=extract --architectures="$2" \
+    --setup-hook="cp -r /etc/apt/apt.conf.d \"\$1/etc/apt\"" --include="$3" "$1" "$4" "$(mirror)"
+}
+
+# Debian 12's qemu keeps a record of each page that was ever mapped. Each Lua heap reserves 8 GiB,
+# so the store's tests would exhaust the memory. Debian 13's does not, and is linked statically.
+unpack_qemu() {
+  unpack trixie amd64 qemu-user "$out/qemu"
+  mv "$out/qemu/usr/bin/qemu-aarch64" "$qemu"
+  rm -rf "$out/qemu"
+}
+
 unpack_libraries() {
   local link
-  if [[ -z $release || -z $(mirror) ]]; then skip "apt knows no mirror of Debian"; fi
-  rm -rf "$sysroot"
-  mmdebstrap --quiet --mode=chrootless --variant=extract --architectures=arm64 \
-    --setup-hook="cp -r /etc/apt/apt.conf.d \"\$1/etc/apt\"" \
-    --include="$(libraries)" "$release" "$sysroot" "$(mirror)"
+  unpack "$release" arm64 "$(libraries)" "$sysroot"
   # qemu would show the programs these in place of the machine's own.
   rm -rf "${sysroot:?}"/{dev,etc,tmp,var}
   if [[ ! -e $sysroot/lib ]]; then ln -s usr/lib "$sysroot/lib"; fi
@@ -41,6 +54,7 @@ lacks=$(missing package arm64 | xargs)
 if [[ -n $lacks ]]; then skip "packages are missing: apt-get install $lacks"; fi
 
 lock arm64
+if [[ ! -x $qemu ]]; then unpack_qemu; fi
 if ! libraries | cmp -s - "$sysroot/packages"; then unpack_libraries; fi
 quietly "$out/configure.log" cmake -S "$root" -B "$out" --preset release \
   --toolchain "$root/tests/arm64/toolchain.cmake" "-DCMAKE_SYSROOT=$sysroot" \
@@ -51,6 +65,6 @@ build arm64 "$@"
 mkdir -p "$out/emulated"
 for target in "$@"; do
   # This processor has no pointer authentication, which is slow to emulate.
-  printf '#!/usr/bin/env bash\nexec qemu-aarch64 -cpu neoverse-n1 -L %q %q "$@"\n' \
-    "$sysroot" "$out/$target" | install /dev/stdin "$out/emulated/$target"
+  printf '#!/usr/bin/env bash\nexec %q -cpu neoverse-n1 -L %q %q "$@"\n' \
+    "$qemu" "$sysroot" "$out/$target" | install /dev/stdin "$out/emulated/$target"
 done

@@ -43,7 +43,9 @@ class Stories(unittest.TestCase):
         native, arm = run(program("raftlab"), *words), run(self.arm, *words)
         self.assertEqual((native.returncode, arm.returncode), (0, 0), arm.stdout[-2000:])
         self.assertIn("leader", native.stdout)
-        self.assertEqual(arm.stdout, native.stdout)
+        # Each program names itself in the commands that it suggests.
+        self.assertEqual(arm.stdout.replace(str(ROOT / "build/arm64/raftlab-small"), "raftlab"),
+                         native.stdout.replace(str(program("raftlab")), "raftlab"))
 
     def test_the_demo(self):
         self.expect_the_same("demo")
