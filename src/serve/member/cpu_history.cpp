@@ -87,7 +87,7 @@ std::string CpuHistory::watch(Index index, std::string_view request,
                   thisCpu, " than on ", cpu, ". Nothing was changed. ");
   if (cpu == x86Cpu && cpuAfter_.size() == 1) {
     why += node::words("The directory records no CPU. If the script ran on ", thisCpu,
-                       ", create the empty file ", cpuFileName(thisCpu, 0), " there. ");
+                       ", create the empty file ", cpuFileName(thisCpu, 0), " in it. ");
   }
   refusal_ =
       node::words(why, "If the script ran on ", cpu, ", use that architecture. To move the data, ",

@@ -47,7 +47,7 @@ bool mayFollowLostFiles(const node::Event& event) {
          (cleared != nullptr && cleared->code == Error::Code::FilesLost);
 }
 
-bool recordsThisCpu(const std::string& data) {
+bool isOfThisCpu(const std::string& data) {
   const auto folder = runtime::PosixFolder::openUnlocked(data);
   return folder && !CpuHistory(**folder).hasMoved();
 }
@@ -88,7 +88,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       service_.onEvent(event);
-      if (hasHadLeader_ && mayFollowLostFiles(event)) recordThisCpuAgain();
+      if (mayFollowLostFiles(event)) recordThisCpuAgain();
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -165,14 +165,17 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
 
   // Only a leader brings entries that checkMoveToThisCpu() has not seen. So a member that was
   // started on the wrong architecture, and that its peers reject, records nothing and can go back.
+  // The exception stops the member.
   void onFirstLeader() {
     firstSnapshot_ = attached_->status().snapshotIndex;
-    if (wasCpuRecorded_) return;
+    if (!mayLackCpuRecord_) return;  // so that a failure to open the directory stops no member
     if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
-      throw std::runtime_error(noted.error().message);  // the member stops before it serves
+      throw std::runtime_error(noted.error().message + " The member cannot record its CPU.");
   }
 
-  void recordThisCpuAgain() const {
+  void recordThisCpuAgain() {
+    mayLackCpuRecord_ = true;
+    if (!hasHadLeader_) return;
     if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
       writeLog({"other", "cpuNotRecorded", noted.error().message + " Create that file, empty."});
   }
@@ -188,7 +191,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   std::unique_ptr<AsioHost> host_ = {};
   StoreService service_{settings_};
   Index firstSnapshot_ = 0;  // this process has applied the entries after it
-  const bool wasCpuRecorded_ = recordsThisCpu(settings_.member.data);
+  bool mayLackCpuRecord_ = !isOfThisCpu(settings_.member.data);
   bool hasHadLeader_ = false;
   std::atomic<bool> hasStarted_ = false;
   const runtime::Member* attached_ = nullptr;  // for the loop, which runs before `member_` is set
