@@ -87,8 +87,9 @@ class SlowLog(Operators):
         client.send(b"".join(encode(*each) for each in commands))
         self.assertNotIn("secret", repr([client.read() for _ in commands]))
         self.assertIn(["SET", "a", "1"], slow_words(client))
-        for file in member.data.iterdir():
-            self.assertNotIn(b"secret", file.read_bytes(), file)
+        with paused(member):  # it may rename a file meanwhile
+            for file in member.data.iterdir():
+                self.assertNotIn(b"secret", file.read_bytes(), file)
         self.assertNotIn("secret", repr(slow_words(client)) + member.run.log.read_text("utf-8"))
 
     def test_a_wait_for_the_majority_is_slow_and_one_for_an_element_is_not(self):
