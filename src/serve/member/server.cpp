@@ -88,7 +88,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     }
     options.onEvent = [this, next = options.onEvent](const node::Event& event) {
       service_.onEvent(event);
-      if (mayFollowLostFiles(event)) recordThisCpuAgain();
+      if (mayFollowLostFiles(event)) onCpuRecordInDoubt();
       if (next) next(event);
     };
     auto member = runtime::openWithService(options, make, this);
@@ -168,14 +168,14 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   // The exception stops the member.
   void onFirstLeader() {
     firstSnapshot_ = attached_->status().snapshotIndex;
-    if (!mayLackCpuRecord_) return;  // so that a failure to open the directory stops no member
+    if (!mayLackCpuRecord_) return;  // a needless attempt could fail, too
     if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
-      throw std::runtime_error(noted.error().message + " The member cannot record its CPU.");
+      throw std::runtime_error(noted.error().message + " Correct that, and restart the member.");
   }
 
-  void recordThisCpuAgain() {
+  void onCpuRecordInDoubt() {
     mayLackCpuRecord_ = true;
-    if (!hasHadLeader_) return;
+    if (!hasHadLeader_) return;  // onFirstLeader() will write it
     if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
       writeLog({"other", "cpuNotRecorded", noted.error().message + " Create that file, empty."});
   }
