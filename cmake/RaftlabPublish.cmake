@@ -59,18 +59,6 @@ Libs: -L\${prefix}/@CMAKE_INSTALL_LIBDIR@ -lraftlab_@name@
           DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT ${component})
 endfunction()
 
-# The copy of a header that has left the list would stay on the include path of an old build.
-function(raftlab_remove_unlisted_headers)
-  set(folder "${PROJECT_BINARY_DIR}/include/raftlab")
-  file(STRINGS "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/installed_headers.txt" listed)
-  file(GLOB_RECURSE copies RELATIVE "${folder}" "${folder}/*/*.h")
-  list(REMOVE_ITEM copies ${listed})
-  foreach(copy IN LISTS copies)
-    file(REMOVE "${folder}/${copy}")
-  endforeach()
-endfunction()
-raftlab_remove_unlisted_headers()
-
 # <raftlab/version.h>. Each part of the installation has it.
 set(text "// The version of Raftlab that these headers are of.
 #pragma once

@@ -168,7 +168,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   // The exception stops the member.
   void onFirstLeader() {
     firstSnapshot_ = attached_->status().snapshotIndex;
-    if (!mayLackCpuRecord_) return;  // a needless attempt could fail, too
+    if (!mayLackCpuRecord_) return;  // opening the directory could fail and stop the member
     if (const auto noted = recordThisCpu(settings_.member.data, firstSnapshot_); !noted)
       throw std::runtime_error(noted.error().message + " Correct that, and restart the member.");
   }
