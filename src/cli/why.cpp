@@ -11,6 +11,7 @@
 #include "cli/options.h"
 #include "cli/play.h"
 #include "scenario/answers/other_questions.h"
+#include "scenario/language/event_kinds.h"
 #include "scenario/language/event_question.h"
 #include "scenario/language/parse.h"
 #include "scenario/language/question_scope.h"
@@ -23,19 +24,7 @@ namespace raft::cli {
 namespace {
 
 // An answer without a `head` is about no moment of a run.
-int printExplanation(const std::string& asked, const std::string& head,
-                     const scenario::Explanation& is, const Options& options) {
-  const int code = is.isAnswered ? exitHolds : exitBadInput;
-  if (options.json) {
-    printJson({{"question", asked},
-               {"time", is.time.count()},
-               {"verdict", head},
-               {"answer", is.answer},
-               {"understood", is.understood},
-               {"offers", is.offers}});
-    return code;
-  }
-  if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
+void printMoment(const std::string& head, const scenario::Explanation& is, const Options& options) {
   const std::string heading = fmt::format("At {}, {}:", scenario::durationText(is.time), head);
   if (!head.empty()) {
     for (const std::string& line : text::linesOf(options.shown(heading), options.width))
@@ -44,6 +33,27 @@ int printExplanation(const std::string& asked, const std::string& head,
   for (const std::string& sentence : is.answer) {
     print(wrapped(options.shown(sentence), options.width, 2));
   }
+}
+
+// `start` is the answer for the given logs, and goes first.
+int printExplanation(const std::string& asked, const std::string& head,
+                     const scenario::Explanation& is, const Options& options,
+                     const std::optional<scenario::Explanation>& start = {}) {
+  const int code = is.isAnswered ? exitHolds : exitBadInput;
+  if (options.json) {
+    nlohmann::ordered_json all = {
+        {"question", asked},   {"time", is.time.count()},     {"verdict", head},
+        {"answer", is.answer}, {"understood", is.understood}, {"offers", is.offers}};
+    if (start) all["start"] = {{"verdict", start->verdict}, {"answer", start->answer}};
+    printJson(all);
+    return code;
+  }
+  if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
+  if (start) {
+    printMoment("with the given logs, " + start->verdict, *start, options);
+    print("\nThe rest is about one possible run from these logs.\n");
+  }
+  printMoment(head, is, options);
   return code;
 }
 
@@ -73,28 +83,73 @@ std::optional<int> answerAlone(const Options& options) {
   return printExplanation(asked, "", is, options);
 }
 
+bool givesLogs(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.world.hosts, [](const sim::HostSettings& host) {
+    return host.durable.log.lastIndex() != Index{0};
+  });
+}
+
 // Who could be elected is a question about the logs that a scenario starts with, if it has any.
 bool isAboutTheStart(const std::string& asked, const scenario::Scenario& scenario) {
   return scenario::parseElectionQuestion(asked, scenario::castOf(scenario).servers) &&
-         std::ranges::any_of(scenario.world.hosts, [](const sim::HostSettings& host) {
-           return host.durable.log.lastIndex() != Index{0};
-         });
+         givesLogs(scenario);
+}
+
+// Nothing if the run breaks at once.
+std::optional<scenario::Explanation> answerAtTheStart(const scenario::Condition& condition,
+                                                      const scenario::Scenario& scenario,
+                                                      scenario::RunOptions settings) {
+  settings.until = Time(0);
+  settings.followed = &condition;
+  scenario::Run run(scenario, settings);
+  if (scenario::brokenBy(run, [&] { run.finish(nullptr, interrupted); })) return std::nullopt;
+  return run.why(condition);
+}
+
+// No event has happened at the start. For one that befalls entries, logs tell what is committed.
+std::optional<scenario::Condition> asAskedOfLogs(const scenario::Condition& condition) {
+  using namespace scenario;
+  const auto* event = condition.what.as<Occurred>();
+  if (event == nullptr || (event->kinds.empty() && event->obstacles.empty())) return condition;
+  if (event->thing) return Condition{{}, {}, HasThing{{}, Stage::Committed, *event->thing}};
+  const bool isOfEntries = std::ranges::any_of(event->kinds, [](std::uint16_t kind) {
+    const Matter matter = eventKinds()[kind].matter;
+    return matter == Matter::Commit || matter == Matter::Apply || matter == Matter::Deletion;
+  });
+  return isOfEntries ? std::optional(Condition{{}, {}, EntryCommits{}}) : std::nullopt;
+}
+
+// A file with nothing but logs is an exercise about them, unless the user names a time.
+std::optional<scenario::Explanation> answerForGivenLogs(const scenario::Condition& condition,
+                                                        const scenario::Scenario& scenario,
+                                                        const scenario::RunOptions& settings) {
+  const bool onlyGivesLogs =
+      givesLogs(scenario) && scenario.steps.empty() && scenario.clients.empty();
+  const std::optional<scenario::Condition> asked = asAskedOfLogs(condition);
+  if (!onlyGivesLogs || settings.until || !asked) return std::nullopt;
+  auto start = answerAtTheStart(*asked, scenario, settings);
+  return start && start->isAnswered && !start->verdict.empty() ? start : std::nullopt;
 }
 
 // For "Why can't B be elected?", the question without "why" if the given logs rule B out.
 // Otherwise the cause lies in the run, and the question stays as it is.
 std::string aimedAtLogs(const std::string& asked, const scenario::Scenario& scenario,
-                        scenario::RunOptions settings) {
+                        const scenario::RunOptions& settings) {
   if (!scenario::lowered(asked).starts_with("why ") || settings.until > Time(0)) return asked;
   const std::string rest = asked.substr(asked.find(' ') + 1);
   if (!isAboutTheStart(rest, scenario)) return asked;
   const auto condition = scenario::parseQuestion(rest, scenario::castOf(scenario)).value;
   if (!condition) return asked;
-  settings.until = Time(0);
-  settings.followed = &*condition;
-  scenario::Run run(scenario, settings);
-  if (scenario::brokenBy(run, [&] { run.finish(nullptr, interrupted); })) return asked;
-  return run.why(*condition).holds ? asked : rest;
+  const auto start = answerAtTheStart(*condition, scenario, settings);
+  return start && !start->holds ? rest : asked;
+}
+
+std::string headOf(const std::string& asked, const scenario::Cast& cast,
+                   const scenario::Condition& condition, const scenario::Explanation& is) {
+  // "Does not hold" would be a double negation for "Why is A not leader?".
+  if (scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>())
+    return is.verdict;
+  return fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
 }
 
 }  // namespace
@@ -102,12 +157,7 @@ std::string aimedAtLogs(const std::string& asked, const scenario::Scenario& scen
 int printAnswer(const std::string& asked, const scenario::Cast& cast,
                 const scenario::Condition& condition, const scenario::Explanation& is,
                 const Options& options) {
-  // "Does not hold" would be a double negation for "Why is A not leader?".
-  const std::string head =
-      scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>()
-          ? is.verdict
-          : fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
-  return printExplanation(asked, head, is, options);
+  return printExplanation(asked, headOf(asked, cast, condition, is), is, options);
 }
 
 int why(const Options& options) {
@@ -141,7 +191,9 @@ int why(const Options& options) {
   }
   if (interrupted()) return exitInterrupted;
   if (isRefused(scenarios[0], run.result())) return exitBadInput;
-  return printAnswer(asked, cast, *condition.value, run.why(*condition.value), options);
+  const scenario::Explanation is = run.why(*condition.value);
+  return printExplanation(asked, headOf(asked, cast, *condition.value, is), is, options,
+                          answerForGivenLogs(*condition.value, scenario, settings));
 }
 
 }  // namespace raft::cli

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "explain/given_logs.h"
 #include "kv/request.h"
 #include "scenario/answers/evaluate.h"
 #include "scenario/language/print.h"
@@ -225,7 +226,32 @@ std::string verdictOn(const Condition& condition, const Scene& scene) {
   return scene.say("\"%\" does not hold", textOf(condition, names));
 }
 
+// Before anything has happened, only the given logs can tell whether an entry is committed.
+std::optional<explain::Commitment> byGivenLogs(const Condition& condition, const Scene& scene) {
+  if (scene.world.now() != Time(0) || scene.world.leader() ||
+      scene.happenings.committed().lastIndex() != Index{0}) {
+    return std::nullopt;
+  }
+  const explain::View view = viewOf(scene);
+  if (condition.what.is<EntryCommits>() &&
+      view[explain::authority(view)].log.lastIndex() != Index{0})
+    return explain::judgeGivenLogs(view);
+  const auto* asked = condition.what.as<HasThing>();
+  if (!asked || asked->stage != Stage::Committed || !asked->who.targets.empty())
+    return std::nullopt;
+  const std::optional<Spread> entry = widestSpread(asked->thing, scene);
+  if (!entry) return std::nullopt;
+  explain::Commitment out = explain::judgeGivenEntry(view, entry->index, entry->term);
+  out.verdict = scene.say("% %", thingText(asked->thing, scene), out.verdict);
+  return out;
+}
+
 }  // namespace
+
+std::string thingText(const EntryPattern& thing, const Scene& scene) {
+  return scene.say.of(
+      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
+}
 
 std::string insteadOf(const Condition& condition, const Scene& scene) {
   return condition.what.visit(Instead{scene, decidersOf(condition, scene)});
@@ -341,6 +367,10 @@ Explanation explain(const Condition& condition, const Scene& scene) {
   const bool holds = scenario::holds(condition, scene);
   Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene),
                   scene.world.now()};
+  if (const auto given = byGivenLogs(condition, scene)) {
+    out.verdict = given->verdict;
+    out.answer = given->answer;
+  }
   const std::string state = out.answer.empty() ? insteadOf(condition, scene) : "";
   for (const auto line : std::views::split(state, '\n')) {
     out.answer.push_back(std::string(line.begin(), line.end()) + ".");

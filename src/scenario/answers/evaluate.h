@@ -189,6 +189,8 @@ struct Explanation {
   bool isAnswered = true;                // otherwise it only offers questions
 };
 Explanation explain(const Condition& condition, const Scene& scene);
+// "SetX=1", "entry 2 of term 1".
+std::string thingText(const EntryPattern& thing, const Scene& scene);
 
 // explain_event.cpp. Both require that the scene's witness was given the question.
 bool hasOccurred(const Occurred& asked, const Scene& scene);

@@ -25,12 +25,6 @@ const Evidence& evidenceOf(const Occurred& asked, const Scene& scene) {
 
 using Summary = QuestionReading::Summary;
 
-// "SetX=1", "entry 2 of term 1".
-std::string thingText(const EntryPattern& thing, const Scene& scene) {
-  return scene.say.of(
-      "{command?$command|noop?a no-op|index?entry $index|an entry}{term? of term $term}", {thing});
-}
-
 std::string participleOf(const Occurred& asked, const EventKind& kind, const Scene& scene) {
   return scene.say.of(
       kind.participle,
