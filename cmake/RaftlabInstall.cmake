@@ -80,7 +80,7 @@ install(FILES "${help}/raftlab.fish"
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 install(DIRECTORY scenarios grading solution DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab
         PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE PATTERN gradescope EXCLUDE
-        REGEX "/(solution/raft|solution/tests|cpp/reference)$" EXCLUDE)
+        REGEX "/(solution/(raft|tests|failure.*|grader/(adapter|module))|cpp/reference)$" EXCLUDE)
 install(PROGRAMS grading/gradescope/setup.sh grading/gradescope/run_autograder
         DESTINATION ${CMAKE_INSTALL_DATADIR}/raftlab/grading/gradescope)
 # As in the sources, so that links from page to page lead somewhere.

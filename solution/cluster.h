@@ -10,6 +10,13 @@
 
 #include "message_bus.h"
 
+// A NodeId in a list. std::string would take an inner {"B", "C"} for the two ends of one text.
+struct ListedId : NodeId {
+  ListedId(NodeId id) : NodeId(std::move(id)) {}
+  ListedId(const char* id) : NodeId(id) {}
+  ListedId(const char*, const char*) = delete;  // name only one side: partition({"B", "C"})
+};
+
 class Cluster {
  public:
   std::vector<NodeId> ids;                // "A", "B", and so on
@@ -65,13 +72,20 @@ class Cluster {
     computer(id).node = std::make_unique<Node>(id, peers, computer(id).disk, computer(id));
     print("Node " + id + " starts as a Follower in term " + std::to_string(node(id).currentTerm));
   }
+  // Cuts these nodes off from the rest, in place of any earlier partition.
   void partition(const std::set<NodeId>& side) {
     std::string names;
     for (const NodeId& id : side) names += (names.empty() ? "" : ", ") + computer(id).id;
     print(side.empty() ? "The network heals" : "A partition cuts " + names + " off from the rest");
     bus.partition(side);
   }
+  void partition(std::initializer_list<ListedId> side) { partition({side.begin(), side.end()}); }
   void heal() { partition({}); }
+  // Each later message arrives again after this delay. 0 ends that.
+  void duplicateMessages(int delay) {
+    print(delay > 0 ? "The network duplicates messages" : "The network stops duplicating messages");
+    bus.duplicate(delay);
+  }
   // In this direction only.
   void setLatency(const NodeId& from, const NodeId& to, int milliseconds) {
     bus.setLatency(computer(from).id, computer(to).id, milliseconds);

@@ -2,16 +2,56 @@
 //   g++ -std=c++17 -o raft main.cpp && ./raft
 #include "cluster.h"
 
+// ---- The summary, which each scenario reads from its nodes ----
+
+std::vector<std::string> summary;
+
+void heading(const std::string& title) {
+  std::cout << (summary.empty() ? "" : "\n") << title << '\n';
+  summary.push_back(title);
+}
+
+// The running nodes for which the condition holds, such as "A, C".
+template <class Condition>
+std::string nodesWhere(Cluster& cluster, Condition holds) {
+  std::string names;
+  for (const NodeId& id : cluster.ids) {
+    if (cluster.isRunning(id) && holds(cluster.node(id))) names += (names.empty() ? "" : ", ") + id;
+  }
+  return names.empty() ? "nobody" : names;
+}
+
+void sumUpVotes(Cluster& cluster, const NodeId& id) {
+  const Node& candidate = cluster.node(id);
+  const std::string voters = nodesWhere(cluster, [&](const Node& node) {
+    return node.currentTerm == candidate.currentTerm && node.votedFor == id;
+  });
+  summary.push_back("  " + id + (candidate.role == Role::Leader ? " leads" : " does not win") +
+                    " term " + std::to_string(candidate.currentTerm) + " with the votes of " +
+                    voters + ", out of " + std::to_string(cluster.ids.size()) + " nodes.");
+}
+
+void sumUpCommand(Cluster& cluster, const std::string& command) {
+  const auto isIn = [&](const auto& list) { return std::count(list.begin(), list.end(), command); };
+  const auto hasApplied = [&](const Node& node) { return isIn(cluster.applied(node.id)); };
+  summary.push_back("  " + command + (isIn(cluster.acknowledged) ? " is" : " is not") +
+                    " acknowledged, and is applied by " + nodesWhere(cluster, hasApplied) + ".");
+}
+
+// ---- The scenarios ----
+
 void basicElection(Cluster& cluster) {
   cluster.setTimer("A", 10);        // B and C keep their random timeouts of 150 to 300 ms
   cluster.setLatency("A", "C", 3);  // a message takes 2 ms on the other links
   cluster.setLatency("C", "A", 1);
   cluster.runFor(30);
+  sumUpVotes(cluster, "A");
 }
 
 void logReplication(Cluster& cluster) {
   cluster.sendCommand("SetX=10", "A");
   cluster.runFor(70);  // B and C learn of the commit from the next heartbeat
+  sumUpCommand(cluster, "SetX=10");
 }
 
 void leaderFailure(Cluster& cluster) {
@@ -20,6 +60,8 @@ void leaderFailure(Cluster& cluster) {
   cluster.runFor(20);
   cluster.start("A");  // it has kept its log, and applies it again to rebuild its state machine
   cluster.runFor(50);
+  sumUpVotes(cluster, cluster.leader());
+  sumUpCommand(cluster, "SetX=10");
 }
 
 void splitVote(unsigned seed) {
@@ -28,7 +70,11 @@ void splitVote(unsigned seed) {
   cluster.setTimer("B", 10);
   cluster.setLatency("B", "C", 3);  // C hears from A first,
   cluster.setLatency("A", "D", 3);  // and D from B: two votes each, but a majority is three
+  cluster.runFor(30);
+  sumUpVotes(cluster, "A");
+  sumUpVotes(cluster, "B");
   cluster.runUntil([&] { return !cluster.leader().empty(); });
+  sumUpVotes(cluster, cluster.leader());
 }
 
 void networkPartition(unsigned seed) {
@@ -42,19 +88,22 @@ void networkPartition(unsigned seed) {
   cluster.runFor(10);
   cluster.heal();
   cluster.runUntil([&] { return !cluster.applied("A").empty(); });
+  sumUpVotes(cluster, cluster.leader());
+  sumUpCommand(cluster, "SetX=11");
+  sumUpCommand(cluster, "SetX=12");
 }
 
 void playAll(unsigned seed) {
-  std::cout << "Example 1: Basic election\n";
+  heading("Example 1: Basic election");
   Cluster cluster(3, seed);  // the three examples are one run
   basicElection(cluster);
-  std::cout << "\nExample 2: Log replication\n";
+  heading("Example 2: Log replication");
   logReplication(cluster);
-  std::cout << "\nExample 3: Leader failure\n";
+  heading("Example 3: Leader failure");
   leaderFailure(cluster);
-  std::cout << "\nEdge case: Split vote\n";
+  heading("Edge case: Split vote");
   splitVote(seed);
-  std::cout << "\nEdge case: Network partition\n";
+  heading("Edge case: Network partition");
   networkPartition(seed);
 }
 
@@ -62,9 +111,13 @@ int main(int argc, char** argv) try {
   const std::string seed = argc > 1 ? argv[1] : "1";
   const bool isNumber = !seed.empty() && seed.find_first_not_of("0123456789") == std::string::npos;
   if (argc > 2 || !isNumber || seed.size() > 9) {
-    throw std::runtime_error("the only argument is a seed of up to 9 digits, as in: ./raft 7");
+    std::cerr << "error: the only argument is a seed of up to 9 digits: " << argv[0] << " 7\n";
+    return 1;
   }
   playAll(std::stoi(seed));
+  std::cout << "\nSummary, read from the nodes\n";
+  for (const std::string& line : summary) std::cout << "  " << line << '\n';
+  return 0;
 } catch (const std::exception& error) {
   std::cerr << "error: " << error.what() << '\n';
   return 1;

@@ -21,13 +21,18 @@ class MessageBus {
   // Applies to later messages, in this direction only. They may overtake earlier ones.
   void setLatency(const NodeId& from, const NodeId& to, int ms) { latencies[{from, to}] = ms; }
 
+  // Each later message arrives a second time, so much after the first. 0 ends that.
+  void duplicate(int ms) { duplicateAfter = ms; }
+
   // Separates these nodes from the others, in place of any earlier partition.
   void partition(const std::set<NodeId>& nodes) { side = nodes; }
 
   void send(const Envelope& envelope) {
     if (isCut(envelope)) return;
     const auto link = latencies.find({envelope.from, envelope.to});
-    inFlight.emplace(time + (link == latencies.end() ? defaultLatency : link->second), envelope);
+    const int arrival = time + (link == latencies.end() ? defaultLatency : link->second);
+    inFlight.emplace(arrival, envelope);
+    if (duplicateAfter > 0) inFlight.emplace(arrival + duplicateAfter, envelope);
   }
 
   // Takes the next message that has arrived by now, if there is one.
@@ -46,6 +51,7 @@ class MessageBus {
   bool isCut(const Envelope& each) const { return side.count(each.from) != side.count(each.to); }
 
   int time = 0;
+  int duplicateAfter = 0;
   std::multimap<int, Envelope> inFlight;  // by the time of arrival, then in the order of sending
   std::map<std::pair<NodeId, NodeId>, int> latencies;
   std::set<NodeId> side;  // one side of the partition; empty if there is none

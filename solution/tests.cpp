@@ -1,5 +1,6 @@
 // Tests single rules on one node, then whole clusters, then random faults.
 //   g++ -std=c++17 -o tests tests.cpp && ./tests
+// `./tests 7` prints the run with random faults of seed 7.
 #include "cluster.h"
 
 using Commands = std::vector<std::string>;
@@ -11,16 +12,196 @@ void check(bool holds, const char* condition, int line) {
 }
 
 std::ostream silent(nullptr);  // give a Cluster std::cout instead to watch its test
+std::string program;           // as it was called
 
-// ---- One node: time stands still, and the test writes the messages of B and C ----
+// ---- One node: time stands still, and the test writes the messages of the others ----
 
-// Gives A a log with entries of these terms, as leader B would.
-Node& followerWithLog(Cluster& cluster, const std::vector<int>& terms) {
-  AppendEntries request{terms.back(), "B", 0, 0, {}, 0};
-  for (const int term : terms) request.entries.push_back({term, "old"});
-  cluster.node("A").onMessage("B", request);
-  return cluster.node("A");
+// Node A, on a host that records what it does. Each message must follow the write of A's state.
+struct Probe : Host {
+  PersistentState disk;
+  std::map<NodeId, Message> sent;  // the latest message to each peer
+  int timer = 0;
+  Commands applied;
+  std::vector<RequestId> acknowledged;
+  Node node;
+
+  // A follower whose log has entries of these terms. It is in the last one's term.
+  explicit Probe(const std::vector<int>& terms, const std::vector<NodeId>& peers = {"B", "C"})
+      : disk(withLog(terms)), node("A", peers, disk, *this) {}
+  static PersistentState withLog(const std::vector<int>& terms) {
+    PersistentState state{terms.back(), "", {}};
+    for (const int term : terms) state.log.push_back({term, "old"});
+    return state;
+  }
+
+  // Afterwards, `sent` and `timer` show only the reaction to this message.
+  void deliver(const NodeId& from, const Message& message) {
+    sent.clear();
+    timer = 0;
+    node.onMessage(from, message);
+  }
+  template <class Type>
+  Type sentTo(const NodeId& peer) {
+    CHECK(sent.count(peer) == 1 && std::holds_alternative<Type>(sent[peer]));
+    return std::get<Type>(sent[peer]);
+  }
+  bool grants(const RequestVote& request) {
+    deliver(request.candidateId, request);
+    CHECK(sentTo<RequestVoteResponse>(request.candidateId).term == node.currentTerm);
+    return sentTo<RequestVoteResponse>(request.candidateId).voteGranted;
+  }
+  bool accepts(const AppendEntries& request) {
+    deliver(request.leaderId, request);
+    CHECK(sentTo<AppendEntriesResponse>(request.leaderId).term == node.currentTerm);
+    return sentTo<AppendEntriesResponse>(request.leaderId).success;
+  }
+  void elect() {
+    node.onTimeout();
+    deliver("B", RequestVoteResponse{node.currentTerm, true});
+    CHECK(node.role == Role::Leader);
+  }
+
+  void send(const NodeId& to, const Message& message) override {
+    CHECK(disk.currentTerm == node.currentTerm && disk.votedFor == node.votedFor);
+    CHECK(disk.log.size() == node.log.size() && disk.log.back().term == node.log.back().term);
+    sent[to] = message;
+  }
+  void persist(const PersistentState& state) override { disk = state; }
+  void setTimer(int milliseconds) override { timer = milliseconds; }
+  int random(int min, int /*max*/) override { return min; }
+  void apply(int /*index*/, const std::string& command) override { applied.push_back(command); }
+  void acknowledge(RequestId request) override { acknowledged.push_back(request); }
+  void print(const std::string& /*event*/) override {}
+};
+
+void aCandidateVotesForItselfAndAsksTheOthers() {
+  Probe a({1, 1, 2});
+  CHECK(std::exchange(a.timer, 0) >= minElectionTimeout);
+  a.node.onTimeout();
+  const auto request = a.sentTo<RequestVote>("C");
+  CHECK(request.term == 3 && request.lastLogIndex == 3 && request.lastLogTerm == 2);
+  CHECK(a.timer >= minElectionTimeout);
+  CHECK(!a.grants({3, "B", 3, 2}));
 }
+
+void votesForOneCandidateInATerm() {
+  Probe a({1});
+  CHECK(a.grants({2, "B", 1, 1}) && a.timer >= minElectionTimeout);
+  CHECK(a.accepts({2, "B", 1, 1, {}, 0}));
+  CHECK(!a.grants({2, "C", 1, 1}) && a.timer == 0);
+  CHECK(a.grants({2, "B", 1, 1}));  // a duplicate
+  CHECK(a.grants({3, "C", 1, 1}));
+}
+
+void votesOnlyForAnUpToDateLog() {
+  Probe a({1, 2, 2});
+  CHECK(!a.grants({4, "C", 9, 1}) && a.timer == 0);  // longer, but older
+  CHECK(!a.grants({4, "C", 2, 2}));                  // as new, but shorter
+  CHECK(a.grants({4, "C", 1, 3}));                   // shorter, but newer
+}
+
+void countsEachVoteOfThisTermOnce() {
+  Probe a({1}, {"B", "C", "D", "E"});
+  a.node.onTimeout();
+  a.deliver("E", RequestVoteResponse{2, true});
+  a.node.onTimeout();
+  a.deliver("D", RequestVoteResponse{2, true});
+  a.deliver("C", RequestVoteResponse{3, false});
+  a.deliver("B", RequestVoteResponse{3, true});
+  a.deliver("B", RequestVoteResponse{3, true});
+  CHECK(a.node.role == Role::Candidate);
+  a.deliver("D", RequestVoteResponse{3, true});
+  CHECK(a.node.role == Role::Leader && a.timer == heartbeatInterval);
+  CHECK(a.sentTo<AppendEntries>("E").prevLogIndex == 1);
+  a.deliver("E", RequestVoteResponse{3, true});
+  CHECK(a.sent.empty());  // it does not become leader again
+}
+
+void aCandidateFollowsTheLeaderOfItsTerm() {
+  Probe a({1});
+  a.node.onTimeout();
+  CHECK(!a.accepts({2, "B", 5, 1, {}, 0}));  // even if their logs differ
+  CHECK(a.node.role == Role::Follower && a.timer >= minElectionTimeout);
+  a.node.onCommand(7, "new");
+  CHECK(a.node.log.size() == 1);
+  a.node.onTimeout();
+  CHECK(a.node.leaderId.empty());
+}
+
+void aLeaderStepsDownForANewerTerm() {
+  Probe a({1});
+  a.elect();
+  a.node.onCommand(7, "lost");
+  a.deliver("B", AppendEntriesResponse{3, false, 0});
+  CHECK(a.node.role == Role::Follower && a.timer >= minElectionTimeout && a.sent.empty());
+  CHECK(a.node.leaderId.empty());
+  CHECK(a.accepts({3, "C", 1, 1, {{3, "other"}}, 2}));
+  CHECK(a.applied == Commands{"old", "other"} && a.acknowledged.empty());
+}
+
+void ignoresMessagesOfOlderTerms() {
+  Probe a({2});
+  CHECK(!a.grants({1, "C", 1, 2}) && a.node.votedFor.empty());
+  CHECK(!a.accepts({1, "C", 0, 0, {{1, "stale"}}, 0}) && a.timer == 0);
+  a.elect();
+  a.deliver("C", AppendEntriesResponse{2, true, 1});
+  CHECK(a.node.matchIndex.at("C") == 0);
+}
+
+void replacesAConflictAndAllAfterIt() {
+  Probe a({1, 1, 1});
+  CHECK(!a.accepts({2, "B", 4, 1, {}, 0}));
+  CHECK(!a.accepts({2, "B", 2, 2, {}, 0}));
+  CHECK(a.accepts({2, "B", 1, 1, {{2, "new"}}, 0}));
+  CHECK(a.node.log.size() == 2 && a.node.log[1].command == "new" && a.applied.empty());
+}
+
+void keepsButDoesNotCommitEntriesBeyondARequest() {
+  Probe a({1, 1, 1});
+  CHECK(a.accepts({2, "C", 0, 0, {{1, "old"}}, 3}));
+  CHECK(a.node.log.size() == 3 && a.node.commitIndex == 1);
+  CHECK(a.sentTo<AppendEntriesResponse>("C").matchIndex == 1);
+  CHECK(a.accepts({2, "C", 0, 0, {}, 0}) && a.node.commitIndex == 1);  // a late one
+}
+
+void stepsBackUntilTheLogsMatch() {
+  Probe a({1, 1, 1});
+  a.elect();
+  a.deliver("B", AppendEntriesResponse{2, false, 0});
+  CHECK(a.sentTo<AppendEntries>("B").prevLogIndex == 2);
+  a.deliver("B", AppendEntriesResponse{2, true, 3});
+  a.deliver("B", AppendEntriesResponse{2, true, 2});  // these two are late
+  a.deliver("B", AppendEntriesResponse{2, false, 0});
+  CHECK(a.node.matchIndex.at("B") == 3 && a.node.nextIndex.at("B") == 4);
+  CHECK(a.accepts({3, "C", 0, 0, {{3, "other"}}, 0}));
+  a.elect();  // and starts anew
+  CHECK(a.node.matchIndex.at("B") == 0 && a.node.nextIndex.at("B") == 2);
+}
+
+void commitsAnOldEntryOnlyWithANewOne() {
+  Probe a({1});
+  a.elect();
+  a.node.onCommand(7, "new");
+  CHECK(a.sentTo<AppendEntries>("C").entries.size() == 1);
+  a.deliver("C", AppendEntriesResponse{2, true, 1});
+  CHECK(a.node.commitIndex == 0 && a.acknowledged.empty());
+  a.deliver("C", AppendEntriesResponse{2, true, 2});
+  CHECK(a.applied == Commands{"old", "new"} && a.acknowledged == std::vector<RequestId>{7});
+}
+
+void commitsTheLastEntryThatAMajorityHas() {
+  Probe a({1}, {"B", "C", "D", "E"});
+  a.node.onTimeout();
+  for (const char* voter : {"B", "C"}) a.deliver(voter, RequestVoteResponse{2, true});
+  for (const RequestId request : {7, 8}) a.node.onCommand(request, "new");
+  a.deliver("B", AppendEntriesResponse{2, true, 2});
+  a.deliver("B", AppendEntriesResponse{2, true, 2});
+  CHECK(a.node.commitIndex == 0);
+  a.deliver("C", AppendEntriesResponse{2, true, 3});
+  CHECK(a.node.commitIndex == 2);
+}
+
+// ---- Whole clusters ----
 
 void votesOnceInATermEvenAfterACrash() {
   Cluster cluster(3, 1, silent);
@@ -30,51 +211,6 @@ void votesOnceInATermEvenAfterACrash() {
   cluster.node("A").onMessage("C", RequestVote{1, "C", 0, 0});
   CHECK(cluster.node("A").votedFor == "B");
 }
-
-void votesOnlyForAnUpToDateLog() {
-  Cluster cluster(3, 1, silent);
-  Node& a = followerWithLog(cluster, {1, 2, 2});
-  a.onMessage("C", RequestVote{4, "C", 9, 1});  // longer, but older
-  a.onMessage("C", RequestVote{4, "C", 2, 2});  // as new, but shorter
-  CHECK(a.votedFor.empty());
-  a.onMessage("C", RequestVote{4, "C", 1, 3});  // shorter, but newer
-  CHECK(a.votedFor == "C");
-}
-
-void ignoresMessagesOfOlderTerms() {
-  Cluster cluster(3, 1, silent);
-  Node& a = followerWithLog(cluster, {2});
-  a.onMessage("C", RequestVote{1, "C", 1, 2});
-  a.onMessage("C", AppendEntries{1, "C", 0, 0, {{1, "stale"}}, 0});
-  CHECK(a.votedFor.empty() && a.log.at(0).term == 2);
-  a.onTimeout();
-  a.onMessage("C", RequestVoteResponse{2, true});
-  CHECK(a.role == Role::Candidate);
-  a.onMessage("C", RequestVoteResponse{3, true});
-  a.onMessage("C", AppendEntriesResponse{2, true, 1});
-  CHECK(a.role == Role::Leader && a.matchIndex.at("C") == 0);
-}
-
-void keepsButDoesNotCommitEntriesBeyondARequest() {
-  Cluster cluster(3, 1, silent);
-  Node& a = followerWithLog(cluster, {1, 1, 1});
-  a.onMessage("C", AppendEntries{2, "C", 0, 0, {{1, "old"}}, 3});
-  CHECK(a.log.size() == 3 && a.commitIndex == 1);
-}
-
-void commitsAnOldEntryOnlyWithANewOne() {
-  Cluster cluster(3, 1, silent);
-  Node& a = followerWithLog(cluster, {1});
-  a.onTimeout();
-  a.onMessage("C", RequestVoteResponse{2, true});
-  a.onMessage("C", AppendEntriesResponse{2, true, 1});
-  CHECK(a.commitIndex == 0);
-  cluster.sendCommand("new", "A");
-  a.onMessage("C", AppendEntriesResponse{2, true, 2});
-  CHECK(cluster.applied("A") == Commands{"old", "new"});
-}
-
-// ---- Whole clusters ----
 
 void heartbeatsKeepOneLeader() {
   Cluster cluster(3, 1, silent);
@@ -129,18 +265,19 @@ void actAtRandom(Cluster& cluster, std::mt19937& dice) {
   const NodeId one = cluster.ids[dice() % cluster.ids.size()];
   const NodeId other = cluster.ids[dice() % cluster.ids.size()];
   if (!cluster.isRunning(one)) return cluster.start(one);
-  switch (dice() % 12) {
+  switch (dice() % 13) {
     case 0: return cluster.stop(one);
     case 1: return cluster.partition({one, other});
     case 2: return cluster.heal();
     case 3: return cluster.setLatency(one, other, 1 + static_cast<int>(dice() % 40));
     case 4: return cluster.setTimer(one, 1);
+    case 5: return cluster.duplicateMessages(20 * static_cast<int>(dice() % 4));
     default: return cluster.sendCommand("SetX=" + std::to_string(dice()), one);
   }
 }
 
-void runWithFaults(unsigned seed) {
-  Cluster cluster(3 + static_cast<int>(seed % 3), seed, silent);
+void runWithFaults(unsigned seed, std::ostream& events) {
+  Cluster cluster(3 + static_cast<int>(seed % 3), seed, events);
   std::mt19937 dice(seed);
   History history;
   for (int step = 0; step < 300; ++step) {
@@ -166,14 +303,15 @@ void runWithFaults(unsigned seed) {
 void faultsLoseNoAcknowledgedCommand() {
   for (unsigned seed = 1; seed <= 50; ++seed) {
     try {
-      runWithFaults(seed);
+      runWithFaults(seed, silent);
     } catch (const std::exception& error) {
-      throw std::runtime_error("seed " + std::to_string(seed) + ": " + error.what());
+      throw std::runtime_error(error.what() + ("\n  to watch it: " + program + " ") +
+                               std::to_string(seed));
     }
   }
 }
 
-int main() {
+int runAll() {
   int passed = 0;
   int failed = 0;
   const auto run = [&](const char* name, void (*test)()) {
@@ -186,15 +324,38 @@ int main() {
     }
   };
 #define RUN(test) run(#test, test)
-  RUN(votesOnceInATermEvenAfterACrash);
+  RUN(aCandidateVotesForItselfAndAsksTheOthers);
+  RUN(votesForOneCandidateInATerm);
   RUN(votesOnlyForAnUpToDateLog);
+  RUN(countsEachVoteOfThisTermOnce);
+  RUN(aCandidateFollowsTheLeaderOfItsTerm);
+  RUN(aLeaderStepsDownForANewerTerm);
   RUN(ignoresMessagesOfOlderTerms);
+  RUN(replacesAConflictAndAllAfterIt);
   RUN(keepsButDoesNotCommitEntriesBeyondARequest);
+  RUN(stepsBackUntilTheLogsMatch);
   RUN(commitsAnOldEntryOnlyWithANewOne);
+  RUN(commitsTheLastEntryThatAMajorityHas);
+  RUN(votesOnceInATermEvenAfterACrash);
   RUN(heartbeatsKeepOneLeader);
   RUN(randomTimeoutsEndASplitVote);
   RUN(halfOfTheNodesCommitNothing);
   RUN(faultsLoseNoAcknowledgedCommand);
   std::cout << passed << " passed, " << failed << " failed\n";
   return failed == 0 ? 0 : 1;
+}
+
+int main(int argc, char** argv) try {
+  program = argv[0];
+  if (argc == 1) return runAll();
+  unsigned seed = 0;
+  std::istringstream(argv[1]) >> seed;
+  if (argc > 2 || std::to_string(seed) != argv[1]) {
+    throw std::runtime_error("the only argument is a seed: " + program + " 7");
+  }
+  runWithFaults(seed, std::cout);
+  std::cout << "seed " << seed << " passed\n";
+} catch (const std::exception& error) {
+  std::cerr << "error: " << error.what() << '\n';
+  return 1;
 }

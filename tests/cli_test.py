@@ -302,7 +302,8 @@ class Flags(Cli):
         self.refused(run("dmeo"), "did you mean 'demo'?")
         self.refused(run("x.yaml"), "raftlab run x.yaml")
         self.refused(run("frobnicate"),
-                     "expected one of: demo, play, lab, list, show, run, why, grade, hunt, report, "
+                     "expected one of: solution, "
+                     "demo, play, lab, list, show, run, why, grade, hunt, report, "
                      "explore, check, measure, torment, cluster, serve, admin, inspect, recover, "
                      "rewind, import, export or help")
 

@@ -6,6 +6,7 @@
 #include "cli/command_line.h"
 #include "cli/commit.h"
 #include "cli/server_program.h"
+#include "cli/solution.h"
 #include "scenario/language/words.h"
 
 namespace raft::cli {
@@ -16,11 +17,13 @@ int say(const std::string& text) {
   return exitHolds;
 }
 
-const Commands commands = {{"run", run},       {"demo", demo},       {"list", list},
-                           {"show", show},     {"lab", lab},         {"why", why},
-                           {"check", check},   {"measure", measure}, {"hunt", hunt},
-                           {"report", report}, {"grade", grade},     {"explore", explore},
-                           {"play", playGame}};
+const Commands commands = {{"run", run},       {"demo", demo},
+                           {"list", list},     {"show", show},
+                           {"lab", lab},       {"why", why},
+                           {"check", check},   {"measure", measure},
+                           {"hunt", hunt},     {"report", report},
+                           {"grade", grade},   {"explore", explore},
+                           {"play", playGame}, {"solution", playSolution}};
 
 // A message for a wrong subcommand, with a correction. Empty if `word` is a subcommand.
 std::string unknownSubcommand(const CLI::App& app, const std::string& word) {

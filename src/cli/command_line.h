@@ -13,7 +13,7 @@ namespace raft::cli {
 
 // Adds all subcommands to `app`. Parsing then fills `options`, which must outlive it.
 void addSubcommands(CLI::App& app, Options& options);
-// The same for those from `demo` to `why` alone.
+// The same for those from `solution` to `why` alone.
 void addLearningSubcommands(CLI::App& app, Options& options);
 
 // Catches signals, and returns the options that the terminal implies.

@@ -38,7 +38,7 @@ std::string tutorial() {
 std::string nextSteps(const Options& options) {
   return fmt::format(
       "Next, break a cluster here or in your browser, or ask why:\n"
-      "  {0} play\n"
+      "  {0} play --seed 2\n"
       "  {0} lab\n"
       "  {0} why 3-leader-crash --at 200ms \"is there no leader?\"\n"
       "Or follow the tutorial: {1}\n",

@@ -4,6 +4,7 @@
 namespace raft::cli {
 
 inline constexpr const char* examples = R"(
+  raftlab solution 7                        the small Raft, with the timeouts of seed 7
   raftlab demo                              an election, a command, a leader's failure
   raftlab play --servers 5                  send commands and stop servers yourself
   raftlab list                              the scenarios that ship
@@ -20,7 +21,7 @@ inline constexpr const char* examples = R"(
   raftlab grade -- python3 my_raft.py       test your own Raft, in any language
   raftlab cluster                           three real members, for Redis clients
 
-The first twenty minutes: docs/tutorial.md. How to write a scenario: docs/scenarios.md, a
+To get started: docs/tutorial.md. How to write a scenario: docs/scenarios.md, a
 history: docs/checking.md. Exit codes: 0 all as expected, 1 not, 2 a bad file or flag, a limit or
 a lack of memory, 3 unknown, 130 interrupted.)";
 
@@ -37,6 +38,10 @@ inline constexpr const char* runExamples = R"(
 A file with a mistake does not run; the others do. How to write a scenario: docs/scenarios.md.
 Exit codes: 0 all as expected, 1 not, 2 a bad file or flag, or a limit, 130 interrupted.)";
 
+inline constexpr const char* solutionExamples = R"(
+  raftlab solution                          three examples, two edge cases, and a summary
+  raftlab solution 7                        the same with other election timeouts)";
+
 inline constexpr const char* demoExamples = R"(
   raftlab demo                              the story in colours, if the terminal has them
   raftlab demo | less                       a page at a time
@@ -46,6 +51,7 @@ inline constexpr const char* demoExamples = R"(
 
 inline constexpr const char* playExamples = R"(
   raftlab play                              three servers, and a prompt
+  raftlab play --seed 2                     A leads, as in the challenge
   raftlab play --servers 5 --seed 7         five, with other timeouts
   raftlab play game.yaml                    resume a saved game
   echo SetX=10 | raftlab play               from a pipe; exits with 2 if it rejects a line

@@ -70,6 +70,12 @@ void addRun(CLI::App& run, Options& options) {
   addTelling(run, options);
 }
 
+void addSolution(CLI::App& solution, Options& options) {
+  addOption(solution, "seed", "SEED", options.files,
+            "The seed of the random election timeouts (default: 1)")
+      ->expected(0, 1);
+}
+
 void addPlay(CLI::App& play, Options& options) {
   addOption(play, "file", "FILE", options.files, "A saved game to resume")->expected(0, 1);
   const auto parseServers = [](const std::string& text) { return parseBound(1, 9, text); };
@@ -141,7 +147,10 @@ void addSeeds(CLI::App& app, Options& options, const char* help) {
 void addLearningSubcommands(CLI::App& app, Options& options) {
   app.require_subcommand(0, 1);
   const SubcommandGroup add = {app, options, "Learn Raft"};
-  add("demo", "Play the challenge's three examples", demoExamples, addTelling, addHtml);
+  add("solution", "Play the challenge on a small Raft, that of solution/", solutionExamples,
+      addSolution);
+  add("demo", "Play the challenge's three examples, and explain each step", demoExamples,
+      addTelling, addHtml);
   add("play", "Send commands to a simulated cluster, and break it",
       (std::string(playExamples) + playActions).c_str(), addPlay, addTelling);
   add("lab", "Open a page that runs scenarios in your browser", labExamples, addLab);
