@@ -6,7 +6,7 @@ ARG BASE=debian:bookworm-slim
 FROM ${BASE} AS server-build
 WORKDIR /raftlab
 # The packages come first, so that a change to a source does not install them again.
-COPY tools/needs.sh tools/setup.sh tools/
+COPY tools/build_time.sh tools/needs.sh tools/setup.sh tools/
 RUN bash -c 'root=$PWD && source tools/setup.sh && need server'
 COPY . .
 RUN ./raftlab serve --help >/dev/null && tools/stage.sh build/release/raftlab-server /stage/server

@@ -89,6 +89,18 @@ set_target_properties(solution_tests PROPERTIES CXX_STANDARD 17)
 raftlab_test_code(solution_tests -O0)
 raftlab_script_test(NAME solution/tests COMMAND $<TARGET_FILE:solution_tests>)
 
+# The first ./dev test plays the scenarios with the demo's program. Among the standard tests,
+# scenario/Shipped does so with more seeds.
+if(TARGET raftlab-small)
+  file(GLOB folders CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/scenarios" scenarios/*/*.yaml)
+  list(TRANSFORM folders REPLACE "/.*" "")
+  list(REMOVE_DUPLICATES folders)
+  foreach(folder IN LISTS folders)
+    raftlab_script_test(NAME shipped/${folder} SLOW
+                        COMMAND $<TARGET_FILE:raftlab-small> run --quiet scenarios/${folder})
+  endforeach()
+endif()
+
 # One seed gives one run, to the byte, whoever compiles it. In CI, lab/core compares clang's
 # program with that of g++.
 if(TARGET raftlab_sim)

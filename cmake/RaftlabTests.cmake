@@ -210,7 +210,8 @@ function(raftlab_script_test)
   # The tests of the house are about the sources, those of the page about a browser: one build runs
   # them, and sanitizers say no more. The facts of all scenarios are told under sanitizers for
   # determinism/the_program_says_one_thing.
-  set(once "^(house|determinism|page|lab|released)/|^scenario/(tells|schema)_|^trace/json_")
+  set(once "^(house|determinism|page|lab|released|shipped)/|^scenario/(tells|schema)_")
+  string(APPEND once "|^trace/json_")
   if(NOT RAFTLAB_BUILD_TESTS OR (RAFTLAB_THREADED_TESTS AND NOT test_THREADS) OR
      (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND test_NAME MATCHES "${once}"))
     return()

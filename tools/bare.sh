@@ -17,8 +17,7 @@ why=$(why_no_bootstrap)
 if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0" "$@"; fi
 
 listed=$(python3 tools/readme_test.py --list) || refuse "it needs python3 to read the README" 3
-# A reader has the compiler from the first ./raftlab.
-mapfile -t commands < <(grep -v '^g++' <<<"$listed" && grep '^g++' <<<"$listed")
+mapfile -t commands <<<"$listed"
 if [[ $# -gt 1 ]]; then commands=("${@:2}"); fi
 
 place=$(mktemp -d)

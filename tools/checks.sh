@@ -7,6 +7,7 @@
 chosen=()
 left_out=
 timeout=600  # seconds, for a test that has no limit of its own
+readonly SANITIZED='^(sanitizers|threads)$'  # presets
 readonly CHECKED=$root/build/checked  # names the last commit on which `check` passed
 
 # The last line of a test run, for whoever counts: what could not even begin is one failure.
@@ -50,9 +51,9 @@ want_thorough_tools() {
 choose() {
   case $1 in
     challenge)
-      # By the names of GoogleTest's cases, which have a dot: scripts need the whole program.
-      chosen=(--tests-regex '^(raft|kv|sim|spec|check|linear|scenario)/[A-Z].*\.|^solution/')
-      left_out="all but the challenge's solution, core, simulator, checkers and scenarios. To test
+      chosen=(--tests-regex '^(solution|raft|shipped)/')
+      left_out="all but the challenge's solution, the core and the scenarios. To test
+  the simulator and the checkers: ./dev test --standard '^(kv|sim|spec|check|linear|scenario)/'
   the runtime:  ./dev test --standard '^(machine|wal|node|runtime)/'
   the server:   ./dev test --standard '^(redis|server|torment)/'
   the grader:   ./dev test --standard '^grade/'
@@ -83,7 +84,7 @@ targets_of() { "$PYTHON" tools/test_targets.py "$root/build/$1" "${chosen[@]}"; 
 # configure_tests <tier> <preset>
 configure_tests() {
   local preset=$2 lab=OFF parts=ON
-  if [[ $1 == challenge ]]; then parts=AUTO; fi
+  if [[ $1 == challenge ]]; then parts=OFF; fi
   case $preset/$1 in
     release/all | release/thorough) if [[ -z $(missing name lab) ]]; then lab=ON; fi ;;
   esac
@@ -118,9 +119,9 @@ run_tests() {
   # A test that computes takes three slots, and one that mostly waits takes one. Under sanitizers,
   # those compute more, too.
   slots=$((3 * $(cores) + 5))
-  if [[ $2 != release ]]; then slots=$((3 * $(cores))); fi
+  if [[ $2 =~ $SANITIZED ]]; then slots=$((3 * $(cores))); fi
   if [[ $1 == thorough ]]; then effort=10000; fi
-  if [[ $2 != release ]]; then effort=$((effort / 10)); fi
+  if [[ $2 =~ $SANITIZED ]]; then effort=$((effort / 10)); fi
   effort=${RAFTLAB_EFFORT:-$effort}
   if [[ $((3 * effort)) -gt $seconds ]]; then seconds=$((3 * effort)); fi
   rm -f "$folder/tests.xml"
@@ -183,9 +184,20 @@ lint() {
   run_linters "${1:-$(last_checked)}"
 }
 
+# The solution's verdict takes seconds, so it comes first; the summary counts it again as one test.
+# The rest is built where ./raftlab demo finds it.
+test_challenge() {
+  build_solution tests || could_not_begin "the solution's tests were not built, see above"
+  build/solution/tests | sed 's/^[0-9]* passed/the small Raft of solution\/: &/' || true
+  need base challenge || could_not_begin "the tests need what is listed above"
+  choose_quick_compiler
+  choose challenge ""
+  TESTS_WORK=55 test_in challenge small
+}
+
 # test [--standard | --all | --thorough] [FILTER]
 test_all() {
-  local tier='' presets=(release) groups=(base server test)
+  local tier='' presets=(release)
   if [[ ${CI:-} == true ]]; then tier=all; fi
   if [[ ${1:-} =~ ^--(quick|standard|all|thorough)$ ]]; then tier=${1#--} && shift; fi
   tier=${tier/quick/standard}
@@ -193,8 +205,11 @@ test_all() {
     say "test takes --standard, --all or --thorough, and one regular expression, not '$*'"
     exit 2
   fi
-  if [[ -z $tier${1:-} ]]; then tier=challenge && groups=(base challenge); fi
-  need_for_tests "${groups[@]}"
+  if [[ -z $tier${1:-} ]]; then
+    test_challenge
+    return
+  fi
+  need_for_tests base server test
   if [[ $tier == all || $tier == thorough ]]; then
     need_developer_tools
     presets+=(sanitizers threads)

@@ -56,6 +56,12 @@ class Checkout(unittest.TestCase):
     def write(self, path, text):
         (self.root / path).write_text(text)
 
+    def with_a_solution(self, word):
+        (self.root / "solution").mkdir(exist_ok=True)
+        self.write("solution/word.h", f'#define WORD "{word}"\n')
+        for name in ("main", "tests"):
+            self.write(f"solution/{name}.cpp", MAIN)
+
     def commands(self, *names):
         """A folder with these commands alone, as a PATH; a name=text is a script of that text."""
         folder = self.place / "bin"
@@ -72,7 +78,8 @@ class Checkout(unittest.TestCase):
 
 
 TOOLS = ("bash", "cat", "cp", "df", "dirname", "env", "find", "flock", "grep", "id", "mkdir",
-         "mktemp", "mv", "nproc", "readlink", "rm", "sed", "sh", "sleep", "tail", "tee", "tr")
+         "mktemp", "mv", "nproc", "readlink", "rm", "sed", "sh", "sleep", "tail", "tee", "tr",
+         "awk")
 
 
 class Raftlab(Checkout):
@@ -81,7 +88,7 @@ class Raftlab(Checkout):
         link.symlink_to(self.raftlab)
         first = run(link, "a b", "", "*", stdin="line\n", cwd="/")
         self.assertEqual(first.stdout, "one <a b> <> <*> input line\n", first.stderr)
-        self.assertRegex(first.stderr, r"^link: building, once; this takes about \d+ s\n")
+        self.assertRegex(first.stderr, r"^link: building; this takes about \d+ s")
 
         later = run(self.raftlab, "five")
         self.assertEqual((later.returncode, later.stdout, later.stderr), (5, "one <five>\n", ""))
@@ -187,7 +194,7 @@ class Raftlab(Checkout):
                  for _ in range(4)]
         told = [call.communicate(timeout=300) for call in calls]
         self.assertEqual([out for out, _ in told], ["one <hunt>\n"] * 4, told)
-        self.assertEqual("".join(err for _, err in told).count("building, once"), 1, told)
+        self.assertEqual("".join(err for _, err in told).count("this takes about"), 1, told)
 
     def test_what_another_run_left_behind_does_not_matter(self):
         folder = self.root / "build" / "release"
@@ -350,9 +357,12 @@ class Dev(Checkout):
         text = (self.root / "CMakeLists.txt").read_text()
         self.write("CMakeLists.txt", text.replace("NAME core", "NAME raft/Log.Grows").replace(
             "properties(core", "properties(raft/Log.Grows"))
+        self.with_a_solution("7 passed, 0 failed")
         told = run(self.root / "dev", "test")
+        self.assertRegex(told.stdout, "^the small Raft of solution/: 7 passed, 0 failed\n")
         self.assertRegex(told.stdout, r"(?s)runtime: .*server: .*grader: .*--all\n1 passed, 0 f")
-        self.assertFalse((self.root / "build/release/other").exists())
+        self.assertTrue((self.root / "build/small/core").exists())
+        self.assertFalse((self.root / "build/small/other").exists())
 
     def test_slow_tests_are_neither_built_nor_run_unless_a_filter_names_them(self):
         self.with_tests(good="", slow="", thorough="")

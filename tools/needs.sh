@@ -12,7 +12,7 @@ WASM_BUILTINS=/usr/lib/llvm-19/lib/clang/19/lib/wasi/libclang_rt.builtins-wasm32
 NEEDS="
 base,server cmake         cmake                    CMake 3.25 or later
 base,server ninja-build   ninja                    Ninja
-base,server g++           g++                      GCC 12 or later
+base,server,solution g++  g++                      GCC 12 or later
 base,server libcli11-dev  <CLI/CLI.hpp>            CLI11 2
 base,server libfmt-dev    <fmt/format.h>           {fmt} 9
 base  libyaml-cpp-dev     <yaml-cpp/yaml.h>        yaml-cpp 0.7
@@ -45,7 +45,7 @@ dev   default-jdk-headless javac                   JDK 17
 dev   libgoogle-gson-java /usr/share/java/gson.jar Gson 2.10
 dev   jq                  jq                       jq
 dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
-clang clang-19             clang++-19               clang 19
+clang,quick clang-19       clang++-19               clang 19
 clang lld-19               ld.lld-19                lld 19
 clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
 clang llvm-19              llvm-symbolizer-19       the symbolizer of LLVM 19

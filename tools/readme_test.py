@@ -237,7 +237,7 @@ class SelfTest(unittest.TestCase):
     def test_the_list_has_each_readers_command_and_those_that_are_not_run(self):
         listed = all_commands((ROOT / "README.md").read_text("utf-8"))
         self.assertEqual([" ".join(each.split()[:2]) for each in listed[:8]],
-                         ["g++ -std=c++17", "./raftlab demo", "./raftlab play", "./dev example",
+                         ["./raftlab solution", "./raftlab demo", "./raftlab play", "./dev example",
                           "./raftlab grade", "./dev runtime", "./raftlab cluster", "./dev test"])
 
     def test_a_note_counts_for_the_block_below_alone(self):

@@ -17,6 +17,8 @@ if [[ ! -x $PYTHON && -x ${CONDA_PREFIX:-/none}/bin/python3 ]]; then PYTHON=pyth
 
 # shellcheck source=tools/needs.sh
 source "$root/tools/needs.sh"
+# shellcheck source=tools/build_time.sh
+source "$root/tools/build_time.sh"
 
 # Without the first, ccache refuses each source that uses a precompiled header. With the others,
 # checkouts in different places share what they compile.
@@ -49,13 +51,22 @@ holds() {
 
 has_cxx23() { holds __cpp_lib_expected -std=c++2b -include version; }
 
-# For build/small: clang is a third faster. But another g++ than the system's comes with other
-# libraries.
-prefer_clang() {
-  if [[ -z ${CXX:-} && $(command -v g++) == /usr/bin/g++ ]] && CXX=clang++-19 has_cxx23; then
-    export CXX=clang++-19
+# choose_quick_compiler: for build/small, which clang compiles in half the time. That saves more
+# than its download costs. But another g++ than the system's comes with other libraries, and a
+# build that has begun keeps its compiler.
+choose_quick_compiler() {
+  if [[ -n ${CXX:-} || $(command -v g++) != /usr/bin/g++ ]] ||
+    grep -qs '^RAFTLAB_TOOLS:INTERNAL=g++,' "$root/build/small/CMakeCache.txt"; then
+    return
   fi
+  if ! is_there clang++-19 && installs_unasked clang-19; then
+    install_missing quick || say "going on with g++, which takes longer"
+  fi
+  if CXX=clang++-19 has_cxx23; then export CXX=clang++-19; fi
 }
+
+# installs_unasked <package>: whether apt has it, and needs no password for it.
+installs_unasked() { { [[ $(id -u) == 0 ]] || sudo -n true; } && apt-cache show "$1"; } &>/dev/null
 
 is_there() {
   case $1 in
@@ -183,50 +194,6 @@ lock() {
 
 unlock() { exec 9>&-; }
 
-# seconds_for <folder> <target>...: a guess of how long it takes to compile the objects that these
-# lack, by the average seconds for each kind. The longest takes a minute.
-seconds_for() {
-  local folder=$1 object work=0 seconds
-  shift
-  for object in $(ninja -C "$folder" -t commands "$@" | sed -n 's/.* -o \([^ ]*\.o\) .*/\1/p'); do
-    if [[ -e $folder/$object ]]; then continue; fi
-    case $object in
-      */small_*) work=$((work + 32)) ;;
-      *_test*) work=$((work + 10)) ;;
-      */Unity/*) work=$((work + 18)) ;;
-      *) work=$((work + 5)) ;;
-    esac
-  done
-  seconds=$((work / $(compilers)))
-  if [[ $seconds -lt 60 ]]; then seconds=$((work / 2 < 60 ? work / 2 : 60)); fi
-  echo "$seconds"
-}
-
-# progress <log> <seconds>: tells how far Ninja is, which writes <log>, and how long it will take:
-# on a terminal each second, else a line every tenth. <seconds> is a guess, which holds unless the
-# steps take longer. Runs beside the build, and no longer than this shell.
-progress() {
-  local log=$1 guess=$2 began=$SECONDS percent=0 told=0 now total text
-  local steps='^\[([0-9]+)/([0-9]+)\]'
-  while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
-    if [[ $(tail -n 1 "$log") =~ $steps ]]; then
-      percent=$((100 * BASH_REMATCH[1] / BASH_REMATCH[2]))
-    fi
-    now=$((SECONDS - began))
-    total=0
-    if [[ $percent -ge 20 ]]; then total=$((100 * now / percent)); fi
-    if [[ $total -lt $guess ]]; then total=$guess; fi
-    text="building: $percent %"
-    if [[ $total -gt $now ]]; then text+=", about $((total - now)) s left"; fi
-    if [[ -t 2 ]]; then
-      printf '\r\033[K%s: %s' "${0##*/}" "$text" >&2
-    elif [[ $((percent / 10)) -gt $told ]]; then
-      told=$((percent / 10))
-      say "$text"
-    fi
-  done
-}
-
 # tell_failure <log>: what was wrong, without the steps that went well; and what to do where the
 # sources are not to blame.
 tell_failure() {
@@ -278,11 +245,11 @@ configure() {
 build() {
   local folder=$root/build/$1 log=$root/build/$1/build.log seconds code=0 watcher target
   shift
-  seconds=$(seconds_for "$folder" "$@")
-  if [[ $seconds != 0 ]]; then say "building, once; this takes about $seconds s${MEANWHILE:-}"; fi
+  plan_of "$folder" "$@" >"$folder/plan"
+  seconds=$(announce "$folder/plan")
   : >"$log"
   echo "$root" >"$folder/built.new"
-  progress "$log" "$seconds" 9>&- &
+  progress "$folder/plan" "$log" "$seconds" 9>&- &
   watcher=$!
   cmake --build "$folder" --parallel "$(compilers)" --target "$@" </dev/null >"$log" 2>&1 || code=$?
   kill "$watcher"
@@ -299,4 +266,18 @@ build() {
       raftlab-server | raftlab-small) cp -p "$folder/built.new" "$folder/built.${target#*-}" ;;
     esac
   done
+}
+
+# build_solution main|tests: compiles that source of solution/ into build/solution, if anything has
+# changed. It needs no more than a compiler of C++17.
+build_solution() {
+  local program=$root/build/solution/$1
+  if [[ -x $program && -z $(find "$root/solution" -newer "$program") ]]; then return; fi
+  if [[ -z ${CXX:-} ]] && ! is_there g++ && is_there c++; then local CXX=c++; fi
+  if [[ ${CXX:-g++} == g++ ]]; then install_missing solution || return; fi
+  lock solution || return
+  say "compiling solution/$1.cpp"
+  compiler -std=c++17 -o "$program.new" "$root/solution/$1.cpp" || return
+  mv "$program.new" "$program"
+  unlock
 }

@@ -1,4 +1,4 @@
-"""./dev test installs ccache, which must cost no second build of what ./raftlab has compiled."""
+"""The tests install ccache, which must cost no second build of what ./raftlab has compiled."""
 
 import pathlib
 import sys
