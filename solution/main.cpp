@@ -26,9 +26,10 @@ void sumUpVotes(Cluster& cluster, const NodeId& id) {
   const std::string voters = nodesWhere(cluster, [&](const Node& node) {
     return node.currentTerm == candidate.currentTerm && node.votedFor == id;
   });
-  summary.push_back("  " + id + (candidate.role == Role::Leader ? " leads" : " does not win") +
-                    " term " + std::to_string(candidate.currentTerm) + " with the votes of " +
-                    voters + ", out of " + std::to_string(cluster.ids.size()) + " nodes.");
+  summary.push_back("  " + id +
+                    (candidate.role == Role::Leader ? " leads" : " has no majority in") + " term " +
+                    std::to_string(candidate.currentTerm) + " with the votes of " + voters +
+                    ", out of " + std::to_string(cluster.ids.size()) + " nodes.");
 }
 
 void sumUpCommand(Cluster& cluster, const std::string& command) {
@@ -111,7 +112,7 @@ int main(int argc, char** argv) try {
   const std::string seed = argc > 1 ? argv[1] : "1";
   const bool isNumber = !seed.empty() && seed.find_first_not_of("0123456789") == std::string::npos;
   if (argc > 2 || !isNumber || seed.size() > 9) {
-    std::cerr << "error: the only argument is a seed of up to 9 digits: " << argv[0] << " 7\n";
+    std::cerr << "error: expected at most a seed of up to 9 digits, as in: " << argv[0] << " 7\n";
     return 1;
   }
   playAll(std::stoi(seed));

@@ -351,7 +351,7 @@ int main(int argc, char** argv) try {
   unsigned seed = 0;
   std::istringstream(argv[1]) >> seed;
   if (argc > 2 || std::to_string(seed) != argv[1]) {
-    throw std::runtime_error("the only argument is a seed: " + program + " 7");
+    throw std::runtime_error("the only argument is a seed, as in: " + program + " 7");
   }
   runWithFaults(seed, std::cout);
   std::cout << "seed " << seed << " passed\n";

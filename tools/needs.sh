@@ -32,7 +32,7 @@ test,challenge libgtest-dev <gtest/gtest.h>          GoogleTest
 test,challenge libgmock-dev <gmock/gmock.h>          GoogleMock
 test  git                 git                      git
 test  openssl             openssl                  the program openssl
-test  make                make                     make, which CMake uses by default
+test,challenge make       make                     make, which CMake uses by default
 test,challenge,python python3 $PYTHON                  Python 3.9 or later
 test,peers redis-tools    redis-cli                Redis 7, with redis-cli and redis-benchmark
 test  python3-redis       module:redis             the Python module redis

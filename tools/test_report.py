@@ -108,7 +108,9 @@ def command_for(name: str, folder: pathlib.Path) -> str:
     """Repeats a test of this build. Its seeds follow from the effort, which ./dev has noted."""
     noted = folder / "effort"
     effort = f"RAFTLAB_EFFORT={noted.read_text('utf-8').strip()} " if noted.exists() else ""
-    subcommand = "test" if folder.name in ("release", "small") else "sanitize"
+    if folder.name == "small":  # a filter would start another build
+        return f"{effort}./dev test"
+    subcommand = "test" if folder.name == "release" else "sanitize"
     return f"{effort}./dev {subcommand} '^{name.replace('+', '[+]')}$'"
 
 

@@ -147,7 +147,7 @@ void addSeeds(CLI::App& app, Options& options, const char* help) {
 void addLearningSubcommands(CLI::App& app, Options& options) {
   app.require_subcommand(0, 1);
   const SubcommandGroup add = {app, options, "Learn Raft"};
-  add("solution", "Play the challenge on a small Raft, that of solution/", solutionExamples,
+  add("solution", "Play the challenge on the small Raft in solution/", solutionExamples,
       addSolution);
   add("demo", "Play the challenge's three examples, and explain each step", demoExamples,
       addTelling, addHtml);

@@ -8,7 +8,8 @@
 namespace raft::cli {
 
 int playSolution(const Options& options) {
-  if (solutionMain == nullptr) return refuse("this program lacks it; type: raftlab solution");
+  if (solutionMain == nullptr)
+    return refuse("only the program raftlab contains the small Raft; type: raftlab solution");
   std::vector<std::string> words = options.files;
   words.insert(words.begin(), options.invoked + " solution");
   std::vector<char*> arguments(words.size() + 1);

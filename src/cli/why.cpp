@@ -48,11 +48,12 @@ int printExplanation(const std::string& asked, const std::string& head,
     printJson(all);
     return code;
   }
-  if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
   if (start) {
     printMoment("with the given logs, " + start->verdict, *start, options);
-    print("\nThe rest is about one possible run from these logs.\n");
+    if (options.run.until) return code;
+    print("\nThe rest is about one possible run, whose leaders may replace entries.\n");
   }
+  if (!is.understood.empty()) print(wrapped(options.shown(is.understood), options.width, 0));
   printMoment(head, is, options);
   return code;
 }
@@ -111,24 +112,28 @@ std::optional<scenario::Condition> asAskedOfLogs(const scenario::Condition& cond
   using namespace scenario;
   const auto* event = condition.what.as<Occurred>();
   if (event == nullptr || (event->kinds.empty() && event->obstacles.empty())) return condition;
-  if (event->thing) return Condition{{}, {}, HasThing{{}, Stage::Committed, *event->thing}};
   const bool isOfEntries = std::ranges::any_of(event->kinds, [](std::uint16_t kind) {
     const Matter matter = eventKinds()[kind].matter;
     return matter == Matter::Commit || matter == Matter::Apply || matter == Matter::Deletion;
   });
-  return isOfEntries ? std::optional(Condition{{}, {}, EntryCommits{}}) : std::nullopt;
+  if (!isOfEntries) return std::nullopt;
+  if (event->thing) return Condition{{}, {}, HasThing{{}, Stage::Committed, *event->thing}};
+  return Condition{{}, {}, EntryCommits{}};
 }
 
-// A file with nothing but logs is an exercise about them, unless the user names a time.
+// A file with nothing but logs is an exercise about them, unless the user names a later time.
 std::optional<scenario::Explanation> answerForGivenLogs(const scenario::Condition& condition,
                                                         const scenario::Scenario& scenario,
                                                         const scenario::RunOptions& settings) {
   const bool onlyGivesLogs =
       givesLogs(scenario) && scenario.steps.empty() && scenario.clients.empty();
   const std::optional<scenario::Condition> asked = asAskedOfLogs(condition);
-  if (!onlyGivesLogs || settings.until || !asked) return std::nullopt;
+  if (!onlyGivesLogs || settings.until > Time(0) || !asked) return std::nullopt;
   auto start = answerAtTheStart(*asked, scenario, settings);
-  return start && start->isAnswered && !start->verdict.empty() ? start : std::nullopt;
+  if (!start || !start->isAnswered || start->verdict.empty()) return std::nullopt;
+  if (const auto& given = start->byGivenLogs)
+    return scenario::Explanation{given->isSafe, given->answer, given->verdict};
+  return start;
 }
 
 // For "Why can't B be elected?", the question without "why" if the given logs rule B out.
@@ -192,8 +197,10 @@ int why(const Options& options) {
   if (interrupted()) return exitInterrupted;
   if (isRefused(scenarios[0], run.result())) return exitBadInput;
   const scenario::Explanation is = run.why(*condition.value);
-  return printExplanation(asked, headOf(asked, cast, *condition.value, is), is, options,
-                          answerForGivenLogs(*condition.value, scenario, settings));
+  const bool isEnough = !is.isAnswered || isAboutTheStart(meant, scenario);
+  return printExplanation(
+      asked, headOf(asked, cast, *condition.value, is), is, options,
+      isEnough ? std::nullopt : answerForGivenLogs(*condition.value, scenario, settings));
 }
 
 }  // namespace raft::cli

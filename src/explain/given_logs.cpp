@@ -36,7 +36,7 @@ Copies newestOnAMajority(const View& view, const Copies& entry) {
 Commitment notCommitted(const Copies& entry, Sentences& answer) {
   const View& view = answer.view;
   for (const ServerId id : electable(view) - entry.holders) {
-    answer.say("% could be elected by %, and would then overwrite it (§5.4.1).", id,
+    answer.say("% could be elected by %, and could then overwrite it (§5.4.1).", id,
                wouldVote(view, id));
   }
   return {false, "is not committed", answer};
@@ -45,7 +45,7 @@ Commitment notCommitted(const Copies& entry, Sentences& answer) {
 // `newest` is on a majority, and no log without the entry is more up-to-date.
 Commitment safe(const Copies& entry, const Copies& newest, Sentences& answer) {
   const View& view = answer.view;
-  answer.say("No server without it can be elected, so no leader will overwrite it (§5.4.1).");
+  answer.say("Every server that can be elected has it, so no leader will overwrite it (§5.4.1).");
   const ServerSet stillInTerm =
       those(newest.holders, [&](ServerId id) { return view[id].currentTerm == newest.term; });
   const bool isProven = isMajority(stillInTerm, configurationOf(view));
@@ -68,8 +68,8 @@ Commitment safe(const Copies& entry, const Copies& newest, Sentences& answer) {
 Commitment judgeGivenEntry(const View& view, Index index, Term term) {
   const given_logs::Copies entry = given_logs::copiesOf(view, index, term);
   Sentences answer(view);
-  answer.say("Entry % is on %, % (§5.3).", trace::entryText(index, term), entry.holders,
-             shareAndMajority(entry.holders, configurationOf(view)));
+  answer.say("Among the voters, entry % is on %, % (§5.3).", trace::entryText(index, term),
+             entry.holders, shareAndMajority(entry.holders, configurationOf(view)));
   if (!isMajority(entry.holders, configurationOf(view))) return notCommitted(entry, answer);
   const given_logs::Copies newest = newestOnAMajority(view, entry);
   // By Leader Completeness, a log with an entry of a later term has all that was committed before.

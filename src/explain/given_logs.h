@@ -7,7 +7,7 @@
 namespace raft::explain {
 
 struct Commitment {
-  bool isSafe = false;  // no leader can overwrite it
+  bool isSafe = false;  // a majority has it, and no leader can overwrite it
   std::string verdict;
   Answer answer;
 };

@@ -45,8 +45,14 @@ class GivenLogs(Cli):
     def test_a_time_a_step_or_an_election_asks_about_the_run_alone(self):
         for logs, *words in ((FIGURE_8_C, "Is entry 2 committed?", "--at", "1s"),
                              (FIGURE_8_C, "Who won term 5?"),
+                             (FIGURE_8_C, "When did S4 append entry 2?"),
                              (FIGURE_8_C + "steps: [{at: 1 ms, crash: S5}]\n", "the logs agree")):
             self.assertNotIn("given logs", self.why(logs, *words))
+
+    def test_at_0_ms_the_logs_answer_alone(self):
+        told = self.why(FIGURE_8_E, "entry 2 is committed", "--at", "0ms")
+        self.assertRegex(told, "^At 0 ms, with the given logs, entry 2 is committed")
+        self.assertNotIn("does not hold", told)
 
     def test_json_gains_a_key(self):
         told = json.loads(self.why(FIGURE_8_C, "Is entry 2 committed?", "--json"))

@@ -367,10 +367,7 @@ Explanation explain(const Condition& condition, const Scene& scene) {
   const bool holds = scenario::holds(condition, scene);
   Explanation out{holds, whyIs(holds, condition, scene), verdictOn(condition, scene),
                   scene.world.now()};
-  if (const auto given = byGivenLogs(condition, scene)) {
-    out.verdict = given->verdict;
-    out.answer = given->answer;
-  }
+  out.byGivenLogs = byGivenLogs(condition, scene);
   const std::string state = out.answer.empty() ? insteadOf(condition, scene) : "";
   for (const auto line : std::views::split(state, '\n')) {
     out.answer.push_back(std::string(line.begin(), line.end()) + ".");

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "explain/given_logs.h"
 #include "explain/why.h"
 #include "scenario/answers/searches.h"
 #include "scenario/language/condition.h"
@@ -187,6 +188,8 @@ struct Explanation {
   std::string understood = {};
   std::vector<std::string> offers = {};  // only without an answer; `answer` ends with them
   bool isAnswered = true;                // otherwise it only offers questions
+  // At 0 ms no server knows of a commit. This is what their logs prove, if one is asked about.
+  std::optional<explain::Commitment> byGivenLogs = {};
 };
 Explanation explain(const Condition& condition, const Scene& scene);
 // "SetX=1", "entry 2 of term 1".
