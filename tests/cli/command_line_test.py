@@ -40,15 +40,15 @@ class Quantities(Cli):
 
 
 class Help(Cli):
-    def test_the_subcommands_are_grouped_by_reader_and_the_demo_is_first(self):
+    def test_the_subcommands_are_grouped_by_reader_and_the_solution_is_first(self):
         groups = {name: re.findall(r"(?m)^  (\w+)", rows)
                   for name, rows in re.findall(r"(?m)^(.+):\n((?:  \w+  .*\n)+)", run().stdout)}
         self.assertEqual({name: commands[0] for name, commands in groups.items()},
-                         {"Learn Raft": "demo", "Grade your own Raft": "grade",
+                         {"Learn Raft": "solution", "Grade your own Raft": "grade",
                           "Find bugs and measure": "hunt", "Run a store": "cluster",
                           "Get help": "help"})
         commands = sum(groups.values(), [])
-        self.assertEqual(commands[0], "demo")
+        self.assertEqual(commands[:2], ["solution", "demo"])
         offered = run("help", "--complete", "").stdout
         self.assertEqual(re.findall(r"(?m)^(\w+)\t", offered), commands)
         page = run("help", "--man").stdout
