@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # How long a build takes: its work, from the sizes of its sources, times this machine's speed.
-# setup.sh sources this. Work is in seconds of one core of the machine in
-# docs/reference/benchmarks.md, where `./dev times` gives the figures for the constants below.
+# setup.sh sources this. Work is in seconds of one core of a 2 GHz Xeon. To renew the constants
+# below, compare build/*/plan with `./dev times`, and time the probe on the same machine.
 
 : "${root:?is set by the caller}"
 
