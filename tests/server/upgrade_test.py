@@ -1,5 +1,7 @@
 """Upgrades clusters of recent real releases, which it builds from git's history."""
 
+import re
+
 from server.support.operating import Upgrader
 from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, run
@@ -48,7 +50,7 @@ class RecentUpgrade(Upgrade):
 
 
 class FromTheLatestRelease(RecentUpgrade, RescueTest):
-    RELEASE = "0.15.0"
+    RELEASE = "0.16.0"
 
     def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
         self.old_version = self.release_version
@@ -56,13 +58,26 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
 
 
 class Manual(Upgrader):
+    def adapted(self, text):
+        """That release knows a later store version than the guide pins, so it begins pinned."""
+        for shown, needed in (("^(?=bootstrap =)", "max-version = 4\n"),
+                              ("^.* echo 'max-version = 4' .*\n", ""),
+                              (r"GiB +4\b", "GiB  5, held at 4")):
+            text = re.sub(shown, needed, text, flags=re.M)
+        return text
+
     def test_an_operator_upgrades_goes_back_and_upgrades_for_good(self):
-        self.deploy(server_of("0.15.0"))  # It has the store version that the guide pins.
+        self.deploy(server_of("0.16.0"))
         self.install_pinned()
         self.roll_back_and_finalize()
 
 
-@mark(tier=SLOW)
+@mark(tier=THOROUGH)
+class FromVersion4(FromTheLatestRelease):
+    RELEASE = "0.15.0"
+
+
+@mark(tier=THOROUGH)
 class FromVersion3(FromTheLatestRelease):
     RELEASE = "0.14.0"
 

@@ -13,7 +13,8 @@ import unittest
 
 from support.process import ROOT
 
-COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928", "0.14.0": "5ee2e9ea", "0.15.0": "963e937e"}
+COMMITS = {"0.5.0": "cc0c4748", "0.13.0": "165ce928", "0.14.0": "5ee2e9ea", "0.15.0": "963e937e",
+           "0.16.0": "bce460a8"}
 # No optimisation and no symbols, since the build takes far longer than the test.
 OPTIONS = ("-GNinja", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-w",
            "-DCMAKE_EXE_LINKER_FLAGS=-s", "-DRAFTLAB_BUILD_PROGRAM=OFF",
