@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "machine/replicated.h"
@@ -20,7 +21,8 @@ ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& s
       alarms_(alarms),
       applier_(applier),
       anchor_(applier.state().time()),
-      anchoredAt_(host.now()) {}
+      anchoredAt_(host.now()),
+      slept_(host.bootTime() - host.now()) {}
 
 // A stamp from before a SetTime entry would undo that entry, if it followed it in the log.
 Duration ClusterClock::now() const {
@@ -129,9 +131,20 @@ void ClusterClock::tick() {
         peer == peers_.end() ? Time() : peer->second.sentAt + (now - peer->second.receivedAt);
     links_.send(links_.to(id), clockReport(ownClock(), now, echo));
   }
+  if (hasJustWoken()) return;
   const std::string wrong = whyWrong();
   alarms_.set(Error::Code::WrongClock, wrong);
   if (wrong.empty()) alarms_.set(Error::Code::TimeAhead, whyAhead());
+}
+
+// A suspend stops the monotonic clock, so reports from before its end seem younger than they are.
+// They may arrive for as long as a silent connection stays open.
+bool ClusterClock::hasJustWoken() {
+  const Duration slept = host_.bootTime() - host_.now();
+  if (slept - std::exchange(slept_, slept) > maxClockSkew / 4)
+    judgeFrom_ = host_.now() +
+                 (timeoutsUntilDisconnect + timeoutsUntilUnresponsive) * settings_.electionTimeout;
+  return host_.now() < judgeFrom_;
 }
 
 // Empty if a majority's clocks agree with this member's, or if none is known to differ.

@@ -58,6 +58,7 @@ class ClusterClock {
   bool isRecent(const PeerClock& peer, Time now) const;
   Duration majorityClock() const;
   Duration runningTime() const;
+  bool hasJustWoken();
   std::string whyWrong() const;
   std::string whyAhead() const;
 
@@ -71,6 +72,8 @@ class ClusterClock {
   ServerSet withoutReports_ = {};             // connected members of earlier releases
   Duration anchor_;                           // the time of an applied entry
   Time anchoredAt_;                           // when that was applied
+  Duration slept_;                            // by the machine, as of the last tick
+  Time judgeFrom_ = {};
   Index lastSetTime_ = 0;
   Time nextReportAt_ = {};
 };

@@ -29,8 +29,11 @@ void Bootstrapper::tick() {
   }
   const bool hasWaited = ticksWithoutCluster_ / heartbeatsPerTimeout >= timeoutsUntilBootstrap;
   if (hasWaited) roster_.cluster = 0;  // the one that it has asked may be gone for good
-  alarms_.set(Error::Code::BootstrapWaits,
-              hasWaited && !settings_.bootstrap.empty() ? tryToCreate() : "");
+  const std::string obstacle = hasWaited && !settings_.bootstrap.empty() ? tryToCreate() : "";
+  // Founders pass through some obstacles while the first of them creates the cluster.
+  ticksOfObstacle_ = obstacle.empty() ? 0 : ticksOfObstacle_ + 1;
+  const bool lasts = ticksOfObstacle_ / heartbeatsPerTimeout >= timeoutsUntilUnresponsive;
+  alarms_.set(Error::Code::BootstrapWaits, lasts ? obstacle : "");
   watchContacts();
   watchOwnAddress();
 }

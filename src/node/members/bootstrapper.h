@@ -48,6 +48,7 @@ class Bootstrapper {
   std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time
   Time ownedUntil_ = {};
+  std::int64_t ticksOfObstacle_ = 0;
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;
